@@ -39,8 +39,8 @@ bool cluster_flags_check(const struct cluster_flags *flags, struct error *error)
 
 /* ---- the system's own flags: --election-timeout 5000, --raft-multiplier=1 ---- */
 
-/* The value of --preset, before all flags are read; NULL: not given. */
-static const char *preset_word(int argc, char **argv)
+/* Returns the value of --preset, or NULL. This runs before the other flags are parsed. */
+static const char *find_preset_argument(int argc, char **argv)
 {
     const char *word = NULL;
     for (int i = 1; i < argc; i++)
@@ -64,7 +64,7 @@ static size_t find_setting(const char *preset, const char *word)
 bool cluster_flags_take_own(struct cluster_flags *flags, int *argc, char **argv,
                             struct error *error)
 {
-    const char *word = preset_word(*argc, argv);
+    const char *word = find_preset_argument(*argc, argv);
     const struct preset *system = word ? preset_find(word) : flags->preset;
     if (!system)
         return true;
@@ -91,12 +91,12 @@ bool cluster_flags_take_own(struct cluster_flags *flags, int *argc, char **argv,
 
 /* ---- the cluster ---- */
 
-static struct starter_origin from_flag(const char *flag)
+static struct starter_origin flag_origin(const char *flag)
 {
     return (struct starter_origin){STARTER_FROM_FLAG, .source = flag};
 }
 
-static struct starter_origin from_file(const char *file, uint32_t line)
+static struct starter_origin file_origin(const char *file, uint32_t line)
 {
     return (struct starter_origin){STARTER_FROM_FILE, file, .line = line};
 }
@@ -106,10 +106,10 @@ static bool is_kafka(const struct starter *starter)
     return preset_is_of("kraft", starter->preset->name);
 }
 
-/* Reads the file into a small scenario, and into the `values` that are not given yet. No real topic
- * has the name of that scenario's, so it gets only the brokers' defaults. */
-static bool read_file(struct described_cluster *cluster, const char *file, bool may_be_empty,
-                      struct system_value *values, struct error *error)
+/* Reads the settings file into a minimal scenario, and into those `values` that are not given yet.
+ * That scenario's topic is named "*", like no real topic, so it gets only the brokers' defaults. */
+static bool read_settings_file(struct described_cluster *cluster, const char *file,
+                               bool may_be_empty, struct system_value *values, struct error *error)
 {
     struct starter *starter = &cluster->starter;
     cJSON *root = cJSON_Parse(is_kafka(starter) ? "{\"topics\": [{\"name\": \"*\"}]}" : "{}");
@@ -128,21 +128,21 @@ static bool read_file(struct described_cluster *cluster, const char *file, bool 
     return true;
 }
 
-static bool take_settings(struct described_cluster *cluster, const struct cluster_flags *flags,
-                          const char *file, struct error *error)
+static bool resolve_settings(struct described_cluster *cluster, const struct cluster_flags *flags,
+                             const char *file, struct error *error)
 {
     struct starter *starter = &cluster->starter;
     struct starter_origin *origin = &starter->origins[STARTER_TIMERS];
     struct system_value values[SYSTEM_SETTINGS_MAX] = {0};
-    if (file && !read_file(cluster, file, flags->has_two_files, values, error))
+    if (file && !read_settings_file(cluster, file, flags->has_two_files, values, error))
         return false;
     for (size_t i = 0; i < system_setting_count(); i++) {
         if (flags->own[i]) {
             must(system_value_parse(i, flags->own[i], &values[i]));
-            *origin = from_flag("flags");
+            *origin = flag_origin("flags");
         } else if (values[i].given && system_setting_is_timer(i) &&
                    origin->kind == STARTER_ASSUMED) {
-            *origin = from_file(file, 0);
+            *origin = file_origin(file, 0);
         }
     }
     starter->setup.options = preset_options(starter->preset);
@@ -150,14 +150,15 @@ static bool take_settings(struct described_cluster *cluster, const struct cluste
            system_set_up(starter->preset->name, values, &starter->setup, error);
 }
 
-/* Returns the number that the settings file states, or else `assumed`, and notes its origin. */
-static uint64_t stated(struct described_cluster *cluster, enum starter_property property,
-                       enum shape_part part, uint64_t assumed)
+/* Returns the number that the settings file states, or else `assumed`, and records where it came
+ * from. */
+static uint64_t stated_or_assumed(struct described_cluster *cluster, enum starter_property property,
+                                  enum shape_part part, uint64_t assumed)
 {
     const struct shape_fact *fact = &cluster->found.shape.facts[part];
     struct starter_origin *origin = &cluster->starter.origins[property];
     if (shape_is_known(fact)) {
-        *origin = from_file(cluster->starter.file, fact->line);
+        *origin = file_origin(cluster->starter.file, fact->line);
         return fact->value;
     }
     if (fact->state != SHAPE_NOT_STATED)
@@ -178,38 +179,39 @@ static bool check_count(const struct starter_origin *origin, uint64_t count, uin
     return false;
 }
 
-static bool take_voters(struct described_cluster *cluster, const struct cluster_flags *flags,
-                        struct error *error)
+static bool resolve_voters(struct described_cluster *cluster, const struct cluster_flags *flags,
+                           struct error *error)
 {
     struct starter *starter = &cluster->starter;
     struct starter_origin *origin = &starter->origins[STARTER_VOTERS];
-    starter->nodes =
-        stated(cluster, STARTER_VOTERS, SHAPE_VOTERS, flags->to_edit && !is_kafka(starter) ? 5 : 3);
+    starter->nodes = stated_or_assumed(cluster, STARTER_VOTERS, SHAPE_VOTERS,
+                                       flags->to_edit && !is_kafka(starter) ? 5 : 3);
     if (flags->nodes) {
         starter->nodes = flags->nodes;
-        *origin = from_flag("--nodes");
+        *origin = flag_origin("--nodes");
     }
     return check_count(origin, starter->nodes, NODES_MAX, flags->nodes ? "" : " voters", error);
 }
 
-static bool take_replicas(struct described_cluster *cluster, const struct cluster_flags *flags,
-                          struct error *error)
+static bool resolve_replicas(struct described_cluster *cluster, const struct cluster_flags *flags,
+                             struct error *error)
 {
     struct starter *starter = &cluster->starter;
     uint64_t brokers = starter->brokers, usual = min_u64(brokers, 3);
-    starter->replicas = stated(cluster, STARTER_REPLICAS, SHAPE_REPLICAS, usual);
+    starter->replicas = stated_or_assumed(cluster, STARTER_REPLICAS, SHAPE_REPLICAS, usual);
     starter->offsets_replicas =
-        stated(cluster, STARTER_OFFSETS_REPLICAS, SHAPE_OFFSETS_REPLICAS, usual);
+        stated_or_assumed(cluster, STARTER_OFFSETS_REPLICAS, SHAPE_OFFSETS_REPLICAS, usual);
     if (flags->to_edit) {
         starter->replicas = min_u64(starter->replicas, brokers);
         starter->offsets_replicas = min_u64(starter->offsets_replicas, brokers);
     }
     if (flags->replicas) {
         starter->replicas = flags->replicas;
-        starter->origins[STARTER_REPLICAS] = from_flag("--replicas");
+        starter->origins[STARTER_REPLICAS] = flag_origin("--replicas");
     }
-    starter->min_isr = stated(cluster, STARTER_MIN_ISR, SHAPE_MIN_ISR,
-                              min_u64(starter->replicas, starter->offsets_replicas) > 2 ? 2 : 1);
+    starter->min_isr =
+        stated_or_assumed(cluster, STARTER_MIN_ISR, SHAPE_MIN_ISR,
+                          min_u64(starter->replicas, starter->offsets_replicas) > 2 ? 2 : 1);
     return check_count(&starter->origins[STARTER_REPLICAS], starter->replicas, brokers,
                        " (the number of brokers) as replication factor", error) &&
            check_count(&starter->origins[STARTER_OFFSETS_REPLICAS], starter->offsets_replicas,
@@ -217,8 +219,8 @@ static bool take_replicas(struct described_cluster *cluster, const struct cluste
                        error);
 }
 
-static bool take_brokers(struct described_cluster *cluster, const struct cluster_flags *flags,
-                         struct error *error)
+static bool resolve_brokers(struct described_cluster *cluster, const struct cluster_flags *flags,
+                            struct error *error)
 {
     struct starter *starter = &cluster->starter;
     struct starter_origin *origin = &starter->origins[STARTER_BROKERS];
@@ -236,34 +238,35 @@ static bool take_brokers(struct described_cluster *cluster, const struct cluster
                               facts[SHAPE_OFFSETS_REPLICAS].value);
     uint64_t assumed =
         max_u64(min_u64(needed, BROKERS_MAX), starter->combined ? starter->nodes : 3);
-    starter->brokers = stated(cluster, STARTER_BROKERS, SHAPE_BROKERS, assumed);
+    starter->brokers = stated_or_assumed(cluster, STARTER_BROKERS, SHAPE_BROKERS, assumed);
     if (flags->brokers) {
         starter->brokers = flags->brokers;
-        *origin = from_flag("--brokers");
+        *origin = flag_origin("--brokers");
     }
     return check_count(origin, starter->brokers, BROKERS_MAX, " brokers", error) &&
-           take_replicas(cluster, flags, error);
+           resolve_replicas(cluster, flags, error);
 }
 
-static bool take_zones(struct described_cluster *cluster, const struct cluster_flags *flags,
-                       struct error *error)
+static bool resolve_zones(struct described_cluster *cluster, const struct cluster_flags *flags,
+                          struct error *error)
 {
     struct starter *starter = &cluster->starter;
     uint64_t most = min_u64(max_u64(starter->nodes, starter->brokers), ZONES_MAX);
     if (!flags->zones) {
-        uint64_t count = stated(cluster, STARTER_ZONES, SHAPE_ZONES, flags->needs_zones ? 3 : 0);
+        uint64_t count =
+            stated_or_assumed(cluster, STARTER_ZONES, SHAPE_ZONES, flags->needs_zones ? 3 : 0);
         zones_set_count(&starter->zones, min_u64(count, most));
         return true;
     }
-    starter->origins[STARTER_ZONES] = from_flag("--zones");
+    starter->origins[STARTER_ZONES] = flag_origin("--zones");
     return zones_read(&starter->zones, flags->zones, error) &&
            (starter->zones.count <= most ||
             refuse(error, "--zones: %" PRIu64 " zones need at least as many --nodes, got %" PRIu64,
                    starter->zones.count, starter->nodes));
 }
 
-static bool take_times(struct described_cluster *cluster, const struct cluster_flags *flags,
-                       struct error *error)
+static bool resolve_latencies(struct described_cluster *cluster, const struct cluster_flags *flags,
+                              struct error *error)
 {
     static const struct histogram_name rtt = {HISTOGRAM_RTT, false};
     static const struct histogram_name fsync = {HISTOGRAM_FSYNC, false};
@@ -273,7 +276,7 @@ static bool take_times(struct described_cluster *cluster, const struct cluster_f
     if (flags->rtt && !zones_read_rtts(&starter->zones, flags->rtt, error))
         return false;
     if (starter->zones.longest_ns)
-        starter->origins[STARTER_RTT] = from_flag("--rtt");
+        starter->origins[STARTER_RTT] = flag_origin("--rtt");
     else
         starter->zones.shortest_ns = starter->zones.longest_ns = STARTER_RTT_NS;
     if (!flags->metrics)
@@ -283,7 +286,7 @@ static bool take_times(struct described_cluster *cluster, const struct cluster_f
         return false;
     starter->rtt = text_of(&cluster->rtt);
     starter->fsync = text_of(&cluster->fsync);
-    starter->origins[STARTER_RTT] = starter->origins[STARTER_DISK] = from_file(flags->metrics, 0);
+    starter->origins[STARTER_RTT] = starter->origins[STARTER_DISK] = file_origin(flags->metrics, 0);
     return true;
 }
 
@@ -295,7 +298,8 @@ static void add_flag(struct text *text, const char *name, const char *value)
     text_shell(text, value);
 }
 
-/* An assumed size is spelled out, because `new` would assume another one. */
+/* Builds the flags that reproduce this cluster. An assumed number of nodes is written out, because
+ * `new` would assume a different one. */
 static void add_flags(struct described_cluster *cluster, const struct cluster_flags *flags,
                       const char *file)
 {
@@ -317,8 +321,8 @@ static void add_flags(struct described_cluster *cluster, const struct cluster_fl
         add_flag(text, system_setting_at(starter->preset->name, i), flags->own[i]);
 }
 
-static bool take_objectives(struct described_cluster *cluster, const struct settings *changes,
-                            struct error *error)
+static bool resolve_objectives(struct described_cluster *cluster, const struct settings *changes,
+                               struct error *error)
 {
     struct settings objectives = {.items = cluster->objective_items};
     for (uint32_t i = 0; changes && i < changes->count && objectives.count < OBJECTIVES_MAX; i++)
@@ -337,12 +341,12 @@ bool cluster_describe(struct described_cluster *cluster, const struct cluster_fl
 {
     *cluster = (struct described_cluster){.starter = {flags->preset, .file = file}};
     struct starter *starter = &cluster->starter;
-    if (!take_settings(cluster, flags, file, error) || !take_voters(cluster, flags, error) ||
-        !take_brokers(cluster, flags, error) || !take_zones(cluster, flags, error) ||
-        !take_times(cluster, flags, error))
+    if (!resolve_settings(cluster, flags, file, error) || !resolve_voters(cluster, flags, error) ||
+        !resolve_brokers(cluster, flags, error) || !resolve_zones(cluster, flags, error) ||
+        !resolve_latencies(cluster, flags, error))
         return false;
     add_flags(cluster, flags, file);
-    bool ok = take_objectives(cluster, changes, error);
+    bool ok = resolve_objectives(cluster, changes, error);
     starter->flags = text_of(&cluster->flags);
     return ok;
 }

@@ -1,4 +1,4 @@
-/* The flags that describe a cluster without a scenario, for `new`, `test` and `compare`. */
+/* Defines the flags that describe a cluster without a scenario, for `new`, `test` and `compare`. */
 #ifndef SIM_CLI_CLUSTER_FLAGS_H
 #define SIM_CLI_CLUSTER_FLAGS_H
 
@@ -12,11 +12,12 @@ struct cluster_flags {
     uint64_t nodes, brokers, replicas;
     const char *zones, *rtt, *metrics;
     const char *own[SYSTEM_SETTINGS_MAX]; /* the values of the system's own flags */
-    /* `new` writes a scenario to edit: it assumes five Raft voters instead of three, and reduces
-     * the replicas to the number of brokers instead of refusing them. */
+    /* Set by `new`, which writes a scenario for the user to edit. It assumes five Raft voters
+     * instead of three, and caps the replicas at the number of brokers instead of refusing them. */
     bool to_edit;
-    bool needs_zones; /* three zones are assumed if nothing states any */
-    /* One file may then lack settings, as a change can add the first or remove the last. */
+    bool needs_zones; /* assume three zones unless a flag or the file gives a number */
+    /* Two settings files are compared. One may then have no known setting, because a change can add
+     * the first or remove the last. */
     bool has_two_files;
 };
 
@@ -52,7 +53,7 @@ bool cluster_flags_take_own(struct cluster_flags *flags, int *argc, char **argv,
 /* Refuses flags that describe a cluster if --preset is missing. */
 bool cluster_flags_check(const struct cluster_flags *flags, struct error *error);
 
-/* A starter, and the memory that it points to. */
+/* Holds a starter scenario's description, and owns the memory that it points to. */
 struct described_cluster {
     struct starter starter;
     struct deployed_file found; /* what was read from the settings file */

@@ -11,8 +11,8 @@
 #include "sim/scenario/folder.h"
 #include "sim/scenario/settings.h"
 
-/* The scenario need not be valid. raftsim's JSON output, which may be replaced, has a "schema".
- * Close `json` in either case. */
+/* Opens the file and returns true if it looks like a scenario, even an invalid one. raftsim's JSON
+ * output, which may be replaced, is recognised by its "schema" key. Always close `json`. */
 static bool open_scenario(struct json *json, const char *path)
 {
     *json = (struct json){.file = path};
@@ -31,7 +31,8 @@ static void add_file(struct paths *files, const char *path)
     json_close(&json);
 }
 
-/* A file may be the whole argument, or a part of KEY=FILE, of a list, or of a JSON value. */
+/* Adds the files that an argument may refer to: the whole argument, or a part of KEY=FILE, of a
+ * list, or of a JSON value. */
 static void add_argument_files(struct paths *files, const char *argument)
 {
     const char *equals = strchr(argument, '=');
@@ -49,7 +50,7 @@ static void add_argument_files(struct paths *files, const char *argument)
 static void add_operand_files(struct paths *files, const char *operand)
 {
     struct paths scenarios = {0}, misnamed = {0};
-    struct error ignored; /* the command reports it */
+    struct error ignored; /* the command itself reports this error later */
     char *file = NULL;
     if (path_is_folder(operand))
         folder_scenarios(operand, NULL, &scenarios, &misnamed, &ignored);
@@ -63,8 +64,8 @@ static void add_operand_files(struct paths *files, const char *operand)
     free(file);
 }
 
-static bool names_file(void (*add_files)(struct paths *, const char *), const char *word,
-                       const char *path)
+static bool refers_to_file(void (*add_files)(struct paths *, const char *), const char *word,
+                           const char *path)
 {
     struct paths files = {0};
     bool found = false;
@@ -78,12 +79,12 @@ static bool names_file(void (*add_files)(struct paths *, const char *), const ch
 
 bool argument_names(const char *argument, const char *path)
 {
-    return names_file(add_argument_files, argument, path);
+    return refers_to_file(add_argument_files, argument, path);
 }
 
 bool operand_names(const char *operand, const char *path)
 {
-    return names_file(add_operand_files, operand, path);
+    return refers_to_file(add_operand_files, operand, path);
 }
 
 const char *protected_kind(const char *path)

@@ -1,33 +1,36 @@
-/* Keeps a command from replacing a file that the user would miss. */
+/* Prevents commands from overwriting their own inputs, or scenarios, baselines and results
+ * files. */
 #ifndef SIM_CLI_OUTPUTS_H
 #define SIM_CLI_OUTPUTS_H
 
 #include "sim/base/json.h"
 #include "sim/show/folder/writer.h"
 
-/* Is `path` the file that the argument names, as FILE or KEY=FILE? If that is a scenario, the files
- * that it names count too, such as settings and samples. */
+/* Returns true if the argument, FILE or KEY=FILE, refers to `path`. If FILE is a scenario, the
+ * files that it refers to count too, such as settings and samples. */
 bool argument_names(const char *argument, const char *path);
-/* The same for an operand, which may also be the name of a scenario or a folder of scenarios. */
+/* Returns true if the operand refers to `path`. The operand may be a file, the name of a scenario
+ * or a folder of scenarios. */
 bool operand_names(const char *operand, const char *path);
 
-/* What an existing file is, if no report should replace it: "a scenario", "a baseline" or "a
- * results file". Else NULL. */
+/* Returns "a scenario", "a baseline" or "a results file" if `path` is one of these, which no report
+ * may overwrite. Otherwise returns NULL. */
 const char *protected_kind(const char *path);
 
-/* For a flag that writes a scenario. The only protected file that it may replace is a scenario that
- * the same command wrote. */
+/* Checks that a scenario may be written to `path`. The only protected file that may be replaced is
+ * a scenario that the same command wrote, as `is_own` decides. */
 bool check_scenario_output(const char *path, bool (*is_own)(const cJSON *scenario),
                            struct error *error);
 
-/* A flag that names an output folder. flags_read adds the command line, even without the flag. */
+/* Holds a flag that names an output folder. flags_read fills in the command line even if the flag
+ * is absent. */
 struct folder_flag {
-    const char *path; /* NULL: not given */
+    const char *path; /* NULL if the flag was not given */
     const char *command;
-    char **flags, **operands; /* parts of one array, which ends with NULL */
+    char **flags, **operands; /* point into one NULL-terminated array */
 };
-/* Checks an output folder before the first run, if it has a path. The files that the command line
- * names are reserved. Returns the exit status, and prints the reason if that is not 0. */
+/* Checks an output folder before the first run, if it has a path, and protects the files that the
+ * command line names. Returns the exit status, and prints the reason if that is not 0. */
 int check_output_folder(struct out_folder *folder, const struct folder_flag *flag);
 
 #endif

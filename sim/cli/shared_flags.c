@@ -95,7 +95,7 @@ bool take_count(void *field, const char *argument, struct error *error)
     return true;
 }
 
-/* "1..10000" or "7". */
+/* Parses a range such as "1..10000", or a single seed such as "7". */
 bool take_seeds(void *field, const char *argument, struct error *error)
 {
     struct seeds_flag *flag = field;
@@ -103,7 +103,7 @@ bool take_seeds(void *field, const char *argument, struct error *error)
         return refuse(error, "expected --seeds or --runs, got both");
     flag->given = seeds_parse(argument, &flag->first, &flag->last);
     flag->by = strstr(argument, "..") ? SEEDS_RANGE : SEEDS_ONE;
-    /* "--seeds 1000" is the seed 1000, though many who write it want a thousand runs. */
+    /* "--seeds 1000" runs only seed 1000, but users often mean a thousand runs, so print a note. */
     if (flag->given && flag->by == SEEDS_ONE && flag->last > 1)
         fprintf(stderr,
                 "note: --seeds %" PRIu64 " runs only that seed; use --runs %" PRIu64
@@ -170,8 +170,9 @@ static bool take_assignment(void *field, const char *argument, const char *form,
     return add_setting(field, argument, error);
 }
 
-/* --settings FILE is short for a --set, which flags_read does not know. */
-static void note_override(const char *later, const char *earlier)
+/* Warns when --settings and --set change the same key. flags_read cannot detect this, because it
+ * does not know that --settings FILE is short for a --set. */
+static void warn_of_override(const char *later, const char *earlier)
 {
     struct error note;
     refuse(&note, "%.200s overrides the earlier %.200s", later, earlier);
@@ -183,7 +184,7 @@ bool take_setting(void *field, const char *argument, struct error *error)
 {
     const struct settings_flag *flag = field;
     if (*flag->deployed_item && setting_has_key(argument, DEPLOYED_KEY))
-        note_override(argument, flag->deployed_item);
+        warn_of_override(argument, flag->deployed_item);
     return take_assignment(field, argument, "PATH=VALUE", error);
 }
 
@@ -230,7 +231,7 @@ bool take_settings_file(void *field, const char *argument, struct error *error)
         return refuse(error, "expected a path, got '%.60s'", argument);
     for (uint32_t i = 0; i < flag->settings.count; i++)
         if (setting_has_key(flag->items[i], DEPLOYED_KEY))
-            note_override(flag->deployed_item, flag->items[i]);
+            warn_of_override(flag->deployed_item, flag->items[i]);
     return add_setting(flag, flag->deployed_item, error);
 }
 
@@ -252,7 +253,7 @@ bool take_objective(void *field, const char *argument, struct error *error)
     return add_setting(flag, item, error);
 }
 
-/* All of them make one list, which replaces the scenario's. */
+/* Collects all --accept flags into one list, which replaces the scenario's list. */
 bool take_accept(void *field, const char *argument, struct error *error)
 {
     struct settings_flag *flag = field;
@@ -272,9 +273,10 @@ bool take_until_failover(void *field, const char *argument, struct error *error)
     return add_setting(field, "until=failover", error);
 }
 
-/* Keeps "PREFIX" and the flag's argument as the next change that names a user's code. */
-static bool add_own_code(struct settings_flag *flag, const char *prefix, const char *argument,
-                         const char *file, struct error *error)
+/* Adds `prefix` followed by `argument` as a scenario change that selects the user's backend or
+ * elector. */
+static bool add_user_code_setting(struct settings_flag *flag, const char *prefix,
+                                  const char *argument, const char *file, struct error *error)
 {
     if (flag->backend_count == BACKENDS_MAX)
         return refuse(error, "at most %d", BACKENDS_MAX);
@@ -298,7 +300,7 @@ bool take_backend(void *field, const char *argument, struct error *error)
     bool named = equals && !memchr(argument, '/', (size_t)(equals - argument));
     const char *file = named ? equals + 1 : argument;
     char name[BACKEND_SIZE];
-    if (!add_own_code(field, SETTING_BACKEND, argument, file, error))
+    if (!add_user_code_setting(field, SETTING_BACKEND, argument, file, error))
         return false;
     snprintf(name, sizeof name, "%.*s", (int)(named ? equals - argument : BACKEND_SIZE), argument);
     if (named && backend_find(name) && !library_find(name))
@@ -314,7 +316,7 @@ bool take_elector(void *field, const char *argument, struct error *error)
     if (elector_find(argument))
         return refuse(error, "%.60s is built in: use --set elector.rules=%.60s", argument,
                       argument);
-    return add_own_code(flag, SETTING_ELECTOR, argument, argument, error) &&
+    return add_user_code_setting(flag, SETTING_ELECTOR, argument, argument, error) &&
            library_load_elector(argument, error);
 }
 

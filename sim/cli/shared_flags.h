@@ -1,4 +1,4 @@
-/* The flags that several commands have: each row is defined once, with its reader. */
+/* Defines the flags that several commands share: a macro for each flag's row, and its parser. */
 #ifndef SIM_CLI_SHARED_FLAGS_H
 #define SIM_CLI_SHARED_FLAGS_H
 
@@ -7,43 +7,45 @@
 #include "sim/scenario/scenario.h"
 
 enum colour_mode { COLOUR_AUTO, COLOUR_ALWAYS, COLOUR_NEVER };
-/* Whether to colour standard output. */
+/* Returns true if standard output should be coloured. */
 bool colour_wanted(enum colour_mode mode);
 
-/* A seed that may be given. */
+/* Holds the value of the optional --seed flag. */
 struct seed_flag {
     bool given;
     uint64_t seed;
 };
 
-/* The one given, else the scenario's own. */
+/* Returns the seed from the flag if it was given, or else the scenario's seed. */
 uint64_t seed_of(const struct seed_flag *flag, const struct scenario *scenario);
 
-/* Seeds from first to last that may be given. */
+/* Holds the inclusive range of seeds from the optional --seeds or --runs flag. */
 struct seeds_flag {
     bool given;
     uint64_t first, last;
-    enum { SEEDS_RANGE, SEEDS_ONE, SEEDS_RUNS } by; /* "1..9", "7", --runs 9 */
+    enum { SEEDS_RANGE, SEEDS_ONE, SEEDS_RUNS } by; /* written as "1..9", as "7", or as --runs 9 */
 };
-/* Those given, else the scenario's sweep.seeds, else 1..1000 or what its objectives need. */
+/* Returns the seeds from the flag, or else the scenario's sweep.seeds, or else 1..1000 or as many
+ * as its objectives need. */
 struct seeds_flag range_of(const struct seeds_flag *flag, const struct scenario *scenario);
 
-/* --set PATH=VALUE and --backend FILE, as often as wanted; `settings` points to `items`. */
+/* struct settings_flag collects repeatable flags that change the scenario, such as --set and
+ * --backend. Its `settings` points to its `items`. */
 enum { SETTINGS_MAX = 64, BACKENDS_MAX = 8, BACKEND_SIZE = 512 };
 struct settings_flag {
     struct settings settings;
     const char *items[SETTINGS_MAX];
-    char backends[BACKENDS_MAX][BACKEND_SIZE]; /* those items that are --backend or --elector */
+    char backends[BACKENDS_MAX][BACKEND_SIZE]; /* text of the --backend and --elector items */
     uint32_t backend_count;
-    char objectives[OBJECTIVES_MAX][160]; /* those items that are --objective */
+    char objectives[OBJECTIVES_MAX][160]; /* text of the --objective items */
     uint32_t objective_count;
-    uint64_t max_events; /* 0: not given */
+    uint64_t max_events; /* 0 if --max-events was not given */
     char max_events_item[32];
-    char accept_item[1024];   /* of all --accept; empty: not given */
-    char deployed_item[4096]; /* of --settings; empty: not given */
+    char accept_item[1024];   /* one item for all --accept flags, or empty */
+    char deployed_item[4096]; /* the item for --settings, or empty */
 };
 
-/* `at` is the offset of the field that the row's reader fills. */
+/* In the macros below, `at` is the offset of the field that the flag's parser fills. */
 #define FLAG_ROW(...)                                                                              \
     {                                                                                              \
         __VA_ARGS__                                                                                \
@@ -82,7 +84,7 @@ struct settings_flag {
              "(1s..4s:500ms) or a factor (1ms..64ms:x2). Repeat the flag to try all combinations", \
              take_matrix, at, REPEAT_ADDS)
 
-/* These change the scenario: `at` is the offset of a struct settings_flag. */
+/* These flags change the scenario. `at` is the offset of a struct settings_flag. */
 #define FLAG_SET(at)                                                                               \
     FLAG_ROW("set", "PATH=VALUE",                                                                  \
              "change a key of the scenario, such as cluster.raft.pre_vote=true", take_setting, at, \
@@ -120,14 +122,14 @@ struct settings_flag {
              "stop each run after its failover; much faster, but availability is not measured",    \
              take_until_failover, at, REPEAT_REPLACES)
 
-/* For every command that simulates a scenario, */
+/* Every command that simulates a scenario has these flags. */
 #define FLAGS_SCENARIO(at)                                                                         \
     FLAG_SET(at), FLAG_SETTINGS(at), FLAG_OBJECTIVE(at), FLAG_BACKEND(at), FLAG_ELECTOR(at),       \
         FLAG_MAX_EVENTS(at)
-/* and for those that also list the accepted rules that were violated. */
+/* Commands that list the violations of accepted rules also have these flags. */
 #define FLAGS_VERDICT(at) FLAG_STRICT(at), FLAG_ACCEPT(at)
 
-/* Exit statuses that mean the same in several commands. */
+/* These exit statuses mean the same in several commands. */
 #define EXIT_ROW(status, meaning)                                                                  \
     {                                                                                              \
         status, meaning                                                                            \
@@ -140,47 +142,52 @@ struct settings_flag {
 #define EXIT_BUG EXIT_ROW(70, "raftsim failed with an internal error")
 #define EXIT_OUTPUT EXIT_ROW(74, "the output could not be written")
 
-/* A command about one scenario, its first operand. */
+/* Describes a command that works on one scenario, which is its first operand. */
 struct scenario_command {
     const struct usage *usage;
-    void *flags;                     /* what flags_read fills, */
-    const struct settings *settings; /* and the changes in it */
+    void *flags;                     /* the struct that flags_read fills */
+    const struct settings *settings; /* the scenario changes inside `flags` */
     int (*work)(const char *program, const struct scenario *scenario, const void *flags);
 };
-/* Reads the flags and the scenario, checks what it expects, and works: the exit status. What is
- * wrong was printed on stderr. */
+/* Reads the flags and the scenario, validates them, and calls command->work. Prints errors to
+ * stderr, and returns the exit status. */
 int scenario_command(const struct scenario_command *command, int argc, char **argv);
 /* Prints all errors in the scenario to stderr; if it has none, prints `error`. */
 void print_errors(const struct scenario *scenario, const struct error *error);
 
-bool take_switch(void *field, const char *argument, struct error *error);       /* bool */
-bool take_sweep_format(void *field, const char *argument, struct error *error); /* its enum */
-bool take_colour(void *field, const char *argument, struct error *error); /* enum colour_mode */
-bool take_json(void *field, const char *argument, struct error *error);   /* bool: text or json */
-bool take_seed(void *field, const char *argument, struct error *error);   /* struct seed_flag */
-bool take_seeds(void *field, const char *argument, struct error *error);  /* struct seeds_flag */
-bool take_runs(void *field, const char *argument, struct error *error);   /* struct seeds_flag */
+bool take_switch(void *field, const char *argument, struct error *error); /* sets a bool */
+/* sets an enum sweep_format */
+bool take_sweep_format(void *field, const char *argument, struct error *error);
+/* sets an enum colour_mode */
+bool take_colour(void *field, const char *argument, struct error *error);
+/* sets a bool: true for json */
+bool take_json(void *field, const char *argument, struct error *error);
+/* sets a struct seed_flag */
+bool take_seed(void *field, const char *argument, struct error *error);
+/* sets a struct seeds_flag */
+bool take_seeds(void *field, const char *argument, struct error *error);
+/* sets a struct seeds_flag */
+bool take_runs(void *field, const char *argument, struct error *error);
 bool take_count(void *field, const char *argument,
-                struct error *error); /* uint64_t, 1 .. 2^53 - 1 */
-bool take_duration(void *field, const char *argument, struct error *error);  /* uint64_t ns, > 0 */
-bool take_tolerance(void *field, const char *argument, struct error *error); /* double: "5%" */
+                /* Parses a whole number from 1 to 2^53 - 1 into a uint64_t. */
+                struct error *error);
+/* Parses a positive duration into a uint64_t of nanoseconds. */
+bool take_duration(void *field, const char *argument, struct error *error);
+/* Parses a percentage such as "5%" into a double (0.05). */
+bool take_tolerance(void *field, const char *argument, struct error *error);
 bool take_metrics(void *field, const char *argument,
-                  struct error *error);                                   /* struct settings_flag */
-bool take_matrix(void *field, const char *argument, struct error *error); /* struct settings_flag */
-bool take_setting(void *field, const char *argument,
-                  struct error *error); /* struct settings_flag */
-bool take_max_events(void *field, const char *argument,
-                     struct error *error); /* struct settings_flag */
-bool take_settings_file(void *field, const char *argument,
-                        struct error *error);                             /* struct settings_flag */
-bool take_strict(void *field, const char *argument, struct error *error); /* struct settings_flag */
+                  /* For this and all the parsers below, `field` is a struct settings_flag. */
+                  struct error *error);
+bool take_matrix(void *field, const char *argument, struct error *error);
+bool take_setting(void *field, const char *argument, struct error *error);
+bool take_max_events(void *field, const char *argument, struct error *error);
+bool take_settings_file(void *field, const char *argument, struct error *error);
+bool take_strict(void *field, const char *argument, struct error *error);
 bool take_objective(void *field, const char *argument, struct error *error);
 bool take_accept(void *field, const char *argument, struct error *error);
-bool take_until_failover(void *field, const char *argument,
-                         struct error *error); /* struct settings_flag */
-bool take_elector(void *field, const char *argument,
-                  struct error *error); /* struct settings_flag */
+bool take_until_failover(void *field, const char *argument, struct error *error);
+bool take_elector(void *field, const char *argument, struct error *error);
 bool take_backend(void *field, const char *argument,
-                  struct error *error); /* struct settings_flag; loads the library */
+                  struct error *error); /* also loads the library */
 
 #endif

@@ -77,18 +77,19 @@ static const struct usage usage = {
     .most = 1000,
 };
 
-/* The scenario that was written, and what to do with it. */
-static void print_scenario(const char *program, const char *path, const char *told)
+/* Prints a summary of the scenario that was written, and the command that explains it. */
+static void print_scenario(const char *program, const char *path, const char *summary)
 {
     struct doc doc = doc_terminal();
-    text_add(doc_paragraph(&doc, "\nscenario", 11), "%s", told);
+    text_add(doc_paragraph(&doc, "\nscenario", 11), "%s", summary);
     struct text *command = doc_command(&doc, "explain", 11);
     text_add(command, "%s explain ", program);
     text_shell(command, path);
     doc_write(&doc, stdout);
 }
 
-/* The whole path if `folder` is NULL or does not hold the file. */
+/* Returns the path relative to `folder`, or the whole path if `folder` is NULL or does not contain
+ * it. */
 static const char *path_within(const char *path, const char *folder)
 {
     if (!folder || !starts_with(path, folder))
@@ -97,7 +98,8 @@ static const char *path_within(const char *path, const char *folder)
     return path + strspn(path, "/");
 }
 
-/* What was left out. With JSON it goes to standard error. Paths are shown relative to `folder`. */
+/* Prints the files and lines that were skipped, with paths relative to `folder`. With JSON output,
+ * `out` is standard error. */
 static void print_skipped(const struct logs *logs, const char *folder, FILE *out)
 {
     enum { NAMED_MAX = 10 };
@@ -126,7 +128,7 @@ static void print_skipped(const struct logs *logs, const char *folder, FILE *out
     doc_write(&doc, out);
 }
 
-static void print_page(const char *path)
+static void print_page_path(const char *path)
 {
     struct text text = {0};
     text_escape(&text, path);
@@ -158,8 +160,8 @@ static bool write_page(const struct incident *incident, const char *path, char *
     return written;
 }
 
-/* Does any line tell of the time that was asked for? */
-static bool has_lines(const struct incident *incident)
+/* Returns true if no time window was given, or if a logged event falls within it. */
+static bool has_events_in_window(const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
     for (size_t i = 0; i < logs->count; i++)
@@ -169,7 +171,7 @@ static bool has_lines(const struct incident *incident)
     return !logs->since.grain_ns && !logs->until.grain_ns;
 }
 
-static bool refuse_window(const struct logs *logs, struct error *error)
+static bool refuse_empty_window(const struct logs *logs, struct error *error)
 {
     struct text window = {0};
     window_text(logs, &window);
@@ -182,7 +184,7 @@ static bool refuse_window(const struct logs *logs, struct error *error)
 static int explain_logs(const struct diagnose_flags *given, char **argv, struct logs *logs)
 {
     struct incident incident;
-    struct text scenario = {0}, told = {0};
+    struct text scenario = {0}, summary = {0};
     struct error error;
     logs_order(logs);
     incident_open(&incident, logs);
@@ -191,8 +193,8 @@ static int explain_logs(const struct diagnose_flags *given, char **argv, struct 
     diagnose_advise(&incident, (uint32_t)min_u64(given->advice_seeds, UINT32_MAX));
     int status =
         verdict_status(diagnosis_is_inconclusive(&incident) ? VERDICT_UNDECIDED : VERDICT_PASS);
-    bool refused = !has_lines(&incident) && !refuse_window(logs, &error);
-    refused = refused || (given->scenario && !replay_text(&incident, &scenario, &told, &error));
+    bool refused = !has_events_in_window(&incident) && !refuse_empty_window(logs, &error);
+    refused = refused || (given->scenario && !replay_text(&incident, &scenario, &summary, &error));
     if (refused || (given->scenario && !write_scenario(given->scenario, &scenario, &error)) ||
         (given->page && !write_page(&incident, given->page, argv, &error))) {
         fprintf(stderr, "raftsim diagnose: %s\n", error.text);
@@ -203,18 +205,19 @@ static int explain_logs(const struct diagnose_flags *given, char **argv, struct 
         (given->json ? diagnose_json : diagnose_page)(&diagnosis);
         print_skipped(logs, given->folder, given->json ? stderr : stdout);
         if (given->scenario && !given->json)
-            print_scenario(argv[0], given->scenario, text_of(&told));
+            print_scenario(argv[0], given->scenario, text_of(&summary));
         if (given->page && !given->json)
-            print_page(given->page);
+            print_page_path(given->page);
     }
     text_close(&scenario);
-    text_close(&told);
+    text_close(&summary);
     incident_close(&incident);
     return status;
 }
 
-/* In `diagnose --out *.log` the first log is the flag's argument. It must not be overwritten. */
-static bool check_output(const char *path, struct error *error)
+/* Refuses to overwrite a log. In `diagnose --out *.log`, the shell makes the first log the flag's
+ * argument. */
+static bool check_output_is_not_log(const char *path, struct error *error)
 {
     struct stat file;
     if (!path || stat(path, &file) != 0 || !S_ISREG(file.st_mode))
@@ -242,7 +245,8 @@ static int command(int argc, char **argv)
     if (end != FLAGS_GO)
         return flags_status(end);
     struct error error;
-    if (!check_output(given.page, &error) || !check_output(given.scenario, &error) ||
+    if (!check_output_is_not_log(given.page, &error) ||
+        !check_output_is_not_log(given.scenario, &error) ||
         (given.scenario && !check_scenario_output(given.scenario, is_replay, &error))) {
         fprintf(stderr, "raftsim diagnose: %s\n", error.text);
         return STATUS_USAGE;

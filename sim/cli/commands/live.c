@@ -17,7 +17,7 @@
 #include "sim/show/output.h"
 #include "sim/show/output_name.h"
 
-enum { RUNS_MAX = 100000, JOBS_MAX = 256, JOBS_A_PROCESSOR = 8 };
+enum { RUNS_MAX = 100000, JOBS_MAX = 256, JOBS_PER_CPU = 8 };
 
 struct live_flags {
     struct seed_flag seed;
@@ -84,32 +84,32 @@ static const struct usage usage = {
     .most = 1,
 };
 
-/* A scenario made ready for real processes. */
+/* Holds a scenario that has been adapted to run on real processes. */
 struct prepared {
     const struct live_flags *given;
     const char *program;
     struct server server;
     struct live_plan plan;
-    struct text added;        /* see live_changes */
-    const char **items;       /* the user's changes, then those */
-    struct settings settings; /* of all items */
+    struct text added;        /* the changes that live_changes adds */
+    const char **items;       /* the user's changes, then those in `added` */
+    struct settings settings; /* refers to all of `items` */
     struct scenario scenario;
 };
 
-static int complain(const char *lines, int status)
+static int print_failure(const char *lines, int status)
 {
     fprintf(stderr, "raftsim live: %s%s", lines, strchr(lines, '\n') ? "" : "\n");
     return status;
 }
 
-static int status_of(enum live_end end, const struct text *trouble)
+static int report_early_end(enum live_end end, const struct text *trouble)
 {
     if (end == LIVE_INTERRUPTED)
-        return complain("interrupted",
-                        STATUS_SIGNAL + (interrupt_signal() ? interrupt_signal() : SIGINT));
-    return complain(text_of(trouble), end == LIVE_FAILED     ? STATUS_USAGE
-                                      : end == LIVE_NOT_KEPT ? STATUS_OUTPUT
-                                                             : STATUS_OWN_FAULT);
+        return print_failure("interrupted",
+                             STATUS_SIGNAL + (interrupt_signal() ? interrupt_signal() : SIGINT));
+    return print_failure(text_of(trouble), end == LIVE_FAILED     ? STATUS_USAGE
+                                           : end == LIVE_NOT_KEPT ? STATUS_OUTPUT
+                                                                  : STATUS_OWN_FAULT);
 }
 
 static void add_flag(struct text *text, const char *name, const char *value)
@@ -120,7 +120,7 @@ static void add_flag(struct text *text, const char *name, const char *value)
     text_shell(text, value);
 }
 
-static int check_kept_run(const struct prepared *prepared, const char *path)
+static int check_keep_folder(const struct prepared *prepared, const char *path)
 {
     struct out_folder folder = {.path = path};
     keep_declare_files(&folder, &prepared->scenario);
@@ -130,7 +130,7 @@ static int check_kept_run(const struct prepared *prepared, const char *path)
 }
 
 /* With --runs, each run is kept in a subfolder: seed-N, or seed-N-repeat-K. */
-static int check_kept_runs(const struct prepared *prepared, const struct live_study *study)
+static int check_keep_subfolders(const struct prepared *prepared, const struct live_study *study)
 {
     struct paths existing = {0};
     int status = STATUS_HELD;
@@ -143,7 +143,7 @@ static int check_kept_runs(const struct prepared *prepared, const struct live_st
         char *rest;
         uint64_t seed = strtoull(name + strlen("seed-"), &rest, 10);
         if (seed - study->first_seed < study->runs && (!*rest || starts_with(rest, "-repeat-")))
-            status = check_kept_run(prepared, existing.items[i]);
+            status = check_keep_folder(prepared, existing.items[i]);
     }
     paths_close(&existing);
     return status;
@@ -152,7 +152,7 @@ static int check_kept_runs(const struct prepared *prepared, const struct live_st
 static int run_once(const struct prepared *prepared)
 {
     const struct live_flags *given = prepared->given;
-    int status = check_kept_run(prepared, given->keep.path);
+    int status = check_keep_folder(prepared, given->keep.path);
     if (status != STATUS_HELD)
         return status;
     struct text replay_flags = {0};
@@ -181,7 +181,7 @@ static int run_once(const struct prepared *prepared)
     if (end == LIVE_RAN)
         (given->json ? &output_json : &output_page)->write(&report, stdout);
     status = end == LIVE_RAN ? verdict_status(run_verdict_alone(trial.run))
-                             : status_of(end, &trial.trouble);
+                             : report_early_end(end, &trial.trouble);
     live_trial_close(&trial);
     text_close(&replay_flags);
     return status;
@@ -193,7 +193,7 @@ static bool draw_study(const struct drawing_wanted *chart, const struct live_fla
     struct text path = {0};
     bool drawn = draw_wanted(chart);
     text_add(&path, "%s/%s.png", chart->folder->path, chart->name);
-    if (access(text_of(&path), F_OK) != 0) { /* gnuplot may lack cairo */
+    if (access(text_of(&path), F_OK) != 0) { /* no PNG if gnuplot lacks cairo, so use the SVG */
         path.count -= strlen("png");
         text_add(&path, "svg");
     }
@@ -219,7 +219,8 @@ static int show_study(struct live_study *study, const struct live_flags *given,
     return status_with_files(agreement_status(study->agreement), ok);
 }
 
-/* Runs that were done before Ctrl-C or a failure are still shown. */
+/* Runs all seeds and shows the results, including those that finished before Ctrl-C or a
+ * failure. */
 static int run_study(struct live_study *study, const struct live_flags *given,
                      const struct drawing_wanted *chart)
 {
@@ -228,7 +229,7 @@ static int run_study(struct live_study *study, const struct live_flags *given,
     int status = study->done > 0 ? show_study(study, given, chart) : STATUS_HELD;
     fflush(stdout);
     if (end != LIVE_RAN)
-        status = status_of(end, &study->trouble);
+        status = report_early_end(end, &study->trouble);
     live_study_close(study);
     return status;
 }
@@ -236,7 +237,7 @@ static int run_study(struct live_study *study, const struct live_flags *given,
 static int run_many(const struct prepared *prepared)
 {
     const struct live_flags *given = prepared->given;
-    uint64_t jobs = given->jobs ? given->jobs : (uint64_t)JOBS_A_PROCESSOR * system_processors();
+    uint64_t jobs = given->jobs ? given->jobs : (uint64_t)JOBS_PER_CPU * system_processors();
     struct live_study study = {.plan = prepared->plan,
                                .scenario = &prepared->scenario,
                                .first_seed = given->seed.given ? given->seed.seed : 1,
@@ -251,7 +252,7 @@ static int run_many(const struct prepared *prepared)
     text_add(&name, "-live-%s", study.plan.server->system->name);
     const struct drawing_wanted chart = {"live", &folder, text_of(&name), &study, live_study_draw};
     draw_file_names(&folder.declared, "%s", chart.name);
-    int status = check_kept_runs(prepared, &study);
+    int status = check_keep_subfolders(prepared, &study);
     if (status == STATUS_HELD)
         status = check_output_folder(&folder, &given->out);
     if (status == STATUS_HELD)
@@ -272,7 +273,8 @@ static bool check_flags(const struct live_flags *given, struct error *error)
     return true;
 }
 
-static bool prepare(struct prepared *prepared, const struct scenario *scenario, struct error *error)
+static bool prepare_scenario(struct prepared *prepared, const struct scenario *scenario,
+                             struct error *error)
 {
     const struct settings *own = &prepared->given->settings.settings;
     uint32_t count = own->count + live_changes(&prepared->plan, scenario, &prepared->added);
@@ -287,7 +289,7 @@ static bool prepare(struct prepared *prepared, const struct scenario *scenario, 
     return variant_read(&prepared->scenario, scenario->file, NULL, &prepared->settings, error);
 }
 
-static int work(const char *program, const struct scenario *scenario, const void *context)
+static int run_live(const char *program, const struct scenario *scenario, const void *context)
 {
     const struct live_flags *given = context;
     struct prepared prepared = {.given = given,
@@ -298,10 +300,10 @@ static int work(const char *program, const struct scenario *scenario, const void
     int status = STATUS_USAGE;
     if (!lab_is_supported(&error) || !check_flags(given, &error) ||
         !server_find(&prepared.server, given->server ? given->server : system_builtin.name, &error))
-        return complain(error.text, STATUS_USAGE);
+        return print_failure(error.text, STATUS_USAGE);
     if (!live_accepts(&prepared.plan, scenario->file, &given->settings.settings, &refusal))
         fprintf(stderr, "%s\n", text_of(&refusal));
-    else if (prepare(&prepared, scenario, &error))
+    else if (prepare_scenario(&prepared, scenario, &error))
         status = given->runs ? run_many(&prepared) : run_once(&prepared);
     else
         fprintf(stderr, "%s\n", error.text);
@@ -315,7 +317,7 @@ static int work(const char *program, const struct scenario *scenario, const void
 static int command(int argc, char **argv)
 {
     struct live_flags given = {.seed = {0}};
-    const struct scenario_command about = {&usage, &given, &given.settings.settings, work};
+    const struct scenario_command about = {&usage, &given, &given.settings.settings, run_live};
     return scenario_command(&about, argc, argv);
 }
 
