@@ -12,7 +12,7 @@ struct unit_row {
     uint64_t bits;
 };
 
-/* Small letters as tc(8) has them. */
+/* Lower-case "m" and "g" mean mega and giga, as in tc(8). */
 static const struct unit_row prefixes[] = {
     {"Ki", 1 << 10}, {"Mi", 1 << 20},       {"Gi", 1 << 30}, {"k", 1000},           {"K", 1000},
     {"M", MILLION},  {"G", 1000 * MILLION}, {"m", MILLION},  {"g", 1000 * MILLION}, {"", 1},
@@ -21,8 +21,9 @@ static const struct unit_row sizes[] = {{"B", 8}, {NULL, 0}};
 static const struct unit_row rates[] = {
     {"bit/s", 1}, {"bit", 1}, {"bps", 1}, {"B/s", 8}, {NULL, 0}};
 
-/* 0: no number with one of these units, or too large. */
-static uint64_t bits_of(const char *text, const struct unit_row *units)
+/* Parses a number with a prefix and one of `units` into bits. Returns 0 if it is invalid or too
+ * large. */
+static uint64_t parse_bits(const char *text, const struct unit_row *units)
 {
     const char *rest = NULL;
     struct decimal number;
@@ -43,12 +44,12 @@ static uint64_t bits_of(const char *text, const struct unit_row *units)
 
 uint64_t size_bits(const char *text)
 {
-    return bits_of(text, sizes);
+    return parse_bits(text, sizes);
 }
 
 uint64_t bandwidth_bits(const char *text)
 {
-    return bits_of(text, rates);
+    return parse_bits(text, rates);
 }
 
 bool bind_size(struct reader *reader, const cJSON *value, void *member)

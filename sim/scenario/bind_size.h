@@ -1,10 +1,11 @@
-/* Sizes and bandwidths as text. bind.h binds them to keys. */
+/* Parses sizes and bandwidths. bind.h declares the functions that read them from scenario keys. */
 #ifndef SIM_SCENARIO_BIND_SIZE_H
 #define SIM_SCENARIO_BIND_SIZE_H
 
 #include "sim/base/base.h"
 
-/* The bits of "64KiB", or the bits per second of "100Mbit/s". 0: the text is no such value. */
+/* These return the bits in a size such as "64KiB", or the bits per second in a bandwidth such as
+ * "100Mbit/s". They return 0 for invalid text. */
 uint64_t size_bits(const char *text);
 uint64_t bandwidth_bits(const char *text);
 

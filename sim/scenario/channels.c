@@ -1,4 +1,4 @@
-/* The part "network.connections", and the channels that follow from it and from the preset. */
+/* Reads "network.connections", and builds the scenario's channels from it and from the preset. */
 #include "sim/scenario/read.h"
 
 struct given {
@@ -79,7 +79,8 @@ static struct channel_rule with_settings(const struct scenario *scenario, struct
     rule.timeout_ns = given->timeout_ns ? given->timeout_ns : rule.timeout_ns;
     rule.keepalive_ns = min_u64(rule.keepalive_ns, rule.timeout_ns / 3);
     rule.retry_max_ns += rule.retry_max_percent * percent_ns;
-    rule.beat_ns = node->backend.build ? 0 : rule.beat_percent * percent_ns; /* a library's job */
+    /* A user's library sends its own heartbeats. */
+    rule.beat_ns = node->backend.build ? 0 : rule.beat_percent * percent_ns;
     if (node->host.retry_max_ns && rule.mode != CHANNEL_STREAM &&
         rule.requests & (RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(HEARTBEAT))) {
         rule.retry_min_ns = node->host.retry_min_ns;
@@ -107,7 +108,8 @@ uint64_t append_entries_max(const struct scenario *scenario)
                                : style->append_entries;
 }
 
-/* Where commands have a size, an append without a limit could take longer than any timeout. */
+/* Sets a default limit on entries per append. If commands have a size, an unlimited append could
+ * take longer than any timeout. */
 static void limit_appends(struct scenario *scenario)
 {
     uint64_t entries = append_entries_max(scenario);
@@ -116,7 +118,8 @@ static void limit_appends(struct scenario *scenario)
             scenario->nodes[id].options.entries_max = entries;
 }
 
-/* KRaft's followers ask for a snapshot, so its two kinds travel as a fetch and its reply do. */
+/* KRaft's followers fetch snapshots, so SNAPSHOT_REPLY travels like a fetch, and SNAPSHOT like a
+ * fetch's reply. */
 static uint64_t with_fetched_snapshots(uint64_t kinds)
 {
     kinds &= ~(RAFT_MSG_BIT(SNAPSHOT) | RAFT_MSG_BIT(SNAPSHOT_REPLY));
@@ -127,7 +130,8 @@ static uint64_t with_fetched_snapshots(uint64_t kinds)
 void connections_complete(struct scenario *scenario)
 {
     struct connections *connections = &scenario->connections;
-    /* A preset's system may use several connections to a peer, with no order between them. */
+    /* If the scenario requires TCP, default to the plain style: a preset's system may use several
+     * connections to a peer, with no order between them. */
     if (!connections->style)
         connections->style = connection_style_of(scenario->needs_tcp ? NULL : scenario->preset);
     for (size_t i = 0; i < COMMON_CHANNELS; i++) {

@@ -14,13 +14,14 @@
 
 enum { FILE_MAX = 1 << 20 };
 
-/* A setting of brokers that raftsim simulates. Of two rows with one key the later wins. */
+/* Describes a broker setting that raftsim simulates. If two rows have the same key, the later one
+ * wins. */
 static const struct broker_setting {
     const char *systems, *name;
-    const char *part, *key; /* where it goes in the scenario */
-    /* VALUE_NEVER: a switch that makes the time 0 when it is off. */
+    const char *part, *key; /* the scenario's section and key that receive the value */
+    /* VALUE_NEVER is a switch that sets the time to 0 when it is off. */
     enum { VALUE_MS, VALUE_SECONDS, VALUE_COUNT, VALUE_SWITCH, VALUE_IS_ONE, VALUE_NEVER } kind;
-    bool of_topic_only; /* only a topic's configuration has it */
+    bool of_topic_only; /* valid only in a topic's configuration */
     bool of_offsets;    /* applies only to the offsets topic */
 } broker_settings[] = {
 #define BROKER_SETTING(whose, ...) {.systems = whose, .name = __VA_ARGS__},
@@ -33,20 +34,20 @@ static const struct shape_key shape_keys[] = {
 #include "sim/scenario/systems/systems.def"
 };
 
-/* What a wanted name stands for. */
+/* Identifies the table row of a name that is searched for in the file. */
 struct row {
-    const char *name;                    /* as its table has it */
-    const struct broker_setting *broker; /* NULL: it is a SETTING, */
-    size_t position;                     /* at this position */
+    const char *name;                    /* spelled as in the table */
+    const struct broker_setting *broker; /* the BROKER_SETTING row, or NULL for a SETTING row */
+    size_t position;                     /* index of the SETTING row */
 };
 
-/* The value that the file gives to a row. */
+/* Holds the value that the file gives to a row. */
 struct hit {
-    const struct found_setting *finding; /* the first; NULL: there is none */
+    const struct found_setting *finding; /* the first occurrence, or NULL */
     double number;
 };
 
-/* A topic of the scenario, and what the file sets for it alone. */
+/* Holds a topic of the scenario, and the file's settings for that topic only. */
 struct topic {
     cJSON *object;
     const char *name;
@@ -55,9 +56,9 @@ struct topic {
 
 struct deployment {
     struct json *json;
-    cJSON *raft, *settings; /* the options, and the file's name among them */
+    cJSON *raft, *settings; /* cluster.raft and cluster.raft.settings */
     size_t first_mark;      /* values with this mark or a later one come from the file */
-    struct json_mark mark;  /* of new values: the place of "settings", or a --set */
+    struct json_mark mark;  /* source position for new values: the "settings" key or a --set */
     struct lookup lookup;
     struct wanted wanted[WANTED_MAX];
     const struct shape_key *shape_keys[countof(shape_keys)];
@@ -67,15 +68,15 @@ struct deployment {
     struct system_value values[SYSTEM_SETTINGS_MAX];
     struct topic *topics;
     size_t topic_count;
-    cJSON *offsets;         /* the offsets topic; NULL: there is no consumer */
+    cJSON *offsets;         /* the offsets topic, or NULL if there is no consumer */
     struct text overridden; /* keys of the scenario that win over the file */
 };
 
-/* ---- what is looked for ---- */
+/* ---- names to search for ---- */
 
-/* Rows such as Kubespray's etcd_election_timeout and etcd's election-timeout are one wanted name,
- * spelled as the program does. */
-static void want(struct deployment *deployment, struct wanted wanted, struct row row)
+/* Adds a name to search for. Equivalent rows, such as Kubespray's etcd_election_timeout and etcd's
+ * election-timeout, share one entry with the program's own spelling. */
+static void add_wanted_name(struct deployment *deployment, struct wanted wanted, struct row row)
 {
     struct lookup *lookup = &deployment->lookup;
     const char *prefixes = lookup->program ? lookup->program->variables : NULL;
@@ -92,22 +93,22 @@ static void want(struct deployment *deployment, struct wanted wanted, struct row
     deployment->rows[lookup->wanted_count++] = row;
 }
 
-/* Without the dashes of a flag, and without "--etcd-arg=". */
+/* Returns the name without a flag's leading dashes or a prefix such as "--etcd-arg=". */
 static const char *plain_name(const char *name)
 {
     const char *argument = strchr(name, '=');
     return argument ? argument + 1 : name + strspn(name, "-");
 }
 
-/* A caller that chooses the shape itself uses the offsets topic's factor, even without a consumer.
- */
-static bool has_use(const struct deployment *deployment, const struct broker_setting *setting)
+/* Settings of the offsets topic matter only with a consumer. The exception is its replication
+ * factor, which a caller that chooses the shape itself always needs. */
+static bool is_relevant(const struct deployment *deployment, const struct broker_setting *setting)
 {
     return !setting->of_offsets || deployment->offsets ||
            (deployment->only_values && strcmp(setting->key, "replication_factor") == 0);
 }
 
-static void want_settings(struct deployment *deployment)
+static void list_wanted_names(struct deployment *deployment)
 {
     struct lookup *lookup = &deployment->lookup;
     lookup->wanted = deployment->wanted;
@@ -121,10 +122,10 @@ static void want_settings(struct deployment *deployment)
         const char *name = system_setting_at(lookup->preset, i);
         if (!name)
             continue;
-        want(deployment,
-             (struct wanted){plain_name(name), system_setting_is_switch(i), setting_at(i)->section,
-                             setting_at(i)->key},
-             (struct row){.name = name, .position = i});
+        add_wanted_name(deployment,
+                        (struct wanted){plain_name(name), system_setting_is_switch(i),
+                                        setting_at(i)->section, setting_at(i)->key},
+                        (struct row){.name = name, .position = i});
     }
     cJSON *topics = json_member(deployment->json->root, "topics");
     if (!topics)
@@ -132,9 +133,10 @@ static void want_settings(struct deployment *deployment)
     deployment->offsets = offsets_topic_add(deployment->json);
     for (size_t i = 0; i < countof(broker_settings); i++)
         if (preset_has_row(broker_settings[i].systems, lookup->preset, INHERITS_SETTINGS) &&
-            has_use(deployment, &broker_settings[i]))
-            want(deployment, (struct wanted){.name = broker_settings[i].name},
-                 (struct row){.name = broker_settings[i].name, .broker = &broker_settings[i]});
+            is_relevant(deployment, &broker_settings[i]))
+            add_wanted_name(
+                deployment, (struct wanted){.name = broker_settings[i].name},
+                (struct row){.name = broker_settings[i].name, .broker = &broker_settings[i]});
     /* Topics of a wrong type are refused when the scenario is read. */
     deployment->topics = allocate((size_t)cJSON_GetArraySize(topics) + 1, sizeof(struct topic));
     for (cJSON *topic = cJSON_IsArray(topics) ? topics->child : NULL; topic; topic = topic->next)
@@ -148,7 +150,7 @@ static void want_settings(struct deployment *deployment)
 static bool broker_value_parse(const struct broker_setting *setting, const char *text,
                                double *number)
 {
-    enum { DIGITS_MAX = 19 }; /* of Java's long */
+    enum { DIGITS_MAX = 19 }; /* digits of the largest Java long */
     if (setting->kind == VALUE_SWITCH || setting->kind == VALUE_NEVER) {
         *number = is_one_of("true", text);
         return is_one_of("true false", text);
@@ -157,8 +159,9 @@ static bool broker_value_parse(const struct broker_setting *setting, const char 
     return !text[strspn(text, "0123456789")] && strlen(text) <= DIGITS_MAX && *number >= 1;
 }
 
-/* Where a finding belongs; NULL: nowhere, and the lookup has the reason. */
-static struct hit *hit_of(struct deployment *deployment, const struct found_setting *finding)
+/* Returns the slot for a setting found in the file. If there is none, records why it is unused and
+ * returns NULL. */
+static struct hit *find_hit_slot(struct deployment *deployment, const struct found_setting *finding)
 {
     const struct row *row = &deployment->rows[finding->setting];
     if (!finding->topic && !(row->broker && row->broker->of_topic_only))
@@ -179,12 +182,12 @@ static struct hit *hit_of(struct deployment *deployment, const struct found_sett
     return NULL;
 }
 
-static bool take(struct deployment *deployment, const struct found_setting *finding,
-                 struct error *error)
+static bool store_found_value(struct deployment *deployment, const struct found_setting *finding,
+                              struct error *error)
 {
     const struct row *row = &deployment->rows[finding->setting];
     const char *file = deployment->lookup.file;
-    struct hit *hit = hit_of(deployment, finding);
+    struct hit *hit = find_hit_slot(deployment, finding);
     struct system_value value = {0};
     if (!hit)
         return true;
@@ -205,9 +208,10 @@ static bool take(struct deployment *deployment, const struct found_setting *find
     return true;
 }
 
-/* False: the system would not start. */
-static bool set_up(const struct deployment *deployment, struct system_setup *setup,
-                   struct error *error)
+/* Computes the options from the file's values. Returns false if the system would not start with
+ * them. */
+static bool compute_options(const struct deployment *deployment, struct system_setup *setup,
+                            struct error *error)
 {
     const struct lookup *lookup = &deployment->lookup;
     struct error why;
@@ -228,9 +232,9 @@ static bool is_from_flag(const struct deployment *deployment, const cJSON *value
     return deployment->json->marks[value->valueint].setting != 0;
 }
 
-/* Sets a key, from the place of "settings". The scenario's own value wins over a file that the
- * scenario names. A file that the command line names wins over the scenario: else a change of that
- * file would pass any comparison. */
+/* Sets a key, giving it the source position of "settings". The scenario's own value overrides a
+ * file that the scenario names. But a file from the command line overrides the scenario; otherwise
+ * a comparison could miss a change to that file. */
 static void set_key(struct deployment *deployment, cJSON *object, const char *key,
                     const char *value)
 {
@@ -255,7 +259,7 @@ static void set_key(struct deployment *deployment, cJSON *object, const char *ke
     json_close(&text);
 }
 
-/* "snapshot.keep" goes into the object "snapshot", beside what the scenario has there. */
+/* Sets one Raft option. A dotted key such as "snapshot.keep" is merged into the nested object. */
 static void set_option(struct deployment *deployment, const struct option_text *option)
 {
     const char *dot = strchr(option->key, '.');
@@ -272,8 +276,8 @@ static void set_option(struct deployment *deployment, const struct option_text *
         set_key(deployment, object, dot ? dot + 1 : option->key, option->value.text);
 }
 
-static void set_of_broker(struct deployment *deployment, cJSON *object,
-                          const struct broker_setting *setting, double number)
+static void set_broker_key(struct deployment *deployment, cJSON *object,
+                           const struct broker_setting *setting, double number)
 {
     struct text value = {0};
     if (setting->kind == VALUE_MS || setting->kind == VALUE_SECONDS)
@@ -289,35 +293,36 @@ static void set_of_broker(struct deployment *deployment, cJSON *object,
     text_close(&value);
 }
 
-/* Into the elector, or into each topic. */
-static void set_of_all_brokers(struct deployment *deployment, const struct broker_setting *setting,
-                               double number)
+/* Applies a broker setting to the elector, or to each topic. */
+static void apply_broker_setting(struct deployment *deployment,
+                                 const struct broker_setting *setting, double number)
 {
     cJSON *root = deployment->json->root;
     if (!json_member(root, setting->part))
         set_key(deployment, root, setting->part, "{}");
-    set_of_broker(deployment, json_member(root, setting->part), setting, number);
+    set_broker_key(deployment, json_member(root, setting->part), setting, number);
     for (size_t t = 0; strcmp(setting->part, "topics") == 0 && t < deployment->topic_count; t++)
         if (!setting->of_offsets || deployment->topics[t].object == deployment->offsets)
-            set_of_broker(deployment, deployment->topics[t].object, setting, number);
+            set_broker_key(deployment, deployment->topics[t].object, setting, number);
 }
 
-/* What is set for single topics comes last, and wins. */
-static void add_of_brokers(struct deployment *deployment)
+/* Applies all broker settings. Per-topic settings come last, so that they override the rest. */
+static void apply_broker_settings(struct deployment *deployment)
 {
     for (size_t i = 0; i < deployment->lookup.wanted_count; i++)
         if (deployment->rows[i].broker && deployment->hits[i].finding)
-            set_of_all_brokers(deployment, deployment->rows[i].broker, deployment->hits[i].number);
+            apply_broker_setting(deployment, deployment->rows[i].broker,
+                                 deployment->hits[i].number);
     for (size_t t = 0; t < deployment->topic_count; t++)
         for (size_t i = 0; i < countof(broker_settings); i++)
             if (deployment->topics[t].hits[i].finding)
-                set_of_broker(deployment, deployment->topics[t].object, &broker_settings[i],
-                              deployment->topics[t].hits[i].number);
+                set_broker_key(deployment, deployment->topics[t].object, &broker_settings[i],
+                               deployment->topics[t].hits[i].number);
 }
 
 /* ---- what was read ---- */
 
-static void add_hit(const char *name, const struct found_setting *finding, struct text *text)
+static void describe_hit(const char *name, const struct found_setting *finding, struct text *text)
 {
     if (!finding)
         return;
@@ -330,15 +335,16 @@ static void add_hit(const char *name, const struct found_setting *finding, struc
     text_add(text, ")");
 }
 
-/* False: the file has no setting and is not marked so. */
-static bool add_hits(const struct deployment *deployment, struct text *text)
+/* Appends a summary of the settings found. Returns false if the file has none, and no comment
+ * saying that it uses the defaults. */
+static bool describe_hits(const struct deployment *deployment, struct text *text)
 {
     const struct lookup *lookup = &deployment->lookup;
     for (size_t i = 0; i < lookup->wanted_count; i++)
-        add_hit(deployment->rows[i].name, deployment->hits[i].finding, text);
+        describe_hit(deployment->rows[i].name, deployment->hits[i].finding, text);
     for (size_t t = 0; t < deployment->topic_count; t++)
         for (size_t i = 0; i < countof(broker_settings); i++)
-            add_hit(broker_settings[i].name, deployment->topics[t].hits[i].finding, text);
+            describe_hit(broker_settings[i].name, deployment->topics[t].hits[i].finding, text);
     if (!text->count && lookup->defaults_line)
         text_add(text, "the defaults of %s (line %u)", lookup->preset, lookup->defaults_line);
     for (size_t part = 0; part < SHAPE_PARTS && !text->count; part++)
@@ -354,43 +360,45 @@ static bool add_hits(const struct deployment *deployment, struct text *text)
     return false;
 }
 
-static bool read_file(struct deployment *deployment, struct deployed_file *found,
-                      struct error *error)
+static bool read_settings_file(struct deployment *deployment, struct deployed_file *found,
+                               struct error *error)
 {
     struct lookup *lookup = &deployment->lookup;
     struct system_setup setup;
-    struct text text = {0}, told = {0};
+    struct text text = {0}, summary = {0};
     bool any = false;
-    want_settings(deployment);
+    list_wanted_names(deployment);
     bool ok = saved_read(lookup->file, FILE_MAX, &text, error) &&
               lookup_run(lookup, text_of(&text), error);
     for (size_t i = 0; ok && i < lookup->found_count; i++)
-        ok = take(deployment, &lookup->found[i], error);
-    ok = ok && set_up(deployment, &setup, error);
+        ok = store_found_value(deployment, &lookup->found[i], error);
+    ok = ok && compute_options(deployment, &setup, error);
     if (ok) {
         for (uint32_t i = 0; i < setup.count; i++)
             set_option(deployment, &setup.texts[i]);
-        add_of_brokers(deployment);
+        apply_broker_settings(deployment);
         if (!deployment->only_values)
             deployed_shape_apply(deployment->json, deployment->mark, &lookup->shape);
-        any = add_hits(deployment, &told);
+        any = describe_hits(deployment, &summary);
         if (deployment->overridden.count)
-            text_add(&told, "; overridden by the scenario: %s", text_of(&deployment->overridden));
+            text_add(&summary, "; overridden by the scenario: %s",
+                     text_of(&deployment->overridden));
         if (lookup->unused_count)
-            text_add(&told, "; not used: %s", text_of(&lookup->unused));
+            text_add(&summary, "; not used: %s", text_of(&lookup->unused));
         for (size_t i = 0; !any && i < lookup->wanted_count; i++)
-            text_add(&told, "%s%s", i ? ", " : "; raftsim looks for ", deployment->rows[i].name);
-        /* A pull request may add the first setting to a file, or remove the last. */
+            text_add(&summary, "%s%s", i ? ", " : "; raftsim looks for ", deployment->rows[i].name);
+        /* A file from the command line may have no settings: a pull request can add the first or
+         * remove the last. */
         if (!any && !is_from_flag(deployment, deployment->settings))
-            ok = refuse(error, "%.200s: %s", lookup->file, text_of(&told));
+            ok = refuse(error, "%.200s: %s", lookup->file, text_of(&summary));
     }
     if (ok && found) {
         found->is_empty = !any;
         found->shape = lookup->shape;
         text_escape(&found->summary, lookup->file);
-        text_add(&found->summary, ": %s", text_of(&told));
+        text_add(&found->summary, ": %s", text_of(&summary));
     }
-    text_close(&told);
+    text_close(&summary);
     text_close(&text);
     return ok;
 }
@@ -434,7 +442,7 @@ bool deployed_read_values(struct json *json, struct system_value values[SYSTEM_S
                                       .first_mark = json->mark_count,
                                       .mark = json->marks[settings->valueint],
                                       .lookup = {.file = path, .preset = system->name}};
-    bool ok = read_file(deployment, found, error);
+    bool ok = read_settings_file(deployment, found, error);
     if (ok)
         cJSON_DeleteItemFromObjectCaseSensitive(raft, "settings");
     for (size_t i = 0; ok && values && i < system_setting_count(); i++)
@@ -456,7 +464,7 @@ bool deployed_read_shape(const char *preset, const char *file, struct cluster_sh
     struct text text = {0};
     *deployment = (struct deployment){
         .json = &json, .only_values = true, .lookup = {.file = file, .preset = preset}};
-    want_settings(deployment);
+    list_wanted_names(deployment);
     bool ok = saved_read(file, FILE_MAX, &text, error) &&
               lookup_run(&deployment->lookup, text_of(&text), error);
     *shape = deployment->lookup.shape;
@@ -473,9 +481,9 @@ bool deployed_read_shape(const char *preset, const char *file, struct cluster_sh
 struct named {
     const char *item, *value;
     char name[100];
-    bool bare;       /* without "cluster.raft." */
-    size_t position; /* of the preset's setting of that name; else system_setting_count() */
-    const struct broker_setting *broker; /* or the brokers' */
+    bool bare;       /* the name was written without "cluster.raft." */
+    size_t position; /* index of the preset's setting with this name, or system_setting_count() */
+    const struct broker_setting *broker; /* the broker setting with this name, or NULL */
 };
 
 static const char *preset_of(const struct json *json)
@@ -485,8 +493,9 @@ static const char *preset_of(const struct json *json)
     return name && preset_find(name) ? preset_find(name)->name : NULL;
 }
 
-/* A raft option wins over a setting of the same name. */
-static bool is_option(const char *name)
+/* Returns true if `name` is a Raft option. Options take precedence over settings of the same
+ * name. */
+static bool is_raft_option(const char *name)
 {
     for (size_t i = 0; i < option_count(); i++)
         if (strcmp(option_at(i)->name, name) == 0)
@@ -494,7 +503,7 @@ static bool is_option(const char *name)
     return false;
 }
 
-/* The name must be exact, or that of a variable of the environment. A looser spelling may be a
+/* Accepts only the setting's exact name or its environment variable. A looser spelling may be a
  * mistyped option, or another system's setting: election-timeout is not hashicorp's
  * ElectionTimeout. */
 static bool is_setting(const char *preset, size_t position, const char *name)
@@ -506,7 +515,7 @@ static bool is_setting(const char *preset, size_t position, const char *name)
            system_setting_is(preset, position, name, strlen(name));
 }
 
-static struct named named_of(const char *preset, const char *item)
+static struct named parse_assignment(const char *preset, const char *item)
 {
     static const char path[] = "cluster.raft.";
     struct named named = {.item = item, .position = system_setting_count()};
@@ -518,7 +527,7 @@ static struct named named_of(const char *preset, const char *item)
         return named;
     memcpy(named.name, item, size);
     named.value = item + size + 1;
-    if (!preset || is_option(named.name))
+    if (!preset || is_raft_option(named.name))
         return named;
     for (size_t i = system_setting_count(); i-- > 0;)
         if (is_setting(preset, i, named.name))
@@ -532,11 +541,12 @@ static struct named named_of(const char *preset, const char *item)
 
 bool deployed_is_named(const struct json *json, const char *item)
 {
-    struct named named = named_of(preset_of(json), item);
+    struct named named = parse_assignment(preset_of(json), item);
     if (named.broker || named.position < system_setting_count())
         return true;
-    /* Another system's name: deployed_set says which there are. */
-    for (size_t i = 0; named.bare && !is_option(named.name) && i < system_setting_count(); i++)
+    /* Accept another system's setting too, so that deployed_set can refuse it and list the valid
+     * names. */
+    for (size_t i = 0; named.bare && !is_raft_option(named.name) && i < system_setting_count(); i++)
         if (strcmp(setting_at(i)->name, named.name) == 0)
             return true;
     return false;
@@ -561,9 +571,9 @@ static bool refuse_name(const struct deployment *deployment, const struct named 
     return false;
 }
 
-/* Replaces the value that the setting had, under any of its names. */
-static bool take_named(struct deployment *deployment, const struct named *named,
-                       struct error *error)
+/* Parses and stores a --set value, replacing any earlier value of the setting or its aliases. */
+static bool store_assignment(struct deployment *deployment, const struct named *named,
+                             struct error *error)
 {
     const char *preset = deployment->lookup.preset;
     struct system_value value = {0};
@@ -583,14 +593,14 @@ static bool take_named(struct deployment *deployment, const struct named *named,
             "--set %.200s: this setting affects only consumers, but no client has \"consume\"",
             named->item);
     if (named->broker) {
-        set_of_all_brokers(deployment, named->broker, value.number);
+        apply_broker_setting(deployment, named->broker, value.number);
         return true;
     }
     const struct setting *primary = setting_primary(setting_at(named->position), preset);
     for (size_t i = 0; i < system_setting_count(); i++)
         if (deployment->values[i].given && setting_primary(setting_at(i), preset) == primary)
             deployment->values[i].given = NOT_GIVEN;
-    /* No file is deployed with this text, so a time may have a unit where the system takes none. */
+    /* This value is not from a real file, so allow a unit even if the system accepts none. */
     value.given = value.given == GIVEN_WITH_UNIT ? GIVEN : value.given;
     deployment->values[named->position] = value;
     return true;
@@ -607,9 +617,9 @@ static bool same_timers(const struct raft_options *a, const struct raft_options 
     return same;
 }
 
-/* Takes the scenario's timers as values of the system's settings, so that a change of one keeps
- * the others. False: no values give these timers. */
-static bool take_timers(struct deployment *deployment, const char *item, struct error *error)
+/* Converts the scenario's timers to values of the system's settings, so that changing one keeps the
+ * others. Returns false if no values give these timers. */
+static bool timers_to_values(struct deployment *deployment, const char *item, struct error *error)
 {
     const char *preset = deployment->lookup.preset;
     struct reader reader = {.json = deployment->json, .error = error};
@@ -631,7 +641,8 @@ static bool take_timers(struct deployment *deployment, const char *item, struct 
                   item, preset);
 }
 
-/* No setting of a system stands for "timeout_grain", so it stays unless the new timers tick. */
+/* Removes the timer options. No system has a setting for "timeout_grain", so it stays unless the
+ * new timers use ticks. */
 static void drop_timers(cJSON *raft, const struct raft_options *wanted)
 {
     for (size_t i = 0; i < option_count(); i++) {
@@ -641,8 +652,9 @@ static void drop_timers(cJSON *raft, const struct raft_options *wanted)
     }
 }
 
-/* Puts the options of the values into the scenario; the timers only if `timers`. */
-static bool put_values(struct deployment *deployment, bool timers, struct error *error)
+/* Writes the options that result from the values into the scenario. Includes the timers only if
+ * `timers` is true. */
+static bool write_options(struct deployment *deployment, bool timers, struct error *error)
 {
     const char *item = deployment->json->settings[deployment->mark.setting - 1];
     struct system_setup setup;
@@ -663,15 +675,15 @@ static bool put_values(struct deployment *deployment, bool timers, struct error 
     return true;
 }
 
-/* The settings of timers and of the times that must suit them, all together; or all others, each
- * by itself. */
-static bool set_named(struct deployment *deployment, const uint32_t *positions, uint32_t count,
-                      bool timers, struct error *error)
+/* If `timers` is true, applies the changes to timers and related times, all together. Otherwise
+ * applies all other changes, one at a time. */
+static bool apply_assignments(struct deployment *deployment, const uint32_t *positions,
+                              uint32_t count, bool timers, struct error *error)
 {
     uint32_t parts = 0;
     for (uint32_t i = 0; i < count; i++) {
         struct named named =
-            named_of(deployment->lookup.preset, deployment->json->settings[positions[i]]);
+            parse_assignment(deployment->lookup.preset, deployment->json->settings[positions[i]]);
         const struct setting *setting =
             named.position < system_setting_count() ? setting_at(named.position) : NULL;
         if (timers != (setting && setting->parts & (TIMERS | COMPANIONS)))
@@ -680,27 +692,27 @@ static bool set_named(struct deployment *deployment, const uint32_t *positions, 
         /* A profile selects all timers, so none is kept. */
         if (!timers || setting->unit == UNIT_OF_PROFILE)
             memset(deployment->values, 0, sizeof deployment->values);
-        else if (!parts && !take_timers(deployment, named.item, error))
+        else if (!parts && !timers_to_values(deployment, named.item, error))
             return false;
-        if (!take_named(deployment, &named, error) ||
-            (!timers && setting && !put_values(deployment, false, error)))
+        if (!store_assignment(deployment, &named, error) ||
+            (!timers && setting && !write_options(deployment, false, error)))
             return false;
         parts |= timers ? setting->parts : 0;
     }
-    return !parts || put_values(deployment, (parts & TIMERS) != 0, error);
+    return !parts || write_options(deployment, (parts & TIMERS) != 0, error);
 }
 
 bool deployed_set(struct json *json, const uint32_t *positions, uint32_t count, struct error *error)
 {
-    /* No value is older than `first_mark`, so set_key replaces all. */
+    /* `first_mark` stays 0, so set_key overrides every existing value. */
     struct deployment *deployment = allocate(1, sizeof *deployment);
     deployment->json = json;
     deployment->raft = json_member(json_member(json->root, "cluster"), "raft");
     deployment->lookup.preset = preset_of(json);
     if (deployment->lookup.preset)
-        want_settings(deployment);
-    bool ok = set_named(deployment, positions, count, true, error) &&
-              set_named(deployment, positions, count, false, error);
+        list_wanted_names(deployment);
+    bool ok = apply_assignments(deployment, positions, count, true, error) &&
+              apply_assignments(deployment, positions, count, false, error);
     free(deployment->topics);
     free(deployment);
     return ok;

@@ -26,7 +26,7 @@ static void add_count(struct json *json, struct json_mark mark, cJSON *object, c
 }
 
 /* Reads a number or the length of a list. Invalid values are refused later, with the scenario. */
-static uint32_t count_of(const cJSON *object, const char *key, uint32_t otherwise)
+static uint32_t read_count(const cJSON *object, const char *key, uint32_t otherwise)
 {
     const cJSON *value = json_member(object, key);
     if (!value)
@@ -63,7 +63,7 @@ static void add_nodes(struct json *json, struct json_mark mark, cJSON *cluster,
     add_value(json, mark, cluster, "zones", zones);
 }
 
-static void note_simulated(struct shape_fact *fact, uint32_t value)
+static void mark_if_overridden(struct shape_fact *fact, uint32_t value)
 {
     if (shape_is_known(fact) ? value != fact->value : value < fact->value) {
         fact->is_overridden = true;
@@ -71,8 +71,9 @@ static void note_simulated(struct shape_fact *fact, uint32_t value)
     }
 }
 
-/* A reassignment names enough brokers for the factor that its scenario was written for. */
-static uint32_t most_replicas(const cJSON *root)
+/* Returns the largest usable replication factor. A reassignment lists only enough brokers for the
+ * default factor. */
+static uint32_t max_replicas(const cJSON *root)
 {
     const cJSON *timeline = json_member(root, "timeline");
     for (const cJSON *item = timeline ? timeline->child : NULL; item; item = item->next) {
@@ -83,8 +84,8 @@ static uint32_t most_replicas(const cJSON *root)
     return METADATA_REPLICAS_MAX;
 }
 
-static void add_factors(struct json *json, struct json_mark mark, uint32_t brokers,
-                        struct shape_fact *factor)
+static void add_replication_factors(struct json *json, struct json_mark mark, uint32_t brokers,
+                                    struct shape_fact *factor)
 {
     cJSON *topics = json_member(json->root, "topics");
     for (cJSON *topic = cJSON_IsArray(topics) ? topics->child : NULL; topic; topic = topic->next) {
@@ -92,15 +93,15 @@ static void add_factors(struct json *json, struct json_mark mark, uint32_t broke
         if (!name || strcmp(name, OFFSETS_TOPIC) == 0)
             continue;
         uint32_t possible =
-            (uint32_t)min_u64(min_u64(factor->value, brokers), most_replicas(json->root));
+            (uint32_t)min_u64(min_u64(factor->value, brokers), max_replicas(json->root));
         /* A file that omits the factor says nothing about the scenario's topics. */
         if (factor->state == SHAPE_STATED && possible && !json_member(topic, "replication_factor"))
             add_count(json, mark, topic, "replication_factor", possible);
-        note_simulated(factor, count_of(topic, "replication_factor",
-                                        (uint32_t)min_u64(brokers, DEFAULT_FACTOR)));
+        mark_if_overridden(factor, read_count(topic, "replication_factor",
+                                              (uint32_t)min_u64(brokers, DEFAULT_FACTOR)));
     }
     if (!topics)
-        note_simulated(factor, 0);
+        mark_if_overridden(factor, 0);
 }
 
 void deployed_shape_apply(struct json *json, struct json_mark mark, struct cluster_shape *shape)
@@ -109,20 +110,20 @@ void deployed_shape_apply(struct json *json, struct json_mark mark, struct clust
     cJSON *cluster = json_member(json->root, "cluster");
     if (!json_member(cluster, "nodes") && shape_is_known(&facts[SHAPE_VOTERS]))
         add_nodes(json, mark, cluster, facts);
-    uint32_t nodes = count_of(cluster, "nodes", 0);
+    uint32_t nodes = read_count(cluster, "nodes", 0);
     if (!nodes)
         return;
-    uint32_t controllers = count_of(cluster, "controllers", 0);
+    uint32_t controllers = read_count(cluster, "controllers", 0);
     uint32_t brokers =
-        count_of(cluster, "brokers", controllers < nodes ? nodes - controllers : nodes);
+        read_count(cluster, "brokers", controllers < nodes ? nodes - controllers : nodes);
     uint32_t members = brokers < nodes ? nodes - brokers : nodes;
-    uint32_t voters = count_of(cluster, controllers ? "controllers" : "voters",
-                               members - count_of(cluster, "learners", 0));
+    uint32_t voters = read_count(cluster, controllers ? "controllers" : "voters",
+                                 members - read_count(cluster, "learners", 0));
     if (!json_member(json->root, "topics"))
         brokers = 0;
-    note_simulated(&facts[SHAPE_VOTERS], voters);
-    note_simulated(&facts[SHAPE_BROKERS], brokers);
-    note_simulated(&facts[SHAPE_COMBINED], voters + brokers > nodes);
-    note_simulated(&facts[SHAPE_ZONES], count_of(cluster, "zones", 0));
-    add_factors(json, mark, brokers, &facts[SHAPE_REPLICAS]);
+    mark_if_overridden(&facts[SHAPE_VOTERS], voters);
+    mark_if_overridden(&facts[SHAPE_BROKERS], brokers);
+    mark_if_overridden(&facts[SHAPE_COMBINED], voters + brokers > nodes);
+    mark_if_overridden(&facts[SHAPE_ZONES], read_count(cluster, "zones", 0));
+    add_replication_factors(json, mark, brokers, &facts[SHAPE_REPLICAS]);
 }

@@ -6,16 +6,16 @@
 #include "sim/scenario/read.h"
 #include "sim/scenario/system_rows.h"
 
-/* ---- as they are written ---- */
+/* ---- differences in the JSON text ---- */
 
 struct walk {
-    const cJSON *root;          /* of the second scenario, which is changed and restored */
-    const struct field *fields; /* of the part that is walked; NULL: the options of Raft */
+    const cJSON *root;          /* the second scenario, which is temporarily modified */
+    const struct field *fields; /* fields of the current section, or NULL for the Raft options */
     struct text path;
     struct differences found;
 };
 
-static const struct field *row_of(const struct walk *walk, const char *key)
+static const struct field *find_field(const struct walk *walk, const char *key)
 {
     if (walk->fields)
         return field_find(walk->fields, key);
@@ -45,7 +45,7 @@ static void add_difference(struct walk *walk, const cJSON *old, cJSON *object, c
         cJSON_AddItemToObject(object, key, cJSON_Duplicate(old, true));
     found->items = make_room(found->items, &found->room, found->count + 1, sizeof *found->items);
     found->items[found->count++] =
-        (struct key_difference){copy_text(text_of(&walk->path)), row_of(walk, key),
+        (struct key_difference){copy_text(text_of(&walk->path)), find_field(walk, key),
                                 own ? json_text(own) : NULL, json_text(walk->root)};
     cJSON_DeleteItemFromObjectCaseSensitive(object, key);
     if (own)
@@ -82,7 +82,7 @@ static void walk_key(struct walk *walk, const cJSON *first, cJSON *second, const
     struct text outer = walk->path;
     walk->path = (struct text){0};
     text_add(&walk->path, "%s%s%s", text_of(&outer), outer.count ? "." : "", key);
-    if (!row_of(walk, key) && (!old || cJSON_IsObject(old)) && (!own || cJSON_IsObject(own))) {
+    if (!find_field(walk, key) && (!old || cJSON_IsObject(old)) && (!own || cJSON_IsObject(own))) {
         walk_object(walk, old, own ? own : cJSON_AddObjectToObject(second, key));
         if (!own)
             cJSON_DeleteItemFromObjectCaseSensitive(second, key);
@@ -136,7 +136,7 @@ void differences_close(struct differences *differences)
     *differences = (struct differences){0};
 }
 
-/* ---- as they were read ---- */
+/* ---- differences in the parsed settings ---- */
 
 const char *difference_system_setting(const struct scenario *undone, const struct scenario *changed)
 {
@@ -154,8 +154,8 @@ const char *difference_system_setting(const struct scenario *undone, const struc
     return setting && setting_is_coherent(setting, &preset, &to) ? setting->name : NULL;
 }
 
-/* Member by member, because padding has no defined value. tests/unit/test_differences.c changes
- * each option, and fails if one is missing here. */
+/* Structs are compared member by member, because padding has no defined value.
+ * tests/unit/test_differences.c changes each option, and fails if one is missing here. */
 #define SAME(member) (a->member == b->member)
 
 static bool same_timers(const struct raft_options *a, const struct raft_options *b)

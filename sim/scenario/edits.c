@@ -15,11 +15,11 @@
 #define REBALANCE_SWITCH "auto.leader.rebalance.enable"
 enum { VALUE_COLUMNS = 100, PATH_SIZE = 200 };
 
-/* ---- the values in force, which a scenario need not write ---- */
+/* ---- effective values, including defaults ---- */
 
-struct in_force {
+struct effective_key {
     char path[PATH_SIZE];
-    struct short_text value; /* empty: unknown */
+    struct short_text value; /* empty if unknown */
     const char *kafka_name;
 };
 
@@ -36,8 +36,8 @@ static struct short_text switch_text(bool on)
     return on ? (struct short_text){"true"} : (struct short_text){"false"};
 }
 
-static void offer(struct in_force *key, const char *part, const char *name, struct short_text value,
-                  const char *kafka_name)
+static void fill_if_path_matches(struct effective_key *key, const char *part, const char *name,
+                                 struct short_text value, const char *kafka_name)
 {
     if (!starts_with(key->path, part) || strcmp(key->path + strlen(part), name) != 0)
         return;
@@ -45,54 +45,60 @@ static void offer(struct in_force *key, const char *part, const char *name, stru
     key->kafka_name = kafka_name;
 }
 
-static void offer_topics(const struct scenario *scenario, struct in_force *key)
+static void fill_kafka_value(const struct scenario *scenario, struct effective_key *key)
 {
     static const struct short_text acks[] = {{"0"}, {"1"}, {"all"}};
     const struct elector_options *elector = &scenario->elector_options;
     char part[PATH_SIZE] = "elector.";
-    offer(key, part, "timeout", duration_write(elector->timeout_ns), "broker.session.timeout.ms");
-    offer(key, part, "heartbeat", duration_write(elector->heartbeat_ns),
-          "broker.heartbeat.interval.ms");
-    offer(key, part, "replica_lag", duration_write(elector->lag_ns), "replica.lag.time.max.ms");
-    offer(key, part, "rebalance", duration_write(elector->rebalance_ns),
-          elector->rebalance_ns ? "leader.imbalance.check.interval.seconds" : REBALANCE_SWITCH);
-    offer(key, part, "elr", switch_text(elector->elr), "eligible.leader.replicas.version");
+    fill_if_path_matches(key, part, "timeout", duration_write(elector->timeout_ns),
+                         "broker.session.timeout.ms");
+    fill_if_path_matches(key, part, "heartbeat", duration_write(elector->heartbeat_ns),
+                         "broker.heartbeat.interval.ms");
+    fill_if_path_matches(key, part, "replica_lag", duration_write(elector->lag_ns),
+                         "replica.lag.time.max.ms");
+    fill_if_path_matches(key, part, "rebalance", duration_write(elector->rebalance_ns),
+                         elector->rebalance_ns ? "leader.imbalance.check.interval.seconds"
+                                               : REBALANCE_SWITCH);
+    fill_if_path_matches(key, part, "elr", switch_text(elector->elr),
+                         "eligible.leader.replicas.version");
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++) {
         const struct metadata_topic *topic = &scenario->topics[i];
         snprintf(part, sizeof part, "topics[%u].", i);
-        offer(key, part, "replication_factor", short_count(topic->replication_factor),
-              topic == scenario->offsets ? "offsets.topic.replication.factor"
-                                         : "replication.factor");
-        offer(key, part, "min_insync_replicas", short_count(topic->min_insync),
-              "min.insync.replicas");
-        offer(key, part, "unclean_leader_election", switch_text(topic->unclean),
-              "unclean.leader.election.enable");
-        offer(key, part, "flush_each_record", switch_text(topic->flushes), NULL);
+        fill_if_path_matches(
+            key, part, "replication_factor", short_count(topic->replication_factor),
+            topic == scenario->offsets ? "offsets.topic.replication.factor" : "replication.factor");
+        fill_if_path_matches(key, part, "min_insync_replicas", short_count(topic->min_insync),
+                             "min.insync.replicas");
+        fill_if_path_matches(key, part, "unclean_leader_election", switch_text(topic->unclean),
+                             "unclean.leader.election.enable");
+        fill_if_path_matches(key, part, "flush_each_record", switch_text(topic->flushes), NULL);
     }
     for (uint32_t i = 0; i < scenario->client_count; i++) {
         const struct client_plan *client = &scenario->clients[i];
         snprintf(part, sizeof part, "clients[%u].%s.", i, client->group ? "consume" : "produce");
         if (client_uses_topic(client))
-            offer(key, part, "timeout", duration_write(client->timeout_ns), "request.timeout.ms");
+            fill_if_path_matches(key, part, "timeout", duration_write(client->timeout_ns),
+                                 "request.timeout.ms");
         if (client->kind != CLIENT_PRODUCES)
             continue;
-        offer(key, part, "acks", acks[client->acks], "acks");
-        offer(key, part, "give_up", duration_write(client->give_up_ns), NULL);
+        fill_if_path_matches(key, part, "acks", acks[client->acks], "acks");
+        fill_if_path_matches(key, part, "give_up", duration_write(client->give_up_ns), NULL);
     }
 }
 
-static struct in_force find_in_force(const struct scenario *scenario, const char *path)
+static struct effective_key find_effective_value(const struct scenario *scenario, const char *path)
 {
     const struct node_options options = common_options(scenario);
     struct option_text timers[TIMER_OPTIONS_MAX];
-    struct in_force key = {0};
+    struct effective_key key = {0};
     snprintf(key.path, sizeof key.path, "%s", path);
     for (uint32_t i = timer_options(&options.raft, timers); i-- > 0;)
-        offer(&key, RAFT_PATH, timers[i].key, timers[i].value, NULL);
-    offer(&key, RAFT_PATH, "pre_vote", switch_text(options.raft.pre_vote), NULL);
-    offer(&key, RAFT_PATH, "check_quorum", switch_text(options.raft.check_quorum), NULL);
+        fill_if_path_matches(&key, RAFT_PATH, timers[i].key, timers[i].value, NULL);
+    fill_if_path_matches(&key, RAFT_PATH, "pre_vote", switch_text(options.raft.pre_vote), NULL);
+    fill_if_path_matches(&key, RAFT_PATH, "check_quorum", switch_text(options.raft.check_quorum),
+                         NULL);
     if (scenario->elector)
-        offer_topics(scenario, &key);
+        fill_kafka_value(scenario, &key);
     return key;
 }
 
@@ -138,11 +144,12 @@ static void close_edit(struct key_edit *edit)
     text_close(&edit->values[1]);
 }
 
-static void note_edit(struct key_edits *edits, const char *path, const cJSON *old, const cJSON *now)
+static void record_edit(struct key_edits *edits, const char *path, const cJSON *old,
+                        const cJSON *now)
 {
     struct key_edit edit = {.path = copy_text(path)};
     for (int side = 0; side < 2; side++) {
-        struct short_text unwritten = find_in_force(edits->sides[side], path).value;
+        struct short_text unwritten = find_effective_value(edits->sides[side], path).value;
         edit.values[side] =
             value_text(side ? now : old, *unwritten.text ? unwritten.text : "not set");
     }
@@ -159,7 +166,8 @@ static bool is_object_list(const cJSON *value)
     return cJSON_IsArray(value) && cJSON_IsObject(value->child);
 }
 
-/* A distribution, such as {"uniform": ["1ms", "2ms"]}, is one value. */
+/* Returns true if the value is absent or should be compared key by key. A distribution, such as
+ * {"uniform": ["1ms", "2ms"]}, is compared as one value. */
 static bool has_keys(const cJSON *value, const char *path)
 {
     bool is_section = !strchr(path, '.') || strcmp(path, "cluster.raft") == 0;
@@ -176,12 +184,14 @@ static bool is_same_tree(const cJSON *old, const cJSON *now)
     return same;
 }
 
-static void walk(struct key_edits *edits, const char *path, const cJSON *old, const cJSON *now);
+static void compare_values(struct key_edits *edits, const char *path, const cJSON *old,
+                           const cJSON *now);
 
-/* Where lists differ in length, the first items that differ count as added or removed. */
+/* Compares two lists item by item. If their lengths differ, the first items that differ count as
+ * added or removed. */
 // NOLINTNEXTLINE(misc-no-recursion): the depth is limited by a scenario that was read
-static void walk_lists(struct key_edits *edits, const char *path, const cJSON *old,
-                       const cJSON *now)
+static void compare_lists(struct key_edits *edits, const char *path, const cJSON *old,
+                          const cJSON *now)
 {
     int added = cJSON_GetArraySize(now) - cJSON_GetArraySize(old);
     old = old->child;
@@ -190,7 +200,8 @@ static void walk_lists(struct key_edits *edits, const char *path, const cJSON *o
         int step = added == 0 || is_same_tree(old, now) ? 0 : added > 0 ? 1 : -1;
         char inner[PATH_SIZE];
         snprintf(inner, sizeof inner, "%s[%d]", path, step < 0 ? old_at : now_at);
-        (step ? note_edit : walk)(edits, inner, step > 0 ? NULL : old, step < 0 ? NULL : now);
+        (step ? record_edit : compare_values)(edits, inner, step > 0 ? NULL : old,
+                                              step < 0 ? NULL : now);
         added -= step;
         old_at += step <= 0;
         now_at += step >= 0;
@@ -200,14 +211,15 @@ static void walk_lists(struct key_edits *edits, const char *path, const cJSON *o
 }
 
 // NOLINTNEXTLINE(misc-no-recursion): as above
-static void walk(struct key_edits *edits, const char *path, const cJSON *old, const cJSON *now)
+static void compare_values(struct key_edits *edits, const char *path, const cJSON *old,
+                           const cJSON *now)
 {
     if (is_object_list(old) && is_object_list(now)) {
-        walk_lists(edits, path, old, now);
+        compare_lists(edits, path, old, now);
         return;
     }
     if (!has_keys(old, path) || !has_keys(now, path)) {
-        note_edit(edits, path, old, now);
+        record_edit(edits, path, old, now);
         return;
     }
     const cJSON *const objects[2] = {old, now};
@@ -216,7 +228,8 @@ static void walk(struct key_edits *edits, const char *path, const cJSON *old, co
             char inner[PATH_SIZE];
             snprintf(inner, sizeof inner, "%s%s%s", path, *path ? "." : "", key->string);
             if (side == 0 || !json_member(old, key->string))
-                walk(edits, inner, json_member(old, key->string), json_member(now, key->string));
+                compare_values(edits, inner, json_member(old, key->string),
+                               json_member(now, key->string));
         }
 }
 
@@ -233,7 +246,7 @@ static struct key_edits find_edits(const struct scenario *before, const struct s
         for (size_t i = 0; i < countof(no_settings); i++)
             cJSON_DeleteItemFromObjectCaseSensitive(trees[side].root, no_settings[i]);
     }
-    walk(&edits, "", trees[0].root, trees[1].root);
+    compare_values(&edits, "", trees[0].root, trees[1].root);
     json_close(&trees[0]);
     json_close(&trees[1]);
     return edits;
@@ -256,7 +269,7 @@ static bool has_edit(const struct key_edits *edits, const char *path)
 
 /* ---- names ---- */
 
-static bool is_typed(const struct settings *typed, const char *path)
+static bool is_set_by_path(const struct settings *typed, const char *path)
 {
     for (uint32_t i = 0; i < typed->count; i++)
         if (starts_with(typed->items[i], path) && typed->items[i][strlen(path)] == '=')
@@ -270,7 +283,7 @@ static const char *kafka_name_of(const struct key_edits *edits, const char *path
     const char *names[2];
     for (int side = 0; side < 2; side++) {
         const char *preset = edits->sides[side]->preset;
-        names[side] = find_in_force(edits->sides[side], path).kafka_name;
+        names[side] = find_effective_value(edits->sides[side], path).kafka_name;
         if (!names[side] || !preset || !preset_has_row("kraft", preset, INHERITS_SETTINGS))
             return NULL;
     }
@@ -299,7 +312,7 @@ static void add_key_line(const struct key_edits *edits, const struct key_edit *e
 {
     const struct scenario *after = edits->sides[1];
     const char *path = edit->path,
-               *name = is_typed(typed, path) ? NULL : kafka_name_of(edits, path);
+               *name = is_set_by_path(typed, path) ? NULL : kafka_name_of(edits, path);
     text_escape(lines, name ? name : path);
     if (name && ((starts_with(path, "topics") && after->layout.topic_count > 1) ||
                  (starts_with(path, "clients") && after->client_count > 1)))
@@ -342,8 +355,9 @@ static char *add_setting_line(const struct key_edits *edits, const struct settin
     return item.data;
 }
 
-/* Adds the system's own settings that changed, and applies them to the old scenario. False: they
- * cannot be applied, and nothing was added. The caller always closes `applied`. */
+/* Appends a line for each of the system's settings that changed, and applies them to the old
+ * scenario. Returns false and appends nothing if they cannot be applied. The caller always closes
+ * `applied`. */
 static bool add_system_lines(const struct key_edits *edits, struct scenario *applied,
                              struct text *lines)
 {
@@ -378,8 +392,8 @@ void edits_text(const struct scenario *before, const struct scenario *after,
     struct scenario applied = {0};
     bool renames = false;
     for (size_t i = 0; i < edits.count; i++)
-        renames |=
-            starts_with(edits.items[i].path, RAFT_PATH) && !is_typed(typed, edits.items[i].path);
+        renames |= starts_with(edits.items[i].path, RAFT_PATH) &&
+                   !is_set_by_path(typed, edits.items[i].path);
     renames = renames && add_system_lines(&edits, &applied, lines);
     /* A Raft option needs a line only if the system's settings do not account for its change. */
     struct key_edits left = {0};

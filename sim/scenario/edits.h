@@ -6,8 +6,8 @@
 #include "sim/base/text.h"
 #include "sim/scenario/scenario.h"
 
-/* Adds a line for each, such as "election-timeout: 1000 ms → 2000 ms". A key that `typed` names by
- * its path keeps that name. */
+/* Appends a line for each changed value, such as "election-timeout: 1000 ms → 2000 ms". If the user
+ * set a key by its path in `typed`, the line shows that path instead of the system's name. */
 void edits_text(const struct scenario *before, const struct scenario *after,
                 const struct settings *typed, struct text *lines);
 

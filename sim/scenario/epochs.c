@@ -6,7 +6,7 @@
 static const struct {
     const char *raft, *kafka;
 } phrases[] = {
-    {"term churn", "term churn"}, /* the name of a result */
+    {"term churn", "term churn"}, /* the name of a result, so it is not translated */
     {"a term", "an epoch"},
     {"term", "epoch"},
     {"terms", "epochs"},
@@ -17,7 +17,7 @@ static bool ends_word(const char *at)
     return strchr(" ,;:)'", *at) || (*at == '.' && strchr(" ", at[1]));
 }
 
-/* The phrase that begins here; countof(phrases): none. */
+/* Returns the index of the phrase that begins at `at`, or countof(phrases) if there is none. */
 static size_t phrase_at(const char *at)
 {
     size_t i = 0;
@@ -34,21 +34,22 @@ static size_t phrase_at(const char *at)
 struct wording in_terms_of(const struct scenario *scenario, const char *words)
 {
     struct wording wording;
-    struct text said = {0};
+    struct text translated = {0};
     for (const char *at = words; *at && scenario_is_kraft(scenario);) {
         size_t i = phrase_at(at);
         if (i < countof(phrases)) {
-            text_add(&said, "%s", phrases[i].kafka);
+            text_add(&translated, "%s", phrases[i].kafka);
             at += strlen(phrases[i].raft);
         }
         size_t size = strcspn(at, " (");
         size += at[size] != '\0';
-        text_bytes(&said, at, size);
+        text_bytes(&translated, at, size);
         at += size;
     }
-    int size = snprintf(wording.text, sizeof wording.text, "%s", said.count ? said.data : words);
+    int size = snprintf(wording.text, sizeof wording.text, "%s",
+                        translated.count ? translated.data : words);
     must((size_t)size < sizeof wording.text);
-    text_close(&said);
+    text_close(&translated);
     return wording;
 }
 

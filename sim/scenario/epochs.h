@@ -1,5 +1,6 @@
-/* Kafka says "epoch" where Raft says "term". Sentences are written once, in Raft's words. For KRaft
- * they are translated before any name is filled in, so the user's text never changes. */
+/* Translates raftsim's output for Kafka, which uses "epoch" for Raft's "term". Sentences are
+ * written once, in Raft's words. They are translated before any name is filled in, so the user's
+ * text never changes. */
 #ifndef SIM_SCENARIO_EPOCHS_H
 #define SIM_SCENARIO_EPOCHS_H
 
@@ -10,7 +11,8 @@ struct wording {
     char text[256];
 };
 
-/* `words` must be raftsim's own: a constant phrase or format. Only whole words are replaced. */
+/* Returns `words` with "term" replaced by "epoch" if the scenario uses KRaft. Only whole words are
+ * replaced. `words` must be a constant phrase or format, never the user's text. */
 struct wording in_terms_of(const struct scenario *scenario, const char *words);
 /* Like text_add. The format is translated, and its arguments are not. */
 void text_add_terms(struct text *text, const struct scenario *scenario, const char *format, ...)

@@ -11,7 +11,8 @@
 #include "sim/base/system.h"
 #include "sim/base/text.h"
 
-/* Other files of YAML lie beside scenarios: the settings that are deployed. */
+/* A plain ".yaml" ending is not enough, because systems' settings files are often kept beside
+ * scenarios. */
 static const char *const endings[] = {".json", ".scenario.yaml"};
 
 size_t scenario_stem_size(const char *path)
@@ -32,7 +33,7 @@ bool scenarios_below(struct paths *paths, const char *folder, struct error *erro
     return paths_below(paths, folder, is_scenario, error);
 }
 
-static void cut_name(struct text *path)
+static void remove_last_component(struct text *path)
 {
     char *slash = path->data ? strrchr(path->data, '/') : NULL;
     path->count = slash ? (size_t)(slash - path->data) : 0;
@@ -40,10 +41,10 @@ static void cut_name(struct text *path)
         path->data[path->count] = '\0';
 }
 
-/* What stands before "scenarios/": nothing, PREFIX/ of PREFIX/build/raftsim, PREFIX/share/raftsim/
- * of PREFIX/bin/raftsim. A program that has the scenarios inside it uses those instead: the folders
- * around a copied file are not raftsim's. */
-static void add_places(struct paths *places)
+/* Adds the prefixes under which to look for "scenarios/": the current folder, PREFIX/ for
+ * PREFIX/build/raftsim, and PREFIX/share/raftsim/ for PREFIX/bin/raftsim. A program with embedded
+ * scenarios uses those instead of the last two, because it may have been copied anywhere. */
+static void add_search_prefixes(struct paths *places)
 {
     char program[4096];
     struct text place = {0};
@@ -55,8 +56,8 @@ static void add_places(struct paths *places)
     if (!system_program_path(program, sizeof program))
         return;
     text_add(&place, "%s", program);
-    cut_name(&place);
-    cut_name(&place);
+    remove_last_component(&place);
+    remove_last_component(&place);
     text_add(&place, "/");
     paths_add(places, text_of(&place));
     text_add(&place, "share/raftsim/");
@@ -64,15 +65,16 @@ static void add_places(struct paths *places)
     text_close(&place);
 }
 
-static bool is_there(const char *path)
+static bool may_exist(const char *path)
 {
     struct stat status;
     return embedded_text(path) || path_is_folder(path) || stat(path, &status) == 0 ||
            (errno != ENOENT && errno != ENOTDIR);
 }
 
-/* Is it the path's end: "split-vote", "incidents/split-vote.json"? */
-static bool is_named(const char *path, const char *name)
+/* Returns true if the path ends in this name, such as "split-vote" or
+ * "incidents/split-vote.json". */
+static bool path_matches_name(const char *path, const char *name)
 {
     struct text end = {0};
     text_add(&end, "/%s", name);
@@ -92,39 +94,40 @@ static void add_scenarios(struct paths *paths, const char *place)
     text_close(&folder);
 }
 
-/* The name as a path from the place, with or without its ending. */
+/* Returns the existing path `place` + `name`, adding a scenario ending if needed, or NULL. */
 static char *find_path(const char *place, const char *name)
 {
     struct text path = {0};
     text_add(&path, "%s%s", place, name);
-    for (size_t i = 0; i < countof(endings) && !is_there(text_of(&path)); i++) {
+    for (size_t i = 0; i < countof(endings) && !may_exist(text_of(&path)); i++) {
         text_clear(&path);
         text_add(&path, "%s%s%s", place, name, endings[i]);
     }
-    if (*name && is_there(text_of(&path)))
+    if (*name && may_exist(text_of(&path)))
         return path.data;
     text_close(&path);
     return NULL;
 }
 
-/* The scenario or folder of that name in the place's scenarios/. Adds all scenarios there to
- * `known`. */
+/* Returns the scenario or folder of this name in the scenarios/ folder under `place`, or NULL. Adds
+ * all scenarios there to `known`. */
 static char *find_name(const char *place, const char *name, struct paths *known)
 {
     struct text path = {0};
     size_t first = known->count;
     add_scenarios(known, place);
     for (size_t i = first; i < known->count; i++)
-        if (is_named(known->items[i], name))
+        if (path_matches_name(known->items[i], name))
             return copy_text(known->items[i]);
     text_add(&path, "%sscenarios/%s", place, name);
-    if (*name && is_there(text_of(&path)))
+    if (*name && may_exist(text_of(&path)))
         return path.data;
     text_close(&path);
     return NULL;
 }
 
-/* A path's last part, without ".json" or another ending of letters. */
+/* Returns a copy of the path's last part, without its file ending. An ending with a digit is
+ * kept. */
 static char *stem_of(const char *path)
 {
     const char *slash = strrchr(path, '/');
@@ -136,7 +139,7 @@ static char *stem_of(const char *path)
     return stem;
 }
 
-/* The scenario whose name is nearest, or NULL. */
+/* Returns the scenario whose name is most similar to `name`, or NULL. */
 static const char *nearest_path(const char *name, const struct paths *known)
 {
     const char *nearest = NULL;
@@ -154,7 +157,8 @@ static const char *nearest_path(const char *name, const struct paths *known)
     return nearest;
 }
 
-/* Files beside the one that is not there: their names are likelier than those of scenarios/. */
+/* Adds the scenarios in the missing file's folder, which are likelier suggestions than those in
+ * scenarios/. */
 static void add_neighbours(struct paths *known, const char *name)
 {
     struct text folder = {0};
@@ -170,7 +174,8 @@ static void add_neighbours(struct paths *known, const char *name)
     text_close(&folder);
 }
 
-/* A program that was copied away from its scenarios must say where it expects them. */
+/* If no scenarios were found at all, appends the folders that were searched. This helps if the
+ * program was copied without them. */
 static void add_missing_folders(const struct paths *places, struct text *text)
 {
     struct paths found = {0};
@@ -189,21 +194,23 @@ static bool is_anchored(const char *name)
     return name[0] == '/' || starts_with(name, "./") || starts_with(name, "../");
 }
 
-/* "split-vote" and "incidents/x" are names; "split-vote.json" and "incidents/" are paths. */
+/* Returns true for a path such as "split-vote.json" or "incidents/", and false for a name such as
+ * "split-vote" or "incidents/x". */
 static bool is_path(const char *name)
 {
     return is_anchored(name) || name[0] == '\0' || is_scenario(name) || ends_with(name, "/") ||
            strcmp(name, "scenarios") == 0 || starts_with(name, "scenarios/");
 }
 
-/* Looks in all places. With `names_only`, a path only gets a suggestion. */
-static bool search(const char *name, bool names_only, char **path, struct error *error)
+/* Searches all scenario folders. With `names_only`, a path is not resolved, and only gets a
+ * suggestion in `error`. */
+static bool search_scenarios(const char *name, bool names_only, char **path, struct error *error)
 {
     struct paths places = {0}, known = {0};
     bool only_here = names_only ? is_path(name) : is_anchored(name);
     *path = NULL;
     add_neighbours(&known, name);
-    add_places(&places);
+    add_search_prefixes(&places);
     if (only_here && name[0] != '/')
         add_scenarios(&known, "");
     for (size_t i = 0; i < places.count && !*path && !only_here; i++) {
@@ -233,20 +240,20 @@ char *scenario_find_path(const char *name)
 
 bool scenario_find_name(const char *name, char **path, struct error *error)
 {
-    return search(name, true, path, error);
+    return search_scenarios(name, true, path, error);
 }
 
 bool scenario_find(const char *name, char **path, struct error *error)
 {
     *path = scenario_find_path(name);
-    return *path || search(name, false, path, error);
+    return *path || search_scenarios(name, false, path, error);
 }
 
 bool scenario_is_shipped(const char *found)
 {
     struct paths places = {0};
     bool shipped = !starts_with(found, "scenarios/");
-    add_places(&places);
+    add_search_prefixes(&places);
     for (size_t i = 0; i < places.count; i++)
         shipped = shipped || path_is_same(places.items[i], ".");
     paths_close(&places);
@@ -257,7 +264,7 @@ char *scenario_folder(void)
 {
     struct paths places = {0}, found = {0};
     struct text folder = {0};
-    add_places(&places);
+    add_search_prefixes(&places);
     for (size_t i = 0; i < places.count && found.count == 0; i++) {
         add_scenarios(&found, places.items[i]);
         if (found.count > 0)

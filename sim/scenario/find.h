@@ -1,31 +1,32 @@
-/* Scenarios by their names. */
+/* Finds scenario files by name or path. */
 #ifndef SIM_SCENARIO_FIND_H
 #define SIM_SCENARIO_FIND_H
 
 #include "sim/base/paths.h"
 
-/* The path of a file or a folder that a person names: as it stands, or without its ending, or by
- * its name alone if it is in scenarios/: of the current folder, of the checkout that the program
- * was built in, of where `make install` put it, or built into it. "-" is standard input. The caller
- * frees *path. False: there is none, and `error` names the nearest; *path is NULL. */
+/* Resolves a user's name for a file or folder. The name may be a path, with or without its ending,
+ * or the name of a scenario in a scenarios/ folder: in the current folder, the build's checkout,
+ * the install location, or the program itself. "-" is standard input. The caller frees *path. If
+ * nothing is found, returns false, sets *path to NULL, and suggests the nearest name in `error`. */
 bool scenario_find(const char *name, char **path, struct error *error);
 
-/* The two steps of a stricter search, for commands that must not replace a missing file with a
- * shipped one. The first takes the name as a path, with or without its ending, and returns NULL if
- * nothing is there. */
+/* Resolves the name only as a path, with or without its ending. Returns NULL if nothing is there.
+ * Commands that must not replace a missing file with a shipped one use this and
+ * scenario_find_name. */
 char *scenario_find_path(const char *name);
-/* The second looks only in the scenarios/ folders. It refuses what is written as a path, such as
+/* Looks only in the scenarios/ folders. Refuses a name that is written as a path, such as
  * "split-vote.json", "library/" or "scenarios". */
 bool scenario_find_name(const char *name, char **path, struct error *error);
-/* Is a result of scenario_find_name part of raftsim, and not of the user's project? */
+/* Returns true if a result of scenario_find_name is part of raftsim rather than the user's
+ * project. */
 bool scenario_is_shipped(const char *found);
 
-/* The size of a path without ".json" or ".scenario.yaml". */
+/* Returns the length of the path without its ".json" or ".scenario.yaml" ending. */
 size_t scenario_stem_size(const char *path);
-/* Adds the files with these endings in the folder and in those below it. */
+/* Recursively adds the files below `folder` that end in ".json" or ".scenario.yaml". */
 bool scenarios_below(struct paths *paths, const char *folder, struct error *error);
 
-/* The first of the scenarios/ folders that has any such file, or NULL. The caller frees it. */
+/* Returns the first scenarios/ folder that contains a scenario, or NULL. The caller frees it. */
 char *scenario_folder(void);
 
 #endif

@@ -14,14 +14,15 @@
 
 /* ---- scenarios with another ending ---- */
 
-/* Is the key in the text? An outer key of YAML is not indented. The text is not parsed, because a
- * scenario with a syntax error must be noticed too. */
+/* Returns true if the text has this key; with `outer`, a YAML key must not be indented. The text is
+ * not parsed, because a scenario with a syntax error must be noticed too. */
 static bool has_key(const char *text, const char *key, bool outer)
 {
     for (const char *at = text; (at = strstr(at, key)) != NULL; at++) {
         const char *after = at + strlen(key);
         unsigned char before = at == text ? '\n' : (unsigned char)at[-1];
-        bool begins = before == 0xbf /* of a byte order mark */ || strchr("\n\"'{", before) ||
+        bool begins = before == 0xbf /* last byte of a byte order mark */ ||
+                      strchr("\n\"'{", before) ||
                       (before == ' ' && (!outer || (at > text + 1 && strchr(",{", at[-2]))));
         if (begins && after[strspn(after, "\"' ")] == ':')
             return true;
@@ -79,15 +80,16 @@ struct error scenario_renaming(const char *path)
 
 /* ---- files that are not scenarios ---- */
 
-/* Reads only the beginning, because results can be larger than the parser's limit. */
+/* Returns true if the file begins like raftsim's output. Reads only the beginning, because results
+ * can exceed the parser's size limit. */
 static bool begins_as_output(const char *path)
 {
     static const char *const patterns[] = {
         "{\"schema\":\"raftsim-*",
-        "{\"at_ns\":*,\"record\":*",                                   /* a trace */
-        "{\"displayTimeUnit\":\"ms\",\"otherData\":{\"scenario\":*",   /* Perfetto */
-        "{\"type\":\"object\",\"properties\":{\"$schema\":{*raftsim*", /* raftsim schema */
-        "\\[{\"name\":\"*\",\"help\":*",                               /* raftsim list */
+        "{\"at_ns\":*,\"record\":*",                                   /* a trace file */
+        "{\"displayTimeUnit\":\"ms\",\"otherData\":{\"scenario\":*",   /* a Perfetto trace */
+        "{\"type\":\"object\",\"properties\":{\"$schema\":{*raftsim*", /* `raftsim schema` */
+        "\\[{\"name\":\"*\",\"help\":*", /* output of `raftsim list` */
         "{\"name\":\"*\",\"help\":*",
     };
     char head[256] = "";
@@ -105,7 +107,8 @@ static bool begins_as_output(const char *path)
     return false;
 }
 
-/* `root` is NULL if the file cannot be parsed. With `>results.json`, the file is still empty. */
+/* Returns true if the file holds raftsim's output, or is its redirected stdout, which is still
+ * empty. `root` is NULL if the file cannot be parsed. */
 static bool is_output(const char *path, const cJSON *root)
 {
     const char *schema = cJSON_GetStringValue(json_member(root, "schema"));
@@ -137,10 +140,10 @@ void scenario_add_inputs(struct paths *inputs, const char *path, const cJSON *ro
     add_inputs(inputs, path, root, false);
 }
 
-/* What the content of a folder's files says about them. */
+/* Classifies a folder's files by their content. */
 struct survey {
     struct paths others;  /* raftsim's output, and the files that scenarios read */
-    struct paths certain; /* have cluster.nodes, so they are scenarios even if another names them */
+    struct paths certain; /* files with cluster.nodes, which are scenarios even if used as inputs */
 };
 
 static void survey_files(struct survey *survey, const struct paths *files)

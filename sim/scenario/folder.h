@@ -16,7 +16,7 @@ bool folder_scenarios(const char *folder, const struct settings *settings, struc
 /* Adds the existing settings files and sample files that the scenario at `path` names. */
 void scenario_add_inputs(struct paths *inputs, const char *path, const cJSON *root);
 
-/* A sentence that says which name a misnamed scenario needs. */
+/* Returns a message that tells the user how to rename a scenario with the wrong file ending. */
 struct error scenario_renaming(const char *path);
 
 #endif

@@ -15,7 +15,7 @@ static const cJSON *first_consumer(const cJSON *root)
     return NULL;
 }
 
-/* An error in the new value is reported at the place of `origin`. */
+/* Parses `text` into a new JSON value, whose errors are reported at the position of `origin`. */
 static cJSON *new_value(struct json *json, const cJSON *origin, const char *text)
 {
     struct json parsed;
@@ -40,7 +40,8 @@ static cJSON *listed_topic(const cJSON *topics)
     return NULL;
 }
 
-/* A topic that raftsim added refers to this very string, unlike one that the user declared. */
+/* A topic that raftsim added points to this string, which distinguishes it from one that the user
+ * declared. */
 static const char added_name[] = OFFSETS_TOPIC;
 
 cJSON *offsets_topic_add(struct json *json)

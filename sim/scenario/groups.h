@@ -1,4 +1,4 @@
-/* Consumer groups, and the offsets topic whose partition leaders coordinate them. */
+/* Sets up consumer groups, and the offsets topic whose partition leaders coordinate them. */
 #ifndef SIM_SCENARIO_GROUPS_H
 #define SIM_SCENARIO_GROUPS_H
 
@@ -9,7 +9,8 @@
 /* Returns the offsets topic, which is appended to "topics" if it is missing, so that settings and
  * comparisons treat it like any other topic. Returns NULL if the scenario has no consumer. */
 cJSON *offsets_topic_add(struct json *json);
-/* Also fills in Kafka's defaults. Call it after all settings have been applied. */
+/* Adds the offsets topic if needed, and fills in Kafka's defaults for it. Call this after all
+ * settings have been applied. */
 void offsets_topic_complete(struct json *json);
 /* Computes Kafka's Utils.abs(group.hashCode()) for an ASCII name. */
 uint32_t group_hash(const char *group);

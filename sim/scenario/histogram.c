@@ -11,11 +11,11 @@
 
 enum { FILE_SIZE_MAX = 16 << 20, BUCKETS_MAX = 1000 };
 
-/* ---- which histogram ---- */
+/* ---- choosing the histogram ---- */
 
-/* Can the only histogram of a file be what etcd calls `wanted`? Another one of etcd's cannot, and
- * one of another system only if its name says so. */
-static bool can_stand_for(const struct bucket_sample *sample, const char *wanted)
+/* Returns true if the file's only histogram may replace etcd's histogram `wanted`. A different etcd
+ * histogram never may; another system's may if its name suggests the same subject. */
+static bool can_substitute(const struct bucket_sample *sample, const char *wanted)
 {
     static const char *const of_disks[] = {"sync", "disk", "wal", "write", "append", "flush", NULL};
     static const char *const of_networks[] = {"rtt", "round_trip", "ping", "network", "peer", NULL};
@@ -30,7 +30,7 @@ static bool can_stand_for(const struct bucket_sample *sample, const char *wanted
     return false;
 }
 
-/* Returns how many names there are. */
+/* Appends the distinct histogram names to `list`, and returns how many there are. */
 static size_t list_names(const struct bucket_samples *samples, struct text *list)
 {
     struct map seen = {0};
@@ -44,8 +44,8 @@ static size_t list_names(const struct bucket_samples *samples, struct text *list
     return count;
 }
 
-static void refuse_only(const char *file, const struct bucket_sample *only,
-                        const struct histogram_name *name, struct error *error)
+static void refuse_only_histogram(const char *file, const struct bucket_sample *only,
+                                  const struct histogram_name *name, struct error *error)
 {
     if (*only->name)
         refuse(error, "%.120s: no histogram %s found, only %.100s%s", file,
@@ -64,9 +64,10 @@ static void refuse_only(const char *file, const struct bucket_sample *only,
             file);
 }
 
-/* The name of the histogram that is meant, a loan. NULL: `error` says why there is none. */
-static const char *choose(const char *file, const struct bucket_samples *samples,
-                          const struct histogram_name *name, struct error *error)
+/* Returns the name of the histogram to use, as a borrowed pointer. Returns NULL and sets `error` if
+ * none fits. */
+static const char *choose_histogram(const char *file, const struct bucket_samples *samples,
+                                    const struct histogram_name *name, struct error *error)
 {
     for (size_t i = 0; name->text && i < samples->count; i++)
         if (strcmp(samples->items[i].name, name->text) == 0)
@@ -84,27 +85,27 @@ static const char *choose(const char *file, const struct bucket_samples *samples
     else if (names > 1)
         refuse(error, "%.100s has %zu histograms; write [FILE, NAME], where NAME is one of %.250s",
                file, names, text_of(&known));
-    else if (!name->text || (name->or_only_other && can_stand_for(samples->items, name->text)))
+    else if (!name->text || (name->or_only_other && can_substitute(samples->items, name->text)))
         chosen = samples->items->name;
     else
-        refuse_only(file, samples->items, name, error);
+        refuse_only_histogram(file, samples->items, name, error);
     text_close(&known);
     return chosen;
 }
 
-/* ---- its buckets ---- */
+/* ---- reading its buckets ---- */
 
 struct bucket {
-    uint64_t bound_ns, count; /* of samples up to the bound: see histogram.h */
-    size_t series;            /* how many have this bound */
+    uint64_t bound_ns, count; /* `count` is cumulative, in units of 1 / BUCKET_COUNT_ONE */
+    size_t series;            /* number of series that have this bound */
 };
 
 struct histogram {
     const char *file, *name;
     struct bucket buckets[BUCKETS_MAX];
     size_t count;
-    struct map by_bound; /* -> index of `buckets` */
-    struct map seen;     /* series and bound */
+    struct map by_bound; /* bound -> index in `buckets` */
+    struct map seen;     /* the (series, bound) pairs read so far */
 };
 
 bool bucket_bound(const char *text, uint64_t *ns)
@@ -131,10 +132,10 @@ static int by_bound(const void *a, const void *b)
     return (left > right) - (left < right);
 }
 
-/* Adds it to what other series have counted up to the same bound. Pages of several members repeat a
- * named series; one without a name that is repeated is of another query. */
-static bool take_sample(struct histogram *histogram, const struct bucket_sample *sample,
-                        struct error *error)
+/* Adds a sample's count to the bucket with its bound. A named series may repeat, once per member. A
+ * repeated unnamed series comes from a second query, and is refused. */
+static bool add_to_bucket(struct histogram *histogram, const struct bucket_sample *sample,
+                          struct error *error)
 {
     const char *file = histogram->file;
     uint64_t bound_ns, count;
@@ -154,7 +155,7 @@ static bool take_sample(struct histogram *histogram, const struct bucket_sample 
     return bucket->count <= INT64_MAX || refuse(error, "%.200s: the counts are too large", file);
 }
 
-/* The buckets are in order. */
+/* Checks that the buckets are complete and cumulative. They must already be sorted by bound. */
 static bool check_buckets(const struct histogram *histogram, struct error *error)
 {
     const char *file = histogram->file;
@@ -178,8 +179,9 @@ static bool check_buckets(const struct histogram *histogram, struct error *error
     return true;
 }
 
-/* Rates and sums of unlike series may fall by a little from one bucket to the next: Prometheus
- * then also takes the greater count. Counts of many samples are written without their fraction. */
+/* Writes the buckets as a JSON object. Rates and sums of different series may decrease slightly
+ * from one bucket to the next; like Prometheus, this keeps the larger count. With many samples,
+ * counts are rounded to whole numbers. */
 static void write_buckets(const struct bucket *buckets, size_t count, struct text *text)
 {
     enum { MANY = 1000 };
@@ -206,7 +208,7 @@ static bool read_buckets(const char *file, const struct bucket_samples *samples,
               refuse(error, "%.200s: expected a histogram in seconds, got %.100s", file, name);
     for (size_t i = 0; ok && i < samples->count; i++)
         if (strcmp(samples->items[i].name, name) == 0)
-            ok = take_sample(&histogram, &samples->items[i], error);
+            ok = add_to_bucket(&histogram, &samples->items[i], error);
     stable_sort(histogram.buckets, histogram.count, sizeof *histogram.buckets, by_bound);
     ok = ok && check_buckets(&histogram, error);
     if (ok)
@@ -230,7 +232,7 @@ bool histogram_read(const char *file, const struct histogram_name *name, struct 
 {
     struct bucket_samples samples = {0};
     bool ok = metrics_read(file, &samples, error);
-    const char *chosen = ok ? choose(file, &samples, name, error) : NULL;
+    const char *chosen = ok ? choose_histogram(file, &samples, name, error) : NULL;
     ok = chosen && read_buckets(file, &samples, chosen, buckets, error);
     buckets_close(&samples);
     return ok;
@@ -238,8 +240,9 @@ bool histogram_read(const char *file, const struct histogram_name *name, struct 
 
 /* ---- the scenario ---- */
 
-/* "metrics.txt" or ["metrics.txt", "NAME"]; `key` is what the histogram is of. */
-static bool replace(struct json *json, cJSON *law, const char *key, struct error *error)
+/* Replaces "metrics.txt" or ["metrics.txt", "NAME"] with the file's buckets. `key`, such as
+ * "fsync", selects the default histogram. */
+static bool embed_histogram(struct json *json, cJSON *law, const char *key, struct error *error)
 {
     const struct reader reader = {.json = json, .error = error};
     cJSON *value = json_member(law, "histogram");
@@ -276,18 +279,19 @@ static bool replace(struct json *json, cJSON *law, const char *key, struct error
     return ok;
 }
 
-static bool replace_below(struct json *json, cJSON *value, const char *key, struct error *error)
+static bool embed_histograms_below(struct json *json, cJSON *value, const char *key,
+                                   struct error *error)
 {
     const cJSON *law = cJSON_IsObject(value) ? json_member(value, "histogram") : NULL;
     if (law && !law->next && law == value->child && !cJSON_IsObject(law))
-        return replace(json, value, key, error);
+        return embed_histogram(json, value, key, error);
     for (cJSON *child = value->child; child; child = child->next)
-        if (!replace_below(json, child, child->string ? child->string : key, error))
+        if (!embed_histograms_below(json, child, child->string ? child->string : key, error))
             return false;
     return true;
 }
 
 bool histograms_read(struct json *json, struct error *error)
 {
-    return replace_below(json, json->root, NULL, error);
+    return embed_histograms_below(json, json->root, NULL, error);
 }

@@ -1,8 +1,8 @@
-/* Prometheus histograms as distributions of times.
+/* Reads Prometheus histograms as distributions of durations.
  *
- * "fsync": {"histogram": "metrics.txt"} takes the buckets from a page of metrics, from what
- * promtool prints or from an answer of Prometheus's API. A scenario's text then holds the buckets
- * themselves, {"1ms": 812, "2ms": 990, "+Inf": 1000}, so it needs the file no more. */
+ * "fsync": {"histogram": "metrics.txt"} reads the buckets from a metrics page, from promtool's
+ * output or from a Prometheus API response. The buckets then replace the file name in the scenario,
+ * as in {"1ms": 812, "2ms": 990, "+Inf": 1000}, so the file is no longer needed. */
 #ifndef SIM_SCENARIO_HISTOGRAM_H
 #define SIM_SCENARIO_HISTOGRAM_H
 
@@ -10,32 +10,35 @@
 #include "sim/base/text.h"
 #include "sim/config/syntax/buckets.h"
 
-/* What etcd calls its times of writes and its round trips. */
+/* These are the names of etcd's histograms for fsync times and peer round trips. */
 #define HISTOGRAM_FSYNC "etcd_disk_wal_fsync_duration_seconds"
 #define HISTOGRAM_RTT "etcd_network_peer_round_trip_time_seconds"
 
-/* All samples of a file, which the caller closes whatever came of it. */
+/* Reads all samples of a metrics file. The caller must close `samples`, even after a failure. */
 bool metrics_read(const char *file, struct bucket_samples *samples, struct error *error);
 
-/* Which histogram of a file is meant. */
+/* Selects one histogram in a file. */
 struct histogram_name {
-    const char *text;   /* without "_bucket"; NULL: the only one there */
-    bool or_only_other; /* if it is not there, the only other one, if that can be the same kind */
+    const char *text; /* the name without "_bucket", or NULL for the file's only histogram */
+    /* If the name is missing, accept the file's only histogram if it plausibly measures the same
+     * thing. */
+    bool or_only_other;
 };
 
-/* Adds its buckets as a JSON object; series of the same name and bounds are added up. False:
- * `error` says what is wrong with the file. */
+/* Appends the histogram's buckets to `buckets` as a JSON object. Series with the same name and
+ * bounds are summed. Returns false and sets `error` if the file is invalid. */
 bool histogram_read(const char *file, const struct histogram_name *name, struct text *buckets,
                     struct error *error);
 
-/* A bucket's upper bound as `le` has it, in seconds, or with its unit; +Inf is UINT64_MAX. */
+/* Parses a bucket's upper bound: seconds, as in the `le` label, or a duration with a unit. +Inf
+ * gives UINT64_MAX. */
 bool bucket_bound(const char *text, uint64_t *ns);
-/* How many samples are at or below the bound, in millionths, since rates are no whole numbers.
- * What follows the number does not matter. */
+/* bucket_count parses a bucket's cumulative count into millionths, because rates have fractions. It
+ * ignores any text after the number. */
 #define BUCKET_COUNT_ONE UINT64_C(1000000)
 bool bucket_count(const char *text, uint64_t *count);
 
-/* Replaces every file of a histogram in the tree by its buckets. */
+/* Replaces each histogram's file name in the JSON tree with the buckets from that file. */
 bool histograms_read(struct json *json, struct error *error);
 
 #endif

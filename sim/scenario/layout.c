@@ -1,11 +1,12 @@
-/* Where partitions are: on the brokers that the placer chooses, and later where reassignments move
- * them. Every broker that ever holds a partition has a position in it. */
+/* Decides which brokers hold each partition: first those that the placer chooses, and later those
+ * of reassignments. Each partition has a list of all brokers that ever hold it; a "position" is an
+ * index in that list. */
 #include <stdlib.h>
 
 #include "sim/scenario/placer.h"
 #include "sim/scenario/read.h"
 
-/* While positions are given out, each partition has room for as many as there can be. */
+/* While positions are assigned, each partition has room for the maximum number of replicas. */
 enum { ROOM = METADATA_REPLICAS_MAX };
 
 static void place_topic(struct scenario *scenario, uint32_t topic, uint16_t *positions)
@@ -22,8 +23,9 @@ static void place_topic(struct scenario *scenario, uint32_t topic, uint16_t *pos
 
 /* ---- reassignments ---- */
 
-/* The broker's position, from 1, which it may get now; 0: all are taken. */
-static uint8_t position_of(uint16_t *positions, uint16_t broker)
+/* Returns the broker's position, counted from 1, and assigns one if needed. Returns 0 if all are
+ * taken. */
+static uint8_t assign_position(uint16_t *positions, uint16_t broker)
 {
     uint8_t position = 0;
     while (position < ROOM && positions[position] && positions[position] != broker)
@@ -34,15 +36,15 @@ static uint8_t position_of(uint16_t *positions, uint16_t broker)
     return position + 1;
 }
 
-/* Moves one partition to these brokers. */
-static bool move(const struct reader *reader, const struct item *item, uint32_t partition,
-                 const struct broker_list *to, uint16_t *positions)
+/* Records `to` as the target brokers of one partition in this reassignment. */
+static bool move_partition(const struct reader *reader, const struct item *item, uint32_t partition,
+                           const struct broker_list *to, uint16_t *positions)
 {
     struct scenario *scenario = reader->scenario;
     const struct reassignment *reassignment = item->params;
     size_t row = (size_t)(reassignment->number - 1) * scenario->layout.partition_count + partition;
     for (uint32_t i = 0; i < to->count; i++) {
-        uint8_t position = position_of(positions + (size_t)partition * ROOM, to->items[i]);
+        uint8_t position = assign_position(positions + (size_t)partition * ROOM, to->items[i]);
         if (!position)
             return refuse_item(
                 reader, item,
@@ -52,10 +54,10 @@ static bool move(const struct reader *reader, const struct item *item, uint32_t 
     return true;
 }
 
-/* kafka-reassign-partitions.sh --generate: as if the topic were new and there were no other
- * brokers.
- */
-static bool spread(const struct reader *reader, const struct item *item, uint16_t *positions)
+/* Reassigns a whole topic like kafka-reassign-partitions.sh --generate: as if the topic were new
+ * and only the target brokers existed. */
+static bool reassign_topic(const struct reader *reader, const struct item *item,
+                           uint16_t *positions)
 {
     struct scenario *scenario = reader->scenario;
     const struct reassignment *reassignment = item->params;
@@ -69,7 +71,7 @@ static bool spread(const struct reader *reader, const struct item *item, uint16_
     for (uint32_t number = 0; number < topic->count && ok; number++) {
         struct broker_list to = {.count = topic->replication_factor};
         placer_next(&placer, to.count, to.items);
-        ok = move(reader, item, topic->first + number, &to, positions);
+        ok = move_partition(reader, item, topic->first + number, &to, positions);
     }
     placer_close(&placer);
     return ok;
@@ -88,12 +90,12 @@ static bool reassign(const struct reader *reader, const struct item *item, uint1
             topic->replication_factor, scenario->topic_names[reassignment->partitions.topic],
             count);
     if (!reassignment->partitions.number_given)
-        return spread(reader, item, positions);
+        return reassign_topic(reader, item, positions);
     if (count > ROOM)
         return refuse_item(reader, item, "\"to\" can have at most %d brokers, but has %u", ROOM,
                            count);
-    return move(reader, item, topic->first + (uint32_t)reassignment->partitions.number,
-                &reassignment->to, positions);
+    return move_partition(reader, item, topic->first + (uint32_t)reassignment->partitions.number,
+                          &reassignment->to, positions);
 }
 
 static bool reassign_all(const struct reader *reader, uint16_t *positions)
@@ -118,10 +120,11 @@ static bool reassign_all(const struct reader *reader, uint16_t *positions)
     return true;
 }
 
-/* ---- all of it ---- */
+/* ---- the whole layout ---- */
 
-/* Keeps as many positions as any partition needs. */
-static void keep(struct scenario *scenario, const uint16_t *positions)
+/* Stores the positions in the scenario, with only as many per partition as the longest list
+ * needs. */
+static void store_layout(struct scenario *scenario, const uint16_t *positions)
 {
     struct metadata_layout *layout = &scenario->layout;
     size_t partitions = layout->partition_count;
@@ -148,7 +151,7 @@ static bool place_all(const struct reader *reader)
         place_topic(scenario, topic, positions);
     bool ok = reassign_all(reader, positions);
     if (ok)
-        keep(scenario, positions);
+        store_layout(scenario, positions);
     free(positions);
     return ok;
 }
@@ -166,8 +169,9 @@ bool lay_out(const struct reader *reader)
     struct error ignored;
     if (place_all(&(struct reader){.json = reader->json, .scenario = scenario, .error = &ignored}))
         return true;
-    /* Reassignments that were written for the placement of fixed may give a partition too many
-     * brokers under Kafka's. Such a scenario keeps that placement. */
+    /* Reassignments that were written for the "fixed" elector's placement may give a partition too
+     * many brokers under Kafka's placement. For such a scenario, fall back to the fixed
+     * placement. */
     const struct elector_rules *rules = scenario->elector;
     free(scenario->targets);
     scenario->targets = NULL;

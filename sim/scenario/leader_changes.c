@@ -9,10 +9,10 @@
 #include "sim/logs/stamp.h"
 #include "sim/scenario/histogram.h"
 
-/* A page of metrics does not say when it was saved. Go collects garbage at least every two minutes,
- * so the last collection stands for that time, once two minutes are a small part of the uptime. */
+/* A metrics page has no timestamp. Go collects garbage at least every two minutes, so the last
+ * collection approximates one, provided that the uptime is at least this long. */
 #define COLLECTED_MIN_NS (600 * NS_PER_S)
-/* Scrapes that are closer together may be of different members. */
+/* Scrapes that are closer together than this may come from different members. */
 #define SCRAPES_MIN_NS (60 * NS_PER_S)
 
 enum figure { CHANGES, SYNCS, STARTED, COLLECTED, DATE, FIGURES };
@@ -28,13 +28,14 @@ static const struct {
     [DATE] = {SAMPLE_DATE, NS_PER_S},
 };
 
-/* What one member reported at one time; 0: not given. */
+/* Holds what one member reported at one time. A missing value is 0. */
 struct scrape {
     uint64_t series, at_ns;
     uint64_t values[FIGURES];
 };
 
-/* Joined pages repeat their series: the n-th sample of a name and series is of the n-th scrape. */
+/* Concatenated pages repeat their series, so the n-th sample of a name and series belongs to the
+ * n-th scrape. */
 struct scrapes {
     struct scrape *items;
     size_t count, room;
@@ -42,8 +43,8 @@ struct scrapes {
     struct map positions; /* series and n -> index of `items` */
 };
 
-/* 0: the text is no such number. */
-static uint64_t number_of(const char *text, uint64_t unit)
+/* Parses a decimal number and multiplies it by `unit`. Returns 0 for invalid text. */
+static uint64_t parse_scaled(const char *text, uint64_t unit)
 {
     const char *end;
     struct decimal number;
@@ -51,7 +52,7 @@ static uint64_t number_of(const char *text, uint64_t unit)
     return decimal_parse(text, &end, &number) && decimal_units(&number, unit, &units) ? units : 0;
 }
 
-/* "Sat, 26 Dec 2026 12:50:40 GMT"; 0: the text is no such date. */
+/* Parses an HTTP date such as "Sat, 26 Dec 2026 12:50:40 GMT". Returns 0 for invalid text. */
 static uint64_t http_date_ns(const char *text)
 {
     static const char months[] = "JanFebMarAprMayJunJulAugSepOctNovDec";
@@ -79,13 +80,14 @@ static void add_sample(struct scrapes *scrapes, const struct bucket_sample *samp
     }
     scrapes->items[i].values[figure] = figure == DATE
                                            ? http_date_ns(sample->count)
-                                           : number_of(sample->count, figures[figure].unit);
+                                           : parse_scaled(sample->count, figures[figure].unit);
     if (figure == CHANGES)
         scrapes->items[i].at_ns = sample->at_ns;
 }
 
-/* A figure that only some pages have cannot be matched with its page. */
-static void complete(struct scrapes *scrapes, struct scrape *scrape)
+/* Drops the metrics that only some pages have, because they cannot be matched to a page. Uses the
+ * page's date if the scrape has no timestamp. */
+static void complete_scrape(struct scrapes *scrapes, struct scrape *scrape)
 {
     uint64_t pages = *map_put(&scrapes->seen, scrape->series, CHANGES, 0);
     for (enum figure figure = 0; figure < FIGURES; figure++)
@@ -95,36 +97,37 @@ static void complete(struct scrapes *scrapes, struct scrape *scrape)
         scrape->at_ns = scrape->values[DATE];
 }
 
-static uint64_t growth(uint64_t from, uint64_t to)
+static uint64_t increase(uint64_t from, uint64_t to)
 {
     return to > from ? to - from : 0;
 }
 
-/* etcd counts the first leader that a process learns of as a change. */
-static struct leader_changes since_start(const struct scrape *scrape)
+/* Returns the changes since the process started. Subtracts one, because etcd counts its first
+ * leader as a change. */
+static struct leader_changes changes_since_start(const struct scrape *scrape)
 {
     const uint64_t *values = scrape->values;
-    uint64_t up_ns = growth(values[STARTED], scrape->at_ns ? scrape->at_ns : values[COLLECTED]);
+    uint64_t up_ns = increase(values[STARTED], scrape->at_ns ? scrape->at_ns : values[COLLECTED]);
     bool known = values[STARTED] && up_ns >= (scrape->at_ns ? NS_PER_S : COLLECTED_MIN_NS);
-    return (struct leader_changes){growth(1, values[CHANGES]), known ? up_ns : 0, values[SYNCS]};
+    return (struct leader_changes){increase(1, values[CHANGES]), known ? up_ns : 0, values[SYNCS]};
 }
 
-/* Without the time of the start, an earlier scrape of the same process gives a time. A counter
- * falls when its process restarts. */
-static struct leader_changes changes_of(const struct scrape *first, const struct scrape *last)
+/* Returns the changes since the process started or, if that time is unknown, between two scrapes. A
+ * counter that decreased means a restart, so those scrapes cannot be compared. */
+static struct leader_changes changes_between(const struct scrape *first, const struct scrape *last)
 {
-    struct leader_changes all = since_start(last);
-    uint64_t over_ns = growth(first->at_ns, last->at_ns);
+    struct leader_changes all = changes_since_start(last);
+    uint64_t over_ns = increase(first->at_ns, last->at_ns);
     if (all.over_ns || !first->at_ns || over_ns < SCRAPES_MIN_NS ||
         last->values[CHANGES] < first->values[CHANGES] ||
         last->values[SYNCS] < first->values[SYNCS])
         return all;
-    return (struct leader_changes){all.count - since_start(first).count, over_ns,
+    return (struct leader_changes){all.count - changes_since_start(first).count, over_ns,
                                    last->values[SYNCS] - first->values[SYNCS]};
 }
 
-/* A count with its time is preferred, then the greater count, then the longer time. */
-static bool tells_more(const struct leader_changes *a, const struct leader_changes *b)
+/* Prefers a count with a known period, then the larger count, then the longer period. */
+static bool is_more_informative(const struct leader_changes *a, const struct leader_changes *b)
 {
     bool a_has_rate = a->count && a->over_ns, b_has_rate = b->count && b->over_ns;
     if (a_has_rate != b_has_rate)
@@ -144,10 +147,10 @@ bool leader_changes_read(const char *file, struct leader_changes *changes, struc
     *changes = (struct leader_changes){0};
     for (size_t i = 0; i < scrapes.count; i++) {
         struct scrape *scrape = &scrapes.items[i];
-        complete(&scrapes, scrape);
+        complete_scrape(&scrapes, scrape);
         size_t first = *map_put(&scrapes.positions, scrape->series, 0, i);
-        struct leader_changes one = changes_of(&scrapes.items[first], scrape);
-        if (tells_more(&one, changes))
+        struct leader_changes one = changes_between(&scrapes.items[first], scrape);
+        if (is_more_informative(&one, changes))
             *changes = one;
     }
     changes->over_ns = min_u64(changes->over_ns, NS_MAX) / NS_PER_S * NS_PER_S;

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* cJSON copies and frees the valuestring of an object, but does not print it. */
+/* Stores the label in the object's valuestring, which cJSON copies and frees but does not print. */
 void measurement_label(cJSON *value, const char *file, const char *column, const char *remark)
 {
     struct text label = {0};
@@ -13,7 +13,7 @@ void measurement_label(cJSON *value, const char *file, const char *column, const
     value->valuestring = label.data;
 }
 
-static bool is_same(const struct measurement *a, const struct measurement *b)
+static bool is_same_measurement(const struct measurement *a, const struct measurement *b)
 {
     return a->count == b->count && a->longest_ns == b->longest_ns && !strcmp(a->what, b->what) &&
            !strcmp(a->column, b->column) &&
@@ -30,7 +30,7 @@ void measurement_add(struct scenario *scenario, const char *what, const cJSON *v
     one.column[strcspn(one.column, "\n")] = '\0';
     size_t count = scenario->measurement_count, room = count;
     for (size_t i = 0; i < count; i++)
-        if (is_same(&one, &scenario->measurements[i])) {
+        if (is_same_measurement(&one, &scenario->measurements[i])) {
             free(one.what);
             free(one.column);
             return;

@@ -1,10 +1,11 @@
-/* Kafka's StripedReplicaPlacer: the replicas of a partition go to one rack after the other, and the
- * next partition begins one rack and one broker further. Once every broker was first, racks and
- * brokers are shuffled, so that the partitions of a broker do not all share their other replicas.
+/* Follows Kafka's StripedReplicaPlacer: a partition's replicas go to one rack after another, and
+ * the next partition starts one rack and one broker further on. Once every broker has been first,
+ * racks and brokers are shuffled, so that a broker's partitions do not all share their other
+ * replicas.
  *
- * Kafka begins a topic at a random broker; here the first topic begins at the first broker and each
- * further one at the next, so that a scenario can name the brokers that it means. Other rules know
- * no racks and never shuffle. */
+ * Kafka starts a topic at a random broker. Here the first topic starts at the first broker and each
+ * further topic at the next, so that a scenario can refer to specific brokers. Electors other than
+ * Kafka's ignore racks and never shuffle. */
 #include "sim/scenario/placer.h"
 
 #include <stdlib.h>
@@ -49,8 +50,8 @@ void placer_close(struct placer *placer)
     *placer = (struct placer){0};
 }
 
-/* A position below `end`, for an exchange with the last. */
-static uint32_t draw(struct placer *placer, uint32_t end)
+/* Returns a pseudo-random index below `end`, for the shuffle. */
+static uint32_t random_index(struct placer *placer, uint32_t end)
 {
     return (uint32_t)chance_between(chance_draw(placer->key, placer->draws++), 0, end - 1);
 }
@@ -58,7 +59,7 @@ static uint32_t draw(struct placer *placer, uint32_t end)
 static void shuffle(struct placer *placer)
 {
     for (uint32_t end = placer->rack_count; end > 1; end--) {
-        uint32_t at = draw(placer, end);
+        uint32_t at = random_index(placer, end);
         struct placer_rack rack = placer->racks[at];
         placer->racks[at] = placer->racks[end - 1];
         placer->racks[end - 1] = rack;
@@ -66,7 +67,7 @@ static void shuffle(struct placer *placer)
     for (uint32_t i = 0; i < placer->rack_count; i++) {
         uint16_t *brokers = placer->brokers + placer->racks[i].first;
         for (uint32_t end = placer->racks[i].count; end > 1; end--) {
-            uint32_t at = draw(placer, end);
+            uint32_t at = random_index(placer, end);
             uint16_t broker = brokers[at];
             brokers[at] = brokers[end - 1];
             brokers[end - 1] = broker;
@@ -74,8 +75,9 @@ static void shuffle(struct placer *placer)
     }
 }
 
-/* The next broker of a rack for this partition; 0: it has taken all of them. */
-static uint16_t next_of(const struct placer *placer, struct placer_rack *rack)
+/* Returns the rack's next broker for this partition, or 0 if the partition already uses them
+ * all. */
+static uint16_t next_broker_in_rack(const struct placer *placer, struct placer_rack *rack)
 {
     if (rack->round != placer->round) {
         rack->round = placer->round;
@@ -96,7 +98,7 @@ void placer_next(struct placer *placer, uint32_t count, uint16_t *replicas)
     }
     for (uint32_t rack = placer->offset, placed = 0; placed < count;
          rack = (rack + 1) % placer->rack_count) {
-        uint16_t broker = next_of(placer, &placer->racks[rack]);
+        uint16_t broker = next_broker_in_rack(placer, &placer->racks[rack]);
         if (broker)
             replicas[placed++] = broker;
     }

@@ -1,13 +1,13 @@
-/* Chooses the brokers of new partitions. */
+/* Assigns the replicas of new partitions to brokers. */
 #ifndef SIM_SCENARIO_PLACER_H
 #define SIM_SCENARIO_PLACER_H
 
 #include "sim/scenario/scenario.h"
 
 struct placer_rack {
-    uint32_t first, count;  /* its brokers in placer.brokers */
-    uint32_t taken, offset; /* how many this partition has taken, and where it began to */
-    uint32_t round;         /* the partition that `taken` is about */
+    uint32_t first, count;  /* the range of this rack's brokers in placer.brokers */
+    uint32_t taken, offset; /* brokers used for the current partition, and the first one's index */
+    uint32_t round;         /* the value of placer.round for which `taken` is valid */
 };
 
 struct placer {
@@ -20,11 +20,12 @@ struct placer {
     uint16_t *brokers;
 };
 
-/* Places partitions of a topic (its position among the scenario's) on these brokers, by the rules
- * of the scenario's elector. */
+/* Starts placing a topic's partitions on `brokers`, by the rules of the scenario's elector. `topic`
+ * is an index into the scenario's topics. */
 void placer_open(struct placer *placer, const struct scenario *scenario,
                  const struct raft_set *brokers, uint32_t topic);
-/* The replicas of the next partition, the preferred first; at most as many as there are brokers. */
+/* Chooses `count` replicas for the next partition, the preferred one first. `count` must not exceed
+ * the number of brokers. */
 void placer_next(struct placer *placer, uint32_t count, uint16_t *replicas);
 void placer_close(struct placer *placer);
 

@@ -1,16 +1,18 @@
-/* Which built-in state machine the nodes run: KRaft's quorum if their options ask for it and the
- * scenario needs nothing that KRaft lacks, and otherwise the ordinary core. */
+/* Chooses the built-in protocol that the nodes run: KRaft if their options ask for it and the
+ * scenario needs nothing that KRaft lacks, and otherwise the ordinary Raft core. */
 #include "sim/backends/ability.h"
 #include "sim/backends/backend.h"
 #include "sim/scenario/read.h"
 
-/* Messages of leaders that push their log. */
+/* These messages exist only if the leader pushes its log; KRaft's followers fetch it. */
 #define PUSHED                                                                                     \
     (RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(APPEND_REPLY) | RAFT_MSG_BIT(HEARTBEAT) |                 \
      RAFT_MSG_BIT(HEARTBEAT_REPLY) | RAFT_MSG_BIT(TIMEOUT_NOW) | RAFT_MSG_BIT(PROPOSE))
 
-/* Each function here returns what KRaft lacks, in words that follow "KRaft has no"; or NULL. */
-static const char *lacked_option(const struct raft_options *raft, const struct host_options *host)
+/* This function and the next three return a feature that KRaft lacks, worded to follow "KRaft has
+ * no", or NULL. */
+static const char *unsupported_option(const struct raft_options *raft,
+                                      const struct host_options *host)
 {
     const struct {
         const char *what;
@@ -49,8 +51,8 @@ static const char *lacked_option(const struct raft_options *raft, const struct h
     return NULL;
 }
 
-static const char *lacked_by_field(const struct scenario *scenario, const struct item *item,
-                                   const struct field *field)
+static const char *unsupported_in_field(const struct scenario *scenario, const struct item *item,
+                                        const struct field *field)
 {
     const void *member = (const char *)item->params + field->offset;
     if (field->kind == FIELD_KINDS) {
@@ -65,33 +67,34 @@ static const char *lacked_by_field(const struct scenario *scenario, const struct
         struct node_options options = {.raft = scenario->nodes[id].options,
                                        .host = scenario->nodes[id].host};
         options_apply(&options, changes);
-        lacked = lacked_option(&options.raft, &options.host);
+        lacked = unsupported_option(&options.raft, &options.host);
     }
     return lacked;
 }
 
-static const char *lacked_by_item(const struct scenario *scenario, const struct item *item)
+static const char *unsupported_in_item(const struct scenario *scenario, const struct item *item)
 {
     const char *lacked = NULL;
     if (item->action->inputs >> ABILITY_JOINT_CHANGES & 1)
         return "joint membership changes";
     for (const struct field *field = item->action->fields; field && field->name && !lacked; field++)
-        lacked = lacked_by_field(scenario, item, field);
+        lacked = unsupported_in_field(scenario, item, field);
     return lacked;
 }
 
-static const char *lacked_by_scenario(const struct scenario *scenario)
+static const char *unsupported_in_scenario(const struct scenario *scenario)
 {
     const char *lacked = scenario->any_reads ? "client reads" : NULL;
     for (uint32_t id = 1; id <= scenario->node_count && !lacked; id++)
-        lacked = lacked_option(&scenario->nodes[id].options, &scenario->nodes[id].host);
+        lacked = unsupported_option(&scenario->nodes[id].options, &scenario->nodes[id].host);
     for (uint32_t i = 0; i < scenario->item_count && !lacked; i++)
-        lacked = lacked_by_item(scenario, &scenario->items[i]);
+        lacked = unsupported_in_item(scenario, &scenario->items[i]);
     return lacked;
 }
 
-/* Another Raft breaks ties by its followers' timeouts, so the fetch timeout gets a spread. */
-static void run_other_raft(struct node_plan *node)
+/* Sets up a node that does not run KRaft. Other Rafts avoid split votes by random timeouts, so
+ * KRaft's fixed fetch timeout becomes a range. */
+static void use_ordinary_raft(struct node_plan *node)
 {
     struct raft_options *options = &node->options;
     if (!node->backend.open)
@@ -110,7 +113,7 @@ bool choose_protocol(const struct reader *reader, const cJSON *cluster)
         demanded |= node->backend.fetches;
         other |= node->backend.open && !node->backend.fetches;
     }
-    const char *lacked = wanted && !other ? lacked_by_scenario(scenario) : NULL;
+    const char *lacked = wanted && !other ? unsupported_in_scenario(scenario) : NULL;
     if (demanded && (other || !wanted))
         return refuse_value(reader, cluster,
                             "the kraft backend needs a KRaft preset on all nodes, and cannot be "
@@ -122,7 +125,7 @@ bool choose_protocol(const struct reader *reader, const cJSON *cluster)
         if (wanted && !other && !lacked)
             scenario->nodes[id].backend = raft_kraft;
         else
-            run_other_raft(&scenario->nodes[id]);
+            use_ordinary_raft(&scenario->nodes[id]);
     }
     return true;
 }

@@ -16,24 +16,25 @@
 #define PLAIN_NAMES "rtt latency delay duration fsync value"
 #define STATISTICS "min minimum max maximum avg average mean median best worst p"
 
-/* How well a column fits the key, from worst to best. */
+/* Ranks how well a column matches the scenario's key, from worst to best. */
 enum column_fit { FIT_NONE, FIT_OTHER_SUBJECT, FIT_DURATION, FIT_DELAY, FIT_SUBJECT, FIT_KEY };
 
 struct sample_column {
     struct sample_cell name;
-    uint64_t unit_ns; /* in the name */
+    uint64_t unit_ns; /* the unit in the column's name, or 0 */
     enum column_fit fit;
-    size_t numbers, texts, durations; /* cells; the durations are numbers with a unit */
-    size_t rises, falls;              /* from one number to the next */
-    size_t operations;                /* cells such as "fsync" */
+    size_t numbers, texts, durations; /* counts of cells; durations are numbers with a unit */
+    size_t rises, falls;              /* how often a number is above or below the previous one */
+    size_t operations;                /* count of cells that name an operation, such as "fsync" */
     double last, step;
-    bool uneven;            /* the steps differ */
-    bool has_p50, has_tail; /* cells such as 0.5 and 0.99, or p50 and p99 */
+    bool uneven;            /* the differences between consecutive numbers vary */
+    bool has_p50, has_tail; /* has cells such as 0.5 and 0.99, or p50 and p99 */
 };
 
 /* ---- names ---- */
 
-/* Steps `word` to the next word of "rtt_ms", "rttMs" or "latency (us)". Begin with size 0. */
+/* Advances `word` to the next word of a name such as "rtt_ms", "rttMs" or "latency (us)". Start
+ * with a `word` of size 0. */
 static bool next_word(struct sample_cell name, struct sample_cell *word)
 {
     const char *end = name.at + name.size;
@@ -50,7 +51,8 @@ static bool next_word(struct sample_cell name, struct sample_cell *word)
     return false;
 }
 
-/* A word may be numbered, as in "rtt2" and "p99". */
+/* Returns true if the name contains one of `words`. Ignores trailing digits, as in "rtt2" and
+ * "p99". */
 static bool has_word(struct sample_cell name, const char *words)
 {
     for (struct sample_cell word = {0}; next_word(name, &word);) {
@@ -68,7 +70,8 @@ static bool is_word(struct sample_cell cell, const char *words)
     return is_among(words, cell.at, cell.size);
 }
 
-/* The last word may be the unit, but not in a rate such as "ops/s", or in "about 5 ms". */
+/* Returns the unit in ns that the name's last word gives, or 0. A rate such as "ops/s" and a phrase
+ * such as "about 5 ms" have no unit. */
 static uint64_t unit_of(struct sample_cell name)
 {
     uint64_t ns = 0;
@@ -99,7 +102,8 @@ static bool is_statistic(const struct sample_column *column)
     return has_word(column->name, STATISTICS);
 }
 
-/* A further word can change what a name means, as in "rtt_threshold" or "fsync_calls". */
+/* Returns true if the name has an unfamiliar word, which may change its meaning, as in
+ * "rtt_threshold" or "fsync_calls". */
 static bool has_unknown_word(struct sample_cell name, const char *key)
 {
     for (struct sample_cell word = {0}; next_word(name, &word);)
@@ -110,7 +114,8 @@ static bool has_unknown_word(struct sample_cell name, const char *key)
     return false;
 }
 
-/* "dev" is a deviation after the quantity, and a device before it. */
+/* Recognises names such as "jitter" or "timeout". "dev" means deviation, except as the first word,
+ * where it means device. */
 static bool is_spread_or_setting(struct sample_cell name)
 {
     struct sample_cell first = {0};
@@ -119,8 +124,8 @@ static bool is_spread_or_setting(struct sample_cell name)
            (has_word(name, "dev") && next_word(name, &first) && !is_word(first, "dev"));
 }
 
-/* The name, for a message. */
-static struct error quoted(const struct sample_column *column)
+/* Returns the column's name in quotes, for an error message. */
+static struct error quoted_name(const struct sample_column *column)
 {
     struct error name;
     struct text copy = {0};
@@ -173,8 +178,8 @@ static bool has_unit(const struct sample_column *column)
     return column->unit_ns || column->durations;
 }
 
-/* Does it have plain numbers that may be measurements, unlike a row number, a size or a constant?
- */
+/* Returns true if the column's numbers may be measurements, rather than row numbers, sizes or
+ * constants. */
 static bool may_be_measured(const struct sample_column *column)
 {
     bool counts =
@@ -184,19 +189,21 @@ static bool may_be_measured(const struct sample_column *column)
                                    "status code ok loss timestamp ts epoch unix per");
 }
 
-/* Might it say when the samples were taken? Such a column seldom changes direction. */
-static bool may_be_clock(const struct sample_column *column)
+/* Returns true if the column may hold timestamps: its name suggests so, and its values seldom
+ * change direction. */
+static bool may_be_timestamps(const struct sample_column *column)
 {
     return (column->unit_ns == NS_PER_S ||
             has_word(column->name, "time t at elapsed offset uptime start end")) &&
            2 * min_u64(column->rises, column->falls) <= max_u64(column->rises, column->falls);
 }
 
-/* It ticks steadily and slowly, or has run for longer than any delay lasts. */
-static bool is_clock(const struct sample_column *column)
+/* Returns true if the column almost certainly holds timestamps: it advances in steady steps, or
+ * exceeds one day. */
+static bool is_timestamps(const struct sample_column *column)
 {
     double seconds = (double)(column->durations ? NS_PER_MS : column->unit_ns) / NS_PER_S;
-    return may_be_clock(column) &&
+    return may_be_timestamps(column) &&
            (column->last * seconds > 24 * 3600 ||
             (column->numbers > 2 && !column->uneven && fabs(column->step) * seconds > 0.9) ||
             (column->rises > 9 && !column->falls && !column->uneven));
@@ -204,7 +211,8 @@ static bool is_clock(const struct sample_column *column)
 
 /* ---- the choice ---- */
 
-static enum column_fit fit_of(const struct sample_file *file, const struct sample_column *column)
+static enum column_fit rate_column(const struct sample_file *file,
+                                   const struct sample_column *column)
 {
     struct sample_cell name = column->name;
     bool is_duration = has_unit(column) || is_word(name, PLAIN_NAMES);
@@ -224,7 +232,7 @@ static enum column_fit fit_of(const struct sample_file *file, const struct sampl
         return FIT_SUBJECT;
     if (wanted && has_word(name, "latency lat delay"))
         return FIT_DELAY;
-    return is_duration && (file->columns == 1 || !is_clock(column)) ? FIT_DURATION : FIT_NONE;
+    return is_duration && (file->columns == 1 || !is_timestamps(column)) ? FIT_DURATION : FIT_NONE;
 }
 
 static int rank_of(const struct sample_column *column)
@@ -232,7 +240,7 @@ static int rank_of(const struct sample_column *column)
     return column->fit ? 2 * (int)column->fit - is_statistic(column) : 0;
 }
 
-/* Could `other` have the samples, although it ranks no higher than `best`? */
+/* Returns true if `other` could hold the samples too, although it ranks no higher than `best`. */
 static bool is_rival(const struct sample_column *best, const struct sample_column *other,
                      const char *key)
 {
@@ -246,19 +254,20 @@ static bool is_rival(const struct sample_column *best, const struct sample_colum
     /* The better name may be that of a summary, a counter or a timestamp. */
     if (is_statistic(best) && (other_is_duration || (!has_unit(other) && is_statistic(other))))
         return true;
-    if (other_is_duration && !may_be_clock(other))
+    if (other_is_duration && !may_be_timestamps(other))
         return !has_unit(best) || has_unknown_word(best->name, key);
-    /* The only column with a unit may say when plain numbers were measured. */
+    /* The only column with a unit may hold timestamps, while the samples are bare numbers. */
     bool only_rises = best->rises > 1 && !best->falls && !has_word(best->name, PLAIN_NAMES);
-    return best_is_vague && (best->fit == FIT_OTHER_SUBJECT || may_be_clock(best) || only_rises) &&
+    return best_is_vague &&
+           (best->fit == FIT_OTHER_SUBJECT || may_be_timestamps(best) || only_rises) &&
            !has_unit(other) && may_be_measured(other);
 }
 
-static bool find_best(struct sample_file *file, struct sample_column *columns)
+static bool find_best_column(struct sample_file *file, struct sample_column *columns)
 {
     const struct sample_column *best = columns, *end = columns + file->columns;
     for (struct sample_column *one = columns; one < end; one++) {
-        one->fit = fit_of(file, one);
+        one->fit = rate_column(file, one);
         if (rank_of(one) > rank_of(best) || (rank_of(one) == rank_of(best) && !has_unit(best)))
             best = one;
     }
@@ -275,12 +284,12 @@ static bool find_best(struct sample_file *file, struct sample_column *columns)
             return sample_refuse(file, right->name,
                                  "both %s and %s could contain the samples; choose one with "
                                  "\"column\" beside \"empirical\"",
-                                 quoted(left).text, quoted(right).text);
+                                 quoted_name(left).text, quoted_name(right).text);
     }
     return true;
 }
 
-static bool find_named(struct sample_file *file, const struct sample_column *columns)
+static bool find_named_column(struct sample_file *file, const struct sample_column *columns)
 {
     struct suggestion suggestion = {.word = file->wanted.column};
     struct text name = {0};
@@ -302,8 +311,9 @@ static bool find_named(struct sample_file *file, const struct sample_column *col
                                   text_shown(suggestion.word).text, suggest_hint(&suggestion).text);
 }
 
-/* Why `other` shows that the rows are not one sample each. NULL: it does not. */
-static const char *row_flaw(const struct sample_column *chosen, const struct sample_column *other)
+/* Returns the reason why column `other` shows that the rows are not single samples, or NULL. */
+static const char *why_rows_are_not_samples(const struct sample_column *chosen,
+                                            const struct sample_column *other)
 {
     enum { PERCENTILES_MAX = 30 };
     bool sorted = !chosen->falls;
@@ -323,14 +333,17 @@ static const char *row_flaw(const struct sample_column *chosen, const struct sam
     return NULL;
 }
 
-/* A scenario that names the column gets a warning instead. */
+/* Refuses a table whose rows are not single samples. If the scenario names the column, this only
+ * causes a warning. */
 static bool check_rows(struct sample_file *file, const struct sample_column *columns)
 {
     for (size_t i = 0; i < file->columns; i++) {
-        const char *flaw = i == file->column ? NULL : row_flaw(&columns[file->column], &columns[i]);
+        const char *flaw = i == file->column
+                               ? NULL
+                               : why_rows_are_not_samples(&columns[file->column], &columns[i]);
         if (flaw && !file->wanted.column && !file->wanted.position)
-            return sample_refuse(file, columns[i].name, "column %s %s", quoted(&columns[i]).text,
-                                 flaw);
+            return sample_refuse(file, columns[i].name, "column %s %s",
+                                 quoted_name(&columns[i]).text, flaw);
         file->is_summary |= flaw != NULL;
     }
     return true;
@@ -339,7 +352,7 @@ static bool check_rows(struct sample_file *file, const struct sample_column *col
 static bool use_column(struct sample_file *file, const struct sample_column *column)
 {
     if (column->name.size)
-        snprintf(file->column_name, sizeof file->column_name, "%.190s", quoted(column).text);
+        snprintf(file->column_name, sizeof file->column_name, "%.190s", quoted_name(column).text);
     else
         snprintf(file->column_name, sizeof file->column_name, "%zu", file->column + 1);
     file->subject = subject_of(column->name);
@@ -372,7 +385,8 @@ bool sample_column_choose(struct sample_file *file, struct sample_cell header, c
     if (file->wanted.position)
         file->column = file->wanted.position - 1;
     else
-        ok = file->wanted.column ? find_named(file, columns) : find_best(file, columns);
+        ok = file->wanted.column ? find_named_column(file, columns)
+                                 : find_best_column(file, columns);
     ok = ok && check_rows(file, columns) && use_column(file, &columns[file->column]);
     free(columns);
     return ok;

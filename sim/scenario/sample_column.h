@@ -1,10 +1,10 @@
-/* Chooses the column of a table that has the samples, by its name and its values. */
+/* Chooses which column of a table holds the samples, from the columns' names and values. */
 #ifndef SIM_SCENARIO_SAMPLE_COLUMN_H
 #define SIM_SCENARIO_SAMPLE_COLUMN_H
 
 #include "sim/scenario/sample_file.h"
 
-/* Does a header's cell end in a unit, or is it a word such as "latency"? */
+/* Returns true if a header cell ends in a unit, or is a word such as "latency". */
 bool sample_names_durations(struct sample_cell cell);
 
 /* Sets the file's column and unit, or refuses an ambiguous table. `header` is the whole header; its

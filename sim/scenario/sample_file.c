@@ -44,8 +44,9 @@ uint64_t sample_unit(const char *word, size_t size)
     return 0;
 }
 
-/* The last blank before a word ends a cell, unless the word is a unit: "1.5 ms", "RTT (ms)". A
- * capital S is a type or state in the output of many tools. */
+/* Returns true if a cell ends at `at`. With blanks as separators, the last blank before a word ends
+ * a cell, unless the word is a unit, as in "1.5 ms" or "RTT (ms)". A capital S is not a unit,
+ * because many tools print it as a type or state. */
 static bool ends_cell(const char *at, char separator)
 {
     if (*at != separator || separator != ' ')

@@ -9,11 +9,11 @@
 #include "sim/config/syntax/outline.h"
 
 #define NUMBER "0123456789.,"
-/* "ms" in Kabyle, Russian and Ukrainian, Georgian, Chinese and Japanese. */
+/* ping prints "ms" like this in Kabyle, Russian and Ukrainian, Georgian, Chinese and Japanese. */
 #define TRANSLATED_MS "mts мс მწმ 毫秒 ミリ秒"
 
-/* What follows `mark` in the line, or NULL. */
-static const char *after(const char *line, const char *mark)
+/* Returns the text after `mark` in the line, or NULL. */
+static const char *text_after(const char *line, const char *mark)
 {
     const char *at = strstr(line, mark);
     return at ? at + strlen(mark) : NULL;
@@ -27,7 +27,7 @@ static bool any_line(const struct sample_file *file, bool (*matches)(const char 
     return false;
 }
 
-/* The number at `at`, if "ms" follows it in any language. Otherwise the size is 0. */
+/* Returns the number at `at` if "ms" follows it in any language, or else a cell of size 0. */
 static struct sample_cell time_in_ms(const char *line, const char *at)
 {
     size_t size = strspn(at, NUMBER);
@@ -37,7 +37,7 @@ static struct sample_cell time_in_ms(const char *line, const char *at)
 }
 
 /* A reply without a time is an error, unless the output was cut off there. */
-static bool skip_cut_reply(struct sample_file *file, const char *line)
+static bool skip_truncated_reply(struct sample_file *file, const char *line)
 {
     for (const char *next = sample_next_line(line); next < file->end; next = sample_next_line(next))
         if (!sample_skips(next, false))
@@ -49,7 +49,7 @@ static bool skip_cut_reply(struct sample_file *file, const char *line)
 
 /* ---- ping ---- */
 
-/* The number of "time=0.4 ms" or "time<1ms". */
+/* Returns the number in "time=0.4 ms" or "time<1ms", or a cell of size 0. */
 static struct sample_cell reply_time(const char *line)
 {
     struct sample_cell time = {line, line, 0};
@@ -70,16 +70,16 @@ static bool begins_ping(const char *line)
            (strstr(line, " bytes") || starts_with(line, "PING "));
 }
 
-/* One call of ping. Linux prints nothing for a lost packet, and an interrupted ping may print no
- * summary, so the requests are counted in three ways. */
+/* Holds the counts for one run of ping. Linux prints nothing for a lost packet, and an interrupted
+ * ping may print no summary, so the requests are counted in three ways. */
 struct ping {
     uint64_t replies, failures;
-    uint64_t transmitted; /* as the summary says */
-    uint64_t span;        /* from the first sequence number to the highest */
-    uint16_t highest;     /* sequence numbers wrap around */
+    uint64_t transmitted; /* packets sent, according to the summary */
+    uint64_t span;        /* count of sequence numbers from the first to the highest */
+    uint16_t highest;     /* highest sequence number so far; it wraps around */
 };
 
-static uint64_t lost_of(const struct ping *ping)
+static uint64_t lost_packets(const struct ping *ping)
 {
     uint64_t sent = max_u64(ping->transmitted, ping->span);
     return sent ? sent - min_u64(sent, ping->replies) : ping->failures;
@@ -90,7 +90,7 @@ static void count_requests(struct ping *ping, const char *line)
     static const char *const marks[] = {"seq=", "_seq =", "_seq ", " pořadí="};
     const char *seq = NULL;
     for (size_t i = 0; !seq && i < countof(marks); i++)
-        seq = after(line, marks[i]);
+        seq = text_after(line, marks[i]);
     if (seq) {
         uint16_t number = (uint16_t)strtoul(seq, NULL, 10);
         uint16_t ahead = ping->span ? (uint16_t)(number - ping->highest) : 1;
@@ -116,12 +116,12 @@ static bool read_ping(struct sample_file *file)
         if (duration_parse(line, &ns))
             return sample_refuse(file, time, "expected a ping reply, not a duration alone");
         if (!time.size && is_reply(line) && !strstr(line, "DUP!")) {
-            if (!skip_cut_reply(file, line))
+            if (!skip_truncated_reply(file, line))
                 return false;
             break;
         }
         if (begins_ping(line)) {
-            file->lost += lost_of(&ping);
+            file->lost += lost_packets(&ping);
             ping = (struct ping){0};
         }
         uint64_t span = ping.span;
@@ -136,17 +136,17 @@ static bool read_ping(struct sample_file *file)
                 return false;
         }
     }
-    file->lost += lost_of(&ping);
+    file->lost += lost_packets(&ping);
     return true;
 }
 
 /* ---- fping ---- */
 
-/* "db : [0], 64 bytes, 1.5 ms (1.5 avg, 0% loss)", or with -e "db is alive (1.5 ms)". Returns where
- * the time begins, or NULL. */
+/* Returns where the time begins in an fping reply, or NULL. A reply looks like "db : [0], 64 bytes,
+ * 1.5 ms (1.5 avg, 0% loss)", or with -e, "db is alive (1.5 ms)". */
 static const char *fping_time(const char *line)
 {
-    return after(line, strstr(line, " : [") ? " bytes, " : " is alive (");
+    return text_after(line, strstr(line, " : [") ? " bytes, " : " is alive (");
 }
 
 static bool is_fping_reply(const char *line)
@@ -154,7 +154,8 @@ static bool is_fping_reply(const char *line)
     return fping_time(line) != NULL;
 }
 
-/* The summary of -C, which repeats the replies unless -q hides them: "db : 1.50 - 2.25". */
+/* Recognises the summary of fping -C, such as "db : 1.50 - 2.25". It repeats the replies, unless -q
+ * hides them. */
 static bool is_fping_list(const char *line)
 {
     const char *gap = line + strcspn(line, " "), *list = gap + strspn(gap, " ");
@@ -171,7 +172,7 @@ static bool read_fping_lists(struct sample_file *file)
 {
     for (const char *line = file->text; line < file->end; line = sample_next_line(line))
         for (const char *rest =
-                 !sample_skips(line, false) && is_fping_list(line) ? after(line, " : ") : NULL;
+                 !sample_skips(line, false) && is_fping_list(line) ? text_after(line, " : ") : NULL;
              rest;) {
             struct sample_cell time = sample_next_cell(line, &rest, ' ');
             if (sample_is_missing(time))
@@ -189,7 +190,7 @@ static bool read_fping_replies(struct sample_file *file)
 {
     struct ping ping = {0};
     for (const char *line = file->text; line < file->end; line = sample_next_line(line)) {
-        const char *at = fping_time(line), *sent = after(line, "xmt/rcv/%loss = ");
+        const char *at = fping_time(line), *sent = text_after(line, "xmt/rcv/%loss = ");
         if (sample_skips(line, false))
             continue;
         ping.transmitted += sent ? strtoull(sent, NULL, 10) : 0;
@@ -198,17 +199,18 @@ static bool read_fping_replies(struct sample_file *file)
         if (!at)
             continue;
         struct sample_cell time = time_in_ms(line, at);
-        if (!(time.size ? sample_add(file, time) : skip_cut_reply(file, line)))
+        if (!(time.size ? sample_add(file, time) : skip_truncated_reply(file, line)))
             return false;
     }
     ping.replies = file->count;
-    file->lost = lost_of(&ping);
+    file->lost = lost_packets(&ping);
     return true;
 }
 
 /* ---- ioping ---- */
 
-/* "4 KiB >>> . (ext4 /dev/sda1): request=2 time=388.1 us", where each time has its own unit. */
+/* Recognises an ioping line, such as "4 KiB >>> . (ext4 /dev/sda1): request=2 time=388.1 us". Each
+ * time has its own unit. */
 static bool is_ioping(const char *line)
 {
     return strstr(line, "): request=") != NULL;
@@ -219,10 +221,10 @@ static bool read_ioping(struct sample_file *file)
     for (const char *line = file->text; line < file->end; line = sample_next_line(line)) {
         if (sample_skips(line, false) || !is_ioping(line))
             continue;
-        const char *at = after(line, " time="), *unit = at ? at + strspn(at, NUMBER " ") : "";
+        const char *at = text_after(line, " time="), *unit = at ? at + strspn(at, NUMBER " ") : "";
         size_t size = strcspn(unit, " \t");
         if (!at || !is_among("ns us ms s min", unit, size))
-            return skip_cut_reply(file, line);
+            return skip_truncated_reply(file, line);
         file->warmups += strstr(unit, "(warmup)") != NULL;
         file->reads += strstr(line, " <<< ") != NULL;
         if (!sample_add(file, (struct sample_cell){line, at, (size_t)(unit - at) + size}))
@@ -231,7 +233,7 @@ static bool read_ioping(struct sample_file *file)
     return true;
 }
 
-/* ---- any of them ---- */
+/* ---- choosing the format ---- */
 
 bool sample_is_ping(const struct sample_file *file)
 {
@@ -245,7 +247,7 @@ bool sample_ping_read(struct sample_file *file)
         return refuse(&file->error, "%.100s is not a table, so remove \"column\" and \"unit\"",
                       file->name);
     file->unit_ns = NS_PER_MS;
-    file->columns = 1; /* some locales have a decimal comma */
+    file->columns = 1; /* makes sample_add accept the decimal comma of some locales */
     file->round_trips = !any_line(file, is_ioping);
     file->subject = file->round_trips ? SAMPLES_OF_NETWORK : SAMPLES_OF_DISK;
     if (!file->round_trips)

@@ -10,7 +10,7 @@ enum { TABLE_COLUMNS_MAX = 20000 };
 
 /* ---- the header ---- */
 
-/* `otherwise` is returned if the line has none. */
+/* Returns the separator that the line uses, or `otherwise` if it has none. */
 static char separator_of(const char *line, char otherwise)
 {
     for (const char *separator = "\t;|,"; *separator; separator++) {
@@ -22,13 +22,14 @@ static char separator_of(const char *line, char otherwise)
     return otherwise;
 }
 
-/* A line's cells, counted by kind. */
+/* Counts a line's cells by kind. */
 struct line_cells {
     size_t all, numbers, durations;
-    size_t words, duration_names; /* cells that begin with no digit; those like "rtt_ms" */
+    /* cells that begin with no digit, and those named like "rtt_ms" */
+    size_t words, duration_names;
 };
 
-static struct line_cells cells_of(const char *line, char separator)
+static struct line_cells count_line_cells(const char *line, char separator)
 {
     struct line_cells cells = {0};
     for (const char *rest = line; rest; cells.all++) {
@@ -46,12 +47,13 @@ static struct line_cells cells_of(const char *line, char separator)
     return cells;
 }
 
-/* The first line with a number, or the file's end. `blank` is ' ' if blanks separate cells. */
-static const char *first_numbers(const struct sample_file *file, char blank)
+/* Returns the first line with a number, or the end of the file. `blank` is ' ' if blanks separate
+ * cells. */
+static const char *first_line_with_number(const struct sample_file *file, char blank)
 {
     const char *line = file->text;
-    while (line < file->end &&
-           (sample_skips(line, false) || !cells_of(line, separator_of(line, blank)).numbers))
+    while (line < file->end && (sample_skips(line, false) ||
+                                !count_line_cells(line, separator_of(line, blank)).numbers))
         line = sample_next_line(line);
     return line < file->end ? line : file->end;
 }
@@ -62,17 +64,17 @@ static struct sample_cell without_hash(const char *line)
     return (struct sample_cell){line, at, strlen(at)};
 }
 
-/* Of the lines above `row`, the last that names durations, or else the first with the most words.
- * Failing that, it is a comment, as numpy writes it. Size 0: there is no header. */
+/* Finds the header above `row`: the last line that names durations, or else the first with the most
+ * words, or else a comment, as numpy writes it. The result's size is 0 if there is no header. */
 static struct sample_cell find_header(const struct sample_file *file, const char *row, char blank)
 {
     struct sample_cell header = {row, row, 0}, comment = header;
-    size_t most = 0, width = cells_of(row, separator_of(row, blank)).all;
+    size_t most = 0, width = count_line_cells(row, separator_of(row, blank)).all;
     for (const char *line = file->text; line < row; line = sample_next_line(line)) {
         struct sample_cell whole = without_hash(line);
-        struct line_cells cells = cells_of(whole.at, separator_of(whole.at, blank));
-        bool fits = cells.all == width && (width > 1 || !cells_of(whole.at, ' ').numbers);
-        bool is_prose = width == 1 && cells_of(whole.at, ' ').all > 2;
+        struct line_cells cells = count_line_cells(whole.at, separator_of(whole.at, blank));
+        bool fits = cells.all == width && (width > 1 || !count_line_cells(whole.at, ' ').numbers);
+        bool is_prose = width == 1 && count_line_cells(whole.at, ' ').all > 2;
         bool may_be_sample = width == 1 && strpbrk(whole.at, "0123456789") && !file->wanted.column;
         if (sample_skips(line, false)) {
             if (fits && !is_prose && whole.size && (cells.duration_names || file->wanted.column))
@@ -82,21 +84,21 @@ static struct sample_cell find_header(const struct sample_file *file, const char
             most = cells.duration_names ? SIZE_MAX : cells.words;
         }
     }
-    return header.size || cells_of(row, '\0').durations ? header : comment;
+    return header.size || count_line_cells(row, '\0').durations ? header : comment;
 }
 
-/* Returns the first line after the header. NULL: the table is refused. */
+/* Reads the header and returns the first line after it, or NULL on an error. */
 static const char *read_header(struct sample_file *file, struct sample_cell *header)
 {
-    char blank = *first_numbers(file, '\0') ? '\0' : ' ';
-    const char *row = first_numbers(file, blank);
+    char blank = *first_line_with_number(file, '\0') ? '\0' : ' ';
+    const char *row = first_line_with_number(file, blank);
     *header = find_header(file, row, blank);
     const char *model = header->size ? header->at : row;
     const char *body = header->size ? sample_next_line(header->line) : file->text;
     char separator = separator_of(model, blank);
-    size_t columns = cells_of(model, separator).all;
+    size_t columns = count_line_cells(model, separator).all;
     if (!header->size && !file->wanted.position) {
-        if (!file->wanted.column && (columns == 1 || cells_of(row, '\0').durations))
+        if (!file->wanted.column && (columns == 1 || count_line_cells(row, '\0').durations))
             return body;
         sample_refuse(file, *header,
                       "expected one duration per line, or a header; for a table without one, give "
@@ -149,11 +151,12 @@ static bool read_row(struct sample_file *file, const char *line)
     return sample_is_missing(sample) || sample_add(file, sample);
 }
 
-/* Files that were joined may have different headers. In a comment, one would go unnoticed. */
+/* Refuses a commented header that differs from the first one. Concatenated files can have such
+ * headers, which would otherwise be skipped as comments. */
 static bool check_comment(struct sample_file *file, struct sample_cell header, const char *line)
 {
     struct sample_cell comment = without_hash(line);
-    struct line_cells cells = cells_of(comment.at, file->separator);
+    struct line_cells cells = count_line_cells(comment.at, file->separator);
     return header.at == header.line || cells.all != file->columns || !cells.duration_names ||
            sample_refuse(file, comment, "this header differs from the first one");
 }

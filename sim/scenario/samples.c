@@ -13,15 +13,16 @@
 
 enum {
     FILE_SIZE_MAX = 16 << 20,
-    /* Stores and baselines hold the scenario as JSON, which must stay within SCAN_SIZE_MAX. */
+    /* Results files and baselines hold the scenario as JSON, which must stay within
+     * SCAN_SIZE_MAX. */
     EMBEDDED_SIZE_MAX = 15 << 20
 };
 
 /* ---- reading ---- */
 
-/* Splits `text` at each comma, in place. */
-static bool take_samples(struct reader *reader, const cJSON *value, char *text,
-                         struct distribution *law)
+/* Parses comma-separated durations into law->samples. Modifies `text`. */
+static bool parse_sample_list(struct reader *reader, const cJSON *value, char *text,
+                              struct distribution *law)
 {
     size_t room = 0;
     uint32_t number = 0;
@@ -50,7 +51,7 @@ static const cJSON *parent_of(const struct json *json, const cJSON *value)
 }
 
 /* Reads the keys beside "empirical", and finds the key of the whole distribution. */
-static bool read_wanted(struct reader *reader, const cJSON *law, struct sample_file *file)
+static bool read_column_and_unit(struct reader *reader, const cJSON *law, struct sample_file *file)
 {
     static const char *const keys[] = {"empirical", "column", "unit"};
     for (const cJSON *member = law->child; member; member = member->next) {
@@ -80,8 +81,8 @@ static bool read_wanted(struct reader *reader, const cJSON *law, struct sample_f
     return !column || file->wanted.column || bind_positive(reader, column, &file->wanted.position);
 }
 
-/* Overwrites the line ends of `text`. */
-static bool parse(const char *name, char *text, struct sample_file *file)
+/* Parses ping output or a table into `file`. Overwrites the newlines of `text` with NULs. */
+static bool parse_sample_file(const char *name, char *text, struct sample_file *file)
 {
     file->name = name;
     file->text = text;
@@ -92,14 +93,14 @@ static bool parse(const char *name, char *text, struct sample_file *file)
            (file->count > 0 || refuse(&file->error, "%.100s: expected at least one sample", name));
 }
 
-/* No device, since it would give other samples the next time. A file that
- * --set names is looked for in the working directory first, then beside the scenario. */
+/* Reads a sample file or pipe. Refuses devices, which would give different samples each time. A
+ * file that --set names is looked for in the working directory first, then beside the scenario. */
 static bool read_file(struct reader *reader, const cJSON *value, struct distribution *law,
                       struct sample_file *file)
 {
     struct stat status;
     struct text text = {0};
-    if (!read_wanted(reader, parent_of(reader->json, value), file))
+    if (!read_column_and_unit(reader, parent_of(reader->json, value), file))
         return false;
     char *given = path_given(reader->json, value),
          *beside = path_beside(reader->json->file, value->valuestring);
@@ -108,8 +109,9 @@ static bool read_file(struct reader *reader, const cJSON *value, struct distribu
     if (!ok)
         refuse(&file->error, "cannot read the samples, because there is no file %s",
                text_shown(path).text);
-    text_add(&text, "%s", ""); /* an empty file needs a text too */
-    ok = ok && saved_read(path, FILE_SIZE_MAX, &text, &file->error) && parse(path, text.data, file);
+    text_add(&text, "%s", ""); /* allocates text.data, even if the file is empty */
+    ok = ok && saved_read(path, FILE_SIZE_MAX, &text, &file->error) &&
+         parse_sample_file(path, text.data, file);
     law->samples = file->samples;
     law->count = file->count;
     text_close(&text);
@@ -126,14 +128,14 @@ bool bind_samples(struct reader *reader, const cJSON *value, struct distribution
     if (!samples || !cJSON_IsString(samples) || value->child->next)
         return refuse_got(reader, value, "a file of durations");
     char *text = copy_text(samples->valuestring);
-    bool ok = take_samples(reader, samples, text, law);
+    bool ok = parse_sample_list(reader, samples, text, law);
     free(text);
     return ok;
 }
 
 /* ---- embedding ---- */
 
-/* Sentences about what the samples leave out, each after a space. */
+/* Appends warnings about skipped or doubtful samples. Each sentence begins with a space. */
 static void add_remarks(const struct sample_file *file, struct text *text)
 {
     if (file->empty)
@@ -165,9 +167,10 @@ static void add_remarks(const struct sample_file *file, struct text *text)
                  *file->column_name ? "The column" : "ping");
 }
 
-/* Sorted and in one notation: the order, units and comments of a file change no run, so they
- * change no digest. Returns the bytes that were added. */
-static size_t embed(struct json *json, cJSON *law, const cJSON *name)
+/* Replaces the file name with its samples, and returns the bytes added. The samples are sorted and
+ * written in one notation, so that the file's order, units and comments do not affect the
+ * digest. */
+static size_t embed_sample_file(struct json *json, cJSON *law, const cJSON *name)
 {
     struct error ignored;
     struct distribution read = {.kind = DISTRIBUTION_EMPIRICAL};
@@ -195,12 +198,12 @@ static size_t embed(struct json *json, cJSON *law, const cJSON *name)
     return size;
 }
 
-/* `size`: bytes of the scenario so far. */
+/* Embeds all sample files below `value`. `*size` tracks the scenario's size in bytes. */
 static bool embed_below(struct json *json, cJSON *value, size_t *size, struct error *error)
 {
     const cJSON *file = cJSON_IsObject(value) ? json_member(value, "empirical") : NULL;
     if (file && cJSON_IsString(file)) {
-        *size += embed(json, value, file);
+        *size += embed_sample_file(json, value, file);
         return *size <= EMBEDDED_SIZE_MAX ||
                refuse_value(
                    &(struct reader){.json = json, .error = error}, value,

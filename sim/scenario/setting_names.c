@@ -12,7 +12,7 @@ static const char *const names[] = {
 
 bool is_setting_name(const char *key)
 {
-    /* A raft option wins over a setting of the same name. */
+    /* A Raft option takes precedence over a setting of the same name. */
     for (size_t i = 0; i < option_count(); i++)
         if (strcmp(option_at(i)->name, key) == 0)
             return false;

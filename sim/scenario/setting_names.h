@@ -1,10 +1,10 @@
-/* The names that systems give their own settings, for errors about unknown keys. */
+/* Recognises the names of real systems' settings, to improve errors about unknown keys. */
 #ifndef SIM_SCENARIO_SETTING_NAMES_H
 #define SIM_SCENARIO_SETTING_NAMES_H
 
 #include <stdbool.h>
 
-/* Does any system have a setting of this name? */
+/* Returns true if some system has a setting of this name, and no Raft option has it. */
 bool is_setting_name(const char *key);
 
 #endif

@@ -1,10 +1,11 @@
-/* Which changes of options the users of a system can make, and under which names. */
+/* Works out which option changes a system's users can make, and with which settings. */
 #include <math.h>
 
 #include "sim/base/quantity.h"
 #include "sim/scenario/system_rows.h"
 
-static struct node_options with_raft(const char *preset, const struct raft_options *raft)
+static struct node_options preset_with_raft_options(const char *preset,
+                                                    const struct raft_options *raft)
 {
     struct node_options options = system_preset(preset);
     options.raft = *raft;
@@ -13,7 +14,7 @@ static struct node_options with_raft(const char *preset, const struct raft_optio
 
 /* ---- what differs ---- */
 
-static bool differ_elsewhere(const struct raft_options *a, const struct raft_options *b)
+static bool other_options_differ(const struct raft_options *a, const struct raft_options *b)
 {
     return a->sticky != b->sticky || a->self_vote_durable != b->self_vote_durable ||
            a->leader_writes_first != b->leader_writes_first ||
@@ -27,10 +28,11 @@ static bool differ_elsewhere(const struct raft_options *a, const struct raft_opt
            a->refuse_until_timeout != b->refuse_until_timeout || a->flavor != b->flavor;
 }
 
-/* The least and the greatest timeout differ only if they lose their proportion to the timeout. */
-static uint32_t differences(const struct node_options *a, const struct node_options *b)
+/* Returns the set of parts that differ. The minimum and maximum timeouts count only if their ratio
+ * to the election timeout changes. */
+static uint32_t differing_parts(const struct node_options *a, const struct node_options *b)
 {
-    uint32_t parts = differ_elsewhere(&a->raft, &b->raft) ? OTHER : 0;
+    uint32_t parts = other_options_differ(&a->raft, &b->raft) ? OTHER : 0;
     for (uint32_t part = 1; part < OTHER; part <<= 1) {
         bool same = part_of(a, part) == part_of(b, part);
         if (part & (MINIMUM | SPREAD))
@@ -42,7 +44,8 @@ static uint32_t differences(const struct node_options *a, const struct node_opti
     return parts;
 }
 
-/* Advice is in whole numbers: some systems cut off the fraction of a millisecond. */
+/* Returns true if the value may be recommended. It must be whole, because some systems truncate
+ * fractions of a millisecond. */
 static bool can_advise(const struct setting *setting, double value)
 {
     return is_whole(value) && value >= setting->advised_from && setting_takes(setting, value) &&
@@ -55,7 +58,7 @@ bool system_can_change(const char *preset, const struct node_options *from,
     if (system_is_free(preset))
         return true;
     const struct node_options was = system_preset(preset);
-    uint32_t changed = differences(from, to), anew = changed & differences(&was, to);
+    uint32_t changed = differing_parts(from, to), anew = changed & differing_parts(&was, to);
     if (!was.raft.tick_ns != !to->raft.tick_ns)
         return false;
     for (uint32_t part = 1; part <= OTHER; part <<= 1) {
@@ -72,11 +75,12 @@ bool system_can_set(const char *preset, const struct raft_options *from,
 {
     if (system_is_free(preset))
         return true;
-    const struct node_options before = with_raft(preset, from), after = with_raft(preset, to);
+    const struct node_options before = preset_with_raft_options(preset, from),
+                              after = preset_with_raft_options(preset, to);
     return system_can_change(preset, &before, &after);
 }
 
-/* ---- other timeouts ---- */
+/* ---- scaling timeouts ---- */
 
 bool system_lease_follows(const char *preset, const struct raft_options *options)
 {
@@ -90,21 +94,23 @@ static uint64_t scaled(uint64_t number, double by)
     return (uint64_t)llround((double)number * by);
 }
 
-/* A time as an operator would type it: 70 instead of 68, 2500 instead of 2437. */
-static double typed(double value)
+/* Rounds a time to what an operator would type: 70 instead of 68, 2500 instead of 2437. */
+static double round_for_operator(double value)
 {
     double step = pow(10, floor(log10(fmax(value, 1)))) / 2;
     return step < 1 ? floor(value) : round(value / step) * step;
 }
 
-/* The greatest of times that are drawn: nobody sets it, so four digits do. */
-static uint64_t scaled_most(const struct raft_options *was, uint64_t number, double by)
+/* Scales the maximum of a random timeout. Users do not set it directly, so four significant digits
+ * are enough. */
+static uint64_t scaled_maximum(const struct raft_options *was, uint64_t number, double by)
 {
     return was->tick_ns ? scaled(number + 1, by) - 1 : round_near(scaled(number, by), 4);
 }
 
-/* Takes the profile whose timeout is nearest to `times` the present one, in that direction. */
-static bool take_profile(struct raft_options *options, double times)
+/* Applies the profile whose timeout is nearest to `times` times the current one, among those that
+ * change it in that direction. Returns false if there is none. */
+static bool apply_nearest_profile(struct raft_options *options, double times)
 {
     double now = (double)(options->election_base * timer_unit_ns(options)), least = INFINITY;
     for (size_t i = 0; profile_at(i); i++) {
@@ -122,18 +128,20 @@ static bool take_profile(struct raft_options *options, double times)
     return isfinite(least);
 }
 
-/* The factor nearest to `times` by which the setting can change. */
+/* Returns the factor nearest to `times` by which the setting can change. */
 static double possible_factor(const char *preset, const struct setting *setting,
                               const struct raft_options *options, double times)
 {
-    const struct node_options was = system_preset(preset), now = with_raft(preset, options);
+    const struct node_options was = system_preset(preset),
+                              now = preset_with_raft_options(preset, options);
     double value = setting_value(setting, &was, &now);
-    double wanted = setting_is_time(setting) ? typed(value * times) : floor(value * times);
+    double wanted =
+        setting_is_time(setting) ? round_for_operator(value * times) : floor(value * times);
     wanted = fmax(fmax(wanted, 1), fmax(setting->least, setting->advised_from));
     return (setting->most ? fmin(wanted, setting->most) : wanted) / value;
 }
 
-/* Where the system refuses so few ticks, the tick becomes shorter instead. */
+/* Scales the length of a tick, for a system that refuses a timeout with fewer ticks. */
 static bool shorten_tick(const char *preset, struct raft_options *options, double times)
 {
     if (!setting_advised(preset, TICK))
@@ -152,14 +160,14 @@ bool system_scale_elections(const char *preset, struct raft_options *options, ui
         if (!setting)
             return false;
         if (setting->unit == UNIT_OF_PROFILE)
-            return take_profile(options, times);
+            return apply_nearest_profile(options, times);
         times = possible_factor(preset, setting, options, times);
     }
     const struct raft_options before = *options;
     uint64_t end = options->tick_ns > 0;
     options->election_base = scaled(before.election_base, times);
     options->election_min = scaled(before.election_min, times);
-    options->election_max = scaled_most(&before, before.election_max, times);
+    options->election_max = scaled_maximum(&before, before.election_max, times);
     options->candidate_min = scaled(before.candidate_min, times);
     options->candidate_max = scaled(before.candidate_max, times);
     if (system_lease_follows(preset, &before))
@@ -187,16 +195,17 @@ void system_set_heartbeat(const char *preset, struct raft_options *options, uint
     options->heartbeat = (uint64_t)llround(was_ns * wanted / value);
 }
 
-/* ---- in words ---- */
+/* ---- describing changes ---- */
 
 static bool same_value(double a, double b)
 {
     return fabs(a - b) <= 1e-6;
 }
 
-/* A setting that follows another is left out as long as its default is right. */
-static bool is_told(const struct setting *setting, const struct node_options *was,
-                    const struct node_options *from, const struct node_options *to)
+/* Returns true if the list of changes must include this setting. One whose default scales with
+ * another is omitted while that default is right. */
+static bool should_list_setting(const struct setting *setting, const struct node_options *was,
+                                const struct node_options *from, const struct node_options *to)
 {
     double value = setting_value(setting, was, to);
     bool follows = setting->follows && same_value(value, setting_default(setting, was, to));
@@ -208,7 +217,8 @@ static bool is_told(const struct setting *setting, const struct node_options *wa
     return !same_value(before, value);
 }
 
-/* A system's file takes a time either without a unit, or with no space before the unit. */
+/* Appends a setting as a configuration file needs it: a time has either no unit, or no space before
+ * the unit. */
 static void setting_file_text(const struct setting *setting, double value, struct text *text)
 {
     if (!setting_is_time(setting))
@@ -242,7 +252,7 @@ static void add_changes(const char *preset, const struct node_options *from,
         bool needs = setting->parts & COMPANIONS && needed.instead[i] > 0 &&
                      needed.instead[i] != present.instead[i];
         double value = needs ? needed.instead[i] : setting_value(setting, &was, to);
-        if ((needs || is_told(setting, &was, from, to)) && can_advise(setting, value)) {
+        if ((needs || should_list_setting(setting, &was, from, to)) && can_advise(setting, value)) {
             text_add(text, "%s", before);
             (for_file ? setting_file_text : setting_text)(setting, value, text);
             before = ", ";
@@ -261,7 +271,7 @@ void system_add_file_settings(const char *preset, const struct raft_options *tim
 {
     if (system_is_free(preset))
         return;
-    const struct node_options options = with_raft(preset, timers);
+    const struct node_options options = preset_with_raft_options(preset, timers);
     add_changes(preset, NULL, &options, true, text);
 }
 
@@ -270,7 +280,7 @@ void system_add_settings(const char *preset, const struct raft_options *from,
 {
     if (system_is_free(preset))
         return;
-    const struct node_options before = with_raft(preset, from ? from : to);
-    const struct node_options after = with_raft(preset, to);
+    const struct node_options before = preset_with_raft_options(preset, from ? from : to);
+    const struct node_options after = preset_with_raft_options(preset, to);
     system_add_changes(preset, from ? &before : NULL, &after, text);
 }

@@ -27,7 +27,7 @@ static const char free_systems[] =
 #include "sim/scenario/systems/systems.def"
     ;
 
-/* ---- whose rows ---- */
+/* ---- which rows apply to a preset ---- */
 
 size_t system_setting_count(void)
 {
@@ -55,7 +55,7 @@ static bool is_own_or_inherited(const struct setting *setting, const char *prese
     return preset_has_row(setting->systems, preset, INHERITS_SETTINGS);
 }
 
-/* election-timeout of --etcd-arg=election-timeout. */
+/* Returns the setting's name without a prefix such as "--etcd-arg=". */
 static const char *bare_name(const struct setting *setting)
 {
     const char *argument = strchr(setting->name, '=');
@@ -130,7 +130,7 @@ double part_of(const struct node_options *options, uint32_t part)
         return (double)(raft->tick_ns ? raft->election_base : raft->election_min) * unit;
     case MINIMUM:
         return (double)raft->election_min * unit;
-    case SPREAD: /* ticks stay below twice the least, ranges include their end */
+    case SPREAD: /* adds a tick, to turn the inclusive maximum into an exclusive one */
         return (double)(raft->election_max + (raft->tick_ns > 0)) * unit;
     case CANDIDATE:
         return (double)raft->candidate_min * unit;
@@ -189,8 +189,8 @@ bool is_whole(double value)
 
 /* ---- values ---- */
 
-/* -1: no profile has these timers. */
-static double profile_of(const struct node_options *options)
+/* Returns the index of the profile with these timers, or -1. */
+static double find_profile(const struct node_options *options)
 {
     for (size_t i = 0; i < countof(profiles); i++) {
         const struct node_options its = system_preset(profiles[i].preset);
@@ -222,7 +222,7 @@ double setting_value(const struct setting *setting, const struct node_options *p
     case UNIT_OF_NUMBER:
         return own;
     case UNIT_OF_PROFILE:
-        return profile_of(options);
+        return find_profile(options);
     case UNIT_OF_SWITCH:
         return own > 0;
     case UNIT_OF_OFF_SWITCH:
@@ -246,7 +246,7 @@ double setting_default(const struct setting *setting, const struct node_options 
 bool setting_is_coherent(const struct setting *setting, const struct node_options *preset,
                          const struct node_options *options)
 {
-    if (setting->parts == (LEAVES | HANDS_OVER)) /* no hand-over without leaving */
+    if (setting->parts == (LEAVES | HANDS_OVER)) /* handing over requires leaving */
         return options->host.leaves || !options->host.hands_over;
     if (!(setting->parts & TIMERS) || setting->unit == UNIT_OF_PROFILE)
         return true;

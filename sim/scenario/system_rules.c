@@ -1,4 +1,5 @@
-/* Whether a system starts: the limits of each setting, and the rules between settings. */
+/* Decides whether a system would start, by checking each setting's limits and the rules between
+ * settings. */
 #include <math.h>
 #include <stdio.h>
 
@@ -13,11 +14,11 @@ static const struct rule {
     uint32_t part;
     struct {
         uint32_t other, times, ticks;
-        bool strict;    /* > instead of >= */
-        bool corrected; /* the system does not refuse: it takes twice `other` for `part` */
+        bool strict;    /* requires > instead of >= */
+        bool corrected; /* instead of refusing, the system sets `part` to twice `other` */
     } bound;
-    const char *words;  /* the bound, for people */
-    const char *source; /* where it was read */
+    const char *words;  /* the bound as worded in error messages */
+    const char *source; /* where the rule was verified */
 } rules[] = {
 /* clang-format off */
 #define AT_LEAST(factor, of) {.other = (of), .times = (factor)}
@@ -31,12 +32,12 @@ static const struct rule {
 
 /* ---- the limits of one setting ---- */
 
-static uint32_t least_of(const struct setting *setting)
+static uint32_t minimum_value(const struct setting *setting)
 {
     return setting->low == ZERO_IS_TAKEN ? 0 : setting->least ? setting->least : 1;
 }
 
-static bool takes_fractions(const struct setting *setting)
+static bool accepts_fractions(const struct setting *setting)
 {
     return setting->unit == UNIT_OF_DURATION || setting->unit == UNIT_OF_TIME ||
            setting->unit == UNIT_OF_BEATS;
@@ -44,18 +45,18 @@ static bool takes_fractions(const struct setting *setting)
 
 bool setting_takes(const struct setting *setting, double value)
 {
-    if (setting->unit == UNIT_OF_WORD) /* it can only be switched on */
+    if (setting->unit == UNIT_OF_WORD) /* such a setting can only be switched on */
         return value > 0;
     if (setting->unit >= UNIT_OF_PROFILE)
         return value >= 0;
-    return (takes_fractions(setting) || is_whole(value)) && value >= least_of(setting) &&
+    return (accepts_fractions(setting) || is_whole(value)) && value >= minimum_value(setting) &&
            value <= (setting->most ? setting->most : VALUE_MAX);
 }
 
 static bool check_value(const char *preset, const struct setting *setting,
                         const struct system_value *value, struct error *error)
 {
-    bool fractions = takes_fractions(setting), time = fractions && setting_is_time(setting);
+    bool fractions = accepts_fractions(setting), time = fractions && setting_is_time(setting);
     const char *unit = time ? " ms" : "";
     char end[32] = "upwards";
     if (setting->unit == UNIT_OF_MS && value->given == GIVEN_WITH_UNIT)
@@ -69,18 +70,18 @@ static bool check_value(const char *preset, const struct setting *setting,
     if (setting->most || value->number > VALUE_MAX)
         snprintf(end, sizeof end, "to %u%s", setting->most ? setting->most : VALUE_MAX, unit);
     return refuse(error, "%s = %.10g%s: %s accepts %s from %u%s %s", setting->name, value->number,
-                  unit, preset, fractions ? "values" : "whole numbers", least_of(setting), unit,
-                  end);
+                  unit, preset, fractions ? "values" : "whole numbers", minimum_value(setting),
+                  unit, end);
 }
 
 /* ---- rules ---- */
 
-/* One side of a rule. */
+/* Holds one side of a rule's inequality. */
 struct side {
-    const struct setting *setting; /* that drives the part alone; the library's if none does */
+    const struct setting *setting; /* the system's setting for the part, or else its library's */
     size_t position;
     bool given;
-    double ms; /* 0: the options have no such timer */
+    double ms; /* 0 if the options have no such timer */
 };
 
 static const struct setting *timer_setting(const char *preset, uint32_t part)
@@ -94,9 +95,9 @@ static const struct setting *timer_setting(const char *preset, uint32_t part)
     return NULL;
 }
 
-static struct side side_of(const char *preset, const struct system_value *values,
-                           const struct node_options *options, const struct start_check *check,
-                           uint32_t part)
+static struct side evaluate_side(const char *preset, const struct system_value *values,
+                                 const struct node_options *options,
+                                 const struct start_check *check, uint32_t part)
 {
     const char *base = preset_base(preset, INHERITS_BEHAVIOUR);
     const struct setting *own = timer_setting(preset, part);
@@ -113,13 +114,13 @@ static struct side side_of(const char *preset, const struct system_value *values
     return side;
 }
 
-static bool is_open(const struct side *side)
+static bool is_unset_companion(const struct side *side)
 {
     return side->setting && side->setting->parts & COMPANIONS && !side->given;
 }
 
-static void tell_broken(const char *preset, const struct rule *rule, const struct side *left,
-                        const struct side *right, struct start_check *check)
+static void report_broken_rule(const char *preset, const struct rule *rule, const struct side *left,
+                               const struct side *right, struct start_check *check)
 {
     check->blamed = left->given || !right->given ? left->position : right->position;
     refuse(&check->why, "%s must be %s in %s, but it is %.10g ms and %s is %.10g ms",
@@ -140,8 +141,8 @@ enum system_start system_check(const char *preset,
     for (const struct rule *rule = rules; rule < rules + countof(rules); rule++) {
         if (!preset_has_row(rule->systems, preset, INHERITS_BEHAVIOUR))
             continue;
-        struct side left = side_of(preset, values, options, check, rule->part);
-        struct side right = side_of(preset, values, options, check, rule->bound.other);
+        struct side left = evaluate_side(preset, values, options, check, rule->part);
+        struct side right = evaluate_side(preset, values, options, check, rule->bound.other);
         double ticks_ms = rule->bound.ticks * part_of(options, TICK) / NS_PER_MS;
         double bound_ms = rule->bound.times * right.ms + ticks_ms;
         if (left.ms <= 0 || left.ms - bound_ms > (rule->bound.strict ? 1e-7 : -1e-7))
@@ -150,13 +151,13 @@ enum system_start system_check(const char *preset,
             check->instead[left.position] = 2 * right.ms;
             continue;
         }
-        bool open = is_open(&left) || is_open(&right);
+        bool open = is_unset_companion(&left) || is_unset_companion(&right);
         if (!open || start == SYSTEM_STARTS)
-            tell_broken(preset, rule, &left, &right, check);
+            report_broken_rule(preset, rule, &left, &right, check);
         if (!open)
             return SYSTEM_REFUSES;
         start = SYSTEM_NEEDS_MORE;
-        if (is_open(&left))
+        if (is_unset_companion(&left))
             check->instead[left.position] = ceil(bound_ms);
         else
             check->instead[right.position] = floor((left.ms - ticks_ms) / rule->bound.times);
@@ -181,7 +182,7 @@ void values_of_options(const char *preset, const struct node_options *options,
         bool differs = setting->parts & COMPANIONS
                            ? part_of(options, setting->parts) > 0
                            : value != setting_default(setting, &was, options);
-        /* Less than the least is no reason to refuse where the system then takes its default. */
+        /* A value below the minimum is not an error if the system then uses its default. */
         bool ignored = setting->low == LESS_IS_DEFAULT && value < setting->least;
         values[i].number = value;
         if (differs && !ignored && same_way && setting_is_coherent(setting, &was, options))

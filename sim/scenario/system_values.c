@@ -1,4 +1,4 @@
-/* From the values that users write under a system's names to the options of a scenario. */
+/* Converts the values of a real system's settings into the options of a scenario. */
 #include <ctype.h>
 #include <inttypes.h>
 #include <math.h>
@@ -25,8 +25,9 @@ const char *system_setting_source(size_t position)
 
 enum { WORD_MAX = 100 };
 
-/* Letters and digits in lower case: raft_multiplier, raftMultiplier and RAFT_MULTIPLIER are one. */
-static void fold(const char *text, size_t size, char folded[WORD_MAX])
+/* Keeps only letters and digits, in lower case, so that raft_multiplier, raftMultiplier and
+ * RAFT_MULTIPLIER compare equal. */
+static void normalise_name(const char *text, size_t size, char folded[WORD_MAX])
 {
     size_t count = 0;
     for (size_t i = 0; i < size && count + 1 < WORD_MAX; i++)
@@ -43,19 +44,19 @@ static bool is_upper(const char *word, size_t size)
     return true;
 }
 
-/* The word is the name, or ends in it after a group ("performance.raft_multiplier") or after the
- * prefix of a variable of the environment ("ETCD_ELECTION_TIMEOUT"). */
-static bool spells(const char *word, size_t size, const char *name)
+/* Returns true if the word is the name, possibly after a section ("performance.raft_multiplier") or
+ * an environment variable's prefix ("ETCD_ELECTION_TIMEOUT"). */
+static bool matches_name(const char *word, size_t size, const char *name)
 {
     char wanted[WORD_MAX], folded[WORD_MAX];
-    fold(name, strlen(name), wanted);
-    fold(word, size, folded);
+    normalise_name(name, strlen(name), wanted);
+    normalise_name(word, size, folded);
     if (strcmp(folded, wanted) == 0)
         return true;
-    int left = 2; /* words of that prefix */
+    int left = 2; /* a variable's prefix has at most two words */
     for (size_t at = 1; at < size; at++) {
         bool variable = word[at - 1] == '_' && is_upper(word, size) && left-- > 0;
-        fold(word + at, size - at, folded);
+        normalise_name(word + at, size - at, folded);
         if ((variable || word[at - 1] == '.') && strcmp(folded, wanted) == 0)
             return true;
     }
@@ -65,12 +66,12 @@ static bool spells(const char *word, size_t size, const char *name)
 bool system_setting_is(const char *preset, size_t position, const char *word, size_t size)
 {
     const char *name = system_setting_at(preset, position);
-    const char *argument = name ? strchr(name, '=') : NULL; /* of --etcd-arg=election-timeout */
-    if (!name || !spells(word, size, argument ? argument + 1 : name))
+    const char *argument = name ? strchr(name, '=') : NULL; /* as in --etcd-arg=NAME */
+    if (!name || !matches_name(word, size, argument ? argument + 1 : name))
         return false;
-    /* ETCD_ELECTION_TIMEOUT spells both of Kubespray's names, and is one setting. */
+    /* ETCD_ELECTION_TIMEOUT matches both of Kubespray's names. Let only the primary one match. */
     const struct setting *primary = setting_primary(setting_at(position), preset);
-    return primary == setting_at(position) || !spells(word, size, primary->name);
+    return primary == setting_at(position) || !matches_name(word, size, primary->name);
 }
 
 static bool switch_parse(const char *text, double *number)
@@ -124,14 +125,15 @@ bool system_value_parse(size_t position, const char *text, struct system_value *
 
 /* ---- timers ---- */
 
-/* At most NS_MAX: a value that is out of range is refused only after the options were made. */
+/* Rounds and clamps to 0..NS_MAX, because out-of-range values are refused only after the options
+ * are computed. */
 static uint64_t rounded(double number)
 {
     return number > 0 ? (uint64_t)llround(fmin(number, (double)NS_MAX)) : 0;
 }
 
-/* A time in units of the timers, rounded down as etcd does: 1,000 ms are 3 ticks of 300 ms. */
-static uint64_t timer_of(const struct raft_options *options, double ns)
+/* Converts ns to timer units, rounding down as etcd does: 1,000 ms is 3 ticks of 300 ms. */
+static uint64_t to_timer_units(const struct raft_options *options, double ns)
 {
     return rounded(floor(ns / (double)timer_unit_ns(options) + 1e-6));
 }
@@ -147,18 +149,18 @@ static void set_timer(struct raft_options *options, const struct node_options *p
         options->tick_ns = rounded(ns);
         break;
     case HEARTBEAT:
-        options->heartbeat = timer_of(options, ns);
+        options->heartbeat = to_timer_units(options, ns);
         break;
-    case ELECTION: /* the spread keeps its proportion */
-        options->election_base = options->election_min = timer_of(options, ns);
+    case ELECTION: /* the maximum scales with the minimum */
+        options->election_base = options->election_min = to_timer_units(options, ns);
         times = (double)options->election_min / (double)was->election_min;
         options->election_max = rounded((double)(was->election_max + end) * times) - end;
         break;
     case MINIMUM:
-        options->election_min = timer_of(options, ns);
+        options->election_min = to_timer_units(options, ns);
         break;
     case SPREAD:
-        options->election_max = timer_of(options, ns) - end;
+        options->election_max = to_timer_units(options, ns) - end;
         break;
     case CANDIDATE:
         options->candidate_min = rounded((double)was->candidate_min * times);
@@ -207,7 +209,8 @@ static void set_switch(struct system_setup *setup, const char *key, bool *option
     add_key(setup, key, "%s", on ? "true" : "false");
 }
 
-static void set_other(const struct setting *setting, double value, struct system_setup *setup)
+static void set_non_timer_option(const struct setting *setting, double value,
+                                 struct system_setup *setup)
 {
     struct node_options *options = &setup->options;
     bool on = (value > 0) != (setting->unit == UNIT_OF_OFF_SWITCH);
@@ -258,9 +261,9 @@ static bool means_default(const struct setting *setting, double value)
 }
 
 /* Copies each value to the primary name of its setting, unless it stands for the default. */
-static bool take_values(const char *preset, const struct system_value *given,
-                        struct system_value *values, struct system_setup *setup,
-                        struct error *error)
+static bool merge_aliases(const char *preset, const struct system_value *given,
+                          struct system_value *values, struct system_setup *setup,
+                          struct error *error)
 {
     for (size_t i = 0; i < system_setting_count(); i++) {
         if (!given[i].given || means_default(setting_at(i), given[i].number))
@@ -277,10 +280,10 @@ static bool take_values(const char *preset, const struct system_value *given,
     return true;
 }
 
-/* A time that is left out stays that time when ticks change, and a number of ticks that number.
- * Fills in the numbers of the values that are not given. */
-static void make_timers(const char *preset, struct system_value *values,
-                        struct node_options *options)
+/* Computes the timers, and fills in defaults for the values that are not given. If the tick
+ * changes, an omitted time keeps its duration, and an omitted tick count keeps its count. */
+static void compute_timers(const char *preset, struct system_value *values,
+                           struct node_options *options)
 {
     struct node_options was = system_preset(preset);
     *options = was;
@@ -297,8 +300,10 @@ static void make_timers(const char *preset, struct system_value *values,
     }
 }
 
-/* The position under which the user gave the setting. */
-static size_t as_given(const char *preset, const struct system_value *given, size_t position)
+/* Returns the position of the name or alias under which the user gave the setting, or
+ * system_setting_count(). */
+static size_t position_as_given(const char *preset, const struct system_value *given,
+                                size_t position)
 {
     for (size_t i = position; i < system_setting_count(); i++)
         if (given[i].given && setting_position(setting_primary(setting_at(i), preset)) == position)
@@ -312,21 +317,21 @@ bool system_set_up(const char *preset, const struct system_value given[SYSTEM_SE
     struct system_value values[SYSTEM_SETTINGS_MAX] = {0};
     struct start_check check;
     *setup = (struct system_setup){.blamed = system_setting_count()};
-    if (!take_values(preset, given, values, setup, error))
+    if (!merge_aliases(preset, given, values, setup, error))
         return false;
-    make_timers(preset, values, &setup->options);
+    compute_timers(preset, values, &setup->options);
     if (system_check(preset, values, &setup->options, &check) != SYSTEM_STARTS) {
-        setup->blamed = as_given(preset, given, check.blamed);
+        setup->blamed = position_as_given(preset, given, check.blamed);
         return refuse(error, "%s", check.why.text);
     }
     for (size_t i = 0; i < system_setting_count(); i++)
         if (check.instead[i] > 0)
             values[i] = (struct system_value){.given = GIVEN, .number = check.instead[i]};
-    make_timers(preset, values, &setup->options);
+    compute_timers(preset, values, &setup->options);
     setup->count = timer_options(&setup->options.raft, setup->texts);
     for (size_t i = 0; i < system_setting_count(); i++)
         if (values[i].given)
-            set_other(setting_at(i), values[i].number, setup);
+            set_non_timer_option(setting_at(i), values[i].number, setup);
     return true;
 }
 

@@ -1,6 +1,6 @@
 #include "sim/scenario/traffic.h"
 
-/* Does an item restart a node with other options? */
+/* Returns true if any action restarts a node with different options. */
 static bool options_change(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++) {
@@ -49,7 +49,8 @@ struct traffic traffic_of(const struct scenario *scenario)
     return traffic;
 }
 
-/* A client uses links only if it has a place ("at"): those of the nodes that it is beside. */
+/* Returns the kinds of client message on a link. Only a client with a location ("at") uses links:
+ * those of the nodes at that location. */
 static uint64_t client_kinds(const struct scenario *scenario, uint32_t from, uint32_t to)
 {
     uint64_t kinds = 0;

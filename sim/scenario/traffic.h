@@ -1,5 +1,5 @@
-/* Which messages a scenario can have on its links, whatever the seed. Where that is not certain, a
- * kind counts as possible. */
+/* Works out which kinds of message can travel on each link of a scenario, for any seed. When in
+ * doubt, a kind counts as possible. */
 #ifndef SIM_SCENARIO_TRAFFIC_H
 #define SIM_SCENARIO_TRAFFIC_H
 
@@ -7,14 +7,14 @@
 
 struct traffic {
     const struct scenario *scenario;
-    uint64_t effects;       /* of all its items */
+    uint64_t effects;       /* union of the effects of all the scenario's actions */
     uint64_t raft_kinds;    /* the kinds of message that its Raft can send */
-    struct raft_set nodes;  /* that can ever run */
-    struct raft_set voters; /* that can ever vote */
+    struct raft_set nodes;  /* nodes that can ever run */
+    struct raft_set voters; /* nodes that can ever vote */
 };
 
 struct traffic traffic_of(const struct scenario *scenario);
-/* The kinds of message that can take the link, a bit each. */
+/* Returns the kinds of message that can travel on the link, as a set of RAFT_MSG_BIT. */
 uint64_t traffic_on_link(const struct traffic *traffic, uint32_t from, uint32_t to);
 
 #define BOTH_WAYS(id) (RAFT_MSG_BIT(id) | RAFT_MSG_BIT(id##_REPLY))

@@ -9,10 +9,10 @@
 #include "sim/scenario/read.h"
 #include "sim/scenario/setting_names.h"
 
-/* A scenario expresses these things in another way. */
+/* Lists keys that users often guess, with advice on what to write instead. */
 static const struct {
     const char *keys, *advice;
-} other_ways[] = {
+} key_advice[] = {
     {"jitter variance stddev min-latency max-latency",
      "for a delay that varies, give a distribution as the value, such as {\"normal\": [\"20ms\", "
      "\"5ms\"]} or {\"uniform\": [\"15ms\", \"25ms\"]}"},
@@ -42,11 +42,11 @@ static const struct {
               "[{\"name\": \"orders\", \"partitions\": 6}]"},
 };
 
-static const char *other_way(const char *key)
+static const char *advice_for_key(const char *key)
 {
-    for (size_t i = 0; i < countof(other_ways); i++)
-        if (is_word_of(key, other_ways[i].keys))
-            return other_ways[i].advice;
+    for (size_t i = 0; i < countof(key_advice); i++)
+        if (is_word_of(key, key_advice[i].keys))
+            return key_advice[i].advice;
     return NULL;
 }
 
@@ -60,13 +60,15 @@ bool keys_have(const struct keys *keys, const char *name)
     return keys->options && strcmp(name, "preset") == 0;
 }
 
-/* The object may be huge, so it is searched only for a name that is near the word. */
+/* Returns true if `name` is similar to `word` and missing from the object. Similarity is tested
+ * first, because the object may be huge. */
 static bool is_near_and_absent(const cJSON *object, const char *word, const char *name)
 {
     return nearest_of(word, &name, 1) && !json_member(object, name);
 }
 
-/* Of equally near keys, one that the object lacks wins. */
+/* Offers all valid keys as suggestions. Among equally similar keys, one that the object lacks
+ * wins. */
 static void suggest_keys(const cJSON *object, const struct keys *keys, struct suggestion *nearest)
 {
     for (int present = 0; present < 2; present++)
@@ -95,7 +97,8 @@ static void add_keys(struct text *text, const struct reader *reader, const struc
     text_add(text, "%s", example_hint(reader).text);
 }
 
-/* The unknown key may stand for a required one, so both are one error. */
+/* Appends the missing required keys to the same error, because the unknown key may have been meant
+ * as one of them. */
 static void add_missing(struct text *text, const cJSON *object, const struct keys *keys)
 {
     for (size_t i = 0; i < BINDINGS_MAX; i++)
@@ -104,8 +107,8 @@ static void add_missing(struct text *text, const cJSON *object, const struct key
                 text_add(text, "; \"%s\" is required", field->name);
 }
 
-/* Returns the nearest key, unless that is a poor guess: two edits turn a short word into any
- * other, and a key that an item has already was not meant again. */
+/* Returns the most similar key, or NULL if that is a poor guess. Two edits can turn a short word
+ * into almost any other, and a key that the action already has was probably not meant. */
 static const char *likely_key(const struct reader *reader, const cJSON *object, const cJSON *value,
                               const struct suggestion *suggestion)
 {
@@ -148,7 +151,7 @@ static void add_setting_hint(struct text *text, const struct reader *reader, con
 static bool report_and_correct(struct reader *reader, const cJSON *object, cJSON *value,
                                const struct keys *keys)
 {
-    const char *key = value->string, *advice = other_way(key);
+    const char *key = value->string, *advice = advice_for_key(key);
     struct suggestion suggestion = {.word = key};
     struct text rest = {0};
     suggest_keys(object, keys, &suggestion);
