@@ -155,29 +155,29 @@ int scenario_command(const struct scenario_command *command, int argc, char **ar
 /* Prints all errors in the scenario to stderr; if it has none, prints `error`. */
 void print_errors(const struct scenario *scenario, const struct error *error);
 
-bool take_switch(void *field, const char *argument, struct error *error); /* sets a bool */
-/* sets an enum sweep_format */
+/* Sets a bool to true, for a flag without an argument. */
+bool take_switch(void *field, const char *argument, struct error *error);
+/* Parses "text", "json" or "csv" into an enum sweep_format. */
 bool take_sweep_format(void *field, const char *argument, struct error *error);
-/* sets an enum colour_mode */
+/* Parses "auto", "always" or "never" into an enum colour_mode. */
 bool take_colour(void *field, const char *argument, struct error *error);
-/* sets a bool: true for json */
+/* Parses "text" or "json" into a bool, which is true for JSON. */
 bool take_json(void *field, const char *argument, struct error *error);
-/* sets a struct seed_flag */
+/* Parses a number or a commit hash into a struct seed_flag. */
 bool take_seed(void *field, const char *argument, struct error *error);
-/* sets a struct seeds_flag */
+/* Parses "A..B" or a single seed into a struct seeds_flag. */
 bool take_seeds(void *field, const char *argument, struct error *error);
-/* sets a struct seeds_flag */
+/* Parses a count N into a struct seeds_flag for seeds 1 to N. */
 bool take_runs(void *field, const char *argument, struct error *error);
-bool take_count(void *field, const char *argument,
-                /* Parses a whole number from 1 to 2^53 - 1 into a uint64_t. */
-                struct error *error);
+/* Parses a whole number from 1 to 2^53 - 1 into a uint64_t. */
+bool take_count(void *field, const char *argument, struct error *error);
 /* Parses a positive duration into a uint64_t of nanoseconds. */
 bool take_duration(void *field, const char *argument, struct error *error);
 /* Parses a percentage such as "5%" into a double (0.05). */
 bool take_tolerance(void *field, const char *argument, struct error *error);
-bool take_metrics(void *field, const char *argument,
-                  /* For this and all the parsers below, `field` is a struct settings_flag. */
-                  struct error *error);
+
+/* Each of the remaining parsers adds an item to a struct settings_flag. */
+bool take_metrics(void *field, const char *argument, struct error *error);
 bool take_matrix(void *field, const char *argument, struct error *error);
 bool take_setting(void *field, const char *argument, struct error *error);
 bool take_max_events(void *field, const char *argument, struct error *error);
@@ -187,7 +187,7 @@ bool take_objective(void *field, const char *argument, struct error *error);
 bool take_accept(void *field, const char *argument, struct error *error);
 bool take_until_failover(void *field, const char *argument, struct error *error);
 bool take_elector(void *field, const char *argument, struct error *error);
-bool take_backend(void *field, const char *argument,
-                  struct error *error); /* also loads the library */
+/* Also loads the backend's library. */
+bool take_backend(void *field, const char *argument, struct error *error);
 
 #endif

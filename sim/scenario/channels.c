@@ -130,8 +130,8 @@ static uint64_t with_fetched_snapshots(uint64_t kinds)
 void connections_complete(struct scenario *scenario)
 {
     struct connections *connections = &scenario->connections;
-    /* If the scenario requires TCP, default to the plain style: a preset's system may use several
-     * connections to a peer, with no order between them. */
+    /* If a node's library requires TCP, default to the plain style: a preset's system may use
+     * several connections to a peer, with no order between them. */
     if (!connections->style)
         connections->style = connection_style_of(scenario->needs_tcp ? NULL : scenario->preset);
     for (size_t i = 0; i < COMMON_CHANNELS; i++) {

@@ -20,7 +20,7 @@ enum channel_mode {
 struct channel_rule {
     const char *name;   /* NULL ends a list of channels */
     const char *source; /* the real system's values, and where they are documented */
-    /* Sets of RAFT_MSG_BIT. A message uses the first channel that lists its kind. */
+    /* These are sets of RAFT_MSG_BIT. A message uses the first channel that lists its kind. */
     uint64_t requests, replies;
     enum channel_mode mode;
     bool receiver_dials;
@@ -83,7 +83,7 @@ struct connections {
     struct channel_rule channels[CHANNELS_MAX];
     uint8_t channel_of[RAFT_MSG_KINDS];
     uint64_t replies; /* kinds that go back on the connection of their request */
-    /* kinds that may wait even on an idle connection: calls and large messages */
+    /* These kinds may have to wait even on an idle connection: calls and large messages. */
     uint64_t may_wait;
     uint8_t streams, beating, kept_open; /* sets of channels, one bit per channel */
     uint64_t recovery_ns; /* Raft's messages flow again at most this long after a fault */

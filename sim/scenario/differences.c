@@ -148,7 +148,7 @@ const char *difference_system_setting(const struct scenario *undone, const struc
         return NULL;
     const struct node_options preset = system_preset(changed->preset);
     uint32_t part = 1;
-    while (part < OTHER && part_of(&from, part) == part_of(&to, part))
+    while (part < OTHER && option_part_value(&from, part) == option_part_value(&to, part))
         part <<= 1;
     const struct setting *setting = setting_advised(changed->preset, part);
     return setting && setting_is_coherent(setting, &preset, &to) ? setting->name : NULL;

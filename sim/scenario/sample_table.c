@@ -25,7 +25,7 @@ static char separator_of(const char *line, char otherwise)
 /* Counts a line's cells by kind. */
 struct line_cells {
     size_t all, numbers, durations;
-    /* cells that begin with no digit, and those named like "rtt_ms" */
+    /* These count the cells that begin with no digit, and those named like "rtt_ms". */
     size_t words, duration_names;
 };
 

@@ -34,11 +34,11 @@ static uint32_t differing_parts(const struct node_options *a, const struct node_
 {
     uint32_t parts = other_options_differ(&a->raft, &b->raft) ? OTHER : 0;
     for (uint32_t part = 1; part < OTHER; part <<= 1) {
-        bool same = part_of(a, part) == part_of(b, part);
+        bool same = option_part_value(a, part) == option_part_value(b, part);
         if (part & (MINIMUM | SPREAD))
             same = is_near(part_ratio(a, b, part), part_ratio(a, b, ELECTION));
         else if (part & TIMERS)
-            same = is_near(part_of(a, part), part_of(b, part));
+            same = is_near(option_part_value(a, part), option_part_value(b, part));
         parts |= same ? 0 : part;
     }
     return parts;
@@ -115,7 +115,8 @@ static bool apply_nearest_profile(struct raft_options *options, double times)
     double now = (double)(options->election_base * timer_unit_ns(options)), least = INFINITY;
     for (size_t i = 0; profile_at(i); i++) {
         const struct node_options its = system_preset(profile_at(i)->preset);
-        double factor = part_of(&its, ELECTION) / now, distance = fabs(log(factor / times));
+        double factor = option_part_value(&its, ELECTION) / now,
+               distance = fabs(log(factor / times));
         if ((factor - 1) * (times - 1) <= 0 || distance >= least)
             continue;
         least = distance;

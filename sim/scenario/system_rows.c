@@ -119,7 +119,7 @@ struct node_options system_preset(const char *preset)
     return preset_options(preset_find(preset));
 }
 
-double part_of(const struct node_options *options, uint32_t part)
+double option_part_value(const struct node_options *options, uint32_t part)
 {
     const struct raft_options *raft = &options->raft;
     double unit = (double)timer_unit_ns(raft);
@@ -173,8 +173,8 @@ double part_of(const struct node_options *options, uint32_t part)
 
 double part_ratio(const struct node_options *a, const struct node_options *b, uint32_t part)
 {
-    double before = part_of(b, part);
-    return before > 0 ? part_of(a, part) / before : 1;
+    double before = option_part_value(b, part);
+    return before > 0 ? option_part_value(a, part) / before : 1;
 }
 
 bool is_near(double a, double b)
@@ -206,7 +206,7 @@ double setting_value(const struct setting *setting, const struct node_options *p
                      const struct node_options *options)
 {
     uint32_t part = first_part(setting);
-    double own = part_of(options, part);
+    double own = option_part_value(options, part);
     switch (setting->unit) {
     case UNIT_OF_MS:
     case UNIT_OF_DURATION:
@@ -218,7 +218,7 @@ double setting_value(const struct setting *setting, const struct node_options *p
     case UNIT_OF_TICKS:
         return own / (double)timer_unit_ns(&options->raft);
     case UNIT_OF_BEATS:
-        return own / part_of(options, HEARTBEAT);
+        return own / option_part_value(options, HEARTBEAT);
     case UNIT_OF_NUMBER:
         return own;
     case UNIT_OF_PROFILE:

@@ -107,7 +107,7 @@ static inline uint32_t first_part(const struct setting *setting)
 
 struct node_options system_preset(const char *preset);
 /* Returns the value of one option: a time in ns, a number, or a switch as 0 or 1. */
-double part_of(const struct node_options *options, uint32_t part);
+double option_part_value(const struct node_options *options, uint32_t part);
 /* Returns the part's value in `a` divided by its value in `b`, or 1 if that is 0. */
 double part_ratio(const struct node_options *a, const struct node_options *b, uint32_t part);
 /* Returns true if `a` is within 1 % of `b`. */

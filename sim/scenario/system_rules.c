@@ -103,7 +103,7 @@ static struct side evaluate_side(const char *preset, const struct system_value *
     const struct setting *own = timer_setting(preset, part);
     struct side side = {.setting = own ? own : timer_setting(base, part),
                         .position = system_setting_count(),
-                        .ms = part_of(options, part) / NS_PER_MS};
+                        .ms = option_part_value(options, part) / NS_PER_MS};
     if (!own)
         return side;
     side.position = setting_position(own);
@@ -143,7 +143,7 @@ enum system_start system_check(const char *preset,
             continue;
         struct side left = evaluate_side(preset, values, options, check, rule->part);
         struct side right = evaluate_side(preset, values, options, check, rule->bound.other);
-        double ticks_ms = rule->bound.ticks * part_of(options, TICK) / NS_PER_MS;
+        double ticks_ms = rule->bound.ticks * option_part_value(options, TICK) / NS_PER_MS;
         double bound_ms = rule->bound.times * right.ms + ticks_ms;
         if (left.ms <= 0 || left.ms - bound_ms > (rule->bound.strict ? 1e-7 : -1e-7))
             continue;
@@ -180,7 +180,7 @@ void values_of_options(const char *preset, const struct node_options *options,
             continue;
         double value = setting_value(setting, &was, options);
         bool differs = setting->parts & COMPANIONS
-                           ? part_of(options, setting->parts) > 0
+                           ? option_part_value(options, setting->parts) > 0
                            : value != setting_default(setting, &was, options);
         /* A value below the minimum is not an error if the system then uses its default. */
         bool ignored = setting->low == LESS_IS_DEFAULT && value < setting->least;

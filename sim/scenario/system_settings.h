@@ -97,7 +97,7 @@ struct system_setup {
      * A nested key has a dot, as in "snapshot.keep". */
     struct option_text texts[SYSTEM_OPTIONS_MAX];
     uint32_t count;
-    /* after an error, the position of the value at fault, or system_setting_count() */
+    /* After an error, holds the position of the value at fault, or system_setting_count(). */
     size_t blamed;
 };
 /* Computes the options that result from these values, using the system's defaults for the rest.

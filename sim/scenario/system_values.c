@@ -142,7 +142,7 @@ static void set_timer(struct raft_options *options, const struct node_options *p
                       uint32_t part, double ns)
 {
     const struct raft_options *was = &preset->raft;
-    double times = ns / part_of(preset, part);
+    double times = ns / option_part_value(preset, part);
     uint64_t end = was->tick_ns > 0;
     switch (part) {
     case TICK:
@@ -178,13 +178,14 @@ static void set_timers(const struct setting *setting, const struct node_options 
                        struct node_options *options, double value)
 {
     for (uint32_t part = 1; part & TIMERS; part <<= 1) {
-        if (!(setting->parts & part) || part_of(preset, part) <= 0)
+        if (!(setting->parts & part) || option_part_value(preset, part) <= 0)
             continue;
-        double ns = part_of(preset, part) * value / setting_value(setting, preset, preset);
+        double ns =
+            option_part_value(preset, part) * value / setting_value(setting, preset, preset);
         if (setting->unit == UNIT_OF_TICKS)
-            ns = value * part_of(options, TICK);
+            ns = value * option_part_value(options, TICK);
         else if (setting->unit == UNIT_OF_BEATS)
-            ns = value * part_of(options, HEARTBEAT);
+            ns = value * option_part_value(options, HEARTBEAT);
         set_timer(&options->raft, preset, part, ns);
     }
 }
