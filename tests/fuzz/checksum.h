@@ -1,12 +1,14 @@
-/* A mutation breaks a checksum, and would test nothing behind it. So each input is also tried with
- * its checksums mended. */
+/* Repairs checksums in fuzzer inputs. A mutation usually breaks a checksum, so the decoder would
+ * stop before the code behind that check. Each input is therefore also tried with correct
+ * checksums. */
 #ifndef TESTS_FUZZ_CHECKSUM_H
 #define TESTS_FUZZ_CHECKSUM_H
 
 #include "sim/live/member/encoding.h"
 
-/* Writes the checksum of `count` bytes at `from` behind them. False: the input ends before. */
-static inline bool mend_checksum(uint8_t *bytes, size_t size, uint64_t from, uint64_t count)
+/* Computes the checksum of the `count` bytes at offset `from`, and writes it right after them.
+ * Returns false if the input is too short for that. */
+static inline bool fix_checksum(uint8_t *bytes, size_t size, uint64_t from, uint64_t count)
 {
     if (from + count + 4 > size)
         return false;

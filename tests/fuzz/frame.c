@@ -1,5 +1,5 @@
-/* No bytes make the decoders of frames and messages read out of bounds, and what they accept is
- * encoded to the same bytes again. */
+/* Fuzzes the decoders of frames and messages. They must never read out of bounds, and any input
+ * that they accept must encode to the same bytes again. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -43,16 +43,16 @@ static void check_frames(const uint8_t *bytes, size_t size)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    uint8_t *mended = memcpy(allocate(size, 1), data, size);
-    for (uint64_t at = 0; mend_checksum(mended, size, at, FRAME_HEADER - 4);) {
-        const uint8_t *field = mended + at + FRAME_HEADER - 8;
+    uint8_t *fixed = memcpy(allocate(size, 1), data, size);
+    for (uint64_t at = 0; fix_checksum(fixed, size, at, FRAME_HEADER - 4);) {
+        const uint8_t *field = fixed + at + FRAME_HEADER - 8;
         uint64_t payload = read_be32(&field);
-        mend_checksum(mended, size, at + FRAME_HEADER, payload);
+        fix_checksum(fixed, size, at + FRAME_HEADER, payload);
         at += FRAME_HEADER + payload + FRAME_TRAILER;
     }
     check_message(data, size);
     check_frames(data, size);
-    check_frames(mended, size);
-    free(mended);
+    check_frames(fixed, size);
+    free(fixed);
     return 0;
 }

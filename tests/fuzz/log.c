@@ -1,5 +1,5 @@
-/* No bytes make the reading of logs fail in any other way than by a refusal, and what is read can
- * be explained. */
+/* Fuzzes the log reader. It must either refuse the input with a one-line error, or produce facts
+ * that `diagnose` can process without crashing. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -22,7 +22,7 @@ static struct input write_input(int number, const uint8_t *data, size_t size)
     return input;
 }
 
-static void explain(struct logs *logs)
+static void diagnose_in_all_formats(struct logs *logs)
 {
     struct incident incident;
     FILE *nowhere = fopen("/dev/null", "w");
@@ -40,14 +40,15 @@ static void explain(struct logs *logs)
     fclose(nowhere);
 }
 
-/* The bytes are the logs of two members; the first byte says where the second begins. */
+/* Splits the input into the logs of two members. The first byte determines where the second log
+ * begins. */
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct logs logs = {0};
     struct error error = {""};
     if (size < 2)
         return 0;
-    if (data[0] % 2) /* also a stretch of them */
+    if (data[0] % 2) /* for half of the inputs, read only a time range */
         must(stamp_parse("20:24:05", &logs.since) && stamp_parse("20:24:30", &logs.until));
     size_t middle = 1 + (size - 1) * data[0] / 255;
     const struct input inputs[] = {write_input(1, data + 1, middle - 1),
@@ -57,7 +58,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                 (middle == size || log_reader_read(reader, inputs[1].path, &error));
     read = log_reader_end(reader, &error) && read;
     if (read)
-        explain(&logs);
+        diagnose_in_all_formats(&logs);
     else
         must(error.text[0] != '\0' && strchr(error.text, '\n') == NULL);
     logs_close(&logs);

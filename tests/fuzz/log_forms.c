@@ -1,4 +1,5 @@
-/* No bytes make the stages before the matcher fail: containers, envelopes, JSON, CSV and times. */
+/* Fuzzes the stages that run before log lines are matched: the readers of archives, line envelopes,
+ * JSON, CSV and timestamps. No input may crash them. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,7 +10,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static bool take_entry(void *context, struct log_entry *entry)
+static bool check_entry(void *context, struct log_entry *entry)
 {
     must(strlen(entry->line) < LINE_SIZE && !strchr(entry->line, '\n'));
     must(strlen(entry->origin.label) < ORIGIN_SIZE && strlen(entry->origin.unit) < ORIGIN_SIZE);
@@ -19,12 +20,12 @@ static bool take_entry(void *context, struct log_entry *entry)
     return entry->number % 2;
 }
 
-static void take_file(void *context, struct log_stream *stream)
+static void split_file(void *context, struct log_stream *stream)
 {
     struct tracks tracks = {.today = {2026, 12, 21}};
     struct error why = {""};
     uint64_t fates[FATE_COUNT] = {0};
-    const struct splitting splitting = {context, tracks.today, take_entry,
+    const struct splitting splitting = {context, tracks.today, check_entry,
                                         &tracks, unread_new(), fates};
     if (!split_stream(stream, &splitting, &why))
         must(*why.text && !strchr(why.text, '\n'));
@@ -32,13 +33,14 @@ static void take_file(void *context, struct log_stream *stream)
     tracks_close(&tracks);
 }
 
-static void skip_file(void *context, const char *name, const char *why)
+static void check_skipped_file(void *context, const char *name, const char *why)
 {
     (void)context;
     must(*name && *why && !strchr(why, '\n'));
 }
 
-/* Some inputs stand at the end of a first block, so that their lines are cut there and sifted. */
+/* Pads some inputs so that they cross the end of the splitter's first block. This tests lines that
+ * span two blocks, and the filter (`sieve`) that is applied to later blocks. */
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     size_t noise = size % 128 == 127 && size < SPLIT_BLOCK ? SPLIT_BLOCK - size / 4 : 0;
@@ -52,7 +54,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct log_bytes rest = {file, noise + size};
     struct log_stream stream = stream_of_bytes("input", &rest);
     struct error error = {""};
-    if (!container_open(&stream, &(struct container_visitor){take_file, skip_file, sieve}, &error))
+    if (!container_open(&stream, &(struct container_visitor){split_file, check_skipped_file, sieve},
+                        &error))
         must(*error.text);
     free(file);
     return 0;

@@ -1,5 +1,5 @@
-/* Any bytes, read as YAML and as JSON with comments, are refused in one line or give a tree that
- * the strict JSON reader takes as it is. */
+/* Fuzzes the readers of YAML and of JSON with comments. Each must either refuse the input with a
+ * one-line error, or produce a value that the strict JSON reader also accepts. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -8,23 +8,23 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static void check_marks(const struct json *json, const cJSON *node)
+static void check_source_positions(const struct json *json, const cJSON *node)
 {
     const struct json_mark *mark = &json->marks[node->valueint];
     must(mark->node == node && mark->value.line > 0 && mark->value.column > 0);
     for (const cJSON *child = node->child; child; child = child->next) {
         must(json->marks[child->valueint].parent == (uint32_t)node->valueint);
         must((child->string != NULL) == (cJSON_IsObject(node) != 0));
-        check_marks(json, child);
+        check_source_positions(json, child);
     }
 }
 
-static void check(bool read, struct json *json, struct error *error)
+static void check_read_result(bool read, struct json *json, struct error *error)
 {
     if (read) {
         struct json strict;
         char *text = json_text(json->root);
-        check_marks(json, json->root);
+        check_source_positions(json, json->root);
         must(json_open(&strict, "strict", text, strlen(text), error));
         must(strict.mark_count == json->mark_count);
         json_close(&strict);
@@ -41,8 +41,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct error error = {""};
     const char *text = size ? (const char *)data : "";
     json_begins_object(text, size);
-    check(json_open_yaml(&json, "fuzz", text, size, &error), &json, &error);
+    check_read_result(json_open_yaml(&json, "fuzz", text, size, &error), &json, &error);
     error.text[0] = '\0';
-    check(json_open_commented(&json, "fuzz", text, size, &error), &json, &error);
+    check_read_result(json_open_commented(&json, "fuzz", text, size, &error), &json, &error);
     return 0;
 }

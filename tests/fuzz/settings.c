@@ -1,5 +1,5 @@
-/* No bytes make the reading of settings files and of metrics fail in any other way than by a
- * refusal. */
+/* Fuzzes the readers of settings files and of Prometheus metrics. They must either accept the input
+ * or refuse it with a one-line error. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -14,7 +14,8 @@ static void check_refusal(const struct error *error)
     must(error->text[0] != '\0' && strchr(error->text, '\n') == NULL);
 }
 
-/* The size chooses the file's name and the system, so that any file is a seed. */
+/* Chooses the file name and the system by the input's size, not by its content, so that any real
+ * settings file can serve as a seed input. */
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     static const char *const files[] = {"a",         "a.yaml", "a.properties", "a.sh",

@@ -1,5 +1,6 @@
-/* No bytes make the decoder of the write-ahead log read out of bounds. A file that is cut where the
- * decoder says is whole, holds the same, and can be appended to. */
+/* Fuzzes the decoder of the write-ahead log. It must never read out of bounds. A file that is
+ * truncated to the valid size that the decoder reports must hold the same entries and accept a new
+ * record. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -10,7 +11,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 enum { HEADER = 8, FIELDS = 32, ENTRY = 16 };
 
-static void check(const uint8_t *bytes, size_t size)
+static void check_decode_and_append(const uint8_t *bytes, size_t size)
 {
     struct wal wal, again;
     struct bytes file = {0};
@@ -35,15 +36,15 @@ static void check(const uint8_t *bytes, size_t size)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    uint8_t *mended = memcpy(allocate(size, 1), data, size);
-    for (uint64_t at = HEADER; mend_checksum(mended, size, at, FIELDS);) {
-        const uint8_t *field = mended + at + FIELDS - 4;
+    uint8_t *fixed = memcpy(allocate(size, 1), data, size);
+    for (uint64_t at = HEADER; fix_checksum(fixed, size, at, FIELDS);) {
+        const uint8_t *field = fixed + at + FIELDS - 4;
         uint64_t entries = (uint64_t)read_be32(&field) * ENTRY;
-        mend_checksum(mended, size, at + FIELDS + 4, entries);
+        fix_checksum(fixed, size, at + FIELDS + 4, entries);
         at += FIELDS + 4 + entries + 5;
     }
-    check(data, size);
-    check(mended, size);
-    free(mended);
+    check_decode_and_append(data, size);
+    check_decode_and_append(fixed, size);
+    free(fixed);
     return 0;
 }

@@ -1,5 +1,5 @@
-/* The trial of trial.json in the test fixture of libraft, for scripts/measure/bench-libraft:
- * libraft_trial COUNT */
+/* Runs the scenario of trial.json (elect a leader, kill it, elect another) in libraft's own test
+ * fixture, so that scripts/measure/bench-libraft can compare speeds. Usage: libraft_trial COUNT */
 #include <raft.h>
 #include <raft/fixture.h>
 #include <stdio.h>
@@ -15,7 +15,7 @@ static int apply(struct raft_fsm *fsm, const struct raft_buffer *command, void *
     return 0;
 }
 
-static bool start(struct raft_fixture *fixture, struct raft_fsm *fsm)
+static bool start_cluster(struct raft_fixture *fixture, struct raft_fsm *fsm)
 {
     struct raft_configuration members;
     if (raft_fixture_initialize(fixture) != 0)
@@ -49,7 +49,7 @@ int main(int argc, char **argv)
     struct raft_fsm fsm = {.version = 1, .apply = apply};
     for (long left = argc > 1 ? strtol(argv[1], NULL, 10) : 1; left > 0; left--) {
         struct raft_fixture fixture = {0};
-        if (!start(&fixture, &fsm) || !elects_twice(&fixture)) {
+        if (!start_cluster(&fixture, &fsm) || !elects_twice(&fixture)) {
             fputs("libraft's fixture did not elect two leaders\n", stderr);
             return 1;
         }

@@ -1,4 +1,5 @@
-/* The minimal library as it was built with version 1 of raftsim_node.h: it must go on running. */
+/* The minimal example library, written against version 1 of raftsim_node.h. tests/cli/own-raft.sh
+ * checks that raftsim still runs it. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -8,12 +9,12 @@ enum { NODES_MAX = 1000 };
 
 struct entry {
     uint64_t term;
-    uint64_t command; /* 0: the empty entry of a new leader */
+    uint64_t command; /* 0 in the empty entry of a new leader */
 };
 
-/* What a message carries beside the fields that raftsim knows. */
+/* The part of a message that only this library reads. */
 struct body {
-    uint64_t log_term; /* VOTE: of the last entry; APPEND: of the entry before the first one */
+    uint64_t log_term; /* term of the last entry (VOTE) or of the preceding entry (APPEND) */
     uint64_t commit;
     struct entry entries[];
 };
@@ -21,14 +22,14 @@ struct body {
 struct node {
     const struct raftsim_host *host;
     void *sim;
-    struct raftsim_start start; /* its numbers; its pointers are no longer valid */
+    struct raftsim_start start; /* a copy; its pointers are invalid after open() */
     struct raftsim_state state;
-    struct entry *log; /* [1 .. last]; [0] is empty */
+    struct entry *log; /* entries 1 to `last`; log[0] is a placeholder */
     uint64_t last;
     uint32_t voters[NODES_MAX];
-    uint8_t granted[NODES_MAX + 1]; /* candidate: who voted for it */
-    uint64_t match[NODES_MAX + 1];  /* leader: the log of this node is stored up to there */
-    uint64_t next[NODES_MAX + 1];   /* leader: the first entry to send */
+    uint8_t granted[NODES_MAX + 1]; /* by node: 1 if it voted for this candidate */
+    uint64_t match[NODES_MAX + 1];  /* by node: Raft's matchIndex; used by the leader */
+    uint64_t next[NODES_MAX + 1];   /* by node: Raft's nextIndex; used by the leader */
 };
 
 static void reset_timer(struct node *node, uint64_t now_ns)
@@ -40,8 +41,8 @@ static void reset_timer(struct node *node, uint64_t now_ns)
     node->host->wake(node->sim, now_ns + wait_ns);
 }
 
-/* Term and vote are durable before any message that is sent later. */
-static void save(struct node *node, uint64_t term, uint32_t vote)
+/* Saves term and vote if they changed. raftsim delays later messages until the write is durable. */
+static void save_term_and_vote(struct node *node, uint64_t term, uint32_t vote)
 {
     if (term == node->state.term && vote == node->state.vote)
         return;
@@ -52,7 +53,7 @@ static void save(struct node *node, uint64_t term, uint32_t vote)
 
 static void become_follower(struct node *node, uint64_t term, uint32_t leader)
 {
-    save(node, term, term == node->state.term ? node->state.vote : 0);
+    save_term_and_vote(node, term, term == node->state.term ? node->state.vote : 0);
     node->state.role = RAFTSIM_FOLLOWER;
     node->state.leader = leader;
 }
@@ -82,9 +83,9 @@ static void commit_to(struct node *node, uint64_t index)
         node->state.commit = node->state.applied = index;
 }
 
-/* "If there exists an N such that N > commitIndex, a majority of matchIndex[i] >= N, and
- * log[N].term
- * == currentTerm: set commitIndex = N." */
+/* Applies the commit rule from figure 2 of the Raft paper: "If there exists an N such that N >
+ * commitIndex, a majority of matchIndex[i] >= N, and log[N].term == currentTerm: set commitIndex =
+ * N." */
 static void maybe_commit(struct node *node)
 {
     for (uint64_t index = node->last; index > node->state.commit; index--) {
@@ -112,7 +113,7 @@ static void reply(struct node *node, const struct raftsim_message *to, int rejec
     struct body nothing = {0, 0};
     struct raftsim_message message = {
         .kind = kind, .peer = to->peer, .reject = (uint32_t)reject, .index = index};
-    message.after_append = kind == RAFTSIM_APPEND_REPLY; /* it says what is stored */
+    message.after_append = kind == RAFTSIM_APPEND_REPLY; /* acknowledge only durable entries */
     send(node, message, &nothing);
 }
 
@@ -165,7 +166,7 @@ static void count_votes(struct node *node)
 static void campaign(struct node *node)
 {
     struct body body = {node->log[node->last].term, 0};
-    save(node, node->state.term + 1, node->start.id);
+    save_term_and_vote(node, node->state.term + 1, node->start.id);
     node->state.role = RAFTSIM_CANDIDATE;
     node->state.leader = 0;
     memset(node->granted, 0, sizeof node->granted);
@@ -188,7 +189,7 @@ static void on_vote(struct node *node, const struct raftsim_message *vote, uint6
     int free_to_vote = node->state.vote == 0 || node->state.vote == vote->peer;
     int grant = vote->term == node->state.term && free_to_vote && up_to_date;
     if (grant) {
-        save(node, node->state.term, vote->peer);
+        save_term_and_vote(node, node->state.term, vote->peer);
         reset_timer(node, now_ns);
     }
     reply(node, vote, !grant, 0);
@@ -210,7 +211,8 @@ static void on_append(struct node *node, const struct raftsim_message *message, 
         reply(node, message, 1, before > node->last ? node->last : before - 1);
         return;
     }
-    /* Only a conflicting entry cuts the log: an old message must not. */
+    /* Skip the entries that the log already has. Only a conflicting entry may truncate the log; a
+     * delayed message must not. */
     uint32_t same = 0;
     while (same < message->entry_count && before + same < node->last &&
            node->log[before + same + 1].term == body->entries[same].term)

@@ -1,4 +1,4 @@
-/* Version 1 of raftsim_node.h, as it was: libraries built with it must go on running.
+/* A copy of version 1 of raftsim_node.h, to test that libraries built with it still run.
  *
  * Runs your own Raft in raftsim, as a shared library:
  *
@@ -8,7 +8,7 @@
  * The library exports `raftsim_library`. raftsim calls it from one thread, one call at a time; all
  * nodes of a cluster live in one process. A node changes only while it is called. Time, randomness,
  * disk and network come from raftsim: a library that starts threads, reads a clock or shares state
- * between nodes gives another run for the same seed, and `raftsim run --verify` says so.
+ * between nodes gives different runs for the same seed, which `raftsim run --verify` detects.
  *
  * A pointer that is passed, either way, is valid until the call returns.
  *
@@ -27,14 +27,14 @@ extern "C" {
 
 enum raftsim_role { RAFTSIM_FOLLOWER, RAFTSIM_PRECANDIDATE, RAFTSIM_CANDIDATE, RAFTSIM_LEADER };
 
-/* What a message is. The safety rules rely on kind, term, index and reject of the replies. */
+/* The kinds of message. The safety rules rely on the kind, term, index and reject of replies. */
 enum raftsim_message_kind {
-    RAFTSIM_APPEND,       /* index: of the entry before the first one that is sent */
-    RAFTSIM_APPEND_REPLY, /* index: the log is stored up to there; reject: not appended */
+    RAFTSIM_APPEND,       /* `index` is that of the entry before the first one sent */
+    RAFTSIM_APPEND_REPLY, /* the log is stored up to `index`, unless `reject` is set */
     RAFTSIM_HEARTBEAT,
     RAFTSIM_HEARTBEAT_REPLY,
-    RAFTSIM_VOTE,       /* index: of the candidate's last entry */
-    RAFTSIM_VOTE_REPLY, /* reject: not granted */
+    RAFTSIM_VOTE,       /* `index` is that of the candidate's last entry */
+    RAFTSIM_VOTE_REPLY, /* `reject` is set if the vote is not granted */
     RAFTSIM_PREVOTE,
     RAFTSIM_PREVOTE_REPLY,
     RAFTSIM_SNAPSHOT,
@@ -45,14 +45,15 @@ enum raftsim_message_kind {
 
 struct raftsim_message {
     uint32_t kind;   /* enum raftsim_message_kind */
-    uint32_t peer;   /* sent: the receiver; received: the sender */
-    uint32_t reject; /* 1: a reply that refuses */
-    /* 1: it leaves once all that was appended before is durable. Every message waits for `save`. */
+    uint32_t peer;   /* the receiver when sending, the sender when receiving */
+    uint32_t reject; /* 1 if this reply rejects the request */
+    /* If 1, the message is sent only when all earlier appends are durable. Every message also waits
+     * for an earlier `save`. */
     uint32_t after_append;
     uint64_t term, index;
-    uint32_t entry_count; /* how many log entries the body carries; shown, not judged */
+    uint32_t entry_count; /* number of log entries in the body; only for display */
     uint32_t size;        /* bytes of body */
-    const void *body;     /* the library's own; raftsim copies it to the receiver */
+    const void *body;     /* the library's own encoding; raftsim copies it to the receiver */
 };
 
 enum raftsim_entry_kind {
@@ -61,7 +62,7 @@ enum raftsim_entry_kind {
     RAFTSIM_OWN      /* any other entry; equal bytes are equal entries */
 };
 
-/* Stands in arrays, so it never grows. */
+/* A log entry. This struct is used in arrays, so later versions cannot add fields to it. */
 struct raftsim_entry {
     uint64_t term;
     uint32_t kind; /* enum raftsim_entry_kind */
@@ -69,24 +70,25 @@ struct raftsim_entry {
     const void *data;
 };
 
-/* What a node may call while it is called itself; `sim` always comes first. */
+/* The functions that a node may call while raftsim is calling it. Each takes the `sim` pointer that
+ * `open` received. */
 struct raftsim_host {
     /* Writes term and vote (0: none). Messages that are sent later wait until they are durable. */
     void (*save)(void *sim, uint64_t term, uint32_t vote);
-    /* Cuts the log before index `from` and writes `count` entries there. RAFTSIM_STORED says when
-     * they are durable. */
+    /* Replaces the log from index `from` on with `count` entries. The node receives RAFTSIM_STORED
+     * when they are durable. */
     void (*append)(void *sim, uint64_t from, const struct raftsim_entry *entries, uint32_t count);
     void (*send)(void *sim, const struct raftsim_message *message);
-    /* Asks for RAFTSIM_TIME at this time of the node's clock, instead of any earlier request.
-     * UINT64_MAX: never. */
+    /* Requests a RAFTSIM_TIME input at `at_ns` on the node's clock, and cancels any earlier
+     * request. UINT64_MAX means never. */
     void (*wake)(void *sim, uint64_t at_ns);
-    /* A random number from low to high, both included. */
+    /* Returns a random number from `low` to `high`, both included. */
     uint64_t (*random_between)(void *sim, uint64_t low, uint64_t high);
-    /* The node cannot go on. The run ends, and its verdict quotes the reason. */
+    /* Reports a fatal error of the node. The run ends, and its verdict quotes `why`. */
     void (*fail)(void *sim, const char *why);
 };
 
-/* What a node starts with: what its disk holds, and the scenario's settings. */
+/* The initial state of a node: the contents of its disk, and the scenario's settings. */
 struct raftsim_start {
     uint32_t id;   /* from 1 */
     uint32_t vote; /* 0: none */
@@ -95,9 +97,9 @@ struct raftsim_start {
     uint64_t entry_count;
     const uint32_t *voters;
     uint32_t voter_count;
-    uint32_t pre_vote, check_quorum; /* 1: the scenario asks for it */
+    uint32_t pre_vote, check_quorum; /* 1 if the scenario enables the option */
     uint64_t now_ns;
-    uint64_t election_min_ns, election_max_ns; /* an election timeout is drawn from here */
+    uint64_t election_min_ns, election_max_ns; /* range of the random election timeout */
     uint64_t heartbeat_ns;
     uint64_t tick_ns;       /* 0: the scenario's timers have no ticks */
     uint64_t tick_phase_ns; /* ticks fall at tick_phase_ns + n * tick_ns of the node's clock */
@@ -119,28 +121,28 @@ struct raftsim_input {
     const struct raftsim_message *message;
 };
 
-/* Comes zeroed. */
+/* The state that a node reports. raftsim zeroes it before it calls `state`. */
 struct raftsim_state {
     uint32_t role;         /* enum raftsim_role */
-    uint32_t vote, leader; /* 0: none, unknown */
-    uint32_t refused;      /* 1: the last input, a request, has no effect */
+    uint32_t vote, leader; /* node ids; 0 if there is no vote or no known leader */
+    uint32_t refused;      /* 1 if the node refused the last request */
     uint64_t term;
     uint64_t commit;     /* entries up to here were handed out to be applied */
     uint64_t applied;    /* entries up to here have been applied */
-    uint64_t timeout_ns; /* the election timeout in force; 0: what `wake` last asked for */
+    uint64_t timeout_ns; /* current election timeout; if 0, the delay last passed to `wake` */
 };
 
 struct raftsim_library {
     uint32_t version; /* RAFTSIM_NODE_VERSION */
-    /* Which optional inputs it takes, 1 << kind each: RAFTSIM_CAMPAIGN, RAFTSIM_TRANSFER. raftsim
-     * refuses scenarios that need another. */
+    /* A bit set (1 << kind) of the optional inputs that the library supports: RAFTSIM_CAMPAIGN and
+     * RAFTSIM_TRANSFER. raftsim refuses a scenario that needs an unsupported one. */
     uint32_t takes;
     const char *name;
-    /* A node's process starts. Returns the node, never NULL. */
+    /* Starts a node's process. Returns the node, never NULL. */
     void *(*open)(const struct raftsim_host *host, void *sim, const struct raftsim_start *start);
     void (*step)(void *node, const struct raftsim_input *input);
     void (*state)(const void *node, struct raftsim_state *state);
-    /* The process was killed. Frees the node's memory; `host` must not be called. */
+    /* Frees the memory of a node whose process was killed. Must not call `host`. */
     void (*crash)(void *node);
 };
 

@@ -7,7 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The symbol is given apart from the name, because C reserves names that begin with "__". */
+/* Each function gets its symbol name from __asm__, because C reserves names that begin with
+ * "__". */
 void *checked_memcpy(void *to, const void *from, size_t size) __asm__("__memcpy_chk");
 void *checked_memset(void *to, int byte, size_t size) __asm__("__memset_chk");
 int checked_snprintf(char *to, size_t size, int flag, size_t room, const char *format,
@@ -47,7 +48,7 @@ int checked_sprintf(char *to, int flag, size_t room, const char *format, ...)
     return count;
 }
 
-/* Only gzprintf calls it, which raftsim does not use. */
+/* Only zlib's gzprintf calls this function, and raftsim does not use gzprintf. */
 void unused_vsnprintf(void)
 {
     abort();

@@ -1,3 +1,4 @@
+/* Creates loopback sockets for the tests of live nodes. */
 #ifndef TESTS_UNIT_LOOPBACK_H
 #define TESTS_UNIT_LOOPBACK_H
 
@@ -6,7 +7,8 @@
 
 #include "tests/unit/unit.h"
 
-/* A TCP socket on a free port of 127.0.0.1. Dials are refused until it listens. */
+/* Returns a TCP socket that is bound to a free port of 127.0.0.1, and stores its address. The port
+ * refuses connections until the caller listens on it. */
 static inline int loopback_socket(struct sockaddr_in *address)
 {
     int bound = socket(AF_INET, SOCK_STREAM, 0);

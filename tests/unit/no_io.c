@@ -1,11 +1,12 @@
-/* Takes the place of test_mesh.c and test_member.c in a build without libuv and OpenSSL. */
+/* Tests the error message of a build without libuv and OpenSSL. Such a build runs this file instead
+ * of test_mesh.c and test_member.c. */
 #include <stdio.h>
 #include <string.h>
 
 #include "sim/live/member/member.h"
 #include "tests/unit/unit.h"
 
-TEST(a_build_without_the_libraries_names_the_packages)
+TEST(a_build_without_libuv_and_openssl_names_the_packages_to_install)
 {
     struct error error;
     puts("skipped: the tests of live nodes need libuv1-dev and libssl-dev");

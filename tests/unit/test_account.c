@@ -1,4 +1,5 @@
-/* The account of a run's harm: what is found, what the scenario may expect, and running on. */
+/* Tests which harms (such as no-leader or data-lost) are found in a run, which of them count as
+ * expected by the scenario, and the exit status. Also tests runs that continue past `duration`. */
 #include <stdio.h>
 #include <string.h>
 
@@ -34,7 +35,7 @@
 
 static const struct {
     const char *claim, *scenario;
-    const char *harms, *expected; /* by name */
+    const char *harms, *expected; /* names of all harms, and of the expected ones */
     int status;
 } cases[] = {
     {"an ordinary failover is no harm",
@@ -242,7 +243,7 @@ static const struct {
      "", "", 0},
 };
 
-static void open_case(struct stage *stage, const char *scenario)
+static void read_scenario(struct stage *stage, const char *scenario)
 {
     struct text text = {0};
     struct error error = {0};
@@ -254,11 +255,11 @@ static void open_case(struct stage *stage, const char *scenario)
     text_close(&text);
 }
 
-TEST_EACH(a_run_has_these_harms_and_this_exit_status, 0, countof(cases))
+TEST_EACH(each_scenario_has_the_listed_harms_and_exit_status, 0, countof(cases))
 {
     struct stage stage;
     struct text harms = {0}, expected = {0}, words = {0};
-    open_case(&stage, cases[_i].scenario);
+    read_scenario(&stage, cases[_i].scenario);
     stage_run(&stage);
     harms_write(stage.run->account.harms, stage.run->account.outweighed, &harms);
     harms_write(stage.run->account.expected, stage.run->account.outweighed, &expected);
@@ -276,10 +277,10 @@ TEST_EACH(a_run_has_these_harms_and_this_exit_status, 0, countof(cases))
     stage_close(&stage);
 }
 
-TEST_EACH(running_on_changes_neither_the_hash_nor_the_metrics, 0, countof(cases))
+TEST_EACH(continuing_past_the_duration_changes_neither_the_hash_nor_the_metrics, 0, countof(cases))
 {
     struct stage stage;
-    open_case(&stage, cases[_i].scenario);
+    read_scenario(&stage, cases[_i].scenario);
     run_execute(stage.run, &stage.scenario, 1, &(struct run_options){.stops_at_duration = true});
     uint64_t hash = stage.run->trace_hash, end_ns = stage.run->simulated_ns;
     double leaderless_ms = run_metric(stage.run, "leaderless_ms");
@@ -291,7 +292,7 @@ TEST_EACH(running_on_changes_neither_the_hash_nor_the_metrics, 0, countof(cases)
     stage_close(&stage);
 }
 
-static void check_listed(const char *list, const char *harm)
+static void assert_metrics_exist(const char *list, const char *harm)
 {
     char name[64];
     struct metric_ref ref;
@@ -304,7 +305,7 @@ static void check_listed(const char *list, const char *harm)
     }
 }
 
-TEST_EACH(a_harm_names_known_metrics_and_implies_only_lesser_harms, 0, HARM_COUNT)
+TEST_EACH(a_harm_refers_to_known_metrics_and_implies_only_less_serious_harms, 0, HARM_COUNT)
 {
     const struct harm *harm = harm_at((enum harm_id)_i);
     const struct admissions *by = &harm->admitted_by;
@@ -312,12 +313,12 @@ TEST_EACH(a_harm_names_known_metrics_and_implies_only_lesser_harms, 0, HARM_COUN
     struct metric_ref ref;
     ck_assert(metric_resolve(harm->metric, &ref, NULL) && ref.metric->worse != WORSE_NEITHER);
     for (size_t i = 0; i < countof(lists); i++)
-        check_listed(lists[i], harm->name);
+        assert_metrics_exist(lists[i], harm->name);
     ck_assert_int_gt(harms_first_in_table(harm->implies), _i);
     ck_assert_uint_eq(harms_read(harm->name), 1U << _i);
 }
 
-TEST(every_metric_says_which_way_is_worse)
+TEST(every_metric_declares_which_direction_is_worse)
 {
     for (size_t i = 0; i < metric_count(); i++)
         ck_assert_msg(metric_at(i)->worse, "%s does not", metric_at(i)->name);

@@ -1,3 +1,4 @@
+/* Tests that all mistakes in a scenario are reported together, each once and with a useful hint. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -10,7 +11,7 @@
 #include "tests/unit/quoted.h"
 #include "tests/unit/unit.h"
 
-/* Returns the lines that a command prints for this scenario. */
+/* Returns the error lines that a command would print for this scenario. */
 static struct text errors_of(const char *text)
 {
     struct scenario scenario;
@@ -23,13 +24,13 @@ static struct text errors_of(const char *text)
     return lines;
 }
 
-/* `said` has a part of each expected line, with "|" between them. A part that ends with a
- * newline must end its line. */
-static void expect_errors(const char *members, const char *said)
+/* Checks the errors of a scenario with the keys `members`. `expected` holds a substring of each
+ * error line, separated by "|". A substring that ends with a newline must end its line. */
+static void expect_errors(const char *members, const char *expected)
 {
     struct text plan = {0};
     text_add(&plan, "{'duration': '30s', %s}", members);
-    char *text = quoted(plan.data), *parts = quoted(said);
+    char *text = quoted(plan.data), *parts = quoted(expected);
     struct text lines = errors_of(text);
     char *line = copy_text(text_of(&lines)), *at = line;
     for (char *part = parts, *next; part; part = next) {
@@ -52,7 +53,7 @@ static void expect_errors(const char *members, const char *said)
 #define THREE "'cluster': {'nodes': 3}, "
 #define ITEM(keys) THREE "'timeline': [{" keys "}]"
 
-TEST(errors_of_all_parts_and_phases_come_in_file_order)
+TEST(errors_from_all_sections_are_reported_in_file_order)
 {
     expect_errors("'expect': {'nosuch': 0}, 'timeline': [{'at': '40s', 'do': 'kill', 'node': 'n9', "
                   "'for': 5}], 'cluster': {'nodes': 3, 'raft': {'pre_vot': 1}}",
@@ -63,7 +64,7 @@ TEST(errors_of_all_parts_and_phases_come_in_file_order)
                   "'fsync'|partitions|at most 3");
 }
 
-TEST(one_mistake_is_one_error)
+TEST(one_mistake_causes_only_one_error)
 {
 #define CRASH ", 'timeline': [{'at': '1s', 'do': 'crash', 'node': ['n2', 'zone:a']}]"
     expect_errors("'cluster': {'nodes': '3', 'zones': ['a'], 'voters': 2}" CRASH, "without quotes");
@@ -113,7 +114,7 @@ TEST(a_name_inside_a_longer_word_is_not_suggested)
     expect_errors(THREE "'expect': {'max_leaders_per_term': '< 1'}", "common ones");
 }
 
-TEST(a_guessed_action_or_metric_comes_with_its_help)
+TEST(a_suggested_action_or_metric_comes_with_its_help_text)
 {
     expect_errors(ITEM("'at': '1s', 'do': 'stop-partition'"), "'heal'? (undoes");
     expect_errors(ITEM("'at': '1s', 'do': 'controlled_shutdown'"), "'stop'? (shuts");
@@ -126,7 +127,7 @@ TEST(a_guessed_action_or_metric_comes_with_its_help)
         "client.slowest_ms|client.slowest_ms");
 }
 
-TEST(the_value_of_a_guessed_key_is_not_read)
+TEST(the_value_of_an_unknown_key_causes_no_second_error)
 {
 #define PAUSE(keys) ITEM("'at': '1s', 'do': 'pause', " keys)
     expect_errors(PAUSE("'node': 'n1', 'restart_after': '2s'"), "'for'?");
@@ -153,7 +154,7 @@ TEST(a_misplaced_key_is_moved_before_values_are_read)
                   "unknown key 'seed'");
 }
 
-TEST(failures_without_a_message_count_towards_the_limit)
+TEST(suppressed_errors_count_towards_the_error_limit)
 {
     struct text items = {0}, keys = {0};
     text_add(&items, THREE "'timeline': [{'at': '1s', 'do': 'heal', 'id': 7}");
@@ -170,7 +171,7 @@ TEST(failures_without_a_message_count_towards_the_limit)
     text_close(&keys);
 }
 
-TEST(errors_after_the_twentieth_are_counted)
+TEST(errors_after_the_twentieth_are_counted_but_not_printed)
 {
     static const struct {
         uint32_t count;
@@ -217,7 +218,8 @@ static const cJSON *hidden_by(const struct json *json, const cJSON *value)
     return value;
 }
 
-/* Names and numbers of nodes cannot be checked without the nodes. */
+/* Returns true if a mistake in `other` prevents `value` from being checked. For example, per-node
+ * settings cannot be checked if "nodes" is invalid. */
 static bool depends_on(const struct json *json, const cJSON *value, const cJSON *other)
 {
     const cJSON *nodes = json_member(json_member(json->root, "cluster"), "nodes");
@@ -226,7 +228,8 @@ static bool depends_on(const struct json *json, const cJSON *value, const cJSON 
             has_key(json_parent(json, value), "overrides clock"));
 }
 
-static void plant(struct json *json, uint64_t seed)
+/* Plants two to four independent mistakes at random places in the scenario. */
+static void plant_mistakes(struct json *json, uint64_t seed)
 {
     cJSON *chosen[4];
     size_t count = 0, wanted = 2 + chance_draw(seed, 0) % 3;
@@ -250,8 +253,9 @@ static void plant(struct json *json, uint64_t seed)
     }
 }
 
-/* In `found`, bit 0 marks a line with a mistake, and bit 1 marks a line with an error. */
-static void compare_lines(const char *file, const char *text)
+/* Checks that the lines with a planted mistake are exactly the lines with a reported error. In
+ * `found`, bit 0 marks a line with a mistake, and bit 1 a line with an error. */
+static void assert_errors_match_mistakes(const char *file, const char *text)
 {
     struct json json;
     struct error error;
@@ -287,9 +291,9 @@ TEST(each_planted_mistake_is_reported_at_its_line_and_nothing_else_is)
         for (uint64_t round = 0; round < ROUNDS; round++) {
             struct json json;
             ck_assert(json_open(&json, "", scenario.text, strlen(scenario.text), &error));
-            plant(&json, name_hash(files.items[i]) + round);
+            plant_mistakes(&json, name_hash(files.items[i]) + round);
             char *text = cJSON_Print(json.root);
-            compare_lines(files.items[i], text);
+            assert_errors_match_mistakes(files.items[i], text);
             free(text);
             json_close(&json);
         }

@@ -1,4 +1,5 @@
-/* Members that leave on SIGTERM, are removed as dead, and return. */
+/* Tests automatic membership changes, as in HashiCorp's autopilot: members leave on SIGTERM, are
+ * removed when they are dead, and rejoin when they return. */
 #include <inttypes.h>
 
 #include "tests/unit/rig.h"
@@ -6,11 +7,11 @@
 
 struct changes {
     uint64_t seen;
-    struct text text; /* "20: 12 +3\n": the second, the voters, and each learner */
+    struct text text; /* a line per change; "20: 12 +3" is at 20 s, voters 1 and 2, learner 3 */
 };
 
-static void note_change(void *state, const struct cluster_state *cluster,
-                        const struct record *record)
+static void record_membership_change(void *state, const struct cluster_state *cluster,
+                                     const struct record *record)
 {
     struct changes *changes = state;
     if (!members_changed(cluster, &changes->seen))
@@ -25,8 +26,9 @@ static void note_change(void *state, const struct cluster_state *cluster,
     text_add(&changes->text, "\n");
 }
 
-/* n1 leads from the start, and no election timeout ends within the 45 s of a run. */
-static void open_led(struct rig *rig, uint32_t nodes, const char *raft, const char *timeline)
+/* Opens a 45 s scenario in which n1 leads from the start and no election timeout expires. */
+static void open_with_leader(struct rig *rig, uint32_t nodes, const char *raft,
+                             const char *timeline)
 {
     struct text plan = {0};
     text_add(&plan,
@@ -53,7 +55,7 @@ static const struct {
     {3, LEAVES ", 'stop_hands_over': true", AT_2S("stop", "'node': 'n1'"), "2: 23\n"},
     /* The last voter stays. */
     {3, LEAVES, AT_2S("stop", "'node': 'all'"), "2: 13\n2: 1\n"},
-    /* Nobody hears that n3 leaves. */
+    /* n3 is isolated, so the leader never receives its request to leave. */
     {3, LEAVES, AT_2S("isolate", "'node': 'n3'") ", " AT_2S("stop", "'node': 'n3'"), ""},
     {3, LEAVES, AT_2S("stop", "'node': 'n3', 'for': '3s'"), "2: 12\n5: 12 +3\n20: 123\n"},
     {3, LEAVES ", 'flavor': 'etcd'", AT_2S("stop", "'node': 'n3', 'for': '3s'"),
@@ -68,10 +70,10 @@ static const struct {
     {3, REMOVES, AT_2S("crash", "'node': 'n3', 'for': '7s'"), ""},
     {3, REMOVES ", 'min_voters': 3", AT_2S("crash", "'node': 'n3'"), ""},
     {3, REMOVES, AT_2S("isolate", "'node': 'n3', 'for': '13s'"), "10: 12\n15: 12 +3\n30: 123\n"},
-    /* n2 still reaches n3. */
+    /* n2 can still reach n3, so n3 does not count as dead. */
     {3, REMOVES, AT_2S("cut", "'from': 'n1', 'to': 'n3', 'both': true"), ""},
     {5, REMOVES, AT_2S("crash", "'node': ['n4', 'n5']"), "10: 1235\n10: 123\n"},
-    /* One of two voters is not fewer than half. */
+    /* Dead voters are removed only if they are fewer than half of all voters. */
     {2, REMOVES, AT_2S("crash", "'node': 'n2'"), ""},
     {5, REMOVES, AT_2S("crash", "'node': ['n3', 'n4', 'n5']"), ""},
 };
@@ -80,10 +82,11 @@ TEST_EACH(members_that_leave_or_die_are_removed_by_the_rules_of_autopilot, 0, co
 {
     struct rig rig;
     struct changes changes = {0};
-    open_led(&rig, stories[_i].nodes, stories[_i].raft, stories[_i].timeline);
+    open_with_leader(&rig, stories[_i].nodes, stories[_i].raft, stories[_i].timeline);
     rig_begin(&rig, 1, KINDS(RECORD_CRASHED));
-    cluster_subscribe(&rig.world->state, MEMBERS_RECORDS,
-                      (struct subscription){.observe = note_change, .state = &changes});
+    cluster_subscribe(
+        &rig.world->state, MEMBERS_RECORDS,
+        (struct subscription){.observe = record_membership_change, .state = &changes});
     rig_run_to(&rig, 45000);
     ck_assert_str_eq(text_of(&changes.text), stories[_i].changes);
     text_close(&changes.text);
@@ -93,15 +96,15 @@ TEST_EACH(members_that_leave_or_die_are_removed_by_the_rules_of_autopilot, 0, co
 TEST(a_node_that_leaves_exits_once_it_is_removed_or_after_five_seconds)
 {
     struct rig rig;
-    open_led(&rig, 3, LEAVES,
-             AT_2S("stop", "'node': 'n3'") ", {'at': '9s', 'do': 'isolate', 'node': 'n2'}, "
-                                           "{'at': '10s', 'do': 'stop', 'node': 'n2'}");
+    open_with_leader(&rig, 3, LEAVES,
+                     AT_2S("stop", "'node': 'n3'") ", {'at': '9s', 'do': 'isolate', 'node': 'n2'}, "
+                                                   "{'at': '10s', 'do': 'stop', 'node': 'n2'}");
     ck_assert_str_eq(rig_run(&rig, 1, KINDS(RECORD_CRASHED)),
                      "2100 crashed n3\n15000 crashed n2\n");
     rig_close(&rig);
 }
 
-/* n3 restarts, hears nobody for 20 s, and has no pre-vote. */
+/* n3 restarts, receives no messages for 20 s, and does not use pre-vote. */
 TEST_EACH(a_node_that_left_does_not_raise_the_term_when_it_returns, 0, 2)
 {
     struct rig rig;

@@ -1,20 +1,20 @@
-/* Kafka's consumer: what it needs from the leaders of its partitions, and from its coordinator. */
+/* Tests how the Kafka consumer depends on its partition leaders and on its group coordinator. */
 #include "sim/cluster/brokers/broker.h"
 #include "tests/unit/quoted.h"
 #include "tests/unit/rig.h"
 #include "tests/unit/unit.h"
 
-/* What the consumer received from one partition. Times are in ms; 0: never. */
+/* The records that the consumer received from one partition. Times are in ms; 0 means never. */
 struct receipts {
     uint64_t first_ms, last_ms, gap_ms;
-    uint64_t produced, consumed; /* the latest records */
+    uint64_t produced, consumed; /* the last record produced, and the last consumed */
 };
 
 struct seen {
     struct receipts partitions[3]; /* n1, n2 and n3 lead one each at first */
-    uint64_t news_ms[4];           /* the latest of each enum coordinator_news */
-    uint32_t idle_fetches;         /* in the last 4 s */
-    uint64_t digest;               /* of the times of all observed records */
+    uint64_t news_ms[4];           /* by enum coordinator_news: when it last happened */
+    uint32_t idle_fetches;         /* fetches in the last 4 s, when nothing is produced */
+    uint64_t digest;               /* hash of the times of all observed records */
 };
 
 static void on_consumed(struct receipts *receipts, uint64_t now_ms, uint64_t record)
@@ -28,7 +28,8 @@ static void on_consumed(struct receipts *receipts, uint64_t now_ms, uint64_t rec
     receipts->consumed = record;
 }
 
-static void see(void *state, const struct cluster_state *cluster, const struct record *record)
+static void observe_record(void *state, const struct cluster_state *cluster,
+                           const struct record *record)
 {
     struct seen *seen = state;
     uint64_t now_ms = cluster->now_ns / NS_PER_MS;
@@ -50,15 +51,15 @@ static struct seen run_rig(struct rig *rig)
     rig_begin(rig, 1, 0);
     cluster_subscribe(&rig->world->state,
                       KINDS(RECORD_SENT, RECORD_PRODUCED, RECORD_CONSUMED, RECORD_COORDINATOR),
-                      (struct subscription){.observe = see, .state = &seen});
+                      (struct subscription){.observe = observe_record, .state = &seen});
     rig_run_to(rig, 89999);
     return seen;
 }
 
-/* The consumer starts at 10 s beside n4, the controller, and n2 is its first coordinator. Each
- * partition gets a record every 300 ms. A second run in the same world must give the same result.
- */
-static struct seen run(const char *transport, const char *offsets, const char *timeline)
+/* Runs a scenario twice in the same world, checks that both runs are identical, and returns what
+ * was observed. The consumer starts at 10 s on n4, the controller, and n2 is its first coordinator.
+ * Each partition gets a record every 300 ms. */
+static struct seen run_consumer(const char *transport, const char *offsets, const char *timeline)
 {
     struct rig rig = {.world = world_new(&broker_hooks)};
     struct error error;
@@ -89,7 +90,7 @@ static bool has_read_all(const struct seen *seen, size_t partition)
 
 static const char *const transports[] = {"messages", "tcp"};
 
-#define RUN(offsets, timeline) run(transports[_i], offsets, timeline)
+#define RUN(offsets, timeline) run_consumer(transports[_i], offsets, timeline)
 #define ONE "'replication_factor': 1"
 #define THREE "'replication_factor': 3"
 #define KILL "{'at': '20s', 'do': 'crash', 'node': 'n2'}"
@@ -113,21 +114,22 @@ TEST_EACH(without_a_coordinator_only_the_partitions_that_moved_stop, 0, countof(
     ck_assert_uint_gt(seen.news_ms[COORDINATOR_BLOCKS], seen.news_ms[COORDINATOR_UNBLOCKS]);
 }
 
-TEST_EACH(a_coordinator_that_returns_still_knows_the_member, 0, countof(transports))
+TEST_EACH(a_restarted_coordinator_keeps_the_consumer_in_its_group, 0, countof(transports))
 {
     struct seen seen = RUN(ONE, "{'at': '20s', 'for': '55s', 'do': 'crash', 'node': 'n2'}");
     ck_assert(has_read_all(&seen, 1));
     ck_assert_uint_eq(seen.news_ms[COORDINATOR_UNBLOCKS], seen.news_ms[COORDINATOR_FOUND]);
 }
 
-TEST_EACH(with_three_offsets_replicas_a_kill_costs_one_failover, 0, countof(transports))
+TEST_EACH(with_replicated_offsets_a_broker_crash_stalls_the_consumer_for_one_failover, 0,
+          countof(transports))
 {
     struct seen seen = RUN(THREE, KILL);
     ASSERT_WITHIN(seen.partitions[1].gap_ms, 7000, 12500);
     ck_assert(has_read_all(&seen, 1));
 }
 
-TEST_EACH(a_paused_leader_holds_the_consumer_until_its_timeout, 0, countof(transports))
+TEST_EACH(a_paused_leader_blocks_the_consumer_until_the_request_times_out, 0, countof(transports))
 {
     struct seen seen = RUN(THREE, "{'at': '20s', 'do': 'pause', 'node': 'n2'}");
     ASSERT_WITHIN(seen.partitions[1].gap_ms, 30000, 32000);
@@ -160,7 +162,7 @@ TEST_EACH(a_consumer_continues_at_the_end_of_a_log_that_lost_records, 0, countof
     ck_assert(has_read_all(&seen, 1));
 }
 
-TEST_EACH(lost_messages_cost_no_timeout, 0, countof(transports))
+TEST_EACH(a_consumer_recovers_from_packet_loss_without_a_request_timeout, 0, countof(transports))
 {
     struct seen seen = RUN(THREE, "{'at': '20s', 'for': '30s', 'do': 'loss', 'probability': '10 "
                                   "%', 'kinds': ['consume', 'consume_reply']}");

@@ -1,3 +1,4 @@
+/* Tests reading the CPU limit from the files of Linux cgroups, versions 1 and 2. */
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -8,7 +9,8 @@
 
 #define SELF "proc/self/cgroup"
 
-/* The limit in a temporary folder with these files: path, content, path, content ... */
+/* Returns the CPU limit that is read from a temporary folder with the given files. The arguments
+ * are pairs of a path and its content. */
 #define limit_with(...) limit_with_files((const char *const[]){__VA_ARGS__, NULL})
 
 static uint32_t limit_with_files(const char *const *files)
@@ -51,7 +53,7 @@ TEST(the_smallest_quota_up_to_the_root_is_the_limit)
                       3);
 }
 
-TEST(version_1_uses_the_cgroup_of_the_cpu_controller)
+TEST(with_cgroups_v1_the_limit_comes_from_the_cpu_controller)
 {
     ck_assert_uint_eq(limit_with(SELF, "3:cpuset:/b\n2:cpu,cpuacct:/a\n0::/\n",
                                  "sys/fs/cgroup/cpu/a/cpu.cfs_quota_us", "400000\n",

@@ -1,11 +1,13 @@
-/* Partition logs on a disk with a page cache: what stalls, and what a power failure takes. */
+/* Tests partition logs on a disk with a page cache: the effect of a hung disk, and which records a
+ * power failure loses. */
 #include "sim/base/text.h"
 #include "sim/observe/run/run.h"
 #include "tests/unit/quoted.h"
 #include "tests/unit/unit.h"
 
-/* What a run of 100 s gives in which a client writes every 20 ms. */
-static double after(const char *timeline, const char *metric, bool flushes)
+/* Runs a 100 s scenario in which a producer writes every 20 ms, and returns the value of
+ * `metric`. */
+static double metric_after_run(const char *timeline, const char *metric, bool flushes)
 {
     struct text plan = {0};
     struct scenario scenario;
@@ -36,7 +38,7 @@ static const struct {
     const char *timeline, *metric;
     double least, most;
 } claims[] = {
-    /* The session goes on: nobody takes the partition over. */
+    /* A leader with a hung disk keeps its session, so no other broker takes over the partition. */
     {"{'at': '30s', 'do': 'disk-stall', 'node': 'b1', 'for': '20s'}", "partition.leader_changes", 0,
      0},
     {"{'at': '30s', 'do': 'disk-stall', 'node': 'b1', 'for': '20s'}", "client.outage_ms", 19000,
@@ -46,14 +48,14 @@ static const struct {
      0},
     {"{'at': '30s', 'do': 'disk-stall', 'node': 'b2', 'for': '50s'}", "partition.isr_shrinks", 1,
      1},
-    /* Processes that crash leave the page cache; machines that lose power do not. */
+    /* The page cache survives a process crash, but not a power failure. */
     {"{'at': '30s', 'do': 'crash', 'node': ['b1', 'b2', 'b3'], 'for': '10s'}", "produce.lost", 0,
      0},
     {"{'at': '30s', 'do': 'crash', 'power': true, 'node': ['b1', 'b2', 'b3'], 'for': '10s'}",
      "produce.lost", 1, 1250},
     {"{'at': '30s', 'do': 'crash', 'power': true, 'node': 'b1', 'for': '10s'}", "produce.lost", 0,
      0},
-    /* Brokers that were told to stop have closed their logs. */
+    /* Brokers flush their logs in a controlled shutdown, so a later power failure loses nothing. */
     {"{'at': '30s', 'do': 'stop', 'node': ['b1', 'b2', 'b3'], 'for': '30s'}, {'at': '40s', 'do': "
      "'crash', 'power': true, 'node': ['b1', 'b2', 'b3'], 'for': '10s'}",
      "produce.lost", 0, 0},
@@ -62,17 +64,18 @@ static const struct {
 TEST_EACH(a_record_waits_for_a_hung_disk_and_is_lost_only_if_all_machines_lose_power, 0,
           countof(claims))
 {
-    double number = after(claims[_i].timeline, claims[_i].metric, false);
+    double number = metric_after_run(claims[_i].timeline, claims[_i].metric, false);
     ck_assert_msg(number >= claims[_i].least && number <= claims[_i].most, "%s: %s is %g",
                   claims[_i].timeline, claims[_i].metric, number);
 }
 
-/* Then each record waits for the disk of the leader, and after that for those of the followers. */
-TEST(with_flush_messages_a_power_failure_takes_nothing)
+/* With flush.messages=1, each record waits for the leader's disk and then for the followers'
+ * disks. */
+TEST(flushing_each_record_adds_latency_but_a_power_failure_loses_nothing)
 {
     static const char power[] =
         "{'at': '30s', 'do': 'crash', 'power': true, 'node': ['b1', 'b2', 'b3'], 'for': '10s'}";
-    ck_assert(after(power, "produce.lost", true) == 0);
-    ck_assert(after("", "produce.latency_ms", false) < 10);
-    ck_assert(after("", "produce.latency_ms", true) > 10);
+    ck_assert(metric_after_run(power, "produce.lost", true) == 0);
+    ck_assert(metric_after_run("", "produce.latency_ms", false) < 10);
+    ck_assert(metric_after_run("", "produce.latency_ms", true) > 10);
 }

@@ -1,4 +1,5 @@
-/* Settings from the files with which systems are deployed. */
+/* Tests reading a system's settings from deployment files, such as YAML, shell scripts and systemd
+ * units. */
 #include "sim/scenario/deployed.h"
 
 #include <stdio.h>
@@ -16,11 +17,11 @@ struct file {
     size_t size;
 };
 
-/* What came of a file that the command line names. */
+/* The result of reading a settings file that is named on the command line. */
 struct outcome {
     bool read;
-    struct text said;     /* what was read, or the refusal */
-    struct text scenario; /* with the file's values */
+    struct text output;   /* the summary of the settings found, or the error */
+    struct text scenario; /* the scenario's JSON after the settings were applied */
 };
 
 static void read_file(struct file file, struct outcome *outcome)
@@ -38,7 +39,7 @@ static void read_file(struct file file, struct outcome *outcome)
     struct text *scenario = &outcome->scenario;
     const char *items[] = {setting};
     const struct settings settings = {1, items};
-    text_clear(&outcome->said);
+    text_clear(&outcome->output);
     text_clear(scenario);
     text_add(scenario,
              "{\"cluster\": {\"raft\": {\"preset\": \"%s\"}},"
@@ -46,11 +47,11 @@ static void read_file(struct file file, struct outcome *outcome)
              file.preset);
     assert_quietly(json_open(&json, "mine.json", scenario->data, scenario->count, &error) &&
                    settings_apply(&json, &settings, &error));
-    struct deployed_file found = {.summary = outcome->said};
+    struct deployed_file found = {.summary = outcome->output};
     outcome->read = deployed_read(&json, &found, &error);
-    outcome->said = found.summary;
+    outcome->output = found.summary;
     if (!outcome->read)
-        text_add(&outcome->said, "%s", error.text);
+        text_add(&outcome->output, "%s", error.text);
     char *written = json_text(json.root);
     text_clear(scenario);
     text_add(scenario, "%s", written);
@@ -65,26 +66,26 @@ static void read_text(const char *preset, const char *name, const char *text,
     read_file((struct file){preset, name, text, strlen(text)}, outcome);
 }
 
-static bool says(const struct outcome *outcome, const char *part)
+static bool output_contains(const struct outcome *outcome, const char *part)
 {
-    return strstr(text_of(&outcome->said), part) != NULL;
+    return strstr(text_of(&outcome->output), part) != NULL;
 }
 
 static void close_outcome(struct outcome *outcome)
 {
-    text_close(&outcome->said);
+    text_close(&outcome->output);
     text_close(&outcome->scenario);
 }
 
 TEST(each_file_is_read_as_its_system_reads_it_or_is_refused)
 {
     static const struct {
-        const char *preset, *name, *text, *said;
+        const char *preset, *name, *text, *output;
         int line;
         bool read;
     } rows[] = {
-#define READ(preset, name, text, said) {preset, name, text, said, __LINE__, true},
-#define REFUSED(preset, name, text, said) {preset, name, text, said, __LINE__, false},
+#define READ(preset, name, text, output) {preset, name, text, output, __LINE__, true},
+#define REFUSED(preset, name, text, output) {preset, name, text, output, __LINE__, false},
 #include "tests/unit/deployed_files.def"
 #undef READ
 #undef REFUSED
@@ -93,8 +94,8 @@ TEST(each_file_is_read_as_its_system_reads_it_or_is_refused)
     size_t wrong = 0;
     for (size_t i = 0; i < countof(rows); i++) {
         read_text(rows[i].preset, rows[i].name, rows[i].text, &outcome);
-        if (outcome.read != rows[i].read || !says(&outcome, rows[i].said)) {
-            fprintf(stderr, "deployed_files.def:%d: %s\n", rows[i].line, text_of(&outcome.said));
+        if (outcome.read != rows[i].read || !output_contains(&outcome, rows[i].output)) {
+            fprintf(stderr, "deployed_files.def:%d: %s\n", rows[i].line, text_of(&outcome.output));
             wrong++;
         }
     }
@@ -102,7 +103,7 @@ TEST(each_file_is_read_as_its_system_reads_it_or_is_refused)
     close_outcome(&outcome);
 }
 
-TEST(a_value_of_one_topic_wins_over_the_brokers_and_reaches_no_other_topic)
+TEST(a_topic_setting_overrides_the_broker_default_for_that_topic_only)
 {
     struct outcome outcome = {0};
     read_text(
@@ -130,14 +131,15 @@ TEST(brokers_that_do_not_rebalance_ignore_the_interval)
     close_outcome(&outcome);
 }
 
-/* ---- drawn files ---- */
+/* ---- randomly generated files ---- */
 
-/* A way to write one setting. '@' is its value, a digit from 2 to 9. A line that ends in '?' is any
- * number of comments, one that ends in '+' any number of comments and neighbours. */
+/* Templates of files that contain one setting. '@' is replaced by a digit from 2 to 9. A line that
+ * ends in '?' is replaced by random comments, and one that ends in '+' by random comments and
+ * unrelated settings ("neighbours"). */
 static const struct shape {
     const char *preset, *name, *setting, *text;
-    const char *comment;   /* '@' is its text */
-    const char *neighbour; /* '@' is a text in which comments seem to begin */
+    const char *comment;   /* template of a comment; '@' is replaced by its text */
+    const char *neighbour; /* template of another setting; '@' becomes comment-like text */
 } shapes[] = {
 #define ETCD(name) "etcd-3.5", name, "election-timeout"
 #define KAFKA(name) "kraft-4.0", name, "min.insync.replicas"
@@ -183,19 +185,21 @@ struct dice {
     uint64_t key, draws;
 };
 
-static size_t roll(struct dice *dice, size_t sides)
+static size_t random_below(struct dice *dice, size_t sides)
 {
     return (size_t)(chance_draw(dice->key, dice->draws++) % sides);
 }
 
-static void add_filled(struct text *text, const char *pattern, size_t size, const char *filling)
+static void append_template(struct text *text, const char *pattern, size_t size,
+                            const char *filling)
 {
     for (size_t i = 0; i < size; i++)
         text_bytes(text, pattern[i] == '@' ? filling : pattern + i,
                    pattern[i] == '@' ? strlen(filling) : 1);
 }
 
-/* A comment that holds the setting with another value, or a neighbour. */
+/* Appends either a comment that mentions the setting with another value, or an unrelated
+ * setting. */
 static void add_noise(struct text *text, const struct shape *shape, bool neighbours,
                       struct dice *dice)
 {
@@ -203,21 +207,23 @@ static void add_noise(struct text *text, const struct shape *shape, bool neighbo
                                         "a /* b", "<!-- a", "a ! b"};
     static const char *const remarks[] = {"was", "it's", "\"", "a: [", "$(", "{"};
     struct text filling = {0};
-    bool neighbour = neighbours && roll(dice, 2);
+    bool neighbour = neighbours && random_below(dice, 2);
     const char *pattern = neighbour ? shape->neighbour : shape->comment;
     if (neighbour)
-        text_add(&filling, "%s", marks[roll(dice, countof(marks))]);
+        text_add(&filling, "%s", marks[random_below(dice, countof(marks))]);
     else
-        text_add(&filling, "%s %s=1", remarks[roll(dice, countof(remarks))], shape->setting);
-    add_filled(text, pattern, strlen(pattern), text_of(&filling));
+        text_add(&filling, "%s %s=1", remarks[random_below(dice, countof(remarks))],
+                 shape->setting);
+    append_template(text, pattern, strlen(pattern), text_of(&filling));
     text_close(&filling);
 }
 
-/* `right` gets what raftsim must say of the setting, up to the line. Returns that line. */
-static unsigned draw_file(const struct shape *shape, struct dice *dice, struct text *text,
-                          struct text *right)
+/* Generates a random file in `text`, and returns the number of the line with the setting's value.
+ * Stores in `right` what raftsim must print for the setting, up to but excluding that number. */
+static unsigned generate_file(const struct shape *shape, struct dice *dice, struct text *text,
+                              struct text *right)
 {
-    const char digit[] = {(char)('2' + roll(dice, 8)), '\0'};
+    const char digit[] = {(char)('2' + random_below(dice, 8)), '\0'};
     unsigned value_line = 1;
     text_clear(text);
     for (const char *line = shape->text, *end; (end = strchr(line, '\n')); line = end + 1) {
@@ -226,8 +232,8 @@ static unsigned draw_file(const struct shape *shape, struct dice *dice, struct t
         for (size_t i = 0; value && i < text->count; i++)
             value_line += text->data[i] == '\n';
         bool noise = strchr("+?", end[-1]) != NULL;
-        for (size_t count = noise ? roll(dice, 4) : 1; count > 0; count--) {
-            add_filled(text, line, size - noise, digit);
+        for (size_t count = noise ? random_below(dice, 4) : 1; count > 0; count--) {
+            append_template(text, line, size - noise, digit);
             if (noise)
                 add_noise(text, shape, end[-1] == '+', dice);
             text_add(text, "\n");
@@ -239,13 +245,14 @@ static unsigned draw_file(const struct shape *shape, struct dice *dice, struct t
     return value_line;
 }
 
-/* With or without a byte order mark, with LF or CRLF, in UTF-8 or in UTF-16 of either order. */
-static void save(const struct text *text, struct dice *dice, struct text *bytes)
+/* Encodes `text` in a random way: UTF-8, UTF-16LE or UTF-16BE, with LF or CRLF, and with or without
+ * a byte order mark. */
+static void encode_randomly(const struct text *text, struct dice *dice, struct text *bytes)
 {
     static const char *const marks[] = {"\xef\xbb\xbf", "\xff\xfe", "\xfe\xff"};
-    size_t encoding = roll(dice, countof(marks)), returns = roll(dice, 2);
+    size_t encoding = random_below(dice, countof(marks)), returns = random_below(dice, 2);
     text_clear(bytes);
-    text_add(bytes, "%s", roll(dice, 2) ? marks[encoding] : "");
+    text_add(bytes, "%s", random_below(dice, 2) ? marks[encoding] : "");
     for (const char *at = text_of(text); *at; at++)
         for (size_t i = *at == '\n' ? returns + 1 : 1; i > 0; i--) {
             const char unit[] = {'\0', i == 2 ? '\r' : *at, '\0'};
@@ -253,22 +260,22 @@ static void save(const struct text *text, struct dice *dice, struct text *bytes)
         }
 }
 
-enum { DRAWS = 60 }; /* of each shape */
+enum { DRAWS = 60 }; /* random files per template */
 
-TEST(a_setting_in_any_syntax_is_read_right_among_comments_and_neighbours)
+TEST(a_setting_in_any_syntax_is_read_correctly_among_comments_and_other_settings)
 {
     struct text text = {0}, right = {0}, bytes = {0};
     struct outcome outcome = {0};
     for (uint64_t seed = 0; seed < DRAWS * countof(shapes); seed++) {
         struct dice dice = {chance_mix(seed), 0};
         const struct shape *shape = &shapes[seed % countof(shapes)];
-        unsigned line = draw_file(shape, &dice, &text, &right);
+        unsigned line = generate_file(shape, &dice, &text, &right);
         text_add(&right, "%u)", line);
-        save(&text, &dice, &bytes);
-        const char *name = roll(&dice, 2) ? shape->name : "nameless";
+        encode_randomly(&text, &dice, &bytes);
+        const char *name = random_below(&dice, 2) ? shape->name : "nameless";
         read_file((struct file){shape->preset, name, bytes.data, bytes.count}, &outcome);
-        if (!outcome.read || !says(&outcome, text_of(&right)))
-            ck_abort_msg("seed %u:\n%s%s", (unsigned)seed, text.data, text_of(&outcome.said));
+        if (!outcome.read || !output_contains(&outcome, text_of(&right)))
+            ck_abort_msg("seed %u:\n%s%s", (unsigned)seed, text.data, text_of(&outcome.output));
     }
     text_close(&text);
     text_close(&right);
@@ -276,9 +283,9 @@ TEST(a_setting_in_any_syntax_is_read_right_among_comments_and_neighbours)
     close_outcome(&outcome);
 }
 
-/* A slip puts a sign at the beginning or the end of a line. The file has no comments, since a slip
- * may turn one into a setting. */
-TEST(after_a_slip_a_setting_is_read_right_or_named_or_refused_but_never_missed)
+/* Inserts one stray character at the beginning or end of a line. The files have no comments,
+ * because the typo could turn a comment into a setting. */
+TEST(a_typo_in_a_file_never_makes_a_setting_be_ignored_silently)
 {
     static const char signs[] = "\"'\\{}[]()<>|&*:=,- \t";
     struct text text = {0}, right = {0}, slipped = {0};
@@ -288,20 +295,21 @@ TEST(after_a_slip_a_setting_is_read_right_or_named_or_refused_but_never_missed)
         struct dice dice = {chance_mix(seed), 0};
         struct shape shape = shapes[seed % countof(shapes)];
         shape.comment = "";
-        draw_file(&shape, &dice, &text, &right);
-        size_t at = roll(&dice, text.count);
-        at += strcspn(text.data + at, "\n") + roll(&dice, 2);
+        generate_file(&shape, &dice, &text, &right);
+        size_t at = random_below(&dice, text.count);
+        at += strcspn(text.data + at, "\n") + random_below(&dice, 2);
         at = at == text.count ? 0 : at;
         text_clear(&slipped);
-        text_add(&slipped, "%.*s%c%s", (int)at, text.data, signs[roll(&dice, strlen(signs))],
-                 text.data + at);
-        read_text(shape.preset, roll(&dice, 2) ? shape.name : "nameless", text_of(&slipped),
+        text_add(&slipped, "%.*s%c%s", (int)at, text.data,
+                 signs[random_below(&dice, strlen(signs))], text.data + at);
+        read_text(shape.preset, random_below(&dice, 2) ? shape.name : "nameless", text_of(&slipped),
                   &outcome);
-        read += outcome.read && says(&outcome, text_of(&right));
+        read += outcome.read && output_contains(&outcome, text_of(&right));
         refused += !outcome.read;
-        if (outcome.read && !says(&outcome, text_of(&right)) &&
-            !(says(&outcome, "no setting of ") && says(&outcome, "not used: ")))
-            ck_abort_msg("seed %u:\n%s%s", (unsigned)seed, slipped.data, text_of(&outcome.said));
+        if (outcome.read && !output_contains(&outcome, text_of(&right)) &&
+            !(output_contains(&outcome, "no setting of ") &&
+              output_contains(&outcome, "not used: ")))
+            ck_abort_msg("seed %u:\n%s%s", (unsigned)seed, slipped.data, text_of(&outcome.output));
     }
     ck_assert_uint_gt(read, DRAWS * countof(shapes) / 4);
     ck_assert_uint_gt(refused, DRAWS * countof(shapes) / 4);
@@ -313,7 +321,7 @@ TEST(after_a_slip_a_setting_is_read_right_or_named_or_refused_but_never_missed)
 
 /* ---- size ---- */
 
-static double seconds_for(const char *name, const char *piece, size_t size)
+static double cpu_seconds_to_read(const char *name, const char *piece, size_t size)
 {
     struct text text = {0};
     struct outcome outcome = {0};
@@ -327,7 +335,7 @@ static double seconds_for(const char *name, const char *piece, size_t size)
     return seconds;
 }
 
-/* 16 times the size would take 256 times as long if time grew with its square. */
+/* With quadratic time, a file 16 times as large would take 256 times as long. */
 TEST(reading_takes_time_in_proportion_to_the_size)
 {
     enum { SMALL = 8 << 10 };
@@ -336,13 +344,13 @@ TEST(reading_takes_time_in_proportion_to_the_size)
         {"a.sh", "etcd --pre-vote\n"},          {"a.sh", "a=b=${"}, {"a.yaml", "{{ {% "},
         {"a.service", "ExecStart=\n"}};
     for (size_t i = 0; i < countof(files); i++) {
-        double small = seconds_for(files[i][0], files[i][1], SMALL);
-        double large = seconds_for(files[i][0], files[i][1], (size_t)16 * SMALL);
+        double small = cpu_seconds_to_read(files[i][0], files[i][1], SMALL);
+        double large = cpu_seconds_to_read(files[i][0], files[i][1], (size_t)16 * SMALL);
         ck_assert_msg(large < 80 * small + 0.05, "%s: %g s, then %g s", files[i][1], small, large);
     }
 }
 
-TEST(aliases_that_multiply_are_refused)
+TEST(yaml_aliases_that_expand_exponentially_are_refused)
 {
     struct text text = {0};
     struct outcome outcome = {0};
@@ -350,7 +358,7 @@ TEST(aliases_that_multiply_are_refused)
     for (int i = 1; i < 40; i++)
         text_add(&text, "a%d: &a%d [*a%d, *a%d]\n", i, i, i - 1, i - 1);
     read_text("etcd-3.5", "f", text_of(&text), &outcome);
-    ck_assert(!outcome.read && says(&outcome, "too many aliases"));
+    ck_assert(!outcome.read && output_contains(&outcome, "too many aliases"));
     text_close(&text);
     close_outcome(&outcome);
 }

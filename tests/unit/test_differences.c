@@ -1,8 +1,9 @@
-/* Settings that differ: no option escapes the comparison. */
+/* Tests that the comparison of two scenarios' settings covers every Raft option. */
 #include "sim/scenario/differences.h"
 #include "tests/unit/unit.h"
 
-static struct scenario of_one_node(struct node_plan nodes[2], const struct option_change *change)
+static struct scenario one_node_scenario(struct node_plan nodes[2],
+                                         const struct option_change *change)
 {
     struct option_change item = *change;
     struct node_options options = {0};
@@ -15,12 +16,12 @@ static struct scenario of_one_node(struct node_plan nodes[2], const struct optio
     return (struct scenario){.node_count = 1, .nodes = nodes};
 }
 
-TEST_EACH(a_change_of_any_option_is_a_change_of_settings, 0, (int)option_count())
+TEST_EACH(scenarios_that_differ_in_any_one_option_have_different_settings, 0, (int)option_count())
 {
     const struct field *field = option_at((size_t)_i);
     struct node_plan nodes[2][2];
-    struct scenario off = of_one_node(nodes[0], &(struct option_change){field, 0, 0});
-    struct scenario on = of_one_node(nodes[1], &(struct option_change){field, 1, 1});
+    struct scenario off = one_node_scenario(nodes[0], &(struct option_change){field, 0, 0});
+    struct scenario on = one_node_scenario(nodes[1], &(struct option_change){field, 1, 1});
     ck_assert(scenarios_have_same_settings(&on, &on));
     ck_assert_msg(!scenarios_have_same_settings(&off, &on), "%s is not compared", field->name);
 }

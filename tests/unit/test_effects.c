@@ -1,4 +1,4 @@
-/* Each action is performed, and what happens is compared with the effects that it declares. */
+/* Runs each action, and compares what happens with the effects that the action declares. */
 #include <string.h>
 
 #include "sim/base/json.h"
@@ -11,7 +11,8 @@
 
 enum { TARGET = 2, BEGINS_MS = 3000, MESSAGES = 64 };
 
-/* Effects that look alike from outside: an action that shows one must declare one. */
+/* Each row is an observable symptom and the effects that can cause it. An action that shows the
+ * symptom must declare at least one of those effects. */
 static const struct {
     const char *name;
     uint64_t effects;
@@ -53,7 +54,7 @@ static const struct {
 enum { SIGNS(X) SIGN_COUNT };
 #undef X
 
-static void see_messages(const struct deed *deed, bool seen[SIGN_COUNT])
+static void detect_message_effects(const struct deed *deed, bool seen[SIGN_COUNT])
 {
     const struct raft_message message = {.kind = RAFT_MSG_HEARTBEAT, .from = 1, .to = TARGET};
     for (uint64_t i = 0; deed->action->on_send && i < MESSAGES; i++) {
@@ -70,7 +71,7 @@ static void see_messages(const struct deed *deed, bool seen[SIGN_COUNT])
     }
 }
 
-static void see_beginning(const struct cluster_state *cluster, bool seen[SIGN_COUNT])
+static void detect_initial_effects(const struct cluster_state *cluster, bool seen[SIGN_COUNT])
 {
     const struct deed *deed = &cluster->deeds[cluster->deed_count - 1];
     const struct node_state *node = cluster->nodes[TARGET];
@@ -93,7 +94,7 @@ static void see_beginning(const struct cluster_state *cluster, bool seen[SIGN_CO
     seen[SIGN_HEALED] = !cluster->deeds[0].running;
     seen[SIGN_SILENT_BROKER] = brokers_of(cluster)->items[TARGET].silenced > 0;
     seen[SIGN_PARTITIONS_NAMED] = deed->partition_count > 0;
-    see_messages(deed, seen);
+    detect_message_effects(deed, seen);
 }
 
 TEST_EACH(an_action_declares_the_effects_that_it_has_and_no_others, 0, (int)action_count())
@@ -123,7 +124,7 @@ TEST_EACH(an_action_declares_the_effects_that_it_has_and_no_others, 0, (int)acti
     rig_run_to(&rig, BEGINS_MS + 1);
     seen[SIGN_WRONG_CLOCK] = clock->ppm != 0 || clock->base_own_ns - clock->base_ns != ahead_ns;
     ck_assert_msg(cluster->deed_count == 3, "%s did not begin", action->name);
-    see_beginning(cluster, seen);
+    detect_initial_effects(cluster, seen);
     rig_run_to(&rig, BEGINS_MS + 900);
     seen[SIGN_ENDED] = strstr(text_of(&rig.story), "crashed n2");
     seen[SIGN_STAYS_DOWN] = !cluster->nodes[TARGET]->running;
@@ -137,8 +138,8 @@ TEST_EACH(an_action_declares_the_effects_that_it_has_and_no_others, 0, (int)acti
     rig_close(&rig);
 }
 
-/* Without a cause, an outage that the action brings about would be told as unplanned. */
-TEST_EACH(an_action_that_can_take_a_leader_away_names_its_cause, 0, (int)action_count())
+/* If the action had no `cause`, an outage that it causes would be reported as unplanned. */
+TEST_EACH(an_action_that_can_cause_an_outage_declares_a_matching_cause, 0, (int)action_count())
 {
     static const struct {
         uint64_t effects;
@@ -163,8 +164,8 @@ TEST_EACH(an_action_that_can_take_a_leader_away_names_its_cause, 0, (int)action_
                   cause_name(action->cause));
 }
 
-/* Without the trait, an election that the action causes would not count as unnecessary. */
-TEST_EACH(an_action_that_only_delays_is_in_the_background, 0, (int)action_count())
+/* Without ACTION_BACKGROUND, an election that the action causes would not count as unnecessary. */
+TEST_EACH(an_action_that_only_causes_delays_is_marked_as_a_background_fault, 0, (int)action_count())
 {
     const uint64_t passing = EFFECT(PAUSES) | EFFECT(SLOWS_STEPS) | EFFECTS_DELAYING_WRITES |
                              EFFECT(LOSES_PACKETS) | EFFECT(DELAYS) | EFFECT(REORDERS) |
@@ -174,8 +175,9 @@ TEST_EACH(an_action_that_only_delays_is_in_the_background, 0, (int)action_count(
                   "%s lacks ACTION_BACKGROUND", action->name);
 }
 
-/* Without `ends_by`, it would be over at once for all who ask, and still act. */
-TEST_EACH(a_lasting_fault_says_how_it_ends, 0, (int)action_count())
+/* Without `ends_by`, fault queries would treat the fault as already over while it is still
+ * active. */
+TEST_EACH(a_lasting_fault_declares_how_it_ends, 0, (int)action_count())
 {
     const struct action *action = action_at((size_t)_i);
     ck_assert_msg(!action_is_lasting_fault(action) || action->ends_by, "%s lacks ends_by",

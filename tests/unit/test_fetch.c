@@ -1,10 +1,11 @@
-/* Followers that fetch: who counts as in sync, whatever the load. */
+/* Tests which followers of a partition count as in sync (the ISR), at various loads and
+ * latencies. */
 #include "sim/base/text.h"
 #include "sim/observe/run/run.h"
 #include "tests/unit/quoted.h"
 #include "tests/unit/unit.h"
 
-/* What a run of 70 s gives in which a client writes from 5 s on. */
+/* The metrics of a 70 s run in which a producer writes from 5 s on. */
 struct figures {
     double shrinks, expands, under_replicated_ms, unknown;
 };
@@ -16,7 +17,7 @@ static double metric_of(const struct run *run, const char *name)
     return measure_value(run->measures, &ref, 0).number;
 }
 
-static struct figures figures_of(const char *latency, const char *every, const char *timeline)
+static struct figures run_and_measure(const char *latency, const char *every, const char *timeline)
 {
     struct text plan = {0};
     struct scenario scenario;
@@ -45,18 +46,18 @@ static const char *const gaps[] = {"1s", "20ms", "1ms"};
 
 TEST_EACH(the_isr_of_a_healthy_cluster_never_shrinks_at_any_rate_or_round_trip, 0, 12)
 {
-    struct figures figures = figures_of(latencies[_i % 4], gaps[_i / 4], "");
+    struct figures figures = run_and_measure(latencies[_i % 4], gaps[_i / 4], "");
     ck_assert_double_eq(figures.shrinks, 0);
     ck_assert_double_eq(figures.under_replicated_ms, 0);
     ck_assert_double_eq(figures.unknown, 0);
 }
 
-/* It is fenced 9 s after its last heartbeat, and back within 4 s: 2 s to its first heartbeat, and a
- * look at the ISR each 500 ms. */
-TEST_EACH(a_follower_that_was_away_joins_again_under_load, 0, 4)
+/* The follower is fenced 9 s after its last heartbeat. It rejoins the ISR within 4 s of its
+ * restart: its first heartbeat takes 2 s, and the ISR is checked every 500 ms. */
+TEST_EACH(a_restarted_follower_rejoins_the_isr_under_load, 0, 4)
 {
-    struct figures figures = figures_of(latencies[_i], "2ms",
-                                        "{'at': '20s', 'do': 'crash', 'node': 'n3', 'for': '15s'}");
+    struct figures figures = run_and_measure(
+        latencies[_i], "2ms", "{'at': '20s', 'do': 'crash', 'node': 'n3', 'for': '15s'}");
     ck_assert_double_eq(figures.expands, 1);
     ck_assert_double_le(figures.under_replicated_ms, 15000 - 7000 + 4000);
 }

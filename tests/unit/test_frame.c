@@ -1,4 +1,4 @@
-/* Frames, and the messages in them. */
+/* Tests the encoding and decoding of the frames and messages that live nodes exchange. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -7,7 +7,7 @@
 #include "sim/live/member/frame.h"
 #include "tests/unit/unit.h"
 
-static struct bytes example(void)
+static struct bytes example_frame(void)
 {
     struct bytes out = {0};
     frame_encode(&out, &(struct frame){.version = FRAME_VERSION,
@@ -19,13 +19,14 @@ static struct bytes example(void)
     return out;
 }
 
-/* The checksums are those of Python's zlib.crc32; the second is the check value of CRC-32. */
+/* The expected checksums were computed with Python's zlib.crc32. The second is also the standard
+ * CRC-32 check value, for "123456789". */
 TEST(a_frame_has_the_documented_bytes)
 {
     static const char expected[] = "RAFT\0\0\0\1\1\2\3\4\5\6\7\10\0\0\0\2\0\0\0\3\0\0\0\11"
                                    "\xba\xf7\x39\xd6"
                                    "123456789\xcb\xf4\x39\x26";
-    struct bytes out = example();
+    struct bytes out = example_frame();
     ck_assert_uint_eq(out.size, sizeof expected - 1);
     ck_assert_mem_eq(out.data, expected, out.size);
     free(out.data);
@@ -33,7 +34,7 @@ TEST(a_frame_has_the_documented_bytes)
 
 TEST(a_frame_is_decoded_whatever_follows_it)
 {
-    struct bytes out = example();
+    struct bytes out = example_frame();
     struct frame frame;
     size_t length = out.size;
     bytes_add(&out, "more", 4);
@@ -45,9 +46,9 @@ TEST(a_frame_is_decoded_whatever_follows_it)
     free(out.data);
 }
 
-TEST(every_beginning_of_a_frame_is_incomplete)
+TEST(every_prefix_of_a_frame_is_reported_as_incomplete)
 {
-    struct bytes out = example();
+    struct bytes out = example_frame();
     struct frame frame;
     for (size_t size = 0; size < out.size; size++) {
         uint8_t *copy = memcpy(allocate(size, 1), out.data, size);
@@ -57,9 +58,9 @@ TEST(every_beginning_of_a_frame_is_incomplete)
     free(out.data);
 }
 
-TEST(every_flipped_bit_is_noticed_without_waiting_for_more)
+TEST(every_flipped_bit_is_detected_without_waiting_for_more_bytes)
 {
-    struct bytes out = example();
+    struct bytes out = example_frame();
     struct frame frame;
     for (size_t bit = 0; bit < 8 * out.size; bit++) {
         size_t at = bit / 8;
@@ -71,7 +72,7 @@ TEST(every_flipped_bit_is_noticed_without_waiting_for_more)
     free(out.data);
 }
 
-TEST(another_version_is_known_by_its_first_eight_bytes)
+TEST(a_frame_of_another_version_is_recognised_from_its_first_eight_bytes)
 {
     struct frame frame;
     ck_assert_int_eq(frame_decode((const uint8_t *)"RAFT\0\0\0\2", 8, FRAME_VERSION, &frame),
@@ -82,7 +83,7 @@ TEST(a_length_above_the_limit_is_refused_before_the_payload_comes)
 {
     struct frame frame;
     for (uint32_t over = 0; over <= 1; over++) {
-        struct bytes out = example();
+        struct bytes out = example_frame();
         out.size = FRAME_HEADER - 8;
         put_u32(&out, FRAME_PAYLOAD_MAX + over);
         put_checksum(&out, 0);
@@ -102,7 +103,7 @@ static const struct raft_message append = {.kind = RAFT_MSG_APPEND,
                                            .log_term = 3,
                                            .commit = 7};
 
-TEST(a_message_comes_back_as_it_was)
+TEST(a_message_is_unchanged_by_encoding_and_decoding)
 {
     struct bytes out = {0};
     struct decoded_message decoded_message = {0};
@@ -118,7 +119,7 @@ TEST(a_message_comes_back_as_it_was)
     free(out.data);
 }
 
-TEST(no_beginning_of_an_append_is_a_message)
+TEST(a_truncated_append_message_is_refused)
 {
     struct bytes out = {0};
     struct decoded_message decoded_message = {0};
@@ -132,7 +133,7 @@ TEST(no_beginning_of_an_append_is_a_message)
 static const struct {
     struct raft_message message;
     uint64_t body[2];
-} unfit[] = {
+} invalid[] = {
     {{.kind = RAFT_MSG_APPEND, .entry_count = UINT32_MAX, .body_size = 16}, {1, 1}},
     {{.kind = RAFT_MSG_APPEND, .entry_count = 1, .body_size = 16}, {1, UINT64_MAX}},
     {{.kind = RAFT_MSG_APPEND_REPLY, .reject = true}, {0}},
@@ -141,17 +142,17 @@ static const struct {
     {{.kind = RAFT_MSG_PROPOSE, .body_size = 8}, {UINT64_MAX}},
 };
 
-TEST_EACH(a_body_that_the_core_cannot_take_is_refused, 0, countof(unfit))
+TEST_EACH(a_message_with_an_invalid_body_is_refused, 0, countof(invalid))
 {
     struct bytes out = {0};
     struct decoded_message decoded_message = {0};
-    codec_encode(&out, 1, &unfit[_i].message, unfit[_i].body);
+    codec_encode(&out, 1, &invalid[_i].message, invalid[_i].body);
     ck_assert(!codec_decode(out.data, out.size, &decoded_message));
     free(decoded_message.body);
     free(out.data);
 }
 
-TEST(kinds_that_live_nodes_never_send_are_refused)
+TEST(message_kinds_that_live_nodes_never_send_are_refused)
 {
     const uint8_t kinds[] = {RAFT_MSG_SNAPSHOT, RAFT_MSG_READ_INDEX, RAFT_MSG_KINDS, UINT8_MAX};
     struct bytes out = {0};

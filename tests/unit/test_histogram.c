@@ -1,4 +1,4 @@
-/* Buckets of Prometheus histograms, from files as people have them. */
+/* Tests reading Prometheus histograms from the formats in which users export them. */
 #include "sim/scenario/histogram.h"
 
 #include <stdio.h>
@@ -8,8 +8,10 @@
 #include "tests/unit/quoted.h"
 #include "tests/unit/unit.h"
 
-/* Reads a file of that text; `buckets` is what it gave, or why not. */
-static bool read_text(const char *text, const struct histogram_name *name, struct text *buckets)
+/* Writes `text` to a temporary file and reads a histogram from it. Stores the buckets in `buckets`,
+ * or stores the error there and returns false. */
+static bool read_histogram_text(const char *text, const struct histogram_name *name,
+                                struct text *buckets)
 {
     char path[] = "/tmp/raftsim-XXXXXX";
     struct error error;
@@ -34,7 +36,7 @@ static bool read_text(const char *text, const struct histogram_name *name, struc
 
 #define ONE(name) name "_bucket{le=\"1\"} 1\n" name "_bucket{le=\"+Inf\"} 1\n"
 
-TEST(a_page_an_answer_and_what_promtool_prints_give_the_same_buckets)
+TEST(a_metrics_page_an_api_response_and_promtool_output_give_the_same_buckets)
 {
     static const char *const texts[] = {
         PAGE,
@@ -59,30 +61,32 @@ TEST(a_page_an_answer_and_what_promtool_prints_give_the_same_buckets)
     };
     struct text buckets = {0};
     for (size_t i = 0; i < countof(texts); i++) {
-        ck_assert_msg(read_text(texts[i], &(struct histogram_name){NULL, false}, &buckets),
-                      "%zu: %s", i, text_of(&buckets));
+        ck_assert_msg(
+            read_histogram_text(texts[i], &(struct histogram_name){NULL, false}, &buckets),
+            "%zu: %s", i, text_of(&buckets));
         ck_assert_str_eq(text_of(&buckets), "{\"1ms\": 5, \"+Inf\": 7}");
     }
     text_close(&buckets);
 }
 
-TEST(rates_keep_their_fraction_and_never_fall)
+TEST(bucket_rates_keep_their_fractions_and_never_decrease)
 {
     struct text buckets = {0};
-    ck_assert(read_text("{le=\"0.1\"} => 0.25 @[1]\n{le=\"0.30000000000000004\"} => 0.24 @[1]\n"
-                        "{le=\"+Inf\"} => 1 @[1]\n",
-                        &(struct histogram_name){NULL, false}, &buckets));
+    ck_assert(
+        read_histogram_text("{le=\"0.1\"} => 0.25 @[1]\n{le=\"0.30000000000000004\"} => 0.24 @[1]\n"
+                            "{le=\"+Inf\"} => 1 @[1]\n",
+                            &(struct histogram_name){NULL, false}, &buckets));
     ck_assert_str_eq(text_of(&buckets), "{\"100ms\": 0.250000, \"300ms\": 0.250000, \"+Inf\": 1}");
     text_close(&buckets);
 }
 
-TEST(which_histogram_is_meant_is_not_guessed)
+TEST(a_histogram_is_read_only_if_the_choice_is_unambiguous)
 {
     static const char two[] = PAGE ONE("b_seconds");
     static const struct {
         const char *text;
         struct histogram_name name;
-        const char *said;
+        const char *expected;
     } rows[] = {
         {two, {"b_seconds", false}, "{\"1s\": 1, \"+Inf\": 1}"},
         {two, {"b_seconds", true}, "{\"1s\": 1, \"+Inf\": 1}"},
@@ -113,9 +117,9 @@ TEST(which_histogram_is_meant_is_not_guessed)
     };
     struct text buckets = {0};
     for (size_t i = 0; i < countof(rows); i++) {
-        bool ok = read_text(rows[i].text, &rows[i].name, &buckets);
-        ck_assert_int_eq(ok, rows[i].said[0] == '{');
-        ck_assert_msg(strstr(text_of(&buckets), rows[i].said) != NULL, "%zu: %s", i,
+        bool ok = read_histogram_text(rows[i].text, &rows[i].name, &buckets);
+        ck_assert_int_eq(ok, rows[i].expected[0] == '{');
+        ck_assert_msg(strstr(text_of(&buckets), rows[i].expected) != NULL, "%zu: %s", i,
                       text_of(&buckets));
     }
     text_close(&buckets);
@@ -137,12 +141,13 @@ TEST(buckets_that_cannot_be_added_up_are_refused)
     };
     struct text buckets = {0}, many = {0};
     for (size_t i = 0; i < countof(rows); i++) {
-        ck_assert(!read_text(rows[i][0], &(struct histogram_name){NULL, false}, &buckets));
+        ck_assert(
+            !read_histogram_text(rows[i][0], &(struct histogram_name){NULL, false}, &buckets));
         ck_assert_msg(strstr(text_of(&buckets), rows[i][1]) != NULL, "%s", text_of(&buckets));
     }
     for (int bound = 1; bound <= 1001; bound++)
         text_add(&many, "{le=\"%d\"} 1\n", bound);
-    ck_assert(!read_text(many.data, &(struct histogram_name){NULL, false}, &buckets));
+    ck_assert(!read_histogram_text(many.data, &(struct histogram_name){NULL, false}, &buckets));
     ck_assert_ptr_nonnull(strstr(text_of(&buckets), "at most 1000 buckets"));
     text_close(&many);
     text_close(&buckets);

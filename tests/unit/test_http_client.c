@@ -1,5 +1,5 @@
-/* The client of etcd and Nomad, in a child process, against a server that the test plays on
- * loopback. */
+/* Tests the HTTP client that writes to etcd and Nomad. The client runs in a child process, and the
+ * test acts as its server on loopback. */
 #include <arpa/inet.h>
 #include <netinet/in.h>
 #include <poll.h>
@@ -21,18 +21,19 @@ struct mock {
     pid_t client;
 };
 
-static struct short_text loopback(uint32_t node)
+static struct short_text loopback_address(uint32_t node)
 {
     (void)node;
     return (struct short_text){"127.0.0.1"};
 }
 
-static void put(int to, const char *text)
+static void send_text(int to, const char *text)
 {
     ck_assert_int_eq(send(to, text, strlen(text), MSG_NOSIGNAL), (ssize_t)strlen(text));
 }
 
-/* Reads up to and including `end`. The caller closes the text. */
+/* Reads from `from` up to and including the string `end`. The caller must close the returned
+ * text. */
 static struct text read_until(int from, const char *end)
 {
     struct text text = {0};
@@ -45,7 +46,7 @@ static struct text read_until(int from, const char *end)
     return text;
 }
 
-static void expect(const struct mock *mock, const char *line)
+static void expect_client_line(const struct mock *mock, const char *line)
 {
     struct text got = read_until(mock->orders, "\n");
     ck_assert_str_eq(got.data, line);
@@ -76,7 +77,8 @@ static void expect_closed(int connection)
     close(connection);
 }
 
-/* The port is bound, but refuses connections unless the mock `listens`. */
+/* Starts the client and a mock server. The server's port is always bound, but refuses connections
+ * unless `listens` is true. */
 static struct mock mock_open(uint64_t timeout_ns, bool base64, bool listens)
 {
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(0x7f000001)};
@@ -88,7 +90,7 @@ static struct mock mock_open(uint64_t timeout_ns, bool base64, bool listens)
     ck_assert(socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == 0);
     struct http_client client = {
         .write = {"POST", "/put", NULL, "<", ">", base64, false, ntohs(address.sin_port)},
-        .address = loopback,
+        .address = loopback_address,
         .timeout_ns = timeout_ns,
         .node_count = 3,
     };
@@ -99,11 +101,11 @@ static struct mock mock_open(uint64_t timeout_ns, bool base64, bool listens)
     }
     ck_assert_int_gt(mock.client, 0);
     close(ends[1]);
-    expect(&mock, "ready\n");
+    expect_client_line(&mock, "ready\n");
     return mock;
 }
 
-/* The client must exit at the end of its input, with no further answer. */
+/* Closes the client's input, and checks that the client exits without further output. */
 static void mock_close(const struct mock *mock)
 {
     int status = -1;
@@ -113,18 +115,18 @@ static void mock_close(const struct mock *mock)
     close(mock->listener);
 }
 
-TEST(writes_run_at_once_and_are_answered_in_any_order)
+TEST(writes_run_concurrently_and_are_answered_in_any_order)
 {
     struct mock mock = mock_open(FOR_EVER_NS, false, true);
-    put(mock.orders, "write 1 1 3\nwri");
+    send_text(mock.orders, "write 1 1 3\nwri");
     int first = accept_request(&mock, "Content-Length: 5\r\n\r\n<AAA>");
-    put(mock.orders, "te 2 1 0\n");
+    send_text(mock.orders, "te 2 1 0\n");
     int second = accept_request(&mock, "<A>");
-    put(second, OK);
-    expect(&mock, "ok 2\n");
-    put(first, "HTTP/1.1 200 OK\r\nContent-");
-    put(first, "Length: 0\r\n\r\n");
-    expect(&mock, "ok 1\n");
+    send_text(second, OK);
+    expect_client_line(&mock, "ok 2\n");
+    send_text(first, "HTTP/1.1 200 OK\r\nContent-");
+    send_text(first, "Length: 0\r\n\r\n");
+    expect_client_line(&mock, "ok 1\n");
     mock_close(&mock);
     expect_closed(first);
     expect_closed(second);
@@ -133,15 +135,15 @@ TEST(writes_run_at_once_and_are_answered_in_any_order)
 TEST(a_lingering_client_reports_replies_after_its_timeout)
 {
     struct mock mock = mock_open(300 * NS_PER_MS, false, true);
-    put(mock.orders, "linger on\nwrite 1 1 1\n");
+    send_text(mock.orders, "linger on\nwrite 1 1 1\n");
     int first = accept_request(&mock, "<A>");
-    put(mock.orders, "write 2 1 1\n");
+    send_text(mock.orders, "write 2 1 1\n");
     int second = accept_request(&mock, "<A>");
     poll(NULL, 0, 400);
-    put(first, OK);
-    expect(&mock, "ok 1\n");
-    put(mock.orders, "linger off\n");
-    expect(&mock, "unknown 2\n");
+    send_text(first, OK);
+    expect_client_line(&mock, "ok 1\n");
+    send_text(mock.orders, "linger off\n");
+    expect_client_line(&mock, "unknown 2\n");
     mock_close(&mock);
     expect_closed(first);
     expect_closed(second);
@@ -150,16 +152,16 @@ TEST(a_lingering_client_reports_replies_after_its_timeout)
 TEST(a_connection_is_kept_for_the_next_write_to_its_node)
 {
     struct mock mock = mock_open(FOR_EVER_NS, true, true);
-    put(mock.orders, "write 1 1 1\n");
+    send_text(mock.orders, "write 1 1 1\n");
     int connection = accept_request(&mock, "<AA==>");
-    put(connection, "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 4\r\n\r\nbusy");
-    expect(&mock, "unknown 1\n");
-    put(mock.orders, "write 2 2 5\n");
+    send_text(connection, "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 4\r\n\r\nbusy");
+    expect_client_line(&mock, "unknown 1\n");
+    send_text(mock.orders, "write 2 2 5\n");
     int other = accept_request(&mock, "<AAAAAAA=>");
-    put(mock.orders, "write 3 1 3\n");
+    send_text(mock.orders, "write 3 1 3\n");
     expect_request(connection, "<AAAA>");
-    put(connection, OK);
-    expect(&mock, "ok 3\n");
+    send_text(connection, OK);
+    expect_client_line(&mock, "ok 3\n");
     mock_close(&mock);
     expect_closed(connection);
     expect_closed(other);
@@ -177,27 +179,27 @@ TEST(a_connection_that_cannot_be_reused_is_closed)
     };
     struct mock mock = mock_open(FOR_EVER_NS, false, true);
     for (size_t i = 0; i < countof(rows); i++) {
-        put(mock.orders, "write 7 1 0\n");
+        send_text(mock.orders, "write 7 1 0\n");
         int connection = accept_request(&mock, "<A>");
-        put(connection, rows[i].response);
-        expect(&mock, rows[i].answer);
+        send_text(connection, rows[i].response);
+        expect_client_line(&mock, rows[i].answer);
         expect_closed(connection);
     }
     mock_close(&mock);
 }
 
-TEST(a_write_that_was_sent_but_not_answered_is_unknown)
+TEST(a_write_that_was_sent_but_not_answered_has_an_unknown_outcome)
 {
     struct mock mock = mock_open(FOR_EVER_NS, false, true);
-    put(mock.orders, "write 1 1 0\n");
+    send_text(mock.orders, "write 1 1 0\n");
     close(accept_request(&mock, "<A>"));
-    expect(&mock, "unknown 1\n");
-    put(mock.orders, "write 2 1 0\n");
+    expect_client_line(&mock, "unknown 1\n");
+    send_text(mock.orders, "write 2 1 0\n");
     int endless = accept_request(&mock, "<A>");
     char head[5000] = "HTTP/1.1 200 ";
     memset(head + strlen(head), 'x', sizeof head - strlen(head) - 1);
-    put(endless, head);
-    expect(&mock, "unknown 2\n");
+    send_text(endless, head);
+    expect_client_line(&mock, "unknown 2\n");
     expect_closed(endless);
     mock_close(&mock);
 }
@@ -205,23 +207,23 @@ TEST(a_write_that_was_sent_but_not_answered_is_unknown)
 TEST(a_write_is_given_up_after_the_timeout)
 {
     struct mock mock = mock_open(20 * NS_PER_MS, false, true);
-    put(mock.orders, "write 1 1 0\n");
-    expect(&mock, "unknown 1\n");
+    send_text(mock.orders, "write 1 1 0\n");
+    expect_client_line(&mock, "unknown 1\n");
     mock_close(&mock);
 }
 
 TEST(a_large_value_arrives_whole)
 {
     struct mock mock = mock_open(FOR_EVER_NS, false, true);
-    put(mock.orders, "write 1 1 1048576\n");
+    send_text(mock.orders, "write 1 1 1048576\n");
     int connection = accept(mock.listener, NULL, NULL);
     struct text head = read_until(connection, "\r\n\r\n");
     ck_assert_ptr_nonnull(strstr(head.data, "Content-Length: 1048578\r\n"));
     char *body = allocate(HTTP_VALUE_MAX + 3, 1);
     ck_assert_int_eq(recv(connection, body, HTTP_VALUE_MAX + 2, MSG_WAITALL), HTTP_VALUE_MAX + 2);
     ck_assert_str_eq(body + 1 + strspn(body + 1, "A"), ">");
-    put(connection, OK);
-    expect(&mock, "ok 1\n");
+    send_text(connection, OK);
+    expect_client_line(&mock, "ok 1\n");
     free(body);
     text_close(&head);
     mock_close(&mock);
@@ -231,19 +233,19 @@ TEST(a_large_value_arrives_whole)
 TEST(a_write_that_was_never_sent_is_refused)
 {
     struct mock mock = mock_open(FOR_EVER_NS, false, false);
-    put(mock.orders, "write 1 1 0\n");
-    expect(&mock, "refused 1\n");
+    send_text(mock.orders, "write 1 1 0\n");
+    expect_client_line(&mock, "refused 1\n");
     mock_close(&mock);
 
     mock = mock_open(FOR_EVER_NS, false, true);
-    put(mock.orders, "write 2 4 0\nwrite 3 1 1048577\n");
-    expect(&mock, "refused 2\n");
-    expect(&mock, "refused 3\n");
+    send_text(mock.orders, "write 2 4 0\nwrite 3 1 1048577\n");
+    expect_client_line(&mock, "refused 2\n");
+    expect_client_line(&mock, "refused 3\n");
     struct text orders = {0};
     for (int i = 0; i < HTTP_WRITES_MAX; i++)
         text_add(&orders, "write 4 1 0\n");
-    put(mock.orders, orders.data);
-    put(mock.orders, "write 5 1 0\n");
+    send_text(mock.orders, orders.data);
+    send_text(mock.orders, "write 5 1 0\n");
     struct text answer = read_until(mock.orders, " 5\n");
     ck_assert_ptr_nonnull(strstr(answer.data, "refused 5\n"));
     text_close(&answer);
@@ -251,16 +253,16 @@ TEST(a_write_that_was_never_sent_is_refused)
     mock_close(&mock);
 }
 
-TEST(a_line_that_is_no_order_is_ignored_aloud)
+TEST(an_invalid_input_line_is_ignored_with_a_warning)
 {
     char endless[300] = "write 1 1 ";
     memset(endless + strlen(endless), '0', sizeof endless - strlen(endless) - 1);
     const char *lines[] = {"", "read 1 1 0", "write 1 1", "write 1 -1 0", "write 1 1 0 0", endless};
     struct mock mock = mock_open(FOR_EVER_NS, false, true);
     for (size_t i = 0; i < countof(lines); i++) {
-        put(mock.orders, lines[i]);
-        put(mock.orders, "\n");
-        expect(&mock, "ignored a line that is not \"write ID NODE BYTES\"\n");
+        send_text(mock.orders, lines[i]);
+        send_text(mock.orders, "\n");
+        expect_client_line(&mock, "ignored a line that is not \"write ID NODE BYTES\"\n");
     }
     mock_close(&mock);
 }

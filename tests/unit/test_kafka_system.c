@@ -1,5 +1,6 @@
-/* Kafka as a system of `raftsim live`. The lines were logged by Kafka 3.9.1 and 4.3.1; fields that
- * are not read are left out. */
+/* Tests the Kafka support of `raftsim live`: log parsing, generated settings, and finding an
+ * installation. The log lines come from Kafka 3.9.1 and 4.3.1, without the fields that raftsim
+ * ignores. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,7 +21,7 @@
 #define ELECTOR(more) TOPICS ", \"elector\": {\"rules\": \"kraft\"" more "}"
 #define BROKERS(more) CLUSTER(KRAFT_4) ", " ELECTOR(more)
 
-static void parse(struct scenario *scenario, const char *parts)
+static void parse_scenario(struct scenario *scenario, const char *parts)
 {
     struct text json = {0};
     struct error error;
@@ -41,45 +42,46 @@ static struct node_options options_of(const struct scenario *scenario)
 struct line {
     uint32_t node;
     const char *text;
-    const char *tells; /* its records, but for FOLLOWS of nobody */
+    const char *expected; /* the expected records, except RECORD_FOLLOWS without a leader */
 };
 
-static void describe(void *context, struct record record)
+static void describe_record(void *context, struct record record)
 {
-    struct text *told = context;
+    struct text *records = context;
     bool explains = record.kind == RECORD_REFUSED || record.kind == RECORD_PARTITION_DECIDED ||
                     record.kind == RECORD_PARTITION_CHANGED;
     if (record.kind == RECORD_FOLLOWS && !record.peer)
         return;
-    text_add(told, "%sn%" PRIu32 " %s", told->count ? "; " : "", record.node,
+    text_add(records, "%sn%" PRIu32 " %s", records->count ? "; " : "", record.node,
              record_info(record.kind)->name);
     const uint64_t fields[] = {record.term, record.peer, record.index, record.value};
     for (size_t i = 0; i < countof(fields); i++)
         if (fields[i])
-            text_add(told, " %c%" PRIu64, "tpiv"[i], fields[i]);
+            text_add(records, " %c%" PRIu64, "tpiv"[i], fields[i]);
     if (explains)
-        text_add(told, " (%s%s)", record.prevote ? "pre-vote, " : "", record_detail_name(&record));
+        text_add(records, " (%s%s)", record.prevote ? "pre-vote, " : "",
+                 record_detail_name(&record));
 }
 
-/* The list ends with {0}. */
+/* Parses each log line and checks the records that it produces. The list ends with {0}. */
 static void check_lines(const struct line *lines)
 {
     struct scenario scenario;
-    struct text told = {0};
-    parse(&scenario, BROKERS(""));
+    struct text records = {0};
+    parse_scenario(&scenario, BROKERS(""));
     struct deployment deployment = {.scenario = &scenario,
                                     .state = allocate(1, system_kafka.state_size),
-                                    .emit = describe,
-                                    .context = &told};
+                                    .emit = describe_record,
+                                    .context = &records};
     for (; lines->node; lines++) {
-        text_clear(&told);
+        text_clear(&records);
         system_kafka.read(&deployment, lines->node, lines->text);
-        ck_assert_msg(strcmp(text_of(&told), lines->tells) == 0, "%s\ntold: %s\nexpected: %s",
-                      lines->text, text_of(&told), lines->tells);
+        ck_assert_msg(strcmp(text_of(&records), lines->expected) == 0, "%s\ntold: %s\nexpected: %s",
+                      lines->text, text_of(&records), lines->expected);
     }
     system_kafka.close(&deployment);
     free(deployment.state);
-    text_close(&told);
+    text_close(&records);
     scenario_close(&scenario);
 }
 
@@ -147,7 +149,7 @@ TEST(a_pre_vote_of_kafka_4_is_for_the_next_term)
         {0}});
 }
 
-TEST(only_a_leader_without_a_quorum_steps_down)
+TEST(a_resignation_counts_as_a_step_down_only_if_the_leader_lost_its_quorum)
 {
 #define LEADS                                                                                      \
     TO(2, "Leader(localReplicaKey=ReplicaKey(id=2), epoch=4) from CandidateState(epoch=4)")
@@ -191,7 +193,7 @@ TEST(only_a_leader_without_a_quorum_steps_down)
     }
 #define FAILOVER(id) CHANGE(id, "", "isr: [3, 1, 2] -> [1, 2], leader: 3 -> 1, leaderEpoch: 0 -> 1")
 
-TEST(a_partition_changes_once_and_when_the_decision_is_committed)
+TEST(a_partition_change_is_recorded_once_when_it_is_committed)
 {
     check_lines((const struct line[]){
         CREATED,
@@ -233,7 +235,7 @@ TEST(a_decision_that_is_lost_with_its_controller_changes_nothing)
         {0}});
 }
 
-TEST(a_broker_leads_after_the_change_and_leaves_only_what_its_process_led)
+TEST(a_broker_leads_after_the_change_and_gives_up_only_partitions_led_since_its_start)
 {
 #define TAKES_OVER                                                                                 \
     BROKER(1, "Leader t1-1 with topic id Some(7Ku9) starts at leader epoch 1 from offset 21 with " \
@@ -255,7 +257,7 @@ TEST(a_broker_leads_after_the_change_and_leaves_only_what_its_process_led)
         {0}});
 }
 
-TEST(a_line_that_is_cut_or_names_a_stranger_tells_nothing)
+TEST(a_line_that_is_truncated_or_has_an_unknown_name_produces_no_record)
 {
     check_lines((const struct line[]){
         {1, "", ""},
@@ -271,8 +273,8 @@ TEST(a_line_that_is_cut_or_names_a_stranger_tells_nothing)
 
 /* ---- settings ---- */
 
-/* Each of the lines, which end with NULL, is in the text. Clears the text. */
-static void check_has(struct text *text, const char *const *lines)
+/* Checks that `text` contains each of `lines`, a NULL-terminated list, and then clears `text`. */
+static void assert_has_lines(struct text *text, const char *const *lines)
 {
     for (; *lines; lines++) {
         const char *at = strstr(text_of(text), *lines);
@@ -280,18 +282,19 @@ static void check_has(struct text *text, const char *const *lines)
     }
     text_clear(text);
 }
-#define HAS(text, ...) check_has(text, (const char *const[]){__VA_ARGS__, NULL})
+#define HAS(text, ...) assert_has_lines(text, (const char *const[]){__VA_ARGS__, NULL})
 
 TEST(a_node_has_its_roles_and_the_timeouts_of_the_scenario)
 {
     struct scenario scenario;
     struct text text = {0};
-    parse(&scenario,
-          "\"cluster\": {\"nodes\": [\"a\", \"b\", \"c\"], \"controllers\": [\"b\", \"c\"], "
-          "\"brokers\": [\"a\", \"b\"], \"raft\": {" KRAFT_4 ", \"election_timeout\": [\"4s\", "
-          "\"5s\"], \"quorum_timeout\": \"6s\", \"candidate_timeout\": [\"700ms\", \"1400ms\"]}}, "
-          "\"topics\": [{\"name\": \"t\", \"partitions\": 1}], \"elector\": {\"rules\": \"kraft\", "
-          "\"timeout\": \"3s\", \"heartbeat\": \"250ms\", \"rebalance\": \"0s\"}");
+    parse_scenario(
+        &scenario,
+        "\"cluster\": {\"nodes\": [\"a\", \"b\", \"c\"], \"controllers\": [\"b\", \"c\"], "
+        "\"brokers\": [\"a\", \"b\"], \"raft\": {" KRAFT_4 ", \"election_timeout\": [\"4s\", "
+        "\"5s\"], \"quorum_timeout\": \"6s\", \"candidate_timeout\": [\"700ms\", \"1400ms\"]}}, "
+        "\"topics\": [{\"name\": \"t\", \"partitions\": 1}], \"elector\": {\"rules\": \"kraft\", "
+        "\"timeout\": \"3s\", \"heartbeat\": \"250ms\", \"rebalance\": \"0s\"}");
     struct node_options options = options_of(&scenario);
     kafka_member_settings(&text, &scenario, 1, &options);
     HAS(&text, "node.id=1", "process.roles=broker", "listeners=PLAINTEXT://10.77.0.1:9092",
@@ -306,19 +309,20 @@ TEST(a_node_has_its_roles_and_the_timeouts_of_the_scenario)
         "auto.leader.rebalance.enable=false");
     scenario_close(&scenario);
 
-    parse(&scenario, CLUSTER(KRAFT_4));
+    parse_scenario(&scenario, CLUSTER(KRAFT_4));
     kafka_member_settings(&text, &scenario, 1, &options);
     HAS(&text, "process.roles=controller");
     scenario_close(&scenario);
     text_close(&text);
 }
 
-TEST(topics_and_producers_are_as_the_scenario_has_them)
+TEST(topic_and_producer_settings_match_the_scenario)
 {
     struct scenario scenario;
     struct text text = {0};
-    parse(&scenario, BROKERS("") ", \"clients\": [{\"produce\": {\"topic\": \"orders\", \"every\": "
-                                 "\"1s\", \"acks\": 1, \"give_up\": \"2s\"}}]");
+    parse_scenario(&scenario,
+                   BROKERS("") ", \"clients\": [{\"produce\": {\"topic\": \"orders\", \"every\": "
+                               "\"1s\", \"acks\": 1, \"give_up\": \"2s\"}}]");
     kafka_topics(&text, &scenario);
     ck_assert_str_eq(
         text_of(&text),
@@ -336,9 +340,10 @@ TEST(a_consumer_gets_its_group_and_the_offsets_topic_keeps_its_name)
 {
     struct scenario scenario;
     struct text text = {0};
-    parse(&scenario,
-          BROKERS("") ", \"clients\": [{\"produce\": {\"topic\": \"orders\", \"every\": "
-                      "\"1s\"}}, {\"consume\": {\"topic\": \"orders\", \"group\": \"g\"}}]");
+    parse_scenario(
+        &scenario,
+        BROKERS("") ", \"clients\": [{\"produce\": {\"topic\": \"orders\", \"every\": "
+                    "\"1s\"}}, {\"consume\": {\"topic\": \"orders\", \"group\": \"g\"}}]");
     kafka_topics(&text, &scenario);
     ck_assert_ptr_nonnull(strstr(text_of(&text), "\n__consumer_offsets min.insync.replicas=1,"));
     text_clear(&text);
@@ -348,7 +353,7 @@ TEST(a_consumer_gets_its_group_and_the_offsets_topic_keeps_its_name)
     scenario_close(&scenario);
 }
 
-TEST(what_kafka_cannot_be_set_to_is_refused_with_its_key)
+TEST(an_option_that_kafka_does_not_support_is_refused_with_its_key)
 {
     static const struct server kafka_3 = {&system_kafka, "", "3.9.1", "kraft-3.9"},
                                kafka_4 = {&system_kafka, "", "4.3.1", "kraft-4.3"};
@@ -388,7 +393,7 @@ TEST(what_kafka_cannot_be_set_to_is_refused_with_its_key)
         struct scenario scenario;
         struct error error = {""};
         const char *key = NULL;
-        parse(&scenario, rows[i].parts);
+        parse_scenario(&scenario, rows[i].parts);
         struct node_options options = options_of(&scenario);
         bool accepted = kafka_can_run(rows[i].server, &scenario, &options, &key, &error);
         ck_assert_msg(strcmp(accepted ? "" : key, rows[i].key) == 0, "%s: %s", rows[i].parts,
@@ -399,8 +404,9 @@ TEST(what_kafka_cannot_be_set_to_is_refused_with_its_key)
 
 /* ---- what is installed ---- */
 
-/* Makes a folder, or an empty file that may be run, in the first of `made`. */
-static void install(struct paths *made, const char *name)
+/* Creates `name` inside the folder made->items[0], and adds it to `made`. A name that ends in "/"
+ * becomes a folder, any other an empty executable file. */
+static void create_fake_file(struct paths *made, const char *name)
 {
     struct text path = {0};
     text_add(&path, "%s/%s", made->items[0], name);
@@ -419,7 +425,7 @@ static void check_not_found(const char *folder, const char *words)
     ck_assert_msg(strstr(error.text, words), "%s", error.text);
 }
 
-TEST(a_distribution_needs_its_jars_and_java_and_for_topics_a_jdk)
+TEST(a_kafka_installation_needs_its_jars_and_java_and_a_jdk_if_there_are_topics)
 {
     char folder[] = "/tmp/raftsim-XXXXXX";
     const char *given_home = getenv("JAVA_HOME"), *key;
@@ -430,15 +436,15 @@ TEST(a_distribution_needs_its_jars_and_java_and_for_topics_a_jdk)
     setenv("JAVA_HOME", folder, 1);
 
     check_not_found(folder, "no kafka_2.*.jar");
-    install(&made, "kafka_2.12-3.6.2.jar");
+    create_fake_file(&made, "kafka_2.12-3.6.2.jar");
     check_not_found(folder, "use 3.9 or later");
-    install(&made, "libs/");
-    install(&made, "libs/kafka_2.13-4.3.1.jar");
+    create_fake_file(&made, "libs/");
+    create_fake_file(&made, "libs/kafka_2.13-4.3.1.jar");
     check_not_found(folder, "add log4j-slf4j");
-    install(&made, "libs/log4j-slf4j-impl-2.25.3.jar");
+    create_fake_file(&made, "libs/log4j-slf4j-impl-2.25.3.jar");
     check_not_found(folder, "needs Java");
-    install(&made, "bin/");
-    install(&made, "bin/java");
+    create_fake_file(&made, "bin/");
+    create_fake_file(&made, "bin/java");
     struct server server = {.system = &system_kafka};
     struct error error;
     ck_assert_msg(system_kafka.find(&server, folder, &error), "%s", error.text);
@@ -447,13 +453,13 @@ TEST(a_distribution_needs_its_jars_and_java_and_for_topics_a_jdk)
     ck_assert_str_eq(server.preset, "kraft-4.3");
 
     struct scenario controllers, brokers;
-    parse(&controllers, CLUSTER(KRAFT_4));
-    parse(&brokers, BROKERS(""));
+    parse_scenario(&controllers, CLUSTER(KRAFT_4));
+    parse_scenario(&brokers, BROKERS(""));
     struct node_options options = options_of(&brokers);
     ck_assert(system_kafka.accepts(&server, &controllers, &options, &key, &error));
     ck_assert(!system_kafka.accepts(&server, &brokers, &options, &key, &error));
     ck_assert_ptr_nonnull(strstr(error.text, "needs a JDK"));
-    install(&made, "bin/javac");
+    create_fake_file(&made, "bin/javac");
     ck_assert(system_kafka.accepts(&server, &brokers, &options, &key, &error));
 
     scenario_close(&controllers);

@@ -1,4 +1,5 @@
-/* KRaft's quorum alone: node 1 gets one input after the other, and its disk is instant. */
+/* Tests the KRaft protocol without the simulator. Each test feeds inputs to node 1, whose disk
+ * writes complete at once. */
 #include <string.h>
 
 #include "raft/kraft/kraft.h"
@@ -24,9 +25,9 @@ struct bench {
     const struct raft_view *view;
     struct raft_output output;
     uint64_t now_ns, deadline_ns;
-    struct sent sent[SENT_MAX]; /* since the last message came or time passed */
+    struct sent sent[SENT_MAX]; /* messages sent since the last receive() or wait_until() */
     uint32_t sent_count;
-    struct sent fetch; /* its last one */
+    struct sent fetch; /* the last fetch request that the node sent */
     struct raft_write written;
 };
 
@@ -68,8 +69,8 @@ static void wait_until(struct bench *bench, uint64_t at_ns)
     bench->now_ns = at_ns;
 }
 
-static void start(struct bench *bench, enum raft_protocol protocol, uint32_t voters,
-                  struct raft_durable durable)
+static void start_node(struct bench *bench, enum raft_protocol protocol, uint32_t voters,
+                       struct raft_durable durable)
 {
     struct raft_members members = {0};
     for (uint32_t id = 1; id <= voters; id++)
@@ -91,13 +92,13 @@ static void start(struct bench *bench, enum raft_protocol protocol, uint32_t vot
     step(bench, (struct raft_input){.kind = RAFT_START});
 }
 
-static void finish(struct bench *bench)
+static void close_bench(struct bench *bench)
 {
     raft_kraft.close(bench->node);
     raft_output_close(&bench->output);
 }
 
-/* The last message of that kind to that node, or NULL. */
+/* Returns the last message of this kind that was sent to node `to`, or NULL. */
 static const struct sent *sent_to(const struct bench *bench, enum raft_message_kind kind,
                                   uint32_t to)
 {
@@ -114,7 +115,8 @@ static struct sent expect_sent(const struct bench *bench, enum raft_message_kind
     return sent ? *sent : (struct sent){0};
 }
 
-/* The sender is in the label's epoch; one who asks for a pre-vote, in the one before. */
+/* Delivers a message to node 1. The sender's epoch is label.term, or one less for a pre-vote
+ * request or a granted pre-vote, because these carry the next epoch. */
 static void receive(struct bench *bench, struct raft_message label, struct payload payload)
 {
     label.to = 1;
@@ -125,12 +127,12 @@ static void receive(struct bench *bench, struct raft_message label, struct paylo
     step(bench, (struct raft_input){.kind = RAFT_RECEIVE, .message = &label, .body = &payload});
 }
 
-static void request(struct bench *bench, struct raft_message label)
+static void receive_request(struct bench *bench, struct raft_message label)
 {
     receive(bench, label, (struct payload){.body.request = 1});
 }
 
-static void vote_on(struct bench *bench, const struct sent *asked, bool reject)
+static void answer_vote_request(struct bench *bench, const struct sent *asked, bool reject)
 {
     bool prevote = asked->label.kind == RAFT_MSG_PREVOTE;
     receive(bench,
@@ -141,33 +143,37 @@ static void vote_on(struct bench *bench, const struct sent *asked, bool reject)
             (struct payload){.body.request = asked->payload.body.request});
 }
 
-/* Of three voters, with the votes of n2. */
-static void lead(struct bench *bench, enum raft_protocol protocol, struct raft_durable durable)
+/* Starts node 1 as one of three voters, and makes it the leader with the vote of n2. */
+static void start_as_leader(struct bench *bench, enum raft_protocol protocol,
+                            struct raft_durable durable)
 {
-    start(bench, protocol, 3, durable);
+    start_node(bench, protocol, 3, durable);
     step(bench, (struct raft_input){.kind = RAFT_CAMPAIGN});
     for (int round = protocol == RAFT_KRAFT_3_9; round < 2; round++) {
         struct sent asked = expect_sent(bench, round ? RAFT_MSG_VOTE : RAFT_MSG_PREVOTE, 2);
-        vote_on(bench, &asked, false);
+        answer_vote_request(bench, &asked, false);
     }
     ck_assert_int_eq(bench->view->role, RAFT_LEADER);
 }
 
-static void fetch_from(struct bench *bench, uint32_t from, uint64_t index)
+static void receive_fetch_from(struct bench *bench, uint32_t from, uint64_t index)
 {
-    request(bench, (struct raft_message){.kind = RAFT_MSG_METADATA_FETCH,
-                                         .from = from,
-                                         .term = bench->view->term,
-                                         .index = index,
-                                         .log_term = raft_kraft.entry(bench->node, index).term,
-                                         .commit = bench->view->commit});
+    receive_request(bench,
+                    (struct raft_message){.kind = RAFT_MSG_METADATA_FETCH,
+                                          .from = from,
+                                          .term = bench->view->term,
+                                          .index = index,
+                                          .log_term = raft_kraft.entry(bench->node, index).term,
+                                          .commit = bench->view->commit});
 }
 
-/* Of three voters, n2 in epoch 5. */
-static void follow(struct bench *bench, enum raft_protocol protocol, struct raft_durable durable)
+/* Starts node 1 as one of three voters, and makes it follow n2 in epoch 5. */
+static void start_as_follower(struct bench *bench, enum raft_protocol protocol,
+                              struct raft_durable durable)
 {
-    start(bench, protocol, 3, durable);
-    request(bench, (struct raft_message){.kind = RAFT_MSG_BEGIN_EPOCH, .from = 2, .term = 5});
+    start_node(bench, protocol, 3, durable);
+    receive_request(bench,
+                    (struct raft_message){.kind = RAFT_MSG_BEGIN_EPOCH, .from = 2, .term = 5});
     ck_assert_uint_eq(bench->view->lead, 2);
 }
 
@@ -189,50 +195,52 @@ static const struct raft_durable empty = {0};
 TEST(a_follower_campaigns_exactly_one_fetch_timeout_after_its_last_fetch_was_answered)
 {
     struct bench bench;
-    follow(&bench, RAFT_KRAFT_3_9, empty);
+    start_as_follower(&bench, RAFT_KRAFT_3_9, empty);
     wait_until(&bench, MS(300));
     answer_fetch(&bench, (struct raft_message){0}, false);
     wait_until(&bench, MS(1500));
-    request(&bench, (struct raft_message){.kind = RAFT_MSG_BEGIN_EPOCH, .from = 2, .term = 5});
+    receive_request(&bench,
+                    (struct raft_message){.kind = RAFT_MSG_BEGIN_EPOCH, .from = 2, .term = 5});
     wait_until(&bench, MS(2300) - 1);
     ck_assert_int_eq(bench.view->role, RAFT_FOLLOWER);
     wait_until(&bench, MS(2300));
     ck_assert_int_eq(bench.view->role, RAFT_CANDIDATE);
     ck_assert_uint_eq(bench.view->term, 6);
-    finish(&bench);
+    close_bench(&bench);
 }
 
 TEST(a_follower_grants_pre_votes_only_until_its_first_fetch_is_answered)
 {
     struct bench bench;
     const struct raft_message prevote = {.kind = RAFT_MSG_PREVOTE, .from = 3, .term = 6};
-    follow(&bench, RAFT_KRAFT_4_0, empty);
-    request(&bench, prevote);
+    start_as_follower(&bench, RAFT_KRAFT_4_0, empty);
+    receive_request(&bench, prevote);
     ck_assert(!expect_sent(&bench, RAFT_MSG_PREVOTE_REPLY, 3).label.reject);
     answer_fetch(&bench, (struct raft_message){0}, false);
-    request(&bench, prevote);
+    receive_request(&bench, prevote);
     ck_assert(expect_sent(&bench, RAFT_MSG_PREVOTE_REPLY, 3).label.reject);
     ck_assert_uint_eq(bench.view->term, 5);
-    finish(&bench);
+    close_bench(&bench);
 }
 
-TEST(a_follower_cuts_its_log_where_the_common_epoch_ends_first)
+TEST(a_follower_truncates_its_log_where_it_diverges_from_the_leader)
 {
     static const struct raft_entry log[] = {{1, 0}, {1, 0}, {3, 0}, {3, 0}};
     struct bench bench;
-    follow(&bench, RAFT_KRAFT_4_3, (struct raft_durable){.term = 3, .count = 4, .entries = log});
+    start_as_follower(&bench, RAFT_KRAFT_4_3,
+                      (struct raft_durable){.term = 3, .count = 4, .entries = log});
     answer_fetch(&bench, (struct raft_message){.index = 3, .log_term = 2}, true);
     ck_assert_uint_eq(bench.fetch.label.index, 2);
     answer_fetch(&bench, (struct raft_message){.index = 1, .log_term = 1}, true);
     ck_assert_uint_eq(bench.fetch.label.index, 1);
     ck_assert_uint_eq(bench.written.last_index, 1);
-    finish(&bench);
+    close_bench(&bench);
 }
 
 TEST(a_follower_whose_fetch_fails_asks_another_voter_who_leads)
 {
     struct bench bench;
-    follow(&bench, RAFT_KRAFT_4_3, empty);
+    start_as_follower(&bench, RAFT_KRAFT_4_3, empty);
     step(&bench, (struct raft_input){.kind = RAFT_UNREACHABLE, .node = 2});
     wait_until(&bench, KRAFT_RETRY_NS);
     ck_assert_uint_eq(bench.fetch.label.to, 3);
@@ -242,36 +250,36 @@ TEST(a_follower_whose_fetch_fails_asks_another_voter_who_leads)
             (struct payload){.body = {.request = bench.fetch.payload.body.request, .leader = 3}});
     ck_assert_uint_eq(bench.view->lead, 3);
     ck_assert_uint_eq(bench.fetch.label.term, 6);
-    finish(&bench);
+    close_bench(&bench);
 }
 
 /* ---- votes ---- */
 
-TEST(a_vote_leaves_only_when_it_is_stored_and_is_given_once)
+TEST(a_vote_is_sent_only_after_it_is_stored_and_is_granted_only_once)
 {
     struct bench bench;
     struct payload payload = {.body.epoch = 1};
     struct raft_message vote = {
         .kind = RAFT_MSG_VOTE, .from = 2, .term = 1, .body_size = sizeof payload};
-    start(&bench, RAFT_KRAFT_4_3, 3, empty);
+    start_node(&bench, RAFT_KRAFT_4_3, 3, empty);
     step(&bench, (struct raft_input){.kind = RAFT_RECEIVE, .message = &vote, .body = &payload});
     ck_assert_uint_eq(bench.written.vote, 2);
     ck_assert_uint_eq(expect_sent(&bench, RAFT_MSG_VOTE_REPLY, 2).label.wait, bench.written.ticket);
     vote.from = 3;
-    request(&bench, vote);
+    receive_request(&bench, vote);
     ck_assert(expect_sent(&bench, RAFT_MSG_VOTE_REPLY, 3).label.reject);
-    finish(&bench);
+    close_bench(&bench);
 }
 
 TEST(a_refused_candidate_of_a_later_epoch_deposes_the_leader)
 {
     struct bench bench;
-    lead(&bench, RAFT_KRAFT_3_9, empty);
-    request(&bench, (struct raft_message){.kind = RAFT_MSG_VOTE, .from = 3, .term = 9});
+    start_as_leader(&bench, RAFT_KRAFT_3_9, empty);
+    receive_request(&bench, (struct raft_message){.kind = RAFT_MSG_VOTE, .from = 3, .term = 9});
     ck_assert(expect_sent(&bench, RAFT_MSG_VOTE_REPLY, 3).label.reject);
     ck_assert_int_eq(bench.view->role, RAFT_FOLLOWER);
     ck_assert_uint_eq(bench.view->term, 9);
-    finish(&bench);
+    close_bench(&bench);
 }
 
 TEST_EACH(a_candidate_that_a_majority_refuses_backs_off_except_in_4_3, RAFT_KRAFT_3_9,
@@ -279,114 +287,115 @@ TEST_EACH(a_candidate_that_a_majority_refuses_backs_off_except_in_4_3, RAFT_KRAF
 {
     enum raft_protocol protocol = (enum raft_protocol)_i;
     struct bench bench;
-    start(&bench, protocol, 3, empty);
+    start_node(&bench, protocol, 3, empty);
     step(&bench, (struct raft_input){.kind = RAFT_CAMPAIGN});
     if (protocol != RAFT_KRAFT_3_9) {
         struct sent asked = expect_sent(&bench, RAFT_MSG_PREVOTE, 2);
-        vote_on(&bench, &asked, false);
+        answer_vote_request(&bench, &asked, false);
     }
     struct sent asked[] = {expect_sent(&bench, RAFT_MSG_VOTE, 2),
                            expect_sent(&bench, RAFT_MSG_VOTE, 3)};
-    vote_on(&bench, &asked[0], true);
-    vote_on(&bench, &asked[1], true);
+    answer_vote_request(&bench, &asked[0], true);
+    answer_vote_request(&bench, &asked[1], true);
     wait_until(&bench, KRAFT_BACKOFF_STEP_NS);
     bool waits = bench.view->role == RAFT_CANDIDATE && bench.view->term == 1;
     ck_assert(waits == (protocol == RAFT_KRAFT_4_3));
-    finish(&bench);
+    close_bench(&bench);
 }
 
 /* ---- leaders ---- */
 
-TEST(a_parked_fetch_is_answered_by_the_idle_record)
+TEST(a_waiting_fetch_is_answered_when_the_leader_appends_its_idle_record)
 {
     struct bench bench;
-    lead(&bench, RAFT_KRAFT_3_9, empty);
+    start_as_leader(&bench, RAFT_KRAFT_3_9, empty);
     wait_until(&bench, MS(100));
-    fetch_from(&bench, 2, 1);
+    receive_fetch_from(&bench, 2, 1);
     ck_assert_uint_eq(bench.view->commit, 1);
     wait_until(&bench, MS(500) + KRAFT_LINGER_NS - 1);
     ck_assert(!sent_to(&bench, RAFT_MSG_METADATA_FETCH_REPLY, 2));
     wait_until(&bench, MS(500) + KRAFT_LINGER_NS);
     ck_assert_uint_eq(expect_sent(&bench, RAFT_MSG_METADATA_FETCH_REPLY, 2).label.entry_count, 1);
-    finish(&bench);
+    close_bench(&bench);
 }
 
 TEST_EACH(a_new_high_watermark_answers_the_fetch_of_an_observer_only_in_4_3, RAFT_KRAFT_3_9,
           RAFT_KRAFT_4_3 + 1)
 {
     struct bench bench;
-    lead(&bench, (enum raft_protocol)_i, empty);
-    fetch_from(&bench, 4, 1);
+    start_as_leader(&bench, (enum raft_protocol)_i, empty);
+    receive_fetch_from(&bench, 4, 1);
     ck_assert_uint_eq(bench.view->commit, 0);
-    fetch_from(&bench, 2, 1);
+    receive_fetch_from(&bench, 2, 1);
     const struct sent *reply = sent_to(&bench, RAFT_MSG_METADATA_FETCH_REPLY, 4);
     ck_assert((reply && reply->label.commit == 1) == (_i == RAFT_KRAFT_4_3));
-    finish(&bench);
+    close_bench(&bench);
 }
 
 TEST(the_high_watermark_waits_for_the_first_record_of_the_epoch)
 {
     static const struct raft_entry log[] = {{1, 0}, {1, 0}};
     struct bench bench;
-    lead(&bench, RAFT_KRAFT_4_0, (struct raft_durable){.term = 1, .count = 2, .entries = log});
-    fetch_from(&bench, 2, 2);
+    start_as_leader(&bench, RAFT_KRAFT_4_0,
+                    (struct raft_durable){.term = 1, .count = 2, .entries = log});
+    receive_fetch_from(&bench, 2, 2);
     ck_assert_uint_eq(bench.view->commit, 0);
-    fetch_from(&bench, 2, 3);
+    receive_fetch_from(&bench, 2, 3);
     ck_assert_uint_eq(bench.view->commit, 3);
-    finish(&bench);
+    close_bench(&bench);
 }
 
 TEST(a_leader_resigns_when_no_majority_has_fetched_for_the_quorum_timeout)
 {
     struct bench bench;
-    lead(&bench, RAFT_KRAFT_4_0, empty);
+    start_as_leader(&bench, RAFT_KRAFT_4_0, empty);
     wait_until(&bench, MS(1000));
-    fetch_from(&bench, 3, 1);
+    receive_fetch_from(&bench, 3, 1);
     wait_until(&bench, MS(4000) - 1);
-    fetch_from(&bench, 4, 1);
+    receive_fetch_from(&bench, 4, 1);
     ck_assert_int_eq(bench.view->role, RAFT_LEADER);
     wait_until(&bench, MS(4000));
     ck_assert_int_eq(bench.view->role, RAFT_FOLLOWER);
     ck_assert_uint_eq(expect_sent(&bench, RAFT_MSG_END_EPOCH, 3).payload.body.place, 0);
     ck_assert_uint_eq(expect_sent(&bench, RAFT_MSG_END_EPOCH, 2).payload.body.place, 1);
-    finish(&bench);
+    close_bench(&bench);
 }
 
-TEST(a_transfer_is_a_resignation_with_that_successor_first)
+TEST(a_transfer_makes_the_leader_resign_with_the_target_as_first_successor)
 {
     struct bench bench;
-    lead(&bench, RAFT_KRAFT_4_3, empty);
-    fetch_from(&bench, 2, 1);
+    start_as_leader(&bench, RAFT_KRAFT_4_3, empty);
+    receive_fetch_from(&bench, 2, 1);
     step(&bench, (struct raft_input){.kind = RAFT_TRANSFER, .node = 3});
     ck_assert_uint_eq(expect_sent(&bench, RAFT_MSG_END_EPOCH, 3).payload.body.place, 0);
     ck_assert_uint_eq(expect_sent(&bench, RAFT_MSG_END_EPOCH, 2).payload.body.place, 1);
-    finish(&bench);
+    close_bench(&bench);
 }
 
 TEST(the_second_of_two_successors_waits_half_a_second)
 {
     struct bench bench;
-    follow(&bench, RAFT_KRAFT_3_9, empty);
+    start_as_follower(&bench, RAFT_KRAFT_3_9, empty);
     receive(&bench, (struct raft_message){.kind = RAFT_MSG_END_EPOCH, .from = 2, .term = 5},
             (struct payload){.body = {.place = 1, .successors = 2}});
     ck_assert_uint_eq(bench.deadline_ns, MS(500));
-    finish(&bench);
+    close_bench(&bench);
 }
 
 TEST(a_leader_that_restarts_has_resigned)
 {
     const struct raft_entry log[] = {{4, kraft_leader_change(1)}};
     struct bench bench;
-    start(&bench, RAFT_KRAFT_3_9, 3,
-          (struct raft_durable){.term = 4, .vote = 1, .count = 1, .entries = log});
+    start_node(&bench, RAFT_KRAFT_3_9, 3,
+               (struct raft_durable){.term = 4, .vote = 1, .count = 1, .entries = log});
     ck_assert_int_eq(bench.view->role, RAFT_FOLLOWER);
     ck_assert_uint_eq(expect_sent(&bench, RAFT_MSG_END_EPOCH, 2).label.term, 4);
-    finish(&bench);
+    close_bench(&bench);
 }
 
 /* ---- voters ---- */
 
-static uint32_t change(struct bench *bench, enum raft_change_kind kind, uint32_t node)
+static uint32_t propose_voter_change(struct bench *bench, enum raft_change_kind kind, uint32_t node)
 {
     struct raft_change one = {.count = 1, .steps = {{(uint8_t)kind, node}}};
     step(bench, (struct raft_input){.kind = RAFT_PROPOSE, .value = raft_change_id(&one)});
@@ -396,29 +405,29 @@ static uint32_t change(struct bench *bench, enum raft_change_kind kind, uint32_t
 TEST(a_voter_is_added_once_it_has_caught_up_and_one_change_waits_for_the_other)
 {
     struct bench bench;
-    lead(&bench, RAFT_KRAFT_4_3, empty);
-    ck_assert_uint_eq(change(&bench, RAFT_REMOVE, 3), 3);
-    fetch_from(&bench, 2, 1);
-    ck_assert_uint_eq(change(&bench, RAFT_ADD_VOTER, 4), 3);
-    fetch_from(&bench, 4, 1);
-    ck_assert_uint_eq(change(&bench, RAFT_ADD_VOTER, 4), 4);
-    fetch_from(&bench, 2, 2);
-    ck_assert_uint_eq(change(&bench, RAFT_REMOVE, 3), 4);
-    fetch_from(&bench, 4, 2);
-    ck_assert_uint_eq(change(&bench, RAFT_REMOVE, 3), 3);
-    finish(&bench);
+    start_as_leader(&bench, RAFT_KRAFT_4_3, empty);
+    ck_assert_uint_eq(propose_voter_change(&bench, RAFT_REMOVE, 3), 3);
+    receive_fetch_from(&bench, 2, 1);
+    ck_assert_uint_eq(propose_voter_change(&bench, RAFT_ADD_VOTER, 4), 3);
+    receive_fetch_from(&bench, 4, 1);
+    ck_assert_uint_eq(propose_voter_change(&bench, RAFT_ADD_VOTER, 4), 4);
+    receive_fetch_from(&bench, 2, 2);
+    ck_assert_uint_eq(propose_voter_change(&bench, RAFT_REMOVE, 3), 4);
+    receive_fetch_from(&bench, 4, 2);
+    ck_assert_uint_eq(propose_voter_change(&bench, RAFT_REMOVE, 3), 3);
+    close_bench(&bench);
 }
 
-TEST(a_leader_that_removes_itself_resigns_when_the_others_have_committed_that)
+TEST(a_leader_that_removes_itself_resigns_when_the_removal_is_committed)
 {
     struct bench bench;
-    lead(&bench, RAFT_KRAFT_4_3, empty);
-    fetch_from(&bench, 2, 1);
-    ck_assert_uint_eq(change(&bench, RAFT_REMOVE, 1), 2);
-    fetch_from(&bench, 2, 2);
+    start_as_leader(&bench, RAFT_KRAFT_4_3, empty);
+    receive_fetch_from(&bench, 2, 1);
+    ck_assert_uint_eq(propose_voter_change(&bench, RAFT_REMOVE, 1), 2);
+    receive_fetch_from(&bench, 2, 2);
     ck_assert_int_eq(bench.view->role, RAFT_LEADER);
-    fetch_from(&bench, 3, 2);
+    receive_fetch_from(&bench, 3, 2);
     ck_assert_uint_eq(bench.view->commit, 2);
     ck_assert_int_eq(bench.view->role, RAFT_FOLLOWER);
-    finish(&bench);
+    close_bench(&bench);
 }

@@ -1,12 +1,14 @@
-/* Snapshots of KRaft in whole runs: n3 is down while the others compact their logs. */
+/* Tests KRaft snapshots in complete runs: n3 is down while the other nodes compact their logs. */
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/calls.h"
 #include "tests/unit/quoted.h"
 #include "tests/unit/stage.h"
 #include "tests/unit/unit.h"
 
-/* `more` is further keys, each after a comma. */
-static void run_with(struct stage *stage, const char *preset, const char *size, const char *more)
+/* Runs the scenario with snapshots of the given size, and checks that it is safe. `more` holds
+ * extra top-level keys, each preceded by a comma. */
+static void run_snapshot_scenario(struct stage *stage, const char *preset, const char *size,
+                                  const char *more)
 {
     struct text plan = {0};
     struct error error;
@@ -22,36 +24,37 @@ static void run_with(struct stage *stage, const char *preset, const char *size, 
     text_close(&plan);
 }
 
-static bool caught_up(const struct stage *stage)
+static bool n3_has_caught_up(const struct stage *stage)
 {
     const struct cluster_state *cluster = stage->run->cluster;
     return cluster->nodes[3]->applied + 2 >= cluster->nodes[1]->applied;
 }
 
-TEST_EACH(a_snapshot_comes_whole_before_4_3_and_in_chunks_of_a_mebibyte_since, 0, 2)
+TEST_EACH(kafka_4_0_sends_a_snapshot_whole_and_4_3_in_chunks_of_a_mebibyte, 0, 2)
 {
     struct stage stage;
-    run_with(&stage, _i ? "kraft-4.3" : "kraft-4.0", "2.5MiB", "");
-    ck_assert(caught_up(&stage) && stage.run->cluster->nodes[3]->view->first > 60);
+    run_snapshot_scenario(&stage, _i ? "kraft-4.3" : "kraft-4.0", "2.5MiB", "");
+    ck_assert(n3_has_caught_up(&stage) && stage.run->cluster->nodes[3]->view->first > 60);
     ck_assert(run_metric(stage.run, "messages.snapshot.sent") == (_i ? 3 : 1));
     stage_close(&stage);
 }
 
-/* 20 MB take 4 s, twice the request timeout. */
-TEST_EACH(only_chunks_get_a_snapshot_over_a_slow_link, 0, 2)
+/* Sending 20 MB takes 4 s on this link, which is twice the request timeout. */
+TEST_EACH(a_snapshot_crosses_a_slow_link_only_if_it_is_sent_in_chunks, 0, 2)
 {
     struct stage stage;
-    run_with(&stage, _i ? "kraft-4.3" : "kraft-4.0", "20MB",
-             ", 'network': {'bandwidth': '40Mbit/s'}");
-    ck_assert(caught_up(&stage) == (_i == 1));
+    run_snapshot_scenario(&stage, _i ? "kraft-4.3" : "kraft-4.0", "20MB",
+                          ", 'network': {'bandwidth': '40Mbit/s'}");
+    ck_assert(n3_has_caught_up(&stage) == (_i == 1));
     stage_close(&stage);
 }
 
 TEST(a_snapshot_restores_the_metadata_of_a_broker)
 {
     struct stage stage;
-    run_with(&stage, "kraft-4.0", "1MB",
-             ", 'elector': {'rules': 'kraft'}, 'topics': [{'name': 'a', 'partitions': 6}]");
+    run_snapshot_scenario(
+        &stage, "kraft-4.0", "1MB",
+        ", 'elector': {'rules': 'kraft'}, 'topics': [{'name': 'a', 'partitions': 6}]");
     const struct broker *brokers = stage.run->cluster->brokers->items;
     ck_assert(run_metric(stage.run, "messages.snapshot.sent") >= 1);
     ck_assert_uint_eq(brokers[3].metadata.digest, brokers[1].metadata.digest);
@@ -63,8 +66,9 @@ TEST(a_snapshot_restores_the_metadata_of_a_broker)
 TEST_EACH(a_snapshot_restores_the_commands_that_a_node_has_applied, 0, 2)
 {
     struct stage stage;
-    run_with(&stage, _i ? "kraft-4.3" : "etcd-3.5", "1MB",
-             ", 'clients': [{'propose': {'every': '100ms', 'until': '50s'}, 'timeout': '2s'}]");
+    run_snapshot_scenario(
+        &stage, _i ? "kraft-4.3" : "etcd-3.5", "1MB",
+        ", 'clients': [{'propose': {'every': '100ms', 'until': '50s'}, 'timeout': '2s'}]");
     const struct calls *calls = stage.run->cluster->calls;
     ck_assert(run_metric(stage.run, "messages.snapshot.sent") >= 1);
     ck_assert_uint_gt(prefix_length(&calls->prefixes, calls->machines[3].prefix), 300);

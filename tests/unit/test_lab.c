@@ -1,3 +1,5 @@
+/* Tests the lab, the private network in which `raftsim live` runs real processes: link faults,
+ * process control and cleanup. */
 #include "tests/unit/unit.h"
 
 #include <arpa/inet.h>
@@ -25,7 +27,8 @@ static const struct distribution millisecond = {.a = NS_PER_MS};
 static const struct distribution jitter = {.kind = DISTRIBUTION_UNIFORM, .b = 5 * NS_PER_MS};
 static const struct distribution long_way = {.a = 20 * NS_PER_MS};
 
-/* The agent: the process of a host, which obeys the commands on its standard input. */
+/* The agent is the test process on each host. It executes commands from its standard input. This
+ * enum indexes its sockets. */
 
 enum { COMMANDS, DATAGRAMS, LISTENER, ACCEPTED, DIALLED, SOCKETS };
 
@@ -51,7 +54,8 @@ static int bound_socket(uint32_t host, int type)
     return bound;
 }
 
-/* `kind`: 'm' is printed, 'h' is printed and passed on, 'c' is counted. */
+/* Sends a datagram to host `to`. `kind` selects what the receiver does with it: 'm' prints it, 'h'
+ * prints it and forwards it to the next host, and 'c' counts it. */
 static void send_datagram(const struct agent *agent, uint32_t to, char kind, long number)
 {
     struct sockaddr_in address = address_of(to);
@@ -100,7 +104,7 @@ struct command {
     long number;
 };
 
-static void obey(struct agent *agent)
+static void execute_command(struct agent *agent)
 {
     struct command command;
     must(read(0, &command, sizeof command) == sizeof command);
@@ -148,12 +152,13 @@ static int run_agent(void *context, uint32_t host)
         else if (sockets[DIALLED].revents)
             report_connection(&sockets[DIALLED]);
         else if (sockets[COMMANDS].revents)
-            obey(&agent);
+            execute_command(&agent);
     }
     return 1;
 }
 
-/* A story runs in a child, since a process can open only one lab, and writes a transcript. */
+/* The state of one test script. The script runs in a child process, because a process can open only
+ * one lab, and writes a transcript that the parent checks. */
 
 struct story {
     struct lab *lab;
@@ -161,12 +166,12 @@ struct story {
     int transcript;
 };
 
-static struct lab_event next(struct story *story)
+static struct lab_event next_event(struct story *story)
 {
     return lab_wait(story->lab, wall_ns() + PATIENCE_NS);
 }
 
-static struct short_text text_in(struct lab_event event)
+static struct short_text output_of(struct lab_event event)
 {
     struct short_text text = {""};
     if (event.kind == LAB_OUTPUT)
@@ -174,10 +179,10 @@ static struct short_text text_in(struct lab_event event)
     return text;
 }
 
-static void note(struct story *story, struct lab_event event)
+static void log_event(struct story *story, struct lab_event event)
 {
     if (event.kind == LAB_OUTPUT)
-        dprintf(story->transcript, "n%u %s; ", event.host, text_in(event).text);
+        dprintf(story->transcript, "n%u %s; ", event.host, output_of(event).text);
     else if (event.kind != LAB_EXIT)
         dprintf(story->transcript, "%s; ", event.kind == LAB_TIME ? "time" : "interrupt");
     else if (WIFEXITED(event.status))
@@ -186,29 +191,30 @@ static void note(struct story *story, struct lab_event event)
         dprintf(story->transcript, "n%u signal %d; ", event.host, WTERMSIG(event.status));
 }
 
-static void claim(struct story *story, bool holds, const char *what)
+static void log_check(struct story *story, bool holds, const char *what)
 {
     dprintf(story->transcript, "%s%s; ", holds ? "" : "NOT ", what);
 }
 
-static void order(struct story *story, uint32_t host, struct command command)
+static void send_command(struct story *story, uint32_t host, struct command command)
 {
     must(lab_send(story->lab, host, &command, sizeof command));
 }
 
-/* Gives the order, and notes the next event. */
-static void try(struct story *story, uint32_t host, struct command command)
+/* Sends a command to a host's agent, and writes the next event to the transcript. */
+static void send_and_log(struct story *story, uint32_t host, struct command command)
 {
-    order(story, host, command);
-    note(story, next(story));
+    send_command(story, host, command);
+    log_event(story, next_event(story));
 }
 
-/* Returns when all that the host has sent has arrived or is lost: n3 is never cut off. */
-static void settle(struct story *story, uint32_t host)
+/* Waits until every packet that `host` has sent has arrived or is lost. It does so by sending one
+ * more packet to n3, which no test cuts off. */
+static void wait_for_delivery(struct story *story, uint32_t host)
 {
-    order(story, host, (struct command){SEND, 3, 0});
-    for (struct lab_event event; (event = next(story)).host != 3 && event.kind != LAB_TIME;)
-        note(story, event);
+    send_command(story, host, (struct command){SEND, 3, 0});
+    for (struct lab_event event; (event = next_event(story)).host != 3 && event.kind != LAB_TIME;)
+        log_event(story, event);
 }
 
 static void set_links(struct story *story)
@@ -219,7 +225,7 @@ static void set_links(struct story *story)
     must(since_ns >= before_ns && since_ns <= wall_ns());
 }
 
-static void start(struct story *story, uint32_t host, struct lab_process process)
+static void start_process(struct story *story, uint32_t host, struct lab_process process)
 {
     struct error error;
     if (!lab_start(story->lab, host, &process, &error))
@@ -229,25 +235,26 @@ static void start(struct story *story, uint32_t host, struct lab_process process
 static void start_agents(struct story *story)
 {
     for (uint32_t host = 1; host <= HOSTS; host++) {
-        start(story, host, (struct lab_process){.function = run_agent});
-        must(!strcmp(text_in(next(story)).text, "ready"));
+        start_process(story, host, (struct lab_process){.function = run_agent});
+        must(!strcmp(output_of(next_event(story)).text, "ready"));
     }
 }
 
-/* Notes all events of a shell command on n1. */
+/* Runs a shell command on n1, and writes its output and exit status to the transcript. */
 static void run_shell(struct story *story, const char *command)
 {
     char *argv[] = {(char[]){"sh"}, (char[]){"-c"}, copy_text(command), NULL};
     char *environment[] = {(char[]){"GIVEN=yes"}, NULL};
-    start(story, 1, (struct lab_process){.argv = argv, .environment = environment});
+    start_process(story, 1, (struct lab_process){.argv = argv, .environment = environment});
     free(argv[2]);
     struct lab_event event;
     do
-        note(story, event = next(story));
+        log_event(story, event = next_event(story));
     while (event.kind == LAB_OUTPUT);
 }
 
-static _Noreturn void play(void (*tell)(struct story *), struct lab_plan plan, int transcript)
+static _Noreturn void run_script(void (*script)(struct story *), struct lab_plan plan,
+                                 int transcript)
 {
     struct error error;
     plan.host_count = HOSTS;
@@ -261,20 +268,21 @@ static _Noreturn void play(void (*tell)(struct story *), struct lab_plan plan, i
         for (uint32_t to = 1; to <= HOSTS; to++)
             story.links[from][to].delays[0] = plan.delays ? &millisecond : NULL;
     set_links(&story);
-    tell(&story);
+    script(&story);
     lab_close(story.lab);
     _exit(0);
 }
 
-/* Returns the child's transcript as it is written; NULL: this machine allows no lab. */
-static FILE *begin(void (*tell)(struct story *), struct lab_plan plan, pid_t *child)
+/* Starts `script` in a child process, and returns a stream of its transcript. Returns NULL if this
+ * machine does not allow a lab. */
+static FILE *start_script(void (*script)(struct story *), struct lab_plan plan, pid_t *child)
 {
     int ends[2];
     ck_assert(!pipe(ends));
     *child = fork();
     ck_assert_int_ge(*child, 0);
     if (!*child)
-        play(tell, plan, ends[1]);
+        run_script(script, plan, ends[1]);
     close(ends[1]);
     FILE *transcript = fdopen(ends[0], "r");
     if (fgetc(transcript) == '>')
@@ -286,85 +294,88 @@ static FILE *begin(void (*tell)(struct story *), struct lab_plan plan, pid_t *ch
     return NULL;
 }
 
-static void expect(void (*tell)(struct story *), struct lab_plan plan, const char *expected)
+static void expect_transcript(void (*script)(struct story *), struct lab_plan plan,
+                              const char *expected)
 {
     pid_t child;
-    FILE *transcript = begin(tell, plan, &child);
+    FILE *transcript = start_script(script, plan, &child);
     if (!transcript)
         return;
-    char told[1000] = "";
+    char actual[1000] = "";
     int status = -1;
-    told[fread(told, 1, sizeof told - 1, transcript)] = '\0';
+    actual[fread(actual, 1, sizeof actual - 1, transcript)] = '\0';
     fclose(transcript);
     waitpid(child, &status, 0);
-    ck_assert_str_eq(told, expected);
+    ck_assert_str_eq(actual, expected);
     ck_assert_int_eq(status, 0);
 }
 
-/* The tests of links run twice: without the relay and with it. */
+/* The link tests below run twice: without and with the relay process, which delays packets. */
 
 static void cut_and_heal(struct story *story)
 {
     start_agents(story);
     story->links[1][2].packets = LINK_DROPS;
     set_links(story);
-    order(story, 1, (struct command){SEND, 2, 1});
-    settle(story, 1);
-    try(story, 2, (struct command){SEND, 1, 2});
+    send_command(story, 1, (struct command){SEND, 2, 1});
+    wait_for_delivery(story, 1);
+    send_and_log(story, 2, (struct command){SEND, 1, 2});
     story->links[2][1].packets = LINK_DROPS;
     set_links(story);
-    order(story, 2, (struct command){SEND, 1, 3});
-    settle(story, 2);
+    send_command(story, 2, (struct command){SEND, 1, 3});
+    wait_for_delivery(story, 2);
     story->links[1][2].packets = story->links[2][1].packets = LINK_PASSES;
     set_links(story);
-    try(story, 1, (struct command){SEND, 2, 4});
-    try(story, 2, (struct command){SEND, 1, 5});
+    send_and_log(story, 1, (struct command){SEND, 2, 4});
+    send_and_log(story, 2, (struct command){SEND, 1, 5});
 }
 
 TEST_EACH(a_cut_drops_the_packets_of_its_direction_until_it_heals, 0, 2)
 {
-    expect(cut_and_heal, (struct lab_plan){.delays = _i}, "n1 got 2; n2 got 4; n1 got 5; ");
+    expect_transcript(cut_and_heal, (struct lab_plan){.delays = _i},
+                      "n1 got 2; n2 got 4; n1 got 5; ");
 }
 
 static void reset_connection(struct story *story)
 {
     start_agents(story);
-    try(story, 1, (struct command){DIAL, 2, 0});
-    try(story, 1, (struct command){WRITE, 0, 0});
+    send_and_log(story, 1, (struct command){DIAL, 2, 0});
+    send_and_log(story, 1, (struct command){WRITE, 0, 0});
     story->links[1][2].packets = LINK_RESETS;
     story->links[2][1].packets = LINK_DROPS;
     set_links(story);
-    try(story, 1, (struct command){WRITE, 0, 0});
-    try(story, 1, (struct command){DIAL, 2, 0});
+    send_and_log(story, 1, (struct command){WRITE, 0, 0});
+    send_and_log(story, 1, (struct command){DIAL, 2, 0});
 }
 
 TEST_EACH(a_reset_reaches_the_sender_although_the_way_back_is_cut, 0, 2)
 {
-    expect(reset_connection, (struct lab_plan){.delays = _i},
-           "n1 connected; n2 read odd; n1 reset; n1 refused; ");
+    expect_transcript(reset_connection, (struct lab_plan){.delays = _i},
+                      "n1 connected; n2 read odd; n1 reset; n1 refused; ");
 }
 
 static void block_dials(struct story *story)
 {
     start_agents(story);
-    try(story, 1, (struct command){DIAL, 2, 0});
+    send_and_log(story, 1, (struct command){DIAL, 2, 0});
     story->links[1][2].dials = LINK_RESETS;
     set_links(story);
-    try(story, 1, (struct command){WRITE, 0, 0});
-    try(story, 1, (struct command){DIAL, 2, 0});
-    try(story, 2, (struct command){DIAL, 1, 0});
+    send_and_log(story, 1, (struct command){WRITE, 0, 0});
+    send_and_log(story, 1, (struct command){DIAL, 2, 0});
+    send_and_log(story, 2, (struct command){DIAL, 1, 0});
     story->links[1][2].dials = LINK_DROPS;
     set_links(story);
-    order(story, 1, (struct command){DIAL, 2, 0});
-    settle(story, 1);
-    try(story, 2, (struct command){WRITE, 0, 0}); /* would follow an answer to the dial */
-    settle(story, 1);
+    send_command(story, 1, (struct command){DIAL, 2, 0});
+    wait_for_delivery(story, 1);
+    send_and_log(story, 2,
+                 (struct command){WRITE, 0, 0}); /* any reply to the dial would come first */
+    wait_for_delivery(story, 1);
 }
 
-TEST_EACH(blocked_dials_spare_open_connections_and_the_other_direction, 0, 2)
+TEST_EACH(blocking_dials_affects_neither_open_connections_nor_the_other_direction, 0, 2)
 {
-    expect(block_dials, (struct lab_plan){.delays = _i},
-           "n1 connected; n2 read odd; n1 refused; n2 connected; n1 read odd; ");
+    expect_transcript(block_dials, (struct lab_plan){.delays = _i},
+                      "n1 connected; n2 read odd; n1 refused; n2 connected; n1 read odd; ");
 }
 
 static void lose_a_quarter(struct story *story)
@@ -374,17 +385,18 @@ static void lose_a_quarter(struct story *story)
     set_links(story);
     long received = 0;
     for (int burst = 0; burst < 10; burst++) {
-        order(story, 1, (struct command){BURST, 2, 100});
-        settle(story, 1);
-        order(story, 2, (struct command){COUNT, 0, 0});
-        received = strtol(text_in(next(story)).text, NULL, 10);
+        send_command(story, 1, (struct command){BURST, 2, 100});
+        wait_for_delivery(story, 1);
+        send_command(story, 2, (struct command){COUNT, 0, 0});
+        received = strtol(output_of(next_event(story)).text, NULL, 10);
     }
-    claim(story, received > 650 && received < 850, "about 750 of 1000"); /* 7 standard deviations */
+    log_check(story, received > 650 && received < 850,
+              "about 750 of 1000"); /* 7 standard deviations */
 }
 
-TEST_EACH(a_lossy_link_loses_its_share, 0, 2)
+TEST_EACH(a_lossy_link_drops_the_configured_share_of_packets, 0, 2)
 {
-    expect(lose_a_quarter, (struct lab_plan){.delays = _i}, "about 750 of 1000; ");
+    expect_transcript(lose_a_quarter, (struct lab_plan){.delays = _i}, "about 750 of 1000; ");
 }
 
 static void delay_packets(struct story *story)
@@ -393,11 +405,11 @@ static void delay_packets(struct story *story)
     story->links[1][2] = (struct lab_link){.delays = {&long_way, &jitter, &long_way}};
     set_links(story);
     uint64_t sent_ns = wall_ns();
-    order(story, 1, (struct command){SEND, 2, 1});
-    claim(story, next(story).at_ns >= sent_ns + 2 * long_way.a, "delayed");
-    order(story, 1, (struct command){BURST, 2, 100});
-    try(story, 1, (struct command){SEND, 2, 2});
-    try(story, 2, (struct command){COUNT, 0, 0});
+    send_command(story, 1, (struct command){SEND, 2, 1});
+    log_check(story, next_event(story).at_ns >= sent_ns + 2 * long_way.a, "delayed");
+    send_command(story, 1, (struct command){BURST, 2, 100});
+    send_and_log(story, 1, (struct command){SEND, 2, 2});
+    send_and_log(story, 2, (struct command){COUNT, 0, 0});
 }
 
 /* At 8,000 bits a second, a packet of 28 bytes or more takes at least 28 ms. */
@@ -407,19 +419,21 @@ static void limit_bandwidth(struct story *story)
     story->links[1][2] = (struct lab_link){.bandwidth = 8000};
     set_links(story);
     uint64_t sent_ns = wall_ns();
-    order(story, 1, (struct command){BURST, 2, 3});
-    order(story, 1, (struct command){SEND, 2, 1});
-    claim(story, next(story).at_ns >= sent_ns + NS_PER_MS * 4 * 28, "queued");
+    send_command(story, 1, (struct command){BURST, 2, 3});
+    send_command(story, 1, (struct command){SEND, 2, 1});
+    log_check(story, next_event(story).at_ns >= sent_ns + NS_PER_MS * 4 * 28, "queued");
 }
 
 TEST(packets_queue_for_the_bandwidth_of_a_link)
 {
-    expect(limit_bandwidth, (struct lab_plan){.delays = true, .buffer_bytes = 10000}, "queued; ");
+    expect_transcript(limit_bandwidth, (struct lab_plan){.delays = true, .buffer_bytes = 10000},
+                      "queued; ");
 }
 
 TEST(delays_add_up_and_keep_the_order_of_a_link)
 {
-    expect(delay_packets, (struct lab_plan){.delays = true}, "delayed; n2 got 2; n2 100; ");
+    expect_transcript(delay_packets, (struct lab_plan){.delays = true},
+                      "delayed; n2 got 2; n2 100; ");
 }
 
 static void list_routes(struct story *story)
@@ -433,51 +447,53 @@ static void list_routes(struct story *story)
     while (fgets(line, sizeof line, routes))
         count++;
     fclose(routes);
-    claim(story, count == HOSTS, "a route to each host");
+    log_check(story, count == HOSTS, "a route to each host");
 }
 
-TEST_EACH(no_route_leads_out, 0, 2)
+TEST_EACH(no_route_leads_out_of_the_lab, 0, 2)
 {
     char expected[100];
     snprintf(expected, sizeof expected, "n1 eth0 %08X/%08X; n1 exit 0; a route to each host; ",
              address_of(0).sin_addr.s_addr, htonl(0xffffff00));
-    expect(list_routes, (struct lab_plan){.delays = _i}, expected);
+    expect_transcript(list_routes, (struct lab_plan){.delays = _i}, expected);
 }
 
 static void pass_a_token(struct story *story)
 {
     start_agents(story);
-    order(story, 1, (struct command){HOP, 2, 1});
+    send_command(story, 1, (struct command){HOP, 2, 1});
     poll(NULL, 0, 5); /* output piles up in all sockets */
     long hops = 0;
-    while (hops < HOPS && strtol(text_in(next(story)).text + strlen("got "), NULL, 10) == hops + 1)
+    while (hops < HOPS &&
+           strtol(output_of(next_event(story)).text + strlen("got "), NULL, 10) == hops + 1)
         hops++;
-    claim(story, hops == HOPS, "in order");
+    log_check(story, hops == HOPS, "in order");
 }
 
 TEST(output_of_all_hosts_comes_in_the_order_of_cause_and_effect)
 {
-    expect(pass_a_token, (struct lab_plan){0}, "in order; ");
+    expect_transcript(pass_a_token, (struct lab_plan){0}, "in order; ");
 }
 
 static void send_signals(struct story *story)
 {
     start_agents(story);
     lab_signal(story->lab, 1, SIGSTOP);
-    order(story, 1, (struct command){COUNT, 0, 0});
-    note(story, lab_wait(story->lab, wall_ns() + 20 * NS_PER_MS));
+    send_command(story, 1, (struct command){COUNT, 0, 0});
+    log_event(story, lab_wait(story->lab, wall_ns() + 20 * NS_PER_MS));
     lab_signal(story->lab, 1, SIGCONT);
-    note(story, next(story));
+    log_event(story, next_event(story));
     lab_signal(story->lab, 1, SIGTERM);
-    note(story, next(story));
-    claim(story, !lab_send(story->lab, 1, "x", 1), "gone");
-    start(story, 1, (struct lab_process){.function = run_agent});
-    note(story, next(story));
+    log_event(story, next_event(story));
+    log_check(story, !lab_send(story->lab, 1, "x", 1), "gone");
+    start_process(story, 1, (struct lab_process){.function = run_agent});
+    log_event(story, next_event(story));
 }
 
 TEST(a_process_stops_continues_ends_and_starts_again)
 {
-    expect(send_signals, (struct lab_plan){0}, "time; n1 0; n1 signal 15; gone; n1 ready; ");
+    expect_transcript(send_signals, (struct lab_plan){0},
+                      "time; n1 0; n1 signal 15; gone; n1 ready; ");
 }
 
 static int write_then_wait(void *context, uint32_t host)
@@ -493,7 +509,7 @@ static int write_then_wait(void *context, uint32_t host)
 static void kill_a_writer(struct story *story)
 {
     char word[] = "copied", path[100];
-    start(story, 1, (struct lab_process){.function = write_then_wait, .context = word});
+    start_process(story, 1, (struct lab_process){.function = write_then_wait, .context = word});
     snprintf(path, sizeof path, "%s/written", lab_folder(story->lab, 1));
     while (access(path, F_OK))
         poll(NULL, 0, 1);
@@ -502,19 +518,19 @@ static void kill_a_writer(struct story *story)
     lab_signal(story->lab, 1, SIGKILL);
     for (int i = 0; i < 4; i++) {
         struct lab_event event = lab_wait(story->lab, killed_ns);
-        note(story, event);
+        log_event(story, event);
         if (i == 1)
-            claim(story, event.at_ns < killed_ns, "stamped when written");
+            log_check(story, event.at_ns < killed_ns, "stamped when written");
     }
 }
 
-TEST(what_a_killed_process_wrote_comes_before_its_exit_and_the_time)
+TEST(output_of_a_killed_process_is_reported_before_its_exit_and_the_timeout)
 {
-    expect(kill_a_writer, (struct lab_plan){0},
-           "n1 copied; n1 alone; stamped when written; n1 signal 9; time; ");
+    expect_transcript(kill_a_writer, (struct lab_plan){0},
+                      "n1 copied; n1 alone; stamped when written; n1 signal 9; time; ");
 }
 
-static int write_much(void *context, uint32_t host)
+static int write_large_output(void *context, uint32_t host)
 {
     (void)context, (void)host;
     char *bytes = allocate(LARGE, 1);
@@ -527,32 +543,32 @@ static int write_much(void *context, uint32_t host)
 
 static void read_slowly(struct story *story)
 {
-    start(story, 1, (struct lab_process){.function = write_much});
+    start_process(story, 1, (struct lab_process){.function = write_large_output});
     poll(NULL, 0, 20);
     size_t size = 0;
     struct lab_event event;
-    while ((event = next(story)).kind == LAB_OUTPUT && event.size <= LAB_MESSAGE_MAX)
+    while ((event = next_event(story)).kind == LAB_OUTPUT && event.size <= LAB_MESSAGE_MAX)
         size += event.size;
-    note(story, event);
-    claim(story, size == LARGE + WRITES * 1000, "whole");
+    log_event(story, event);
+    log_check(story, size == LARGE + WRITES * 1000, "whole");
 }
 
 TEST(large_writes_and_a_slow_reader_lose_no_output)
 {
-    expect(read_slowly, (struct lab_plan){0}, "n1 exit 0; whole; ");
+    expect_transcript(read_slowly, (struct lab_plan){0}, "n1 exit 0; whole; ");
 }
 
 static void run_programs(struct story *story)
 {
     setenv("INHERITED", "yes", 1);
-    start(story, 1, (struct lab_process){.argv = (char *[]){(char[]){"/no/server"}, NULL}});
+    start_process(story, 1, (struct lab_process){.argv = (char *[]){(char[]){"/no/server"}, NULL}});
     run_shell(story, "[ \"$HOME\" = \"$PWD\" ] && printf %s \"$GIVEN,$INHERITED\"; exit 3");
 }
 
 TEST(a_program_gets_only_its_own_environment_and_a_missing_one_is_refused)
 {
-    expect(run_programs, (struct lab_plan){0},
-           "cannot start /no/server: No such file or directory; n1 yes,; n1 exit 3; ");
+    expect_transcript(run_programs, (struct lab_plan){0},
+                      "cannot start /no/server: No such file or directory; n1 yes,; n1 exit 3; ");
 }
 
 static void wipe_a_folder(struct story *story)
@@ -568,8 +584,8 @@ TEST_EACH(a_folder_lasts_until_it_is_emptied_or_the_lab_closes, 0, 2)
 {
     char data[] = "/tmp/raftsim-test-XXXXXX";
     ck_assert(mkdtemp(data));
-    expect(wipe_a_folder, (struct lab_plan){.data = _i ? data : NULL},
-           "n1 exit 0; n1 log/1; n1 exit 0; n1 *; n1 exit 0; ");
+    expect_transcript(wipe_a_folder, (struct lab_plan){.data = _i ? data : NULL},
+                      "n1 exit 0; n1 log/1; n1 exit 0; n1 *; n1 exit 0; ");
     ck_assert(!rmdir(data));
 }
 
@@ -578,15 +594,16 @@ static void press_ctrl_c(struct story *story)
     must(!setpgid(0, 0));
     start_agents(story);
     kill(0, SIGINT);
-    note(story, next(story));
+    log_event(story, next_event(story));
     poll(NULL, 0, 20);
-    claim(story, lab_send(story->lab, 1, &(struct command){COUNT, 0, 0}, sizeof(struct command)),
-          "n1 runs");
+    log_check(story,
+              lab_send(story->lab, 1, &(struct command){COUNT, 0, 0}, sizeof(struct command)),
+              "n1 runs");
 }
 
-TEST(ctrl_c_is_an_event_and_spares_the_hosts)
+TEST(ctrl_c_is_reported_as_an_event_and_does_not_stop_the_hosts)
 {
-    expect(press_ctrl_c, (struct lab_plan){0}, "interrupt; n1 runs; ");
+    expect_transcript(press_ctrl_c, (struct lab_plan){0}, "interrupt; n1 runs; ");
 }
 
 static void measure_lateness(struct story *story)
@@ -597,12 +614,12 @@ static void measure_lateness(struct story *story)
         must(lab_wait(story->lab, until_ns).at_ns >= until_ns);
         lateness = lab_lateness(story->lab);
     }
-    claim(story, lateness.max_ns && lateness.p99_ns <= lateness.max_ns, "measured");
+    log_check(story, lateness.max_ns && lateness.p99_ns <= lateness.max_ns, "measured");
 }
 
-TEST(the_lateness_of_the_machine_is_measured)
+TEST(the_lab_measures_how_late_the_machine_wakes_processes)
 {
-    expect(measure_lateness, (struct lab_plan){0}, "measured; ");
+    expect_transcript(measure_lateness, (struct lab_plan){0}, "measured; ");
 }
 
 static int become_a_daemon(void *context, uint32_t host)
@@ -615,15 +632,16 @@ static int become_a_daemon(void *context, uint32_t host)
 
 static void wait_to_be_killed(struct story *story)
 {
-    start(story, 1, (struct lab_process){.function = become_a_daemon});
-    next(story);
+    start_process(story, 1, (struct lab_process){.function = become_a_daemon});
+    next_event(story);
     lab_signal(story->lab, 1, SIGSTOP);
     dprintf(story->transcript, "!");
-    next(story);
+    next_event(story);
 }
 
-/* A namespace ends with its last process, and the mounts and devices in it too. */
-static int processes_in(int namespace)
+/* Returns the number of processes in a mount namespace. When the last one exits, the namespace is
+ * destroyed with its mounts and devices. */
+static int count_processes_in(int namespace)
 {
     struct stat wanted, found;
     glob_t all;
@@ -638,7 +656,7 @@ static int processes_in(int namespace)
 TEST(no_process_outlives_a_killed_caller)
 {
     pid_t child;
-    FILE *transcript = begin(wait_to_be_killed, (struct lab_plan){.delays = true}, &child);
+    FILE *transcript = start_script(wait_to_be_killed, (struct lab_plan){.delays = true}, &child);
     if (!transcript)
         return;
     ck_assert_int_eq(fgetc(transcript), '!');
@@ -646,12 +664,14 @@ TEST(no_process_outlives_a_killed_caller)
     char path[40];
     snprintf(path, sizeof path, "/proc/%d/ns/mnt", (int)child);
     int namespace = open(path, O_RDONLY);
-    /* The caller, the relay, the sleeper, a keeper, its process and the daemon. */
-    ck_assert_int_eq(processes_in(namespace), 6);
+    /* Expect six processes: the caller, the lab's relay and sleeper, n1's keeper, n1's process and
+     * the daemon that it forked. */
+    ck_assert_int_eq(count_processes_in(namespace), 6);
     kill(child, SIGKILL);
     waitpid(child, NULL, 0);
-    for (uint64_t end_ns = wall_ns() + PATIENCE_NS; processes_in(namespace) && wall_ns() < end_ns;)
+    for (uint64_t end_ns = wall_ns() + PATIENCE_NS;
+         count_processes_in(namespace) && wall_ns() < end_ns;)
         poll(NULL, 0, 5);
-    ck_assert_int_eq(processes_in(namespace), 0);
+    ck_assert_int_eq(count_processes_in(namespace), 0);
     close(namespace);
 }

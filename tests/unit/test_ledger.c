@@ -1,9 +1,11 @@
+/* Tests the ledger, a compressed store of log entries that the logs of all nodes share. */
 #include "raft/log.h"
 #include "tests/unit/unit.h"
 
 enum { COUNT = 6 * LEDGER_BLOCK + 17 };
 
-/* Mostly consecutive commands; some are out of order, begin a term or have any id at all. */
+/* Returns a pseudo-random entry for this index. Most ids are consecutive, but some are out of order
+ * or random, and the term changes every 700 entries. */
 static struct raft_entry entry_at(uint64_t seed, uint64_t index)
 {
     uint64_t bits = chance_draw(seed, index);
@@ -11,36 +13,36 @@ static struct raft_entry entry_at(uint64_t seed, uint64_t index)
     return (struct raft_entry){.term = 1 + index / 700 * seed, .id = id};
 }
 
-static void fill(struct raft_ledger *ledger, uint64_t seed)
+static void fill_ledger(struct raft_ledger *ledger, uint64_t seed)
 {
     ledger_clear(ledger);
     for (uint64_t index = 1; index <= COUNT; index++)
         ledger_append(ledger, entry_at(seed, index));
 }
 
-static bool is_same(struct raft_entry a, struct raft_entry b)
+static bool entries_equal(struct raft_entry a, struct raft_entry b)
 {
     return a.term == b.term && a.id == b.id;
 }
 
-TEST(a_ledger_gives_back_its_entries_and_chains_in_any_order_and_when_reused)
+TEST(a_ledger_returns_its_entries_and_hashes_in_any_order_and_after_reuse)
 {
     struct raft_ledger ledger = {0};
     uint64_t chains[COUNT + 1] = {0};
     for (uint64_t seed = 1; seed <= 3; seed++) {
-        fill(&ledger, seed);
+        fill_ledger(&ledger, seed);
         for (uint64_t index = 1; index <= COUNT; index++)
             chains[index] = raft_chain(chains[index - 1], entry_at(seed, index));
         for (uint64_t n = 0; n < 500; n++) {
             uint64_t index = chance_between(chance_draw(seed + 9, n), 1, COUNT);
-            assert_quietly(is_same(ledger_entry(&ledger, index), entry_at(seed, index)));
+            assert_quietly(entries_equal(ledger_entry(&ledger, index), entry_at(seed, index)));
             assert_quietly(ledger_chain(&ledger, index) == chains[index]);
         }
     }
     ledger_close(&ledger);
 }
 
-TEST(consecutive_commands_take_a_few_bytes_a_block)
+TEST(consecutive_commands_take_only_a_few_bytes_per_block)
 {
     struct raft_ledger ledger = {0};
     for (uint64_t id = 1; id <= UINT64_C(20) * LEDGER_BLOCK; id++)
@@ -54,17 +56,17 @@ static void assert_entries(const struct raft_log *log, uint64_t odd)
     for (uint64_t index = log->first; index <= log->last; index++) {
         struct raft_entry copy;
         log_copy(log, index, 1, &copy);
-        assert_quietly(is_same(copy, log_entry(log, index)));
-        assert_quietly(is_same(copy, entry_at(index == odd ? 2 : 1, index)));
+        assert_quietly(entries_equal(copy, log_entry(log, index)));
+        assert_quietly(entries_equal(copy, entry_at(index == odd ? 2 : 1, index)));
     }
 }
 
-TEST(a_log_shares_only_what_equals_the_ledger_and_reads_the_same_afterwards)
+TEST(a_log_shares_only_the_prefix_that_matches_the_ledger_and_keeps_its_entries)
 {
     enum { ODD = 3000 };
     struct raft_ledger ledger = {0};
     struct raft_log log = {.first = 1}, loaded = {.first = 1};
-    fill(&ledger, 1);
+    fill_ledger(&ledger, 1);
     for (uint64_t index = 1; index <= COUNT; index++) {
         struct raft_entry entry = entry_at(index == ODD ? 2 : 1, index);
         log_append(&log, &entry, 1);

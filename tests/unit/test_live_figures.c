@@ -1,4 +1,5 @@
-/* Real samples against simulated ones: distances and the verdict. */
+/* Tests how `raftsim live` compares real samples with simulated ones: the distance between them,
+ * and the verdict. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -7,8 +8,8 @@
 #include "tests/unit/stage.h"
 #include "tests/unit/unit.h"
 
-/* Evenly spread over [from, from + width). */
-static struct figure_samples spread(size_t count, double from, double width)
+/* Returns `count` samples that are evenly spaced over [from, from + width). */
+static struct figure_samples even_samples(size_t count, double from, double width)
 {
     struct figure_samples samples = {0};
     for (size_t i = 0; i < count; i++)
@@ -24,64 +25,75 @@ static struct distance distance_of(struct figure_samples a, struct figure_sample
     return distance;
 }
 
-TEST(a_shift_by_a_quarter_of_the_width_has_that_distance_either_way)
+TEST(samples_shifted_by_a_quarter_of_their_range_have_a_ks_distance_of_a_quarter)
 {
-    struct distance later = distance_of(spread(100, 250, 1000), spread(100, 0, 1000), 0);
+    struct distance later =
+        distance_of(even_samples(100, 250, 1000), even_samples(100, 0, 1000), 0);
     ck_assert_double_eq_tol(later.ks, 0.25, 1e-9);
     ck_assert_double_eq_tol(later.critical, 0.2302, 1e-4);
     ck_assert(later.differs);
-    ck_assert(distance_of(spread(100, 0, 1000), spread(100, 250, 1000), 0).differs);
-    ck_assert(!distance_of(spread(20, 250, 1000), spread(20, 0, 1000), 0).differs);
+    ck_assert(distance_of(even_samples(100, 0, 1000), even_samples(100, 250, 1000), 0).differs);
+    ck_assert(!distance_of(even_samples(20, 250, 1000), even_samples(20, 0, 1000), 0).differs);
 }
 
 TEST(equal_values_have_no_distance_however_often_they_repeat)
 {
-    ck_assert_double_eq(distance_of(spread(7, 3, 0), spread(1000, 3, 0), 0).ks, 0);
+    ck_assert_double_eq(distance_of(even_samples(7, 3, 0), even_samples(1000, 3, 0), 0).ks, 0);
 }
 
-TEST(a_shift_within_the_slack_does_not_differ)
+TEST(a_shift_within_the_tolerance_is_not_a_difference)
 {
-    struct distance near = distance_of(spread(300, 8, 2), spread(300, 2, 2), 20);
+    struct distance near = distance_of(even_samples(300, 8, 2), even_samples(300, 2, 2), 20);
     ck_assert_double_eq(near.ks, 1);
     ck_assert(!near.differs);
 }
 
 TEST(outages_that_never_ended_are_longer_than_any_other)
 {
-    struct figure_samples real = spread(100, 0, 1000);
+    struct figure_samples real = even_samples(100, 0, 1000);
     for (size_t i = 60; i < real.count; i++)
         real.items[i] = INFINITY;
     ck_assert(isinf(figure_quantile(&real, 90).value));
-    ck_assert(distance_of(real, spread(1000, 0, 1000), 20).differs);
+    ck_assert(distance_of(real, even_samples(1000, 0, 1000), 20).differs);
 }
 
-/* The last `count` are `value`. */
-static struct figure_samples with_last(struct figure_samples samples, size_t count, double value)
+/* Returns the samples with the last `count` of them set to `value`. */
+static struct figure_samples with_last_replaced(struct figure_samples samples, size_t count,
+                                                double value)
 {
     for (size_t i = samples.count - count; i < samples.count; i++)
         samples.items[i] = value;
     return samples;
 }
 
-TEST(a_few_samples_far_out_differ_although_ks_is_below_its_limit)
+TEST(a_few_outliers_are_a_difference_even_if_the_ks_distance_is_small)
 {
-    struct distance rare =
-        distance_of(with_last(spread(24, 4, 5), 5, 1100), spread(1000, 4, 5), 20);
+    struct distance rare = distance_of(with_last_replaced(even_samples(24, 4, 5), 5, 1100),
+                                       even_samples(1000, 4, 5), 20);
     ck_assert(rare.ks < rare.critical && rare.differs && rare.large);
     ck_assert(rare.tail.from == 1100 && rare.tail.real == 5 && rare.tail.simulated == 0);
-    ck_assert(distance_of(with_last(spread(20, 4, 5), 2, INFINITY), spread(1000, 4, 5), 20).large);
-    ck_assert(!distance_of(with_last(spread(20, 4, 5), 1, 1100), spread(1000, 4, 5), 20).differs);
-    ck_assert(!distance_of(with_last(spread(24, 4, 5), 5, 25), spread(1000, 4, 5), 20).differs);
+    ck_assert(distance_of(with_last_replaced(even_samples(20, 4, 5), 2, INFINITY),
+                          even_samples(1000, 4, 5), 20)
+                  .large);
+    ck_assert(!distance_of(with_last_replaced(even_samples(20, 4, 5), 1, 1100),
+                           even_samples(1000, 4, 5), 20)
+                   .differs);
+    ck_assert(!distance_of(with_last_replaced(even_samples(24, 4, 5), 5, 25),
+                           even_samples(1000, 4, 5), 20)
+                   .differs);
 }
 
-TEST(counts_differ_whichever_side_has_the_elections)
+TEST(extra_elections_are_a_difference_in_either_real_or_simulated_runs)
 {
-    ck_assert(distance_of(with_last(spread(20, 0, 0), 6, 1), with_last(spread(1000, 0, 0), 1, 1), 0)
+    ck_assert(distance_of(with_last_replaced(even_samples(20, 0, 0), 6, 1),
+                          with_last_replaced(even_samples(1000, 0, 0), 1, 1), 0)
                   .large);
-    ck_assert(distance_of(spread(20, 0, 0), with_last(spread(1000, 0, 0), 330, 1), 0).large);
     ck_assert(
-        !distance_of(with_last(spread(20, 0, 0), 2, 1), with_last(spread(1000, 0, 0), 50, 1), 0)
-             .differs);
+        distance_of(even_samples(20, 0, 0), with_last_replaced(even_samples(1000, 0, 0), 330, 1), 0)
+            .large);
+    ck_assert(!distance_of(with_last_replaced(even_samples(20, 0, 0), 2, 1),
+                           with_last_replaced(even_samples(1000, 0, 0), 50, 1), 0)
+                   .differs);
 }
 
 /* ---- verdicts ---- */
@@ -97,7 +109,7 @@ static const struct {
     {30, 0, 700, 100, AGREEMENT_DIFFERS, "the \"detect\" phase"},
     {30, 0, 400, 1500, AGREEMENT_DIFFERS, "the \"vote\" phase"},
     {5, 0, 0, 1500, AGREEMENT_DIFFERS, "the \"vote\" phase"},
-    {30, 0, -40, 40, AGREEMENT_AGREES, "could have detected"}, /* a phase alone does not decide */
+    {30, 0, -40, 40, AGREEMENT_AGREES, "could have detected"}, /* offsetting phases still agree */
     {30, 11, 0, 1500, AGREEMENT_DIFFERS, "the \"vote\" phase"},
     {19, 11, 0, 0, AGREEMENT_LATE, "in 11 of 30 runs"},
     {14, 16, 0, 1500, AGREEMENT_LATE, "in 16 of 30 runs"},
@@ -122,12 +134,13 @@ TEST_EACH(the_verdict_names_the_phase_that_is_farthest_off, 0, countof(verdicts)
         {"failover.outage_ms", 1002, 902, verdicts[_i].detect_later + verdicts[_i].vote_later}};
     for (size_t i = 0; i < countof(rows); i++) {
         size_t at = figure_named(rows[i].name);
-        study.real[at] = spread(verdicts[_i].runs, rows[i].from + rows[i].later, rows[i].width);
-        study.simulated[at] = spread(1000, rows[i].from, rows[i].width);
+        study.real[at] =
+            even_samples(verdicts[_i].runs, rows[i].from + rows[i].later, rows[i].width);
+        study.simulated[at] = even_samples(1000, rows[i].from, rows[i].width);
     }
-    size_t waits = figure_named("client.outage_ms"); /* many samples, but of no failover */
-    study.real[waits] = spread(100, 1000, 900);
-    study.simulated[waits] = spread(1000, 1000, 900);
+    size_t waits = figure_named("client.outage_ms"); /* many samples, but not failovers */
+    study.real[waits] = even_samples(100, 1000, 900);
+    study.simulated[waits] = even_samples(1000, 1000, 900);
     live_study_judge(&study);
     live_study_reason(&study, &reason);
     ck_assert_int_eq(study.agreement, verdicts[_i].agreement);
@@ -137,7 +150,7 @@ TEST_EACH(the_verdict_names_the_phase_that_is_farthest_off, 0, countof(verdicts)
     stage_close(&stage);
 }
 
-TEST(a_run_gives_one_sample_a_failover_and_counts_no_cold_start)
+TEST(a_run_gives_one_sample_per_failover_and_none_for_the_cold_start)
 {
     struct stage stage;
     struct bytes packed = {0};
@@ -177,8 +190,9 @@ TEST(partitions_that_lose_one_broker_give_one_sample)
     stage_close(&stage);
 }
 
-/* Real failovers of 1,000 to 1,020 ms, stretched by a factor. Returns the reason. */
-static struct text judge_stretched(size_t runs, double factor, bool slight)
+/* Compares simulated failovers of 1,000 to 1,020 ms with real ones that take `factor` times as
+ * long. Checks that they differ, and returns the verdict's explanation. */
+static struct text compare_scaled_failovers(size_t runs, double factor, bool slight)
 {
     struct stage stage;
     struct text reason = {0};
@@ -186,8 +200,8 @@ static struct text judge_stretched(size_t runs, double factor, bool slight)
     struct server server = {.system = &system_etcd};
     struct live_study study = {.plan.server = &server, .scenario = &stage.scenario, .done = runs};
     size_t at = figure_named("failover.outage_ms");
-    study.real[at] = spread(runs, 1000 * factor, 20 * factor);
-    study.simulated[at] = spread(1000, 1000, 20);
+    study.real[at] = even_samples(runs, 1000 * factor, 20 * factor);
+    study.simulated[at] = even_samples(1000, 1000, 20);
     live_study_judge(&study);
     live_study_reason(&study, &reason);
     ck_assert_int_eq(study.agreement, AGREEMENT_DIFFERS);
@@ -197,7 +211,7 @@ static struct text judge_stretched(size_t runs, double factor, bool slight)
     return reason;
 }
 
-TEST(a_difference_has_its_size_and_is_slight_only_with_enough_samples)
+TEST(a_difference_is_reported_with_its_size_and_called_slight_only_with_enough_samples)
 {
     static const struct {
         size_t runs;
@@ -213,7 +227,7 @@ TEST(a_difference_has_its_size_and_is_slight_only_with_enough_samples)
         {30, 3.2, false, "(3.2 times as much)"},
     };
     for (size_t i = 0; i < countof(rows); i++) {
-        struct text reason = judge_stretched(rows[i].runs, rows[i].factor, rows[i].slight);
+        struct text reason = compare_scaled_failovers(rows[i].runs, rows[i].factor, rows[i].slight);
         ck_assert_msg(strstr(text_of(&reason), rows[i].words), "%s", text_of(&reason));
         text_close(&reason);
     }
@@ -239,9 +253,11 @@ static void add_runs(struct stage *stage, uint64_t first_seed, uint64_t count,
     "'clients': [{'propose': {'every': '200ms', 'from': '" from "'}, 'timeout': '1s'}], "
 #define CRASH "{'at': {'uniform': ['3s', '4s']}, 'do': 'crash', 'node': 'leader'}"
 
-/* Of STUDIES studies with 20 runs of `real` each, how many differ from `simulated`. In the first
- * `rare_runs` runs of each, `rare` takes its place. */
+/* count_alarms() makes this many comparisons. */
 enum { STUDIES = 100 };
+/* Compares batches of 20 runs of the scenario `real` with the scenario `simulated`, and returns how
+ * many batches are judged to differ. The first `rare_runs` runs of each batch use the scenario
+ * `rare` instead of `real`. */
 static uint32_t count_alarms(const char *simulated, const char *real, const char *rare,
                              uint64_t rare_runs)
 {
@@ -267,7 +283,7 @@ static uint32_t count_alarms(const char *simulated, const char *real, const char
     return alarms;
 }
 
-TEST_EACH(twenty_runs_seldom_differ_by_chance_and_nearly_always_for_a_reason, 0, 4)
+TEST_EACH(twenty_runs_rarely_raise_a_false_alarm_and_nearly_always_detect_a_real_difference, 0, 4)
 {
     static const char *const crash = ETCD WRITER("2s") "'timeline': [" CRASH "]";
     static const char *const lossy =
@@ -292,7 +308,7 @@ TEST_EACH(twenty_runs_seldom_differ_by_chance_and_nearly_always_for_a_reason, 0,
     ck_assert_uint_le(alarms, rows[_i].most);
 }
 
-TEST(a_change_of_members_that_the_server_never_makes_differs)
+TEST(a_membership_change_that_the_real_server_never_makes_is_a_difference)
 {
     static const char *const made =
         ETCD "'timeline': [{'at': '3s', 'do': 'remove-node', 'node': 'follower'}]";

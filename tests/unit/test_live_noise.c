@@ -1,4 +1,5 @@
-/* `live --runs` on a busy machine: noise, verdicts on recorded samples, and runs at once. */
+/* Tests `raftsim live --runs` on a busy machine: how stalls of the machine affect the verdict, and
+ * how many runs execute in parallel. */
 #include <stdlib.h>
 
 #include "sim/analysis/live/pace.h"
@@ -19,21 +20,21 @@ TEST(a_stall_that_two_processes_saw_counts_once)
     free(stalls.items);
 }
 
-/* Twenty real waits, all alike, against simulated ones of 10 ms. */
+/* Each row compares twenty equal real waits with simulated waits of 10 ms. */
 static const struct {
     double real_ms, late_ms, calm_noise_ms;
     bool differs, noisy;
 } waits[] = {
     {60, 0, 0, false, false},   /* too small to matter */
-    {200, 0, 0, true, false},   /* nothing explains it */
-    {200, 150, 0, false, true}, /* a stall explains it */
-    {200, 0, 150, false, true}, /* so do the waits without a fault */
+    {200, 0, 0, true, false},   /* no noise explains the difference */
+    {200, 150, 0, false, true}, /* a stall explains the difference */
+    {200, 0, 150, false, true}, /* the noise in fault-free waits explains the difference */
     {10, 150, 0, false, true},  /* the noise could hide a difference */
-    {60, 90, 0, false, true},   /* so could less noise, together with a small difference */
+    {60, 90, 0, false, true},   /* less noise plus a small difference could hide one too */
     {900, 150, 150, true, false},
 };
 
-TEST_EACH(a_difference_that_noise_can_explain_neither_differs_nor_agrees, 0, countof(waits))
+TEST_EACH(a_difference_that_noise_can_explain_is_inconclusive, 0, countof(waits))
 {
     struct figure_samples real = {0}, simulated = {0};
     while (real.count < 20)
@@ -96,7 +97,8 @@ static const struct {
     {RECORDING("crash", "slower-stalls"), &system_etcd, AGREEMENT_DIFFERS},
 };
 
-TEST_EACH(stalls_are_no_difference_and_do_not_hide_a_longer_timeout, 0, countof(recordings))
+TEST_EACH(machine_stalls_neither_cause_a_false_alarm_nor_hide_a_longer_timeout, 0,
+          countof(recordings))
 {
     struct scenario scenario;
     struct error error;
@@ -113,9 +115,9 @@ TEST_EACH(stalls_are_no_difference_and_do_not_hide_a_longer_timeout, 0, countof(
     scenario_close(&scenario);
 }
 
-/* ---- runs at once ---- */
+/* ---- parallel runs ---- */
 
-TEST(runs_that_were_disturbed_together_halve_the_limit_once)
+TEST(runs_that_were_disturbed_together_halve_the_parallelism_only_once)
 {
     struct live_pace pace = live_pace_open(16, 2);
     pace.begun = pace.limit;

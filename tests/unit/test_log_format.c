@@ -1,5 +1,6 @@
-/* A diagnosis goes by the properties of a log format, so a new format inherits nothing of another
- * system. Each test reads a line of Consul and diagnoses it as that of a made-up format. */
+/* Tests that a diagnosis depends only on the declared properties of a log format, so that a new
+ * format gets no advice meant for another system. Each test reads Consul log lines and diagnoses
+ * them as if they had a made-up format. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -34,8 +35,9 @@ static void read_lines(struct logs *logs)
     ck_assert_msg(is_read, "%s", error.text);
 }
 
-/* The caller frees the page. Its lines are too long to be wrapped. */
-static char *page_as(const struct log_format *format)
+/* Returns the diagnosis of `lines` as if they had this format. The page is wide enough that no line
+ * wraps. The caller must free it. */
+static char *diagnose_as_format(const struct log_format *format)
 {
     struct logs logs = {0};
     struct incident incident;
@@ -55,19 +57,19 @@ static char *page_as(const struct log_format *format)
     return page;
 }
 
-TEST(a_new_format_with_names_as_ids_is_not_told_about_gossip_keys)
+TEST(a_new_format_with_names_as_ids_gets_no_advice_about_gossip_keys)
 {
-    char *page = page_as(&with_names);
+    char *page = diagnose_as_format(&with_names);
     ck_assert_msg(strstr(page, "because the credentials are rejected"), "%s", page);
     ck_assert_msg(!strstr(page, "gossip"), "%s", page);
     free(page);
 }
 
-TEST(a_format_says_what_a_refused_login_means)
+TEST(a_format_can_supply_its_own_explanation_of_a_refused_login)
 {
     struct log_format format = with_names;
     format.login_refused = "the tokens differ";
-    char *page = page_as(&format);
+    char *page = diagnose_as_format(&format);
     ck_assert_msg(strstr(page, "because the tokens differ"), "%s", page);
     free(page);
 }
@@ -79,11 +81,11 @@ static void blame_certificates(struct logs *logs)
             logs->facts[i].reason = REASON_CERTIFICATE;
 }
 
-TEST(the_diagnosis_rests_on_the_facts_as_the_format_refines_them)
+TEST(the_diagnosis_uses_the_facts_as_refined_by_the_format)
 {
     struct log_format format = with_names;
     format.refine = blame_certificates;
-    char *page = page_as(&format);
+    char *page = diagnose_as_format(&format);
     ck_assert_msg(strstr(page, "because a TLS certificate is rejected"), "%s", page);
     free(page);
 }

@@ -1,4 +1,4 @@
-/* Lines of real logs: when they were written, and what they say. */
+/* Tests parsing single lines of real logs: their timestamps and the election events in them. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -6,10 +6,10 @@
 #include "sim/logs/stamp.h"
 #include "tests/unit/unit.h"
 
-/* 2026-12-17 20:24:08 UTC */
+/* THEN is 2026-12-17 20:24:08 UTC. */
 #define THEN (UINT64_C(1797539048) * NS_PER_S)
 
-TEST(the_most_precise_time_of_a_line_counts)
+TEST(the_most_precise_timestamp_in_a_line_is_used)
 {
     static const struct {
         const char *line;
@@ -45,8 +45,9 @@ TEST(a_line_without_year_is_from_the_last_twelve_months)
     ck_assert(!stamp_find("no time here: 12:30", &january, &stamp));
 }
 
-/* The last fact of a line, but not a list of voters beside it. */
-static void keep(void *context, const struct log_format *format, struct match *match)
+/* Stores the last fact that a line matches in `context`. A list of voters does not replace a fact
+ * that names a node. */
+static void keep_last_fact(void *context, const struct log_format *format, struct match *match)
 {
     (void)format;
     free(match->fact.text);
@@ -86,7 +87,7 @@ TEST(the_same_fact_is_read_from_the_lines_of_every_system)
     struct matcher *matcher = matcher_new();
     for (size_t i = 0; i < countof(rows); i++) {
         struct match match = {0};
-        const struct matched matched = {NULL, keep, &match};
+        const struct matched matched = {NULL, keep_last_fact, &match};
         const char *at = rows[i].line;
         ck_assert_msg(matcher_read(matcher, rows[i].line, &at, &matched) > 0, "%s", rows[i].line);
         ck_assert_msg(match.fact.kind == rows[i].kind && match.fact.node == rows[i].node &&
@@ -96,7 +97,7 @@ TEST(the_same_fact_is_read_from_the_lines_of_every_system)
     matcher_free(matcher);
 }
 
-TEST(lines_that_are_cut_off_say_nothing)
+TEST(truncated_lines_produce_no_facts)
 {
     static const char *const lines[] = {
         "1a became candidate at term ",
@@ -108,7 +109,7 @@ TEST(lines_that_are_cut_off_say_nothing)
     struct matcher *matcher = matcher_new();
     for (size_t i = 0; i < countof(lines); i++) {
         struct match match = {0};
-        const struct matched matched = {NULL, keep, &match};
+        const struct matched matched = {NULL, keep_last_fact, &match};
         const char *at = lines[i];
         ck_assert_msg(matcher_read(matcher, lines[i], &at, &matched) == 0, "%s", lines[i]);
     }

@@ -1,4 +1,5 @@
-/* The stages of reading logs, each alone. */
+/* Tests each stage of reading logs in isolation: archives, envelopes around lines, splitting into
+ * records, timestamps, and assigning lines to members. */
 #include <stdio.h>
 #include <string.h>
 #include <zlib.h>
@@ -13,7 +14,7 @@
 #include "sim/logs/track.h"
 #include "tests/unit/unit.h"
 
-/* 2026-12-17 20:24:08 UTC */
+/* THEN is 2026-12-17 20:24:08 UTC. */
 #define THEN (UINT64_C(1797539048) * NS_PER_S)
 #define LINE "2026-12-17 20:24:08.077 I | raft: x"
 
@@ -33,7 +34,7 @@ static void add_skipped(void *context, const char *name, const char *why)
     text_add(context, "%s: %s", name, why);
 }
 
-static void pack(struct text *text)
+static void gzip_in_place(struct text *text)
 {
     char packed[1000];
     z_stream z = {.next_in = (Bytef *)text->data,
@@ -48,33 +49,34 @@ static void pack(struct text *text)
 
 static void assert_opened(const struct text *file, size_t size, const char *wanted)
 {
-    struct text said = {0};
+    struct text output = {0};
     struct error error;
     struct log_bytes rest = {file->data, size};
     struct log_stream stream = stream_of_bytes("a", &rest);
-    if (!container_open(&stream, &(struct container_visitor){add_file, add_skipped, &said}, &error))
-        text_add(&said, "%s", error.text);
-    ck_assert_str_eq(text_of(&said), wanted);
-    text_close(&said);
+    if (!container_open(&stream, &(struct container_visitor){add_file, add_skipped, &output},
+                        &error))
+        text_add(&output, "%s", error.text);
+    ck_assert_str_eq(text_of(&output), wanted);
+    text_close(&output);
 }
 
-TEST(packing_is_undone_up_to_its_limit)
+TEST(nested_archives_are_unpacked_up_to_the_depth_limit)
 {
     struct text file = {0};
     text_add(&file, "line");
     for (int depth = 0; depth <= CONTAINER_DEPTH; depth++) {
         assert_opened(&file, file.count, "line");
-        pack(&file);
+        gzip_in_place(&file);
     }
     assert_opened(&file, file.count, "a has archives nested more than 6 deep: unpack it first");
     text_close(&file);
 }
 
-TEST(gzip_files_may_be_joined_but_not_cut_off)
+TEST(gzip_files_may_be_concatenated_but_not_truncated)
 {
     struct text file = {0}, twice = {0};
     text_add(&file, "ab");
-    pack(&file);
+    gzip_in_place(&file);
     text_bytes(&twice, file.data, file.count);
     text_bytes(&twice, file.data, file.count);
     assert_opened(&twice, twice.count, "abab");
@@ -86,7 +88,7 @@ TEST(gzip_files_may_be_joined_but_not_cut_off)
 
 /* ---- envelopes ---- */
 
-TEST(an_envelope_gives_its_origin_and_time_and_leaves_the_line)
+TEST(stripping_an_envelope_yields_its_origin_its_time_and_the_inner_line)
 {
     static const struct {
         const char *wrapped, *label, *unit;
@@ -133,7 +135,7 @@ TEST(an_envelope_gives_its_origin_and_time_and_leaves_the_line)
     }
 }
 
-TEST(a_programs_own_words_are_no_envelope)
+TEST(a_programs_own_line_prefix_is_not_stripped_as_an_envelope)
 {
     static const char *const lines[] = {
         "2026-12-17T20:24:08.077Z [INFO]  raft: x",
@@ -162,16 +164,16 @@ static bool add_entry(void *context, struct log_entry *entry)
 
 static void assert_split(const char *file, const char *wanted)
 {
-    struct text said = {0};
+    struct text output = {0};
     struct sieve *sieve = sieve_new();
     struct log_bytes rest = {file, strlen(file)};
     struct log_stream stream = stream_of_bytes("a", &rest);
     uint64_t fates[FATE_COUNT] = {0};
-    const struct splitting splitting = {sieve, today, add_entry, &said, unread_new(), fates};
+    const struct splitting splitting = {sieve, today, add_entry, &output, unread_new(), fates};
     ck_assert(split_stream(&stream, &splitting, &(struct error){""}));
     unread_end(splitting.unread, &(size_t){0});
-    ck_assert_str_eq(text_of(&said), wanted);
-    text_close(&said);
+    ck_assert_str_eq(text_of(&output), wanted);
+    text_close(&output);
     sieve_free(sieve);
 }
 
@@ -210,7 +212,7 @@ TEST(a_large_file_yields_known_lines_and_the_last_of_each_origin)
     text_close(&file);
 }
 
-TEST(every_known_text_passes_the_sieve_at_every_place)
+TEST(every_known_log_message_passes_the_filter_at_any_offset)
 {
     struct sieve *sieve = sieve_new();
     struct text line = {0};
@@ -230,7 +232,7 @@ TEST(every_known_text_passes_the_sieve_at_every_place)
 
 /* ---- the program's line ---- */
 
-TEST(the_json_of_hclog_becomes_its_text)
+TEST(an_hclog_json_line_is_converted_to_hclogs_text_format)
 {
     char line[LINE_SIZE] =
         "{\"@level\":\"error\",\"@message\":\"failed\",\"@module\":\"raft\",\"@timestamp\":\"T\","
@@ -251,7 +253,7 @@ static const struct track *add_line(struct tracks *tracks, const char *line)
     return tracks_add(tracks, &entry);
 }
 
-TEST(the_lines_of_an_origin_are_in_one_zone)
+TEST(lines_from_one_origin_are_read_in_the_same_time_zone)
 {
     static const struct {
         const char *line;
@@ -271,7 +273,7 @@ TEST(the_lines_of_an_origin_are_in_one_zone)
     tracks_close(&tracks);
 }
 
-TEST(a_jump_against_the_order_of_a_file_begins_a_stretch)
+TEST(a_time_jump_against_the_order_of_a_file_begins_a_new_section)
 {
     static const char *const times[] = {"08.1", "08.3", "08.2", "20.0", "08.4", "09.0", "09.5"};
     for (size_t newest_first = 0; newest_first < 2; newest_first++) {
@@ -290,8 +292,9 @@ TEST(a_jump_against_the_order_of_a_file_begins_a_stretch)
 
 /* ---- members ---- */
 
-/* A letter for each fact of one file: the digit of its node, ? if it names none, N for the name of
- * a process that starts. `wanted` has the nodes of the facts that are kept, in the same order. */
+/* Checks which node each fact of one file is assigned to. `facts` has one character per fact: the
+ * digit of the node that it names, '?' if it names none, or 'N' if a starting process logs its
+ * name. `wanted` has the resulting node of each fact, or '-' if the fact is dropped. */
 static void assert_owners(const char *facts, const char *wanted)
 {
     char path[] = "a.log", none[] = "", got[20] = "";
@@ -311,7 +314,7 @@ static void assert_owners(const char *facts, const char *wanted)
     logs_close(&logs);
 }
 
-TEST(a_line_whose_member_is_unknown_is_given_to_nobody)
+TEST(a_line_whose_member_is_ambiguous_is_dropped)
 {
     assert_owners("?1?1?", "11111");
     assert_owners("?1?1?2?", "1111-22");
@@ -319,7 +322,7 @@ TEST(a_line_whose_member_is_unknown_is_given_to_nobody)
     assert_owners("?1?1?2?1?", "-1-1-2-1-");
 }
 
-TEST(rotated_files_have_one_stem)
+TEST(rotated_log_files_share_a_base_name)
 {
     ck_assert_uint_eq(log_stem_size("a.b/m1.previous.log.2.gz"), strlen("a.b/m1"));
     ck_assert_uint_eq(log_stem_size("10.0.0.1.log-20261217"), strlen("10.0.0.1"));

@@ -1,5 +1,5 @@
-/* Long runs: what is packed reads as it was written, memory stays level, and only a run that makes
- * no progress is stopped. */
+/* Tests what long runs depend on: packed data reads back unchanged, memory use stays flat, and a
+ * run is stopped only if it makes no progress. */
 #include <stdlib.h>
 #ifdef __GLIBC__
 #include <malloc.h>
@@ -19,8 +19,8 @@ struct row {
 
 static const struct row_type row_type = {.size = sizeof(struct row)};
 
-/* Mostly appends; now and then an old row is changed, or the array is cut. */
-TEST_EACH(a_packed_array_holds_what_a_plain_one_does, 0, 4)
+/* Most steps append a row. About 1 % overwrite an old row, and one step truncates the array. */
+TEST_EACH(a_packed_array_holds_the_same_rows_as_a_plain_array, 0, 4)
 {
     enum { STEPS = 30000 };
     struct arena arena = {0};
@@ -47,8 +47,9 @@ TEST_EACH(a_packed_array_holds_what_a_plain_one_does, 0, 4)
     free(plain);
 }
 
-/* From nothing to more than a huge page. Each thing is filled with its own number. */
-TEST(an_arena_gives_zeroed_memory_that_nothing_else_gets)
+/* The allocations range from 0 bytes to more than a huge page. Each is filled with its own index,
+ * so that an overlap is detected. */
+TEST(arena_allocations_are_zeroed_and_do_not_overlap)
 {
     enum { THINGS = 46 };
     struct arena arena = {0};
@@ -129,10 +130,11 @@ static size_t bytes_in_use(void)
     return heap.uordblks + heap.hblkhd;
 }
 
-/* The second half of each run has 30,000 commands, calls or records; unpacked, one takes 100 to
- * 360 bytes. Calls of two kinds pack to 4, and the latencies of records take up to 16 until there
- * are a million. */
-TEST_EACH(memory_stays_level_under_load, 0, 3)
+/* The second half of each run has 30,000 commands, calls or records, which would take 100 to 360
+ * bytes each if they were not packed. The limits allow 4 bytes per call if reads and writes are
+ * mixed, and up to 16 bytes per record for latencies, which are kept exactly until there are a
+ * million. */
+TEST_EACH(memory_use_stays_flat_under_load, 0, 3)
 {
     static const struct {
         const char *plan;
@@ -164,7 +166,7 @@ TEST_EACH(memory_stays_level_under_load, 0, 3)
 
 #define HOUR_NS (3600 * NS_PER_S)
 
-TEST(a_run_is_stopped_by_its_pace_and_not_by_its_length)
+TEST(a_run_is_stopped_for_lack_of_progress_and_not_for_its_length)
 {
     struct pace pace = {0};
     for (uint64_t i = 1; i <= 100; i++)

@@ -1,5 +1,5 @@
-/* Live nodes as processes on loopback. Most have timeouts of an hour and campaign when they are
- * told to, so a busy machine changes no outcome. */
+/* Tests live nodes, which run as processes on loopback. Most have election timeouts of an hour and
+ * campaign only on command, so a busy machine cannot change the outcome. */
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
@@ -22,7 +22,7 @@ enum { NODES = 3, LOG_MAX = 2 * MEMBER_ENTRIES_MAX, TICKETS_MAX = 4096 };
 #define PATIENT "'election_timeout': ['1h', '1h'], 'heartbeat': '10ms'"
 #define HASTY "'tick': '1ms', 'election_ticks': 2, 'heartbeat_ticks': 1"
 
-/* What the reports of one start add up to. */
+/* The state of a node, built from the reports that it has sent since it last started. */
 struct seen {
     bool opened, panicked, exited;
     int status;
@@ -100,8 +100,9 @@ static void tear_down(void)
     scenario_close(&scenario);
 }
 
-/* A granted vote and an acknowledgement must follow the report that makes them durable. */
-static void take_record(struct seen *seen, const struct record *record)
+/* Stores a reported record. Checks that a node grants a vote or acknowledges an append only after
+ * it has reported the matching write as durable. */
+static void on_record(struct seen *seen, const struct record *record)
 {
     bool promises = record->kind == RECORD_SENT && !record->reject;
     seen->counts[record->kind]++;
@@ -118,7 +119,7 @@ static void take_record(struct seen *seen, const struct record *record)
     }
 }
 
-static void take_step(struct seen *seen, const struct member_step *step)
+static void on_step(struct seen *seen, const struct member_step *step)
 {
     assert_quietly(step->view.last == seen->last && step->view.applied == seen->applied);
     seen->view = step->view;
@@ -133,7 +134,7 @@ static void take_step(struct seen *seen, const struct member_step *step)
     seen->opened = true;
 }
 
-static void take_report(struct process *node)
+static void read_report(struct process *node)
 {
     struct member_report report;
     struct seen *seen = &node->seen;
@@ -144,7 +145,7 @@ static void take_report(struct process *node)
     } else if (report.zero != 0) {
         snprintf(seen->complaint, sizeof seen->complaint, "%.*s", (int)size, (char *)&report);
     } else if (report.kind == MEMBER_RECORD) {
-        take_record(seen, &report.record);
+        on_record(seen, &report.record);
     } else if (report.kind == MEMBER_ENTRIES) {
         assert_quietly(entries->from <= seen->last + 1);
         seen->last = entries->from - 1 + entries->count;
@@ -152,11 +153,11 @@ static void take_report(struct process *node)
         memcpy(seen->log + entries->from, entries->items, entries->count * sizeof *seen->log);
     } else {
         assert_quietly(seen->opened == (report.kind == MEMBER_STEPPED));
-        take_step(seen, &report.step);
+        on_step(seen, &report.step);
     }
 }
 
-static void turn(void)
+static void poll_nodes(void)
 {
     struct pollfd sockets[NODES];
     assert_quietly(wall_ns() < give_up_ns);
@@ -166,12 +167,12 @@ static void turn(void)
     poll(sockets, NODES, 100);
     for (uint32_t id = 1; id <= NODES; id++)
         if (sockets[id - 1].revents)
-            take_report(&nodes[id]);
+            read_report(&nodes[id]);
 }
 
 #define RUN_UNTIL(condition)                                                                       \
     while (!(condition))                                                                           \
-    turn()
+    poll_nodes()
 
 static void start(uint32_t id)
 {
@@ -204,7 +205,7 @@ static void start(uint32_t id)
     RUN_UNTIL(node->seen.opened || node->seen.exited);
 }
 
-static void read_plan(uint32_t count, const char *raft, const char *more)
+static void read_scenario(uint32_t count, const char *raft, const char *more)
 {
     struct text plan = {0};
     struct error error;
@@ -214,9 +215,9 @@ static void read_plan(uint32_t count, const char *raft, const char *more)
     text_close(&plan);
 }
 
-static void start_all(uint32_t count, const char *raft, const char *more)
+static void start_cluster(uint32_t count, const char *raft, const char *more)
 {
-    read_plan(count, raft, more);
+    read_scenario(count, raft, more);
     for (uint32_t id = 1; id <= count; id++)
         start(id);
 }
@@ -254,7 +255,7 @@ static const char *const hosts[] = {
 
 TEST_EACH(a_command_outlives_the_leader_that_committed_it, 0, countof(hosts))
 {
-    start_all(3, hosts[_i], "");
+    start_cluster(3, hosts[_i], "");
     elect(1);
     commit(2, 42);
     const struct record *proposed = &seen(2)->latest[RECORD_PROPOSED];
@@ -267,9 +268,10 @@ TEST_EACH(a_command_outlives_the_leader_that_committed_it, 0, countof(hosts))
     ck_assert(seen(1)->log[2].id == 42 && seen(1)->log[4].id == 43 && seen(1)->view.lead == 2);
 }
 
-TEST(sender_and_receiver_report_a_message_alike)
+TEST(sender_and_receiver_report_the_same_fields_of_a_message)
 {
-    start_all(2, "'election_timeout': ['1h', '1h'], 'heartbeat': '30min', 'flavor': 'etcd'", "");
+    start_cluster(2, "'election_timeout': ['1h', '1h'], 'heartbeat': '30min', 'flavor': 'etcd'",
+                  "");
     elect(1);
     RUN_UNTIL(seen(2)->counts[RECORD_DELIVERED] == seen(1)->counts[RECORD_SENT]);
     const struct record *sent = &seen(1)->latest[RECORD_SENT];
@@ -281,7 +283,7 @@ TEST(sender_and_receiver_report_a_message_alike)
 
 TEST(a_restart_reports_term_vote_and_a_long_log)
 {
-    start_all(1, PATIENT, "");
+    start_cluster(1, PATIENT, "");
     elect(1);
     for (uint64_t command = 1; command <= MEMBER_ENTRIES_MAX; command++) {
         order(1, (struct member_order){.input = RAFT_PROPOSE, .value = command});
@@ -295,9 +297,9 @@ TEST(a_restart_reports_term_vote_and_a_long_log)
     ck_assert_uint_eq(seen(1)->log[seen(1)->last].id, 5000);
 }
 
-TEST(the_planned_log_is_there_at_first_and_gone_after_a_wipe)
+TEST(the_scenarios_initial_log_survives_a_restart_but_not_a_wipe)
 {
-    start_all(1, PATIENT, ", 'overrides': {'n1': {'start': {'term': 5, 'log': [1, 4]}}}");
+    start_cluster(1, PATIENT, ", 'overrides': {'n1': {'start': {'term': 5, 'log': [1, 4]}}}");
     for (int again = 0; again <= 1; again++) {
         ck_assert(seen(1)->view.term == 5 && seen(1)->last == 2 && seen(1)->log[2].term == 4);
         crash(1);
@@ -308,9 +310,9 @@ TEST(the_planned_log_is_there_at_first_and_gone_after_a_wipe)
     ck_assert(seen(1)->opened && seen(1)->view.term == 0 && seen(1)->last == 0);
 }
 
-TEST(a_torn_tail_is_cut_so_that_later_records_can_be_read)
+TEST(a_torn_last_record_is_truncated_so_that_later_records_can_be_read)
 {
-    start_all(1, PATIENT, "");
+    start_cluster(1, PATIENT, "");
     elect(1);
     commit(1, 42);
     crash(1);
@@ -326,9 +328,9 @@ TEST(a_torn_tail_is_cut_so_that_later_records_can_be_read)
     ck_assert(seen(1)->last == 3 && seen(1)->log[3].id == 43);
 }
 
-TEST(damage_stops_the_start_with_its_offset)
+TEST(a_damaged_log_prevents_the_start_and_the_error_gives_the_offset)
 {
-    start_all(1, PATIENT, "");
+    start_cluster(1, PATIENT, "");
     elect(1);
     crash(1);
     int file = open(nodes[1].file, O_WRONLY);
@@ -341,7 +343,7 @@ TEST(damage_stops_the_start_with_its_offset)
 
 TEST(a_follower_that_lost_acknowledged_entries_panics)
 {
-    start_all(2, PATIENT ", 'flavor': 'etcd'", "");
+    start_cluster(2, PATIENT ", 'flavor': 'etcd'", "");
     elect(1);
     crash(2);
     remove(nodes[2].file);
@@ -349,10 +351,10 @@ TEST(a_follower_that_lost_acknowledged_entries_panics)
     ck_assert(has_exited_with(2, 1) && seen(2)->panicked);
 }
 
-TEST_EACH(a_spoiled_dial_is_reported_with_its_reason_until_it_is_mended, DISCONNECT_CERTIFICATE,
-          DISCONNECT_VERSION + 1)
+TEST_EACH(a_failing_dial_is_reported_once_with_its_reason_and_succeeds_after_the_fault_ends,
+          DISCONNECT_CERTIFICATE, DISCONNECT_VERSION + 1)
 {
-    start_all(3, PATIENT, "");
+    start_cluster(3, PATIENT, "");
     order(1, (struct member_order){.kind = MEMBER_SPOIL_DIALS, .node = 3, .value = (uint64_t)_i});
     order(1, (struct member_order){.input = RAFT_CAMPAIGN});
     RUN_UNTIL(seen(1)->counts[RECORD_DISCONNECTED] > 0);
@@ -364,19 +366,20 @@ TEST_EACH(a_spoiled_dial_is_reported_with_its_reason_until_it_is_mended, DISCONN
     ck_assert_uint_eq(seen(1)->counts[RECORD_DISCONNECTED], 1);
 }
 
-/* An order could arrive after the first dial, whose connection would then stay open. */
-TEST(a_node_that_starts_with_spoiled_dials_needs_no_order)
+/* A command to break the dials could arrive after the first dial, whose connection would then stay
+ * open. So the fault must be part of the node's start plan. */
+TEST(a_dial_fault_in_the_start_plan_applies_from_the_first_dial)
 {
     nodes[1].spoiled[2] = DISCONNECT_VERSION;
-    start_all(2, PATIENT, "");
+    start_cluster(2, PATIENT, "");
     order(1, (struct member_order){.input = RAFT_CAMPAIGN});
     RUN_UNTIL(seen(1)->counts[RECORD_DISCONNECTED] > 0);
     ck_assert_int_eq(seen(1)->latest[RECORD_DISCONNECTED].detail, DISCONNECT_VERSION);
 }
 
-TEST(a_follower_refuses_only_a_client_that_waits)
+TEST(a_follower_refuses_a_proposal_only_if_the_client_awaits_a_reply)
 {
-    start_all(2, PATIENT ", 'followers': 'refuse'", "");
+    start_cluster(2, PATIENT ", 'followers': 'refuse'", "");
     elect(1);
     order(2, (struct member_order){.input = RAFT_PROPOSE, .awaited = true, .value = 41});
     commit(2, 42);
@@ -384,9 +387,9 @@ TEST(a_follower_refuses_only_a_client_that_waits)
     ck_assert(dropped->value == 41 && dropped->peer == 1 && seen(2)->last == 2);
 }
 
-TEST_EACH(a_leader_that_is_stopped_hands_over_if_its_host_does, 0, 2)
+TEST_EACH(a_stopped_leader_transfers_leadership_only_if_stop_hands_over_is_set, 0, 2)
 {
-    start_all(3, _i ? PATIENT ", 'stop_hands_over': true" : PATIENT, "");
+    start_cluster(3, _i ? PATIENT ", 'stop_hands_over': true" : PATIENT, "");
     elect(1);
     commit(1, 42);
     kill(nodes[1].pid, SIGTERM);
@@ -396,36 +399,37 @@ TEST_EACH(a_leader_that_is_stopped_hands_over_if_its_host_does, 0, 2)
 
 TEST(a_node_exits_at_the_end_of_its_input)
 {
-    start_all(1, PATIENT, "");
+    start_cluster(1, PATIENT, "");
     shutdown(nodes[1].socket, SHUT_WR);
     ck_assert(has_exited_with(1, 0));
 }
 
-/* Without the skip it would take 100 s. */
+/* Without skip_first_ticks, the election would take 100 s. */
 TEST(a_single_member_skips_its_first_ticks)
 {
-    start_all(1,
-              "'tick': '10ms', 'election_ticks': 10000, 'max_election_ticks': 10001, "
-              "'heartbeat_ticks': 1, 'skip_first_ticks': true",
-              "");
+    start_cluster(1,
+                  "'tick': '10ms', 'election_ticks': 10000, 'max_election_ticks': 10001, "
+                  "'heartbeat_ticks': 1, 'skip_first_ticks': true",
+                  "");
     RUN_UNTIL(seen(1)->view.role == RAFT_LEADER);
     ck_assert_uint_eq(seen(1)->campaigns, 1);
 }
 
-TEST(one_of_three_skips_its_first_ticks_once_both_peers_are_up)
+TEST(a_node_skips_its_first_ticks_once_both_its_peers_are_up)
 {
-    start_all(3,
-              "'tick': '10ms', 'election_ticks': 10000, 'max_election_ticks': 10001, "
-              "'heartbeat_ticks': 1",
-              ", 'overrides': {'n1': {'skip_first_ticks': true}}");
+    start_cluster(3,
+                  "'tick': '10ms', 'election_ticks': 10000, 'max_election_ticks': 10001, "
+                  "'heartbeat_ticks': 1",
+                  ", 'overrides': {'n1': {'skip_first_ticks': true}}");
     RUN_UNTIL(seen(1)->view.role == RAFT_LEADER);
     ck_assert_uint_eq(seen(1)->campaigns, 1);
 }
 
-/* The pause makes a burst with more campaigns than one report holds. */
+/* After the pause, the missed ticks arrive in a burst that causes more campaigns than fit in one
+ * report. */
 TEST(without_a_transport_terms_rise_and_each_campaign_is_reported)
 {
-    read_plan(2, HASTY ", 'no_transport': true, 'missed_ticks': 'burst'", "");
+    read_scenario(2, HASTY ", 'no_transport': true, 'missed_ticks': 'burst'", "");
     start(1);
     RUN_UNTIL(seen(1)->view.term > 0);
     kill(nodes[1].pid, SIGSTOP);
@@ -439,7 +443,7 @@ TEST(without_a_transport_terms_rise_and_each_campaign_is_reported)
 
 TEST_EACH(a_node_without_loop_or_voters_neither_sends_nor_writes, 0, 2)
 {
-    read_plan(2, _i ? HASTY ", 'no_loop': true" : HASTY ", 'no_voters': true", "");
+    read_scenario(2, _i ? HASTY ", 'no_loop': true" : HASTY ", 'no_voters': true", "");
     start(1);
     order(1, (struct member_order){.input = RAFT_CAMPAIGN});
     poll(NULL, 0, 20);
@@ -449,11 +453,11 @@ TEST_EACH(a_node_without_loop_or_voters_neither_sends_nor_writes, 0, 2)
     ck_assert_int_eq(seen(1)->latest[RECORD_LOST].detail == LOSS_DISCARDED, _i);
 }
 
-TEST(host_faults_that_a_live_node_lacks_are_refused_by_their_key)
+TEST(host_faults_that_live_nodes_do_not_support_are_refused_with_their_key)
 {
     const char *key = NULL;
     struct error error;
-    read_plan(1, PATIENT, "");
+    read_scenario(1, PATIENT, "");
     for (enum host_fault fault = 0; fault < HOST_FAULT_COUNT; fault++) {
         struct node_options options = options_of(1);
         bool has = fault == HOST_NO_TRANSPORT || fault == HOST_NO_LOOP || fault == HOST_NO_VOTERS;

@@ -1,4 +1,5 @@
-/* Node 1 sends to node 2 over loopback. Each has its own loop, so that a test can stall one. */
+/* Tests the TLS connections between live nodes. Node 1 sends to node 2 over loopback. Each node has
+ * its own event loop, so that a test can stall one of them. */
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,7 +16,7 @@ enum { NODES = 3, QUEUE = 8 };
 struct end {
     uv_loop_t loop;
     struct mesh *mesh;
-    int socket; /* the mesh listens on a copy */
+    int socket; /* the mesh listens on a dup() of this socket */
     bool stalled, rejects;
     struct bytes received;
     uint32_t sender, changes, lost_in_queue, lost_with_connection;
@@ -84,7 +85,7 @@ static void tear_down(void)
     signal(SIGPIPE, sigpipe_before);
 }
 
-static void open_as(struct end *end, uint32_t id)
+static void open_mesh_as(struct end *end, uint32_t id)
 {
     const struct mesh_plan plan = {.self = keys_identity(keys, id, DISCONNECT_NONE),
                                    .limits = limits,
@@ -101,11 +102,11 @@ static void open_as(struct end *end, uint32_t id)
 
 static void open_both(void)
 {
-    open_as(sender, 1);
-    open_as(receiver, 2);
+    open_mesh_as(sender, 1);
+    open_mesh_as(receiver, 2);
 }
 
-static void turn(void)
+static void poll_loops(void)
 {
     struct pollfd loops[2];
     nfds_t count = 0;
@@ -120,7 +121,7 @@ static void turn(void)
 
 #define RUN_UNTIL(condition)                                                                       \
     while (!(condition))                                                                           \
-    turn()
+    poll_loops()
 
 static void send_text(const char *text)
 {
@@ -179,13 +180,14 @@ TEST(a_node_cannot_send_with_the_certificate_of_another)
     expect_refusal(&shown, DISCONNECT_CERTIFICATE);
 }
 
-/* The second time it is the right node, of another cluster's authority. */
+/* In the first iteration, node 3 listens at the address of node 2. In the second, node 2 does, but
+ * its certificate is from another cluster's authority. */
 TEST_EACH(nothing_is_sent_to_another_node_at_the_address, 0, 2)
 {
     struct member_keys *own = keys, *other = member_keys_new(NODES);
-    open_as(sender, 1);
+    open_mesh_as(sender, 1);
     keys = _i ? other : own;
-    open_as(receiver, _i ? 2 : 3);
+    open_mesh_as(receiver, _i ? 2 : 3);
     keys = own;
     send_text("secret");
     RUN_UNTIL(sender->changes > 0);
@@ -198,13 +200,13 @@ TEST_EACH(nothing_is_sent_to_another_node_at_the_address, 0, 2)
 
 TEST(a_peer_that_is_down_is_reported_once_and_reached_when_it_is_up)
 {
-    open_as(sender, 1);
+    open_mesh_as(sender, 1);
     for (uint32_t tries = 1; tries <= 3; tries++) {
         send_text("lost");
         RUN_UNTIL(sender->lost_with_connection == tries);
     }
     ck_assert(sender->changes == 1 && sender->failure == DISCONNECT_REFUSED);
-    open_as(receiver, 2);
+    open_mesh_as(receiver, 2);
     expect_delivery();
     ck_assert_uint_eq(sender->changes, 2);
 }
@@ -212,12 +214,12 @@ TEST(a_peer_that_is_down_is_reported_once_and_reached_when_it_is_up)
 TEST(no_dial_is_made_during_the_back_off)
 {
     limits.retry_min_ns = 3600 * NS_PER_S;
-    open_as(sender, 1);
+    open_mesh_as(sender, 1);
     send_text("lost");
     RUN_UNTIL(sender->changes > 0);
     ck_assert_int_eq(listen(receiver->socket, 1), 0);
     send_text("waits");
-    turn();
+    poll_loops();
     ck_assert_int_eq(poll(&(struct pollfd){.fd = receiver->socket, .events = POLLIN}, 1, 10), 0);
     ck_assert_uint_eq(sender->lost_with_connection, 1);
 }
@@ -229,7 +231,7 @@ TEST(a_peer_that_restarts_is_dialed_again)
     mesh_close(receiver->mesh);
     RUN_UNTIL(sender->changes > 0);
     ck_assert_int_eq(sender->failure, DISCONNECT_RESET);
-    open_as(receiver, 2);
+    open_mesh_as(receiver, 2);
     expect_delivery();
 }
 
@@ -246,7 +248,8 @@ TEST(a_silent_peer_fills_the_queue_and_the_dial_times_out)
     ck_assert_uint_eq(sender->lost_with_connection, QUEUE);
 }
 
-/* Left alone, the kernel grows a socket's buffers until they may hold a whole message. */
+/* Limits a socket's buffers to 64 KiB. Otherwise the kernel may grow them until a whole message
+ * fits. */
 static void shrink_buffers(uv_handle_t *handle, void *unused)
 {
     (void)unused;
@@ -273,7 +276,7 @@ TEST(a_peer_that_stops_reading_fills_the_queue_and_times_out)
     free(large);
 }
 
-TEST(a_message_that_makes_no_sense_ends_its_connection)
+TEST(a_message_that_the_receiver_rejects_closes_the_connection)
 {
     open_both();
     receiver->rejects = true;
@@ -283,7 +286,7 @@ TEST(a_message_that_makes_no_sense_ends_its_connection)
     ck_assert_uint_eq(receiver->received.size, 1);
 }
 
-static int connect_plainly(void)
+static int connect_without_tls(void)
 {
     int client = socket(AF_INET, SOCK_STREAM, 0);
     assert_quietly(connect(client, (struct sockaddr *)&addresses[2], sizeof *addresses) == 0);
@@ -300,19 +303,19 @@ static bool is_closed(int client)
 TEST(a_client_without_tls_is_closed)
 {
     open_both();
-    int client = connect_plainly();
+    int client = connect_without_tls();
     ck_assert_int_eq(write(client, "GET / HTTP/1.0\r\n\r\n", 18), 18);
     RUN_UNTIL(is_closed(client));
     ck_assert_uint_eq(receiver->received.size, 0);
     close(client);
 }
 
-TEST(silent_clients_do_not_keep_a_peer_out)
+TEST(idle_connections_do_not_prevent_a_peer_from_connecting)
 {
     int clients[70];
     open_both();
     for (size_t i = 0; i < countof(clients); i++)
-        clients[i] = connect_plainly();
+        clients[i] = connect_without_tls();
     expect_delivery();
     RUN_UNTIL(is_closed(clients[0]));
     ck_assert(!is_closed(clients[countof(clients) - 1]));

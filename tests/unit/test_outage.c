@@ -1,5 +1,6 @@
-/* An outage is what clients feel: single stalls with known lengths, and two properties of random
- * runs over all actions. OUTAGE_SEEDS=N checks the properties on more seeds. */
+/* Tests that measured outages match what clients experience. The first part uses single stalls of
+ * known length, and the second checks two properties of random runs with all actions. Set
+ * OUTAGE_SEEDS=N to check these on more seeds. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,7 +13,8 @@
 
 /* ---- single stalls ---- */
 
-/* n1 leads three nodes with election timeouts of 6 to 11 s. Returns how many outages there were. */
+/* Runs the faults on three nodes that n1 leads, with election timeouts of 6 to 11 s. Points
+ * `outages` to the outages after startup, and returns their number. */
 static uint32_t run_faults(struct stage *stage, bool clients, const char *faults,
                            const struct episode **outages)
 {
@@ -30,7 +32,7 @@ static uint32_t run_faults(struct stage *stage, bool clients, const char *faults
     return count - 1;
 }
 
-/* The first fault of each begins the stall, at 20 s. */
+/* In each row, the first fault starts the stall at 20 s. */
 static const struct {
     const char *faults;
     enum cause cause;
@@ -59,11 +61,11 @@ static const struct {
     {"{'at': '20s', 'do': 'hold', 'to': 'n1', 'for': '4s'}, "
      "{'at': '23s', 'do': 'crash', 'node': 'n1'}",
      CAUSE_LINK, 8800, 14100},
-    /* The stall goes on when the links are up again. */
+    /* The stall continues after the links are restored. */
     {"{'at': '20s', 'do': 'isolate', 'node': 'n1', 'for': '2s'}, "
      "{'at': '21s', 'do': 'hold', 'for': '3s'}",
      CAUSE_ISOLATE, 4000, 4100},
-    /* Faults beside it are not blamed. */
+    /* Unrelated faults at the same time are not blamed for the outage. */
     {"{'at': '20s', 'do': 'hold', 'from': 'n2', 'for': '8s'}, "
      "{'at': '10s', 'do': 'crash', 'node': 'n3'}, "
      "{'at': '22s', 'do': 'disk-slow', 'node': 'n1', 'fsync': '5ms'}",
@@ -90,7 +92,8 @@ static const char *const harmless[] = {
     "{'at': '20s', 'do': 'delay', 'add': '500ms', 'for': '30s'}",
 };
 
-TEST_EACH(a_stall_that_is_short_or_spares_a_quorum_is_no_outage, 0, 2 * countof(harmless))
+TEST_EACH(a_stall_that_is_short_or_leaves_a_quorum_working_is_not_an_outage, 0,
+          2 * countof(harmless))
 {
     struct stage stage;
     const struct episode *outage;
@@ -98,7 +101,7 @@ TEST_EACH(a_stall_that_is_short_or_spares_a_quorum_is_no_outage, 0, 2 * countof(
     stage_close(&stage);
 }
 
-/* TiKV: election timeouts of 10 to 20 s, and a heartbeat every 2 s. */
+/* These scenarios use TiKV's election timeouts of 10 to 20 s, and a heartbeat every 2 s. */
 static const struct {
     const char *plan;
     uint32_t least_ms, most_ms;
@@ -107,7 +110,7 @@ static const struct {
      "'clients': [{'propose': {'every': '100ms'}}]",
      7900, 8100},
     {"'timeline': [{'at': '40s', 'do': 'hold', 'for': '9s'}]", 7000, 9100},
-    /* Slow, but healthy. */
+    /* These clusters are slow but healthy, so they have no outage. */
     {"'disk': {'fsync': {'mixture': [[0.9, '5ms'], [0.1, '2s']]}}, "
      "'clients': [{'propose': {'every': '3s'}}]",
      0, 0},
@@ -116,7 +119,8 @@ static const struct {
     {"'timeline': [{'at': '40s', 'do': 'loss', 'probability': 0.9999, 'for': '2s'}]", 0, 0},
 };
 
-TEST_EACH(a_long_election_timeout_hides_no_stall_and_a_slow_cluster_has_none, 0, countof(patient))
+TEST_EACH(with_long_election_timeouts_a_stall_is_an_outage_but_a_slow_disk_is_not, 0,
+          countof(patient))
 {
     struct stage stage;
     struct text text = {0};
@@ -146,7 +150,7 @@ TEST(each_congested_leader_that_is_deposed_costs_an_election_timeout)
     stage_close(&stage);
 }
 
-TEST(a_leader_deposed_early_in_a_stall_is_lost_from_its_beginning)
+TEST(an_outage_begins_with_the_stall_even_if_the_leader_is_deposed_early)
 {
     struct stage stage;
     const struct episode *episodes;
@@ -160,7 +164,7 @@ TEST(a_leader_deposed_early_in_a_stall_is_lost_from_its_beginning)
     stage_close(&stage);
 }
 
-TEST_EACH(a_leader_works_beside_a_voter_whose_higher_term_nobody_takes, 0, 2)
+TEST_EACH(a_cut_off_voter_with_a_higher_term_causes_no_outage, 0, 2)
 {
     struct stage stage;
     stage_open_led(&stage, _i ? "'clients': [{'propose': {'every': '2s'}}]," : "",
@@ -174,7 +178,7 @@ TEST_EACH(a_leader_works_beside_a_voter_whose_higher_term_nobody_takes, 0, 2)
     stage_close(&stage);
 }
 
-TEST(a_stall_by_the_networks_own_loss_is_an_outage_but_no_election)
+TEST(a_stall_from_background_packet_loss_counts_as_an_outage_but_not_as_an_election)
 {
     struct stage stage = {.run = run_new()};
     struct error error;
@@ -195,7 +199,7 @@ TEST(a_stall_by_the_networks_own_loss_is_an_outage_but_no_election)
 
 #define AWHILE "'for': {'uniform': ['100ms', '4s']}"
 
-/* Every action of the table needs a row. */
+/* The faults of the random runs. An action that is not listed here is added by rig_add_action(). */
 static const char *const faults[] = {
     "'crash', 'node': 'random', " AWHILE,
     "'stop', 'node': 'leader', " AWHILE,
@@ -240,11 +244,11 @@ static const char *const faults[] = {
     "'reassign', 'topic': 't', 'to': ['n1', 'n2', 'n3']",
 };
 
-/* Each pass has a heartbeat of 100 ms, and election timeouts of 1 to 2 s or, the last, 5 to 10 s.
- */
+/* The cluster configurations of the random runs. All have a heartbeat of 100 ms. Election timeouts
+ * are 1 to 2 s, except in the last row, where they are 5 to 10 s. */
 static const struct pass {
     const char *raft;
-    const char *network; /* further keys, each after a comma */
+    const char *network; /* extra keys of "network", each preceded by a comma */
 } passes[] = {
     {"'preset': 'etcd-3.5'", ""},
     {"'flavor': 'paper', 'election_timeout': ['1s', '2s'], 'heartbeat': '100ms'", ""},
@@ -257,11 +261,11 @@ static const struct pass {
 enum {
     SEEDS = 40,
     LONG_WAIT_MS = 1200, /* a second and two heartbeats */
-    SLACK_MS = 700,      /* so much of a long wait may pass before its outage begins */
+    SLACK_MS = 700,      /* the longest time from the start of a wait to its outage */
     COMMANDS_MAX = 4096
 };
 
-static bool allows(const struct pass *pass, const struct action *action)
+static bool pass_supports_action(const struct pass *pass, const struct action *action)
 {
     return !(action->traits & ACTION_NEEDS_TCP) || strstr(pass->network, "'tcp'");
 }
@@ -281,8 +285,9 @@ static bool is_listed(const struct action *action)
     return false;
 }
 
-/* The client sends to all nodes in turn, and no fault hits its messages. */
-static void read_pass(struct scenario *scenario, const struct pass *pass)
+/* Builds the random scenario for one configuration. Its client sends to all nodes in turn, and no
+ * fault affects the client's messages. */
+static void build_random_scenario(struct scenario *scenario, const struct pass *pass)
 {
     struct text text = {0};
     struct error error;
@@ -294,11 +299,11 @@ static void read_pass(struct scenario *scenario, const struct pass *pass)
         "'clients': [{'propose': {'every': '20ms', 'ask': 'any'}}], 'chaos': [",
         pass->raft, pass->network);
     for (size_t i = 0; i < countof(faults); i++)
-        if (allows(pass, action_of(faults[i])))
+        if (pass_supports_action(pass, action_of(faults[i])))
             text_add(&text, "%s{'every': {'exponential': '70s'}, 'do': %s}", i ? ", " : "",
                      faults[i]);
     for (size_t i = 0; i < action_count(); i++) {
-        if (is_listed(action_at(i)) || !allows(pass, action_at(i)))
+        if (is_listed(action_at(i)) || !pass_supports_action(pass, action_at(i)))
             continue;
         text_add(&text, ", {'every': {'exponential': '70s'}, 'do': ");
         rig_add_action(&text, action_at(i), "random");
@@ -309,16 +314,18 @@ static void read_pass(struct scenario *scenario, const struct pass *pass)
     text_close(&text);
 }
 
-/* What became of the commands, read from the logs alone. */
+/* When each command was proposed and committed, taken from the Raft logs and not from the outage
+ * metrics. */
 struct commands {
-    uint64_t proposed_ns[COMMANDS_MAX]; /* by command */
+    uint64_t proposed_ns[COMMANDS_MAX]; /* indexed by command */
     struct commit {
-        uint64_t proposed_ns, at_ns; /* proposed_ns: 0 if the entry is no client's */
-    } commits[COMMANDS_MAX];         /* by index - 1 */
+        uint64_t proposed_ns, at_ns; /* proposed_ns is 0 if no client proposed the entry */
+    } commits[COMMANDS_MAX];         /* indexed by log index - 1 */
     uint64_t count;
 };
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void record_command_times(void *state, const struct cluster_state *cluster,
+                                 const struct record *record)
 {
     struct commands *commands = state;
     if (record->kind == RECORD_PROPOSED) {
@@ -338,10 +345,11 @@ static void subscribe(void *context, const struct cluster_state *cluster)
 {
     memset(context, 0, sizeof(struct commands));
     cluster_subscribe(cluster, KINDS(RECORD_PROPOSED, RECORD_COMMITTED),
-                      (struct subscription){.observe = observe, .state = context});
+                      (struct subscription){.observe = record_command_times, .state = context});
 }
 
-static void check_outside(const struct run *run, uint64_t from_ns, uint64_t to_ns, uint64_t most_ms)
+static void assert_gap_is_short(const struct run *run, uint64_t from_ns, uint64_t to_ns,
+                                uint64_t most_ms)
 {
     if (to_ns > from_ns && to_ns - from_ns > most_ms * NS_PER_MS)
         ck_abort_msg("seed %" PRIu64 ": no commit from %" PRIu64 " to %" PRIu64
@@ -349,20 +357,20 @@ static void check_outside(const struct run *run, uint64_t from_ns, uint64_t to_n
                      run->seed, from_ns, to_ns);
 }
 
-static void check_wait(const struct run *run, uint64_t from_ns, uint64_t to_ns)
+static void assert_long_wait_is_an_outage(const struct run *run, uint64_t from_ns, uint64_t to_ns)
 {
     const struct episode *episodes;
     uint32_t count = measures_episodes(run->measures, &episodes);
     if (to_ns - from_ns <= LONG_WAIT_MS * NS_PER_MS)
         return;
     for (uint32_t i = 0; i < count && episodes[i].begin_ns < to_ns; i++) {
-        check_outside(run, from_ns, episodes[i].begin_ns, SLACK_MS);
+        assert_gap_is_short(run, from_ns, episodes[i].begin_ns, SLACK_MS);
         from_ns = episodes[i].end_ns > from_ns ? episodes[i].end_ns : from_ns;
     }
-    check_outside(run, from_ns, to_ns, LONG_WAIT_MS);
+    assert_gap_is_short(run, from_ns, to_ns, LONG_WAIT_MS);
 }
 
-static void check_commit(const struct run *run, const struct commit *commit)
+static void assert_not_served_during_outage(const struct run *run, const struct commit *commit)
 {
     const struct episode *episodes;
     uint32_t count = measures_episodes(run->measures, &episodes);
@@ -373,31 +381,32 @@ static void check_commit(const struct run *run, const struct commit *commit)
                          run->seed, commit->proposed_ns, commit->at_ns);
 }
 
-TEST_EACH(long_waits_lie_in_outages_and_no_command_gets_through_in_one, 0, countof(passes))
+TEST_EACH(every_long_wait_is_an_outage_and_no_command_completes_within_an_outage, 0,
+          countof(passes))
 {
     const char *asked = getenv("OUTAGE_SEEDS");
     uint64_t seeds = asked ? strtoull(asked, NULL, 10) : SEEDS;
     struct stage stage = {.run = run_new()};
     struct commands *commands = allocate(1, sizeof *commands);
     bool *drawn = allocate(action_count(), sizeof *drawn);
-    read_pass(&stage.scenario, &passes[_i]);
+    build_random_scenario(&stage.scenario, &passes[_i]);
     for (uint64_t seed = 1; seed <= seeds; seed++) {
         run_execute(stage.run, &stage.scenario, seed,
                     &(struct run_options){.subscribe = subscribe, .context = commands});
         uint64_t last_ns = 0;
         for (uint64_t i = 0; i < commands->count; i++) {
-            check_commit(stage.run, &commands->commits[i]);
-            check_wait(stage.run, last_ns, commands->commits[i].at_ns);
+            assert_not_served_during_outage(stage.run, &commands->commits[i]);
+            assert_long_wait_is_an_outage(stage.run, last_ns, commands->commits[i].at_ns);
             last_ns = commands->commits[i].at_ns;
         }
-        check_wait(stage.run, last_ns, stage.run->simulated_ns);
+        assert_long_wait_is_an_outage(stage.run, last_ns, stage.run->simulated_ns);
         for (uint32_t deed = 0; deed < stage.run->cluster->deed_count; deed++)
             for (size_t i = 0; i < action_count(); i++)
                 drawn[i] |= stage.run->cluster->deeds[deed].action == action_at(i);
     }
     for (size_t i = 0; i < action_count(); i++)
-        ck_assert_msg(drawn[i] || !allows(&passes[_i], action_at(i)), "no run drew \"%s\"",
-                      action_at(i)->name);
+        ck_assert_msg(drawn[i] || !pass_supports_action(&passes[_i], action_at(i)),
+                      "no run drew \"%s\"", action_at(i)->name);
     free(drawn);
     free(commands);
     stage_close(&stage);

@@ -1,18 +1,20 @@
-/* Kafka's producer: its order, its back-offs and timeouts, and whom it asks for metadata. */
+/* Tests the Kafka producer: record order, back-offs, timeouts, and which brokers it asks for
+ * metadata. */
 #include "sim/cluster/brokers/broker.h"
 #include "tests/unit/quoted.h"
 #include "tests/unit/rig.h"
 #include "tests/unit/unit.h"
 
-/* What a producer did from 10 s on, when the faults begin. Times are in ms; 0: never. */
+/* The observed behaviour of a producer from 10 s on, when the faults begin. Times are in ms; 0
+ * means never. */
 struct seen {
-    uint64_t led_ms, given_up_ms;    /* the first */
-    uint64_t acked_ms;               /* the latest */
-    uint64_t stall_ms, stall_end_ms; /* the longest time between two acknowledgements */
-    uint64_t last_acked;             /* record */
+    uint64_t led_ms, given_up_ms;    /* when a new leader began; when a record first expired */
+    uint64_t acked_ms;               /* time of the latest acknowledgement */
+    uint64_t stall_ms, stall_end_ms; /* the longest gap between acknowledgements, and its end */
+    uint64_t last_acked;             /* the last record that was acknowledged */
     uint32_t sent[5], refreshes, given_up;
-    uint32_t records, stored; /* in all; in the log of the last leader */
-    bool disorder;            /* of the acknowledgements, or of that log */
+    uint32_t records, stored; /* records produced; records in the last leader's log */
+    bool disorder;            /* true if the acknowledgements or that log are out of order */
 };
 
 static void on_acked(struct seen *seen, uint64_t now_ms, uint64_t record)
@@ -26,7 +28,8 @@ static void on_acked(struct seen *seen, uint64_t now_ms, uint64_t record)
     seen->acked_ms = now_ms;
 }
 
-static void see(void *state, const struct cluster_state *cluster, const struct record *record)
+static void observe_record(void *state, const struct cluster_state *cluster,
+                           const struct record *record)
 {
     struct seen *seen = state;
     uint64_t now_ms = cluster->now_ns / NS_PER_MS;
@@ -45,8 +48,9 @@ static void see(void *state, const struct cluster_state *cluster, const struct r
     }
 }
 
-/* n1 leads a partition on n1 to n3, and n4 is the controller. A producer beside n4 writes a record
- * each 50 ms from 5 s to 45 s, of 50 s. */
+/* Runs a 50 s scenario and returns what the producer did. n1 leads a partition with replicas on n1
+ * to n3, and n4 is the controller. The producer runs on n4 and writes a record every 50 ms from 5 s
+ * to 45 s. */
 static struct seen run_seed(const char *transport, const char *produce, const char *timeline,
                             uint64_t seed)
 {
@@ -67,7 +71,7 @@ static struct seen run_seed(const char *transport, const char *produce, const ch
     struct cluster_state *cluster = &rig.world->state;
     cluster_subscribe(
         cluster, KINDS(RECORD_SENT, RECORD_ACKED, RECORD_PARTITION_LED, RECORD_PRODUCE_GIVEN_UP),
-        (struct subscription){.observe = see, .state = &seen});
+        (struct subscription){.observe = observe_record, .state = &seen});
     rig_run_to(&rig, 49999);
     const struct replica *replica = broker_replica(cluster, partition_leader(cluster, 0), 0);
     for (uint64_t i = 1; i < replica->end; i++)
@@ -82,7 +86,7 @@ static struct seen run_seed(const char *transport, const char *produce, const ch
 
 static const char *const transports[] = {"messages", "tcp"};
 
-/* With the transport of this turn of a loop test. */
+/* Runs seed 1 with the transport that the current TEST_EACH iteration selects. */
 #define RUN(produce, timeline) run_seed(transports[_i], produce, timeline, 1)
 #define KILL "{'at': '10s', 'do': 'crash', 'node': 'n1'}"
 
@@ -96,8 +100,10 @@ TEST_EACH(each_record_is_stored_once_and_in_order_whatever_is_lost, 0, countof(t
     ck_assert_uint_eq(seen.last_acked, seen.records);
 }
 
-/* It refreshes once a second by then, so the wait is even between 0 and 1 s. */
-TEST_EACH(after_a_kill_it_finds_the_new_leader_half_a_second_late, 0, countof(transports))
+/* By then the producer refreshes its metadata once per second, so the delay is uniform between 0
+ * and 1 s. */
+TEST_EACH(after_a_crash_the_producer_finds_the_new_leader_about_half_a_second_late, 0,
+          countof(transports))
 {
     enum { SEEDS = 20 };
     uint64_t late_ms = 0;
@@ -114,7 +120,7 @@ TEST_EACH(after_a_kill_it_finds_the_new_leader_half_a_second_late, 0, countof(tr
     ck_assert_uint_lt(late_ms / SEEDS, 800);
 }
 
-TEST_EACH(it_backs_off_as_a_whole_however_many_records_wait, 0, countof(transports))
+TEST_EACH(the_producer_backs_off_regardless_of_how_many_records_are_waiting, 0, countof(transports))
 {
     struct seen seen = RUN("", KILL);
     ck_assert_uint_gt(seen.stall_ms, 7000);
@@ -123,7 +129,7 @@ TEST_EACH(it_backs_off_as_a_whole_however_many_records_wait, 0, countof(transpor
     ck_assert_uint_lt(seen.refreshes, 20);
 }
 
-TEST_EACH(a_silent_leader_gets_five_requests_and_holds_the_producer_until_its_timeout, 0,
+TEST_EACH(a_paused_leader_gets_five_requests_and_blocks_the_producer_until_they_time_out, 0,
           countof(transports))
 {
     struct seen seen = RUN(", 'timeout': '20s'", "{'at': '10s', 'do': 'pause', 'node': 'n1'}");
@@ -155,14 +161,15 @@ TEST_EACH(records_are_given_up_one_by_one_and_later_ones_are_stored, 0, countof(
     struct seen seen = RUN(", 'give_up': '3s'", KILL);
     ck_assert_uint_ge(seen.given_up_ms, 13000);
     ck_assert_uint_le(seen.given_up_ms, 13050);
-    ck_assert_uint_gt(seen.given_up, 80); /* 20 a second, for 4 s at least */
+    ck_assert_uint_gt(seen.given_up, 80); /* 20 records per second, for at least 4 s */
     ck_assert_uint_eq(seen.stored + seen.given_up, seen.records);
     ck_assert(!seen.disorder);
 }
 
 #define ASKS_ONLY_N3 KILL ", {'at': '9s', 'do': 'drop', 'to': 'n2', 'kinds': ['metadata']}"
 
-TEST_EACH(a_broker_with_stale_metadata_keeps_it_from_the_new_leader, 0, countof(transports))
+TEST_EACH(stale_metadata_from_a_broker_keeps_the_producer_from_finding_the_new_leader, 0,
+          countof(transports))
 {
     struct seen fresh = RUN("", ASKS_ONLY_N3);
     struct seen stale = RUN("", ASKS_ONLY_N3 ", {'at': '15s', 'do': 'drop', 'to': 'n3', 'kinds': "
@@ -172,10 +179,10 @@ TEST_EACH(a_broker_with_stale_metadata_keeps_it_from_the_new_leader, 0, countof(
     ck_assert_uint_eq(stale.sent[2], 0);
 }
 
-TEST_EACH(without_acknowledgements_it_still_finds_the_new_leader, 0, countof(transports))
+TEST_EACH(a_producer_with_acks_0_still_finds_the_new_leader, 0, countof(transports))
 {
     struct seen seen = RUN(", 'acks': 0", KILL);
     ck_assert_uint_eq(seen.last_acked, 0);
     ck_assert_uint_gt(seen.sent[2], 400);
-    ck_assert_uint_gt(seen.stored, seen.records - 240); /* those of 12 s */
+    ck_assert_uint_gt(seen.stored, seen.records - 240); /* at most 12 s of records are lost */
 }

@@ -1,7 +1,9 @@
+/* Tests confidence intervals for samples in which the values from one run may be correlated. */
 #include "sim/base/sampling.h"
 #include "tests/unit/unit.h"
 
-static struct run_hits runs_of(uint64_t runs, uint64_t with_hits, uint64_t hits, uint64_t count)
+static struct run_hits make_run_hits(uint64_t runs, uint64_t with_hits, uint64_t hits,
+                                     uint64_t count)
 {
     struct run_hits sums = {0};
     for (uint64_t run = 0; run < runs; run++)
@@ -9,7 +11,7 @@ static struct run_hits runs_of(uint64_t runs, uint64_t with_hits, uint64_t hits,
     return sums;
 }
 
-static void expect_same(struct confidence got, struct confidence wanted)
+static void expect_same_interval(struct confidence got, struct confidence wanted)
 {
     ck_assert_double_eq_tol(got.low, wanted.low, 1e-9);
     ck_assert_double_eq_tol(got.high, wanted.high, 1e-9);
@@ -17,37 +19,38 @@ static void expect_same(struct confidence got, struct confidence wanted)
 
 TEST(with_one_case_per_run_a_share_has_wilsons_interval)
 {
-    struct run_hits sums = runs_of(100, 13, 1, 1);
-    expect_same(share_by_run(&sums), rate_interval(13, 100));
+    struct run_hits sums = make_run_hits(100, 13, 1, 1);
+    expect_same_interval(share_by_run(&sums), rate_interval(13, 100));
 }
 
 TEST(cases_that_agree_within_each_run_count_as_one)
 {
-    struct run_hits sums = runs_of(100, 13, 50, 50);
-    expect_same(share_by_run(&sums), rate_interval(13, 100));
-    sums = runs_of(100, 0, 0, 50);
-    expect_same(share_by_run(&sums), rate_interval(0, 100));
+    struct run_hits sums = make_run_hits(100, 13, 50, 50);
+    expect_same_interval(share_by_run(&sums), rate_interval(13, 100));
+    sums = make_run_hits(100, 0, 0, 50);
+    expect_same_interval(share_by_run(&sums), rate_interval(0, 100));
 }
 
-TEST(runs_that_do_not_differ_count_every_case)
+TEST(every_case_counts_as_independent_if_all_runs_have_the_same_share)
 {
-    struct run_hits sums = runs_of(20, 20, 5, 50);
-    expect_same(share_by_run(&sums), rate_interval(100, 1000));
+    struct run_hits sums = make_run_hits(20, 20, 5, 50);
+    expect_same_interval(share_by_run(&sums), rate_interval(100, 1000));
 }
 
 TEST(a_burst_counts_as_one_event)
 {
-    struct run_hits single = runs_of(1000, 4, 1, 1);
-    struct run_hits bursts = runs_of(1000, 4, 10, 1);
+    struct run_hits single = make_run_hits(1000, 4, 1, 1);
+    struct run_hits bursts = make_run_hits(1000, 4, 10, 1);
     struct confidence four = count_interval(4);
-    expect_same(hits_by_run(&single), four);
-    expect_same(hits_by_run(&bursts), (struct confidence){10 * four.low, 10 * four.high});
+    expect_same_interval(hits_by_run(&single), four);
+    expect_same_interval(hits_by_run(&bursts), (struct confidence){10 * four.low, 10 * four.high});
 }
 
 enum { RUNS = 20, VALUES = 400 };
 
-/* The values 0 to 399, dealt out to the runs in blocks. */
-static uint64_t worth_in_blocks_of(size_t block)
+/* Distributes the values 0 to 399 over the runs in blocks of `block` consecutive values, and
+ * returns the effective sample size. */
+static uint64_t effective_sample_size(size_t block)
 {
     double values[VALUES];
     for (size_t i = 0; i < VALUES; i++)
@@ -59,13 +62,13 @@ static uint64_t worth_in_blocks_of(size_t block)
     return dependence_finish(&dependence);
 }
 
-TEST(a_sample_is_worth_less_the_more_its_runs_differ)
+TEST(the_effective_sample_size_shrinks_when_runs_differ_more)
 {
-    ck_assert_uint_eq(worth_in_blocks_of(VALUES / RUNS), RUNS);
-    ck_assert_uint_gt(worth_in_blocks_of(1), 300);
+    ck_assert_uint_eq(effective_sample_size(VALUES / RUNS), RUNS);
+    ck_assert_uint_gt(effective_sample_size(1), 300);
 }
 
-TEST(dependent_values_give_wider_ranks_or_none)
+TEST(correlated_values_give_a_wider_quantile_interval_or_none)
 {
     struct ranks all;
     struct ranks few;

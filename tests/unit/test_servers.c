@@ -1,5 +1,5 @@
-/* etcd, Nomad and Vault without the real programs: finding them, their settings, and their log
- * lines. */
+/* Tests the support for etcd, Nomad and Vault without the real programs: finding them, generating
+ * their settings, and parsing their logs. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,7 +20,7 @@ static void assert_has(const char *text, const char *part)
 
 /* ---- finding ---- */
 
-/* A shell script in a folder of its own. */
+/* A shell script that stands in for a server program, in its own temporary folder. */
 struct fake {
     char folder[32], path[64];
 };
@@ -116,7 +116,7 @@ TEST(a_server_without_a_path_is_found_in_path)
     fake_remove(&fake);
 }
 
-TEST(an_unknown_server_gets_the_nearest_name)
+TEST(the_error_for_an_unknown_server_suggests_the_closest_name)
 {
     struct server server;
     struct error error = {""};
@@ -154,34 +154,36 @@ TEST(a_child_that_keeps_the_output_open_does_not_hold_up_the_result)
 
 /* ---- settings ---- */
 
-/* Three nodes of a server, and the records that its lines have told. */
+/* A deployment of three servers, and the records parsed from their log lines. */
 struct run {
     struct server server;
     struct scenario scenario;
     struct node_options options;
     struct deployment deployment;
-    struct text told;
+    struct text records;
 };
 
-static void note_record(void *told, struct record record)
+static void describe_record(void *records, struct record record)
 {
-    text_add(told, "n%" PRIu32 " %s", record.node,
+    text_add(records, "n%" PRIu32 " %s", record.node,
              record.kind == RECORD_DELIVERED ? raft_message_name(record.message)
                                              : record_info(record.kind)->name);
     if (record.peer)
-        text_add(told, " n%" PRIu32, record.peer);
+        text_add(records, " n%" PRIu32, record.peer);
     if (record.term)
-        text_add(told, " %" PRIu64, record.term);
+        text_add(records, " %" PRIu64, record.term);
     if (record.kind == RECORD_MEMBERS)
-        text_add(told, " #%" PRIu64 " voters %" PRIx64 " learners %" PRIx64, record.index,
+        text_add(records, " #%" PRIu64 " voters %" PRIx64 " learners %" PRIx64, record.index,
                  record.value & UINT32_MAX, record.value >> LAB_HOSTS_MAX);
     if (record.kind == RECORD_REFUSED)
-        text_add(told, " (%s%s)", record.prevote ? "pre-vote: " : "", record_detail_name(&record));
-    text_add(told, "%s; ", record.reject ? " no" : "");
+        text_add(records, " (%s%s)", record.prevote ? "pre-vote: " : "",
+                 record_detail_name(&record));
+    text_add(records, "%s; ", record.reject ? " no" : "");
 }
 
-/* `cluster` and `more` are members of JSON objects, in single quotes. */
-static struct run *run_of(const char *preset, const char *cluster, const char *more)
+/* Creates a run from JSON written with single quotes. `cluster` holds the keys of "cluster", and
+ * `more` holds extra top-level keys. */
+static struct run *new_run(const char *preset, const char *cluster, const char *more)
 {
     struct run *run = allocate(1, sizeof *run);
     struct text text = {0};
@@ -202,16 +204,16 @@ static struct run *run_of(const char *preset, const char *cluster, const char *m
     run->deployment = (struct deployment){.server = &run->server,
                                           .scenario = &run->scenario,
                                           .state = allocate(1, run->server.system->state_size),
-                                          .emit = note_record,
-                                          .context = &run->told};
+                                          .emit = describe_record,
+                                          .context = &run->records};
     return run;
 }
 
-static struct run *run_with(const char *preset, const char *raft)
+static struct run *new_three_node_run(const char *preset, const char *raft)
 {
     char cluster[256];
     snprintf(cluster, sizeof cluster, "'nodes': 3, 'raft': {%s}", raft);
-    return run_of(preset, cluster, "");
+    return new_run(preset, cluster, "");
 }
 
 static void run_free(struct run *run)
@@ -219,11 +221,12 @@ static void run_free(struct run *run)
     run->server.system->close(&run->deployment);
     free(run->deployment.state);
     scenario_close(&run->scenario);
-    text_close(&run->told);
+    text_close(&run->records);
     free(run);
 }
 
-/* Frees the run. Returns the key that is refused, or "". */
+/* Returns the scenario key that the server refuses, or "" if it accepts the scenario. Frees the
+ * run. */
 static const char *refused_key(struct run *run)
 {
     const char *key = NULL;
@@ -276,21 +279,21 @@ TEST(a_server_accepts_only_the_options_that_it_can_be_set_to)
         {"vault", "'preset': 'vault', 'election_timeout': ['1s', '2s']", "candidate_timeout"},
     };
     for (size_t i = 0; i < countof(rows); i++) {
-        const char *key = refused_key(run_with(rows[i].preset, rows[i].raft));
+        const char *key = refused_key(new_three_node_run(rows[i].preset, rows[i].raft));
         ck_assert_msg(strcmp(key, rows[i].key) == 0, "%s: got \"%s\"", rows[i].raft, key);
     }
 }
 
-TEST(a_server_refuses_late_starts_and_commands_that_it_cannot_take)
+TEST(a_server_refuses_late_starts_and_oversized_commands)
 {
-    ck_assert_str_eq(refused_key(run_of("nomad",
-                                        "'nodes': 3, 'overrides': {'n2': {'start': 'never'}}, "
-                                        "'raft': {'preset': 'nomad'}",
-                                        "")),
+    ck_assert_str_eq(refused_key(new_run("nomad",
+                                         "'nodes': 3, 'overrides': {'n2': {'start': 'never'}}, "
+                                         "'raft': {'preset': 'nomad'}",
+                                         "")),
                      "cluster.overrides");
-    ck_assert_str_eq(refused_key(run_of("etcd-3.6", "'nodes': 3, 'raft': {'preset': 'etcd-3.6'}",
-                                        ", 'clients': [{'propose': {'every': '1s', "
-                                        "'size': '2MB'}}]")),
+    ck_assert_str_eq(refused_key(new_run("etcd-3.6", "'nodes': 3, 'raft': {'preset': 'etcd-3.6'}",
+                                         ", 'clients': [{'propose': {'every': '1s', "
+                                         "'size': '2MB'}}]")),
                      "clients");
 }
 
@@ -302,7 +305,7 @@ static struct node_options options_with(const struct field *field, uint64_t valu
     return options;
 }
 
-/* A new option must be compared, or be added here. */
+/* A new option must either be compared by first_differing_option() or be listed in `idle` below. */
 TEST(every_option_that_matters_to_a_live_run_is_compared)
 {
     const char *idle = "tick_phase timer_clock min_voters rejoin restore_blocks";
@@ -320,7 +323,7 @@ TEST(every_option_that_matters_to_a_live_run_is_compared)
 enum { NO_LAB = 77 };
 
 /* Starts node 2 in a lab, and copies what it prints to `output`. Returns an exit status. */
-static int print_member(struct run *run, int output)
+static int start_member_and_copy_output(struct run *run, int output)
 {
     struct error error = {""};
     struct lab *lab = run->deployment.lab = lab_open(&(struct lab_plan){.host_count = 3}, &error);
@@ -335,7 +338,8 @@ static int print_member(struct run *run, int output)
     return 0;
 }
 
-/* Frees the run. `script` stands for the server, and must print each of `parts`. */
+/* Starts `script` in place of the server, and checks that it prints each of `parts`. Frees the
+ * run. */
 static void assert_start(struct run *run, const char *script, const char *const *parts)
 {
     struct fake fake = fake_new("server", script);
@@ -345,7 +349,7 @@ static void assert_start(struct run *run, const char *script, const char *const 
     int status = -1;
     pid_t child = fork();
     if (child == 0)
-        _exit(print_member(run, fileno(file)));
+        _exit(start_member_and_copy_output(run, fileno(file)));
     ck_assert(child > 0 && waitpid(child, &status, 0) == child && WIFEXITED(status));
     char printed[4096] = "";
     ck_assert_int_gt(pread(fileno(file), printed, sizeof printed - 1, 0), 0);
@@ -362,7 +366,7 @@ static void assert_start(struct run *run, const char *script, const char *const 
 TEST(etcd_starts_with_the_timers_of_its_node)
 {
     assert_start(
-        run_with("etcd-3.6", "'preset': 'kubespray', 'pre_vote': false"), "echo \"$@\"",
+        new_three_node_run("etcd-3.6", "'preset': 'kubespray', 'pre_vote': false"), "echo \"$@\"",
         (const char *[]){"--name=n2 ", "--heartbeat-interval=250 ", "--election-timeout=5000 ",
                          "--pre-vote=false ", "--initial-election-tick-advance=true",
                          "--listen-peer-urls=http://10.77.0.2:2380 ",
@@ -371,7 +375,7 @@ TEST(etcd_starts_with_the_timers_of_its_node)
 
 TEST(nomad_starts_with_the_multiplier_of_its_node_and_a_fixed_id)
 {
-    assert_start(run_with("nomad", NOMAD_TIMES_3 ", 'heartbeat': '225ms'"),
+    assert_start(new_three_node_run("nomad", NOMAD_TIMES_3 ", 'heartbeat': '225ms'"),
                  "cat \"${2#*=}\" \"${3#*=}/server/node-id\"",
                  (const char *[]){"raft_multiplier = 3\n", "bootstrap_expect = 3\n",
                                   "retry_join = [\"10.77.0.1\", \"10.77.0.3\", ]",
@@ -382,20 +386,21 @@ TEST(nomad_starts_with_the_multiplier_of_its_node_and_a_fixed_id)
 
 struct line {
     uint32_t id;
-    const char *text, *told;
+    const char *text, *records;
 };
 
-/* `before` and `after` surround each text. */
+/* Parses each line, with the prefix `before` and the suffix `after`, and checks the records that it
+ * produces. */
 static void assert_lines(struct run *run, const char *before, const char *after,
                          const struct line *lines)
 {
     for (const struct line *line = lines; line->id; line++) {
         char whole[512];
         snprintf(whole, sizeof whole, "%s%s%s", before, line->text, after);
-        text_clear(&run->told);
+        text_clear(&run->records);
         run->server.system->read(&run->deployment, line->id, whole);
-        ck_assert_msg(strcmp(text_of(&run->told), line->told) == 0, "%s: told \"%s\"", line->text,
-                      text_of(&run->told));
+        ck_assert_msg(strcmp(text_of(&run->records), line->records) == 0, "%s: told \"%s\"",
+                      line->text, text_of(&run->records));
     }
 }
 
@@ -417,13 +422,13 @@ static void assert_etcd_lines(const struct line *lines)
         {0, NULL, NULL},
     };
     const char *before = "{\"level\":\"info\",\"ts\":\"2026-12-25T18:29:11.858Z\",\"msg\":\"";
-    struct run *run = run_with("etcd-3.6", "'preset': 'etcd-3.6'");
+    struct run *run = new_three_node_run("etcd-3.6", "'preset': 'etcd-3.6'");
     assert_lines(run, before, "\"}", starts);
     assert_lines(run, before, "\"}", lines);
     run_free(run);
 }
 
-TEST(the_lines_of_etcd_tell_an_election_and_a_transfer)
+TEST(an_election_and_a_transfer_are_parsed_from_etcd_logs)
 {
     assert_etcd_lines((const struct line[]){
         {1, E1 " became pre-candidate at term 4", "n1 became_precandidate 4; "},
@@ -454,7 +459,7 @@ TEST(the_lines_of_etcd_tell_an_election_and_a_transfer)
 #define SWITCHED(lists) "a1 switched to configuration voters=" lists
 
 /* The raft library prints ids in decimal: a1 is 161, and b3 is 179. */
-TEST(each_change_of_the_members_of_etcd_counts_once_whoever_repeats_it)
+TEST(an_etcd_membership_change_counts_once_even_if_several_nodes_log_it)
 {
     assert_etcd_lines((const struct line[]){
         {1, SWITCHED("(161)"), ""},
@@ -474,7 +479,7 @@ TEST(each_change_of_the_members_of_etcd_counts_once_whoever_repeats_it)
     });
 }
 
-TEST(a_refusal_of_etcd_has_its_reason_and_the_term_of_the_campaign)
+TEST(a_vote_rejection_in_etcd_logs_has_its_reason_and_the_term_of_the_campaign)
 {
     assert_etcd_lines((const struct line[]){
         {2, VOTER(E2, E2) "ignored MsgPreVote from " E1 AS_LONG "4: lease is not expired", ""},
@@ -514,13 +519,13 @@ static void assert_nomad_lines(const char *preset, const struct line *lines)
         {0, NULL, NULL},
     };
     const char *before = "    2026-12-25T18:29:12.648Z [INFO]  nomad.raft: ";
-    struct run *run = run_with(preset, "'preset': 'nomad'");
+    struct run *run = new_three_node_run(preset, "'preset': 'nomad'");
     assert_lines(run, before, "", starts);
     assert_lines(run, before, "", lines);
     run_free(run);
 }
 
-TEST(the_lines_of_a_nomad_candidate_also_tell_of_its_voters)
+TEST(the_log_of_a_nomad_candidate_also_yields_records_for_its_voters)
 {
     const struct line lines[] = {
         {1, "heartbeat timeout reached, starting election: last-leader-addr=" AT(2),
@@ -539,9 +544,9 @@ TEST(the_lines_of_a_nomad_candidate_also_tell_of_its_voters)
         {1, "pipelining replication: peer=" PEER(3), "n3 follows n1 3; "},
         {2, FOLLOWER(2) "leader-address=" AT(1) " leader-id=" ID(1),
          "n2 became_follower; n2 follows n1 3; "},
-        {2, CAMPAIGN(2, 3), ""}, /* it was written before the leader's line that was read first */
+        {2, CAMPAIGN(2, 3), ""}, /* ignored: logged before the leader's line, but read after it */
         {2, CAMPAIGN(2, 4), "n2 became_precandidate 3; "},
-        {2, CAMPAIGN(2, 3), "n2 became_precandidate 2; "}, /* its own term went back */
+        {2, CAMPAIGN(2, 3), "n2 became_precandidate 2; "}, /* n2's own log shows a lower term */
         {2, CAMPAIGN(2, 4), "n2 became_precandidate 3; "},
         {1, "pipelining replication: peer=" PEER(2), ""},
         {1, "pipelining replication: peer=" PEER(9), ""},
@@ -576,11 +581,11 @@ static void assert_vault_lines(struct run *run, const struct line *lines)
             ""                                                                                     \
     }
 
-TEST(vault_is_warm_once_all_servers_vote_and_have_their_usual_timeouts)
+TEST(vault_has_warmed_up_once_all_servers_are_voters_with_their_normal_timeouts)
 {
-    struct run *run = run_with("vault", VAULT_TIMES_1);
+    struct run *run = new_three_node_run("vault", VAULT_TIMES_1);
     assert_vault_lines(run, (const struct line[]){{1, "initial configuration: index=1 servers=[]",
-                                                   ""}, /* the Raft that only initialises */
+                                                   ""}, /* from a temporary Raft during init */
                                                   {1, "election won: term=2 tally=1", ""},
                                                   UNSEALED(1),
                                                   UNSEALED(2),
@@ -598,9 +603,9 @@ TEST(vault_is_warm_once_all_servers_vote_and_have_their_usual_timeouts)
     run_free(run);
 }
 
-TEST(the_successor_of_vault_is_the_follower_that_campaigns_before_its_timer_ends)
+TEST(the_target_of_a_vault_transfer_is_the_follower_that_campaigns_before_its_timeout)
 {
-    struct run *run = run_with("vault", VAULT_TIMES_1);
+    struct run *run = new_three_node_run("vault", VAULT_TIMES_1);
     assert_vault_lines(run, (const struct line[]){
                                 UNSEALED(1),
                                 UNSEALED(2),
@@ -615,7 +620,7 @@ TEST(the_successor_of_vault_is_the_follower_that_campaigns_before_its_timer_ends
     run_free(run);
 }
 
-TEST(a_request_that_failed_is_no_refusal_of_nomad)
+TEST(a_failed_vote_request_in_nomad_is_not_recorded_as_a_rejection)
 {
     const struct line lines[] = {
         {1, CAMPAIGN(1, 3), "n1 became_precandidate 2; "},
@@ -633,7 +638,7 @@ TEST(a_request_that_failed_is_no_refusal_of_nomad)
     assert_nomad_lines("nomad", lines);
 }
 
-TEST(a_split_vote_of_nomad_is_told_only_if_the_candidate_is_certain)
+TEST(a_nomad_split_vote_is_recorded_only_if_the_rejected_candidate_is_unambiguous)
 {
     const struct line lines[] = {
         {1, CAMPAIGN(1, 3), "n1 became_candidate 3; "},

@@ -1,3 +1,5 @@
+/* Tests Raft snapshots: sending them to a lagging follower, crashes while one is made, and memory
+ * use without them. */
 #include <string.h>
 
 #include "sim/cluster/brokers/broker.h"
@@ -9,10 +11,11 @@
 
 #define TRANSFERS (KINDS(RECORD_SNAPSHOT_SENT, RECORD_SNAPSHOT_FAILED, RECORD_SNAPSHOT_RESTORED))
 
-/* Node 1 leads from 1 s on, and commits entries 2 to 5 while node 3 is down from 2 to 4 s. Each
- * argument is further members of that part of the scenario, with a comma before them. */
-static void open_lagging(struct rig *rig, const char *snapshot, const char *network,
-                         const char *timeline)
+/* Opens a scenario in which n1 leads from 1 s on, and commits entries 2 to 5 while n3 is down from
+ * 2 to 4 s. Each string argument is appended to that part of the scenario, and must be empty or
+ * begin with a comma. */
+static void open_with_lagging_follower(struct rig *rig, const char *snapshot, const char *network,
+                                       const char *timeline)
 {
     struct text plan = {0};
     struct error error;
@@ -43,24 +46,25 @@ static const struct {
      "snapshot_restored n3\n"},
 };
 
-TEST_EACH(a_follower_whose_entries_are_gone_gets_a_snapshot_in_the_time_that_it_takes, 0,
+TEST_EACH(a_follower_that_needs_compacted_entries_gets_a_snapshot_at_the_expected_time, 0,
           countof(transfers))
 {
     struct rig rig;
-    open_lagging(&rig, transfers[_i].snapshot, transfers[_i].network, transfers[_i].timeline);
+    open_with_lagging_follower(&rig, transfers[_i].snapshot, transfers[_i].network,
+                               transfers[_i].timeline);
     ck_assert_str_eq(rig_run(&rig, 1, TRANSFERS), transfers[_i].story);
     ck_assert_uint_eq(rig.world->nodes[3].state.applied, 5);
     rig_close(&rig);
 }
 
-/* Each call times out after 5 or 10 s, and the snapshot takes 12 s. */
-TEST_EACH(over_tcp_a_snapshot_may_take_longer_than_a_call, 0, 2)
+/* An ordinary RPC times out after 5 or 10 s, but sending the snapshot takes 12 s. */
+TEST_EACH(over_tcp_a_snapshot_may_take_longer_than_the_rpc_timeout, 0, 2)
 {
     static const char *const networks[] = {
         ", 'bandwidth': '250kB/s', 'transport': 'tcp', 'connections': {'like': 'etcd'}",
         ", 'bandwidth': '250kB/s', 'transport': 'tcp', 'connections': {'like': 'hashicorp'}"};
     struct rig rig;
-    open_lagging(&rig, ", 'size': '3MB'", networks[_i], "");
+    open_with_lagging_follower(&rig, ", 'size': '3MB'", networks[_i], "");
     rig_begin(&rig, 1, TRANSFERS);
     rig_run_to(&rig, 16000);
     ck_assert_uint_eq(rig.world->nodes[3].state.applied, 1);
@@ -73,9 +77,9 @@ TEST_EACH(over_tcp_a_snapshot_may_take_longer_than_a_call, 0, 2)
 TEST(a_crash_loses_a_snapshot_that_is_being_made_and_keeps_one_that_is_stored)
 {
     struct rig rig;
-    open_lagging(&rig, ", 'make': '500ms'", "",
-                 ", {'at': '3200ms', 'do': 'crash', 'node': 'n2', 'for': '100ms'}"
-                 ", {'at': '5s', 'do': 'crash', 'node': 'n2', 'for': '100ms'}");
+    open_with_lagging_follower(&rig, ", 'make': '500ms'", "",
+                               ", {'at': '3200ms', 'do': 'crash', 'node': 'n2', 'for': '100ms'}"
+                               ", {'at': '5s', 'do': 'crash', 'node': 'n2', 'for': '100ms'}");
     rig_begin(&rig, 1, NULL);
     const struct node_state *node = &rig.world->nodes[2].state;
     rig_run_to(&rig, 3700);
@@ -88,8 +92,9 @@ TEST(a_crash_loses_a_snapshot_that_is_being_made_and_keeps_one_that_is_stored)
     rig_close(&rig);
 }
 
-/* Node 3 is down for the first 30,000 entries; at the end it is either still down, or has them. */
-TEST_EACH(without_snapshots_old_entries_take_no_room_and_can_still_be_sent, 0, 2)
+/* n3 misses the first 30,000 entries. In the first iteration it stays down; in the second it
+ * returns and catches up. */
+TEST_EACH(without_snapshots_old_entries_use_little_memory_and_can_still_be_sent, 0, 2)
 {
     enum { ROOM_MAX = 16384 };
     struct stage stage;

@@ -1,3 +1,4 @@
+/* Tests stable_sort(). */
 #include <stdlib.h>
 #include <string.h>
 
@@ -5,12 +6,13 @@
 #include "sim/base/base.h"
 #include "tests/unit/unit.h"
 
-static int by_first_byte(const void *a, const void *b)
+static int compare_first_byte(const void *a, const void *b)
 {
     return memcmp(a, b, 1);
 }
 
-/* The first byte of an item is its key; the random bytes after it tell equal items apart. */
+/* The first byte of an item is its sort key. The random bytes after it distinguish items with equal
+ * keys. */
 TEST(random_items_of_any_size_are_sorted_and_equal_ones_keep_their_order)
 {
     static const size_t sizes[] = {1, 3, 4, 8, 24, 33, 1100};
@@ -21,7 +23,7 @@ TEST(random_items_of_any_size_are_sorted_and_equal_ones_keep_their_order)
         for (size_t i = 0; i < count * size; i++)
             before[i] = (unsigned char)(chance_draw(seed, i) % (i % size ? 256 : keys));
         memcpy(sorted, before, count * size);
-        stable_sort(sorted, count, size, by_first_byte);
+        stable_sort(sorted, count, size, compare_first_byte);
         for (uint64_t key = 0; key < keys; key++)
             for (size_t i = 0; i < count; i++)
                 if (before[i * size] == key &&
@@ -34,5 +36,5 @@ TEST(random_items_of_any_size_are_sorted_and_equal_ones_keep_their_order)
 
 TEST(an_empty_array_may_be_null)
 {
-    stable_sort(NULL, 0, 8, by_first_byte);
+    stable_sort(NULL, 0, 8, compare_first_byte);
 }

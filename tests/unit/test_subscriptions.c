@@ -1,4 +1,4 @@
-/* The stream of records with more observers and more broken rules than a usual run has. */
+/* Tests the stream of records with more observers and more broken rules than a usual run has. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -16,16 +16,18 @@ struct listener {
     struct calls_seen *seen;
 };
 
-static void note_call(void *state, const struct cluster_state *cluster, const struct record *record)
+static void record_observer_call(void *state, const struct cluster_state *cluster,
+                                 const struct record *record)
 {
     const struct listener *listener = state;
     (void)cluster, (void)record;
     listener->seen->order[listener->seen->count++] = listener->number;
 }
 
-/* Only the observers first, first + step, ... below `end` get the record, in that order. */
-static void expect_heard(const struct cluster_state *cluster, struct calls_seen *seen,
-                         struct record record, const uint32_t first_step_end[3])
+/* Emits the record, and checks that exactly the observers first, first + step, ... below end
+ * receive it, in that order. `first_step_end` holds these three numbers. */
+static void expect_observers_called(const struct cluster_state *cluster, struct calls_seen *seen,
+                                    struct record record, const uint32_t first_step_end[3])
 {
     uint32_t count = 0;
     seen->count = 0;
@@ -35,7 +37,7 @@ static void expect_heard(const struct cluster_state *cluster, struct calls_seen 
     assert_quietly(seen->count == count);
 }
 
-/* One stream serves all counts, as it serves the runs of a sweep. */
+/* The same stream is reused for every number of observers, as it is for the runs of a sweep. */
 TEST(any_number_of_observers_get_their_own_records_in_the_order_of_subscription)
 {
     struct stream *stream = allocate(1, sizeof *stream);
@@ -50,17 +52,18 @@ TEST(any_number_of_observers_get_their_own_records_in_the_order_of_subscription)
             listeners[i] = (struct listener){i, &seen};
             cluster_subscribe(
                 &cluster, kinds,
-                (struct subscription){note_call, &listeners[i],
+                (struct subscription){record_observer_call, &listeners[i],
                                       i % 2 ? RAFT_MSG_BIT(VOTE) : RAFT_MSG_BIT(APPEND)});
         }
-        expect_heard(&cluster, &seen, (struct record){.kind = RECORD_TERM},
-                     (uint32_t[]){0, 1, count});
-        expect_heard(&cluster, &seen,
-                     (struct record){.kind = RECORD_LOST, .message = RAFT_MSG_VOTE},
-                     (uint32_t[]){1, 2, count});
-        expect_heard(&cluster, &seen, (struct record){.kind = RECORD_LINKS},
-                     (uint32_t[]){count - 1, 1, count});
-        expect_heard(&cluster, &seen, (struct record){.kind = RECORD_END}, (uint32_t[]){0, 1, 0});
+        expect_observers_called(&cluster, &seen, (struct record){.kind = RECORD_TERM},
+                                (uint32_t[]){0, 1, count});
+        expect_observers_called(&cluster, &seen,
+                                (struct record){.kind = RECORD_LOST, .message = RAFT_MSG_VOTE},
+                                (uint32_t[]){1, 2, count});
+        expect_observers_called(&cluster, &seen, (struct record){.kind = RECORD_LINKS},
+                                (uint32_t[]){count - 1, 1, count});
+        expect_observers_called(&cluster, &seen, (struct record){.kind = RECORD_END},
+                                (uint32_t[]){0, 1, 0});
     }
     stream_free(stream);
     free(stream);

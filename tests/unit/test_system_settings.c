@@ -1,3 +1,5 @@
+/* Tests the mapping between raftsim's Raft options and the settings of real systems, in both
+ * directions. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,7 +14,7 @@ static struct raft_options options_of(const char *preset)
     return preset_options(preset_find(preset)).raft;
 }
 
-TEST(every_preset_says_what_its_users_can_set)
+TEST(every_preset_declares_the_settings_that_its_users_can_change)
 {
     for (size_t i = 0; i < preset_count(); i++)
         ck_assert_msg(system_known(preset_at(i)->name),
@@ -53,14 +55,15 @@ TEST(timers_have_the_names_that_a_system_gives_them)
     }
 }
 
-/* The options of a preset with one change, and what its users do for it; NULL: they cannot. */
+/* Each row changes the options of a preset. `names` holds the settings that make this change in the
+ * real system, or NULL if its users cannot make it. */
 static const struct {
     const char *preset, *names;
-    uint64_t times, of; /* how much longer elections take; 0: as the others say */
+    uint64_t times, of; /* scales the election timeout by times / of; 0 leaves it unchanged */
     bool check_quorum, pre_vote;
 } changes[] = {
     {"etcd-3.5", "election-timeout = 2000 ms", 2, 1, true, true},
-    {"etcd-3.5", "election-timeout = 50000 ms", 100, 1, true, true}, /* the most it takes */
+    {"etcd-3.5", "election-timeout = 50000 ms", 100, 1, true, true}, /* etcd's maximum */
     {"pd", "tick-interval = 250 ms, election-interval = 1500 ms", 1, 2, true, true}, /* 6 ticks */
     {"tikv", "raft-election-timeout-ticks = 5, raft-store-max-leader-lease = 4000 ms", 1, 2, true,
      true},
@@ -69,10 +72,10 @@ static const struct {
     {"kubespray", "etcd_election_timeout = 10000 ms", 2, 1, true, true},
     {"openshift", "controlPlaneHardwareSpeed = Slower", 2, 1, true, true},
     {"openshift", NULL, 1, 2, true, true},
-    {"openshift", NULL, 0, 0, true, false}, /* its operator sets etcd's flags */
+    {"openshift", NULL, 0, 0, true, false}, /* the OpenShift operator controls etcd's flags */
     {"vault", "performance_multiplier = 20", 4, 1, false, true},
     {"rabbitmq-silent", NULL, 1, 2, false, true},
-    {"nacos", NULL, 1, 2, true, true}, /* it would go on with 5 s */
+    {"nacos", NULL, 1, 2, true, true}, /* Nacos raises any lower timeout to 5 s */
     {"rabbitmq-silent", "raft.adaptive_failure_detector.poll_interval = 10000 ms", 2, 1, false,
      true},
     {"etcd-3.4", "pre-vote = true", 0, 0, true, true},
@@ -83,7 +86,7 @@ static const struct {
     {"hashicorp", "PreVoteDisabled = true", 0, 0, false, false},
     {"hashicorp", NULL, 0, 0, true, true},
     {"consul", "raft_multiplier = 10", 2, 1, false, true},
-    {"consul", "raft_multiplier = 2", 1, 2, false, true}, /* 2.5 is none */
+    {"consul", "raft_multiplier = 2", 1, 2, false, true}, /* 2.5 is not an integer */
     {"consul", NULL, 0, 0, false, false},
     {"kudu", "leader_failure_max_missed_heartbeat_periods = 6", 2, 1, false, true},
     {"nats", NULL, 0, 0, true, false},
@@ -91,7 +94,7 @@ static const struct {
     {"paper", "", 0, 0, true, true},
 };
 
-TEST(a_system_offers_what_its_users_can_set)
+TEST(a_change_is_offered_only_if_the_system_has_a_setting_for_it)
 {
     for (size_t i = 0; i < countof(changes); i++) {
         struct raft_options from = options_of(changes[i].preset), to = from;
@@ -109,7 +112,7 @@ TEST(a_system_offers_what_its_users_can_set)
     }
 }
 
-TEST(what_a_preset_has_can_always_be_had_again)
+TEST(changing_back_to_a_presets_default_is_always_possible)
 {
     struct raft_options was = options_of("consul"), older = was;
     older.pre_vote = false;
@@ -117,7 +120,7 @@ TEST(what_a_preset_has_can_always_be_had_again)
     ck_assert(!system_can_set("consul", &was, &older));
 }
 
-TEST(a_setting_that_was_not_checked_is_not_advised)
+TEST(a_setting_is_not_advised_for_a_version_on_which_it_was_not_verified)
 {
     struct raft_options from = options_of("cockroachdb-22.2"), to = from;
     to.tick_ns /= 2;
@@ -127,9 +130,10 @@ TEST(a_setting_that_was_not_checked_is_not_advised)
     ck_assert(system_can_set("cockroachdb-23.1", &from, &to));
 }
 
-/* Sets the preset up with "name=value, name=value", or with "name = 5 ms" as advice has it. */
-static bool set_up(const char *preset, const char *words, struct system_setup *setup,
-                   struct error *error)
+/* Applies the settings in `words` to a preset. They have the form "name=value, name=value", or
+ * "name = 5 ms" as in raftsim's advice. Returns false if the system refuses them. */
+static bool apply_settings(const char *preset, const char *words, struct system_setup *setup,
+                           struct error *error)
 {
     struct system_value values[SYSTEM_SETTINGS_MAX] = {0};
     for (const char *at = words; *at; at += strspn(at, ", ")) {
@@ -151,7 +155,7 @@ static bool set_up(const char *preset, const char *words, struct system_setup *s
     return system_set_up(preset, values, setup, error);
 }
 
-TEST(settings_that_a_system_refuses_are_refused_with_the_rule)
+TEST(an_invalid_setting_is_refused_with_the_rule_that_it_breaks)
 {
     static const struct {
         const char *preset, *words, *blamed, *why;
@@ -192,13 +196,13 @@ TEST(settings_that_a_system_refuses_are_refused_with_the_rule)
     for (size_t i = 0; i < countof(rows); i++) {
         struct system_setup setup;
         struct error error = {""};
-        ck_assert_msg(!set_up(rows[i].preset, rows[i].words, &setup, &error), "row %zu", i);
+        ck_assert_msg(!apply_settings(rows[i].preset, rows[i].words, &setup, &error), "row %zu", i);
         ck_assert_msg(strstr(error.text, rows[i].why), "row %zu: %s", i, error.text);
         ck_assert_str_eq(system_setting_at(rows[i].preset, setup.blamed), rows[i].blamed);
     }
 }
 
-TEST(settings_that_a_system_takes_become_the_options_that_it_runs_with)
+TEST(valid_system_settings_are_converted_to_the_matching_raft_options)
 {
     static const struct {
         const char *preset, *words, *option;
@@ -237,7 +241,8 @@ TEST(settings_that_a_system_takes_become_the_options_that_it_runs_with)
         struct system_setup setup;
         struct error error = {""};
         struct text options = {0};
-        ck_assert_msg(set_up(rows[i].preset, rows[i].words, &setup, &error), "%s", error.text);
+        ck_assert_msg(apply_settings(rows[i].preset, rows[i].words, &setup, &error), "%s",
+                      error.text);
         for (uint32_t k = 0; k < setup.count; k++)
             text_add(&options, "%s=%s ", setup.texts[k].key, setup.texts[k].value.text);
         ck_assert_msg(strstr(text_of(&options), rows[i].option), "%s", text_of(&options));
@@ -245,7 +250,7 @@ TEST(settings_that_a_system_takes_become_the_options_that_it_runs_with)
     }
 }
 
-TEST(every_preset_starts_and_its_defaults_give_its_options)
+TEST(every_preset_is_valid_and_matches_the_default_settings_of_its_system)
 {
     for (size_t i = 0; i < preset_count(); i++) {
         const char *preset = preset_at(i)->name;
@@ -254,7 +259,7 @@ TEST(every_preset_starts_and_its_defaults_give_its_options)
         struct system_setup setup;
         struct error error = {""};
         ck_assert_msg(system_starts(preset, &options, NULL) == SYSTEM_STARTS, "%s", preset);
-        ck_assert_msg(set_up(preset, "", &setup, &error), "%s", error.text);
+        ck_assert_msg(apply_settings(preset, "", &setup, &error), "%s", error.text);
         const struct raft_options *b = &setup.options.raft;
         ck_assert_msg(
             a->tick_ns == b->tick_ns && a->heartbeat == b->heartbeat &&
@@ -264,7 +269,7 @@ TEST(every_preset_starts_and_its_defaults_give_its_options)
     }
 }
 
-TEST(advice_written_under_the_names_of_the_system_starts_it_with_the_advised_timers)
+TEST(applying_the_advised_settings_gives_the_advised_timers)
 {
     static const uint64_t sixteenths[] = {1, 4, 8, 11, 24, 32, 80, 640};
     uint32_t tried = 0;
@@ -279,7 +284,7 @@ TEST(advice_written_under_the_names_of_the_system_starts_it_with_the_advised_tim
         struct system_setup setup;
         struct error error = {""};
         system_add_settings(preset, &from, &to, &names);
-        ck_assert_msg(set_up(preset, text_of(&names), &setup, &error), "%s: %s: %s", preset,
+        ck_assert_msg(apply_settings(preset, text_of(&names), &setup, &error), "%s: %s: %s", preset,
                       text_of(&names), error.text);
         const struct raft_options *got = &setup.options.raft;
         ck_assert_msg(got->tick_ns == to.tick_ns && got->election_min == to.election_min &&

@@ -1,4 +1,5 @@
-/* The rows of sim/scenario/systems join by names, which the compiler cannot check. */
+/* Checks the tables in sim/scenario/systems. Their rows refer to each other by name, which the
+ * compiler cannot check. */
 #include <string.h>
 
 #include "sim/logs/log.h"
@@ -9,7 +10,7 @@
 
 #define FIRST(first, ...) first
 
-/* The first argument of every row, of whatever kind. */
+/* Lists the systems that each row applies to. They are the first argument of every kind of row. */
 static const struct {
     const char *systems, *file;
     int line;
@@ -39,14 +40,15 @@ static const struct system_logs logs[] = {
 #include "sim/scenario/systems/systems.def"
 };
 
-/* An alias is no preset: its meaning changes with the next version. */
+/* Returns true if `name` is a preset and not an alias. An alias may refer to another preset in the
+ * next version. */
 static bool is_preset(const char *name)
 {
     return name && preset_find(name) && strcmp(preset_find(name)->name, name) == 0;
 }
 
-/* Does each word of the list stand for at least one preset? */
-static bool are_systems(const char *systems)
+/* Returns true if each word of the space-separated list matches at least one preset. */
+static bool are_known_systems(const char *systems)
 {
     bool known = true;
     while (*systems && known) {
@@ -63,19 +65,20 @@ static bool are_systems(const char *systems)
 
 TEST(every_row_is_for_systems_that_have_a_preset)
 {
-    ck_assert(are_systems("etcd nomad-1.8") && !are_systems("etcd nomads") && !are_systems("etc"));
+    ck_assert(are_known_systems("etcd nomad-1.8") && !are_known_systems("etcd nomads") &&
+              !are_known_systems("etc"));
     for (size_t i = 0; i < countof(rows); i++)
-        ck_assert_msg(!rows[i].systems || are_systems(rows[i].systems),
+        ck_assert_msg(!rows[i].systems || are_known_systems(rows[i].systems),
                       "%s:%d: unknown system in \"%s\"", rows[i].file, rows[i].line,
                       rows[i].systems);
     for (size_t i = 0; i < connection_style_count(); i++) {
         const struct connection_style *style = connection_style_at(i);
-        ck_assert_msg(!style->versions || are_systems(style->versions_of),
+        ck_assert_msg(!style->versions || are_known_systems(style->versions_of),
                       "%s: unknown system in versions_of", style->name);
     }
 }
 
-TEST(every_member_that_names_a_preset_names_a_known_one)
+TEST(every_reference_to_a_preset_names_a_known_preset)
 {
     for (size_t i = 0; i < preset_count(); i++) {
         const struct preset *preset = preset_at(i);
@@ -111,7 +114,7 @@ TEST(a_system_has_one_base_and_a_base_has_none)
 {
     for (size_t i = 0; i < countof(built_on); i++) {
         const char *base = built_on[i].base;
-        ck_assert_msg(*base && are_systems(base), "unknown base \"%s\"", base);
+        ck_assert_msg(*base && are_known_systems(base), "unknown base \"%s\"", base);
         ck_assert_str_eq(preset_base(base, INHERITS_BEHAVIOUR), base);
         for (size_t j = 0; j < preset_count(); j++)
             if (preset_is_of(built_on[i].systems, preset_at(j)->name))
@@ -119,7 +122,7 @@ TEST(a_system_has_one_base_and_a_base_has_none)
     }
 }
 
-TEST(own_settings_stand_before_inherited_ones)
+TEST(a_systems_own_settings_are_listed_before_inherited_ones)
 {
     for (size_t i = 0; i < preset_count(); i++) {
         const char *preset = preset_at(i)->name;
@@ -156,7 +159,7 @@ TEST(each_program_of_a_log_format_belongs_to_one_system)
     ck_assert_msg(programs == countof(logs), "a LOGS row names an unknown format or program");
 }
 
-TEST(a_system_inherits_only_what_it_does_not_say_itself)
+TEST(a_system_inherits_only_the_values_that_it_does_not_define_itself)
 {
     ck_assert_str_eq(system_commands("k3s").hand_over, "etcdctl move-leader");
     ck_assert_str_eq(system_commands("k3s").leave, "kubectl delete node");

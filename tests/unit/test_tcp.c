@@ -1,4 +1,4 @@
-/* TCP alone: two ends, and a wire that the test controls. */
+/* Tests the TCP model without a cluster: two endpoints, joined by a link that the test controls. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -13,12 +13,12 @@
 struct pair {
     struct tcp ends[2];
     uint64_t now_ns;
-    uint64_t loss_percent[2]; /* of what each end sends */
+    uint64_t loss_percent[2]; /* by sending end: the share of its packets that is lost */
     uint64_t seed, draws;
-    struct text sent_ms; /* when end 0 sent a packet */
+    struct text sent_ms; /* the times at which end 0 sent a packet */
 };
 
-static struct pair established(void)
+static struct pair established_pair(void)
 {
     struct pair pair = {0};
     tcp_establish(&pair.ends[0], RTT_NS);
@@ -33,12 +33,12 @@ static void close_pair(struct pair *pair)
     text_close(&pair->sent_ms);
 }
 
-static uint64_t draw(struct pair *pair, uint64_t below)
+static uint64_t random_below(struct pair *pair, uint64_t below)
 {
     return chance_draw(pair->seed, pair->draws++) % below;
 }
 
-static bool pass_one(struct pair *pair, int from)
+static bool transmit_next_packet(struct pair *pair, int from)
 {
     struct tcp_packet packet;
     if (!tcp_output(&pair->ends[from], pair->now_ns, &packet))
@@ -46,7 +46,7 @@ static bool pass_one(struct pair *pair, int from)
     if (from == 0 && pair->sent_ms.count < 200)
         text_add(&pair->sent_ms, "%u ", (unsigned)(pair->now_ns / NS_PER_MS));
     pair->now_ns += RTT_NS / 2;
-    if (draw(pair, 100) >= pair->loss_percent[from])
+    if (random_below(pair, 100) >= pair->loss_percent[from])
         tcp_receive(&pair->ends[!from], pair->now_ns, &packet);
     return true;
 }
@@ -54,7 +54,7 @@ static bool pass_one(struct pair *pair, int from)
 static void run_to(struct pair *pair, uint64_t ms)
 {
     while (pair->now_ns < ms * NS_PER_MS) {
-        if (pass_one(pair, 1) || pass_one(pair, 0))
+        if (transmit_next_packet(pair, 1) || transmit_next_packet(pair, 0))
             continue;
         uint64_t next_ns =
             min_u64(tcp_deadline_ns(&pair->ends[0]), tcp_deadline_ns(&pair->ends[1]));
@@ -86,10 +86,10 @@ TEST(a_dial_repeats_each_second_then_backs_off_and_gives_up)
     close_pair(&pair);
 }
 
-/* _i: the end whose packets are lost. */
+/* The loop index _i selects the end whose packets are lost. */
 TEST_EACH(the_timeout_doubles_whether_the_packet_or_its_acknowledgement_is_lost, 0, 2)
 {
-    struct pair pair = established();
+    struct pair pair = established_pair();
     pair.loss_percent[_i] = 100;
     tcp_write(&pair.ends[0], 64);
     run_to(&pair, 7000);
@@ -101,9 +101,9 @@ TEST_EACH(the_timeout_doubles_whether_the_packet_or_its_acknowledgement_is_lost,
     close_pair(&pair);
 }
 
-TEST(without_acknowledgements_nothing_new_leaves_after_the_first_timeout)
+TEST(without_acknowledgements_no_new_data_is_sent_after_the_first_timeout)
 {
-    struct pair pair = established();
+    struct pair pair = established_pair();
     pair.loss_percent[1] = 100;
     for (uint64_t ms = 100; ms <= 2000; ms += 100) {
         tcp_write(&pair.ends[0], 1);
@@ -118,15 +118,15 @@ TEST(without_acknowledgements_nothing_new_leaves_after_the_first_timeout)
     close_pair(&pair);
 }
 
-TEST(a_lost_packet_holds_up_the_next_and_is_resent_when_that_is_acknowledged)
+TEST(a_lost_packet_blocks_the_next_and_is_resent_when_the_next_is_acknowledged)
 {
-    struct pair pair = established();
+    struct pair pair = established_pair();
     pair.loss_percent[0] = 100;
     tcp_write(&pair.ends[0], 10);
     run_to(&pair, 50);
     pair.loss_percent[0] = 0;
     tcp_write(&pair.ends[0], 10);
-    ck_assert(pass_one(&pair, 0));
+    ck_assert(transmit_next_packet(&pair, 0));
     ck_assert_uint_eq(pair.ends[1].received, 0);
     run_to(&pair, 51);
     ck_assert_uint_eq(pair.ends[1].received, 20);
@@ -135,7 +135,7 @@ TEST(a_lost_packet_holds_up_the_next_and_is_resent_when_that_is_acknowledged)
 
 TEST(an_end_that_replies_delays_its_acknowledgements)
 {
-    struct pair pair = established();
+    struct pair pair = established_pair();
     for (uint64_t turn = 0; turn < 3; turn++) {
         tcp_write(&pair.ends[turn % 2], 10);
         run_to(&pair, turn + 1);
@@ -150,19 +150,19 @@ TEST(an_end_that_replies_delays_its_acknowledgements)
 TEST(every_byte_arrives_once_however_packets_are_lost_repeated_and_reordered)
 {
     for (uint64_t seed = 1; seed <= 100; seed++) {
-        struct pair pair = established();
+        struct pair pair = established_pair();
         struct tcp_packet wire[2][8] = {0};
         bool in_order = true;
         pair.seed = seed;
         for (int step = 0; step < 1000; step++) {
-            uint64_t from = draw(&pair, 2);
+            uint64_t from = random_below(&pair, 2);
             struct tcp *sender = &pair.ends[from], *receiver = &pair.ends[!from];
-            pair.now_ns += draw(&pair, 20 * NS_PER_MS);
-            if (draw(&pair, 8) == 0)
-                tcp_write(sender, draw(&pair, seed % 2 ? 100 : 9000));
-            while (tcp_output(sender, pair.now_ns, &wire[from][draw(&pair, 8)]))
+            pair.now_ns += random_below(&pair, 20 * NS_PER_MS);
+            if (random_below(&pair, 8) == 0)
+                tcp_write(sender, random_below(&pair, seed % 2 ? 100 : 9000));
+            while (tcp_output(sender, pair.now_ns, &wire[from][random_below(&pair, 8)]))
                 continue;
-            tcp_receive(receiver, pair.now_ns, &wire[from][draw(&pair, 8)]);
+            tcp_receive(receiver, pair.now_ns, &wire[from][random_below(&pair, 8)]);
             in_order &= sender->acked <= receiver->received && receiver->received <= sender->sent;
         }
         run_to(&pair, 300000);
@@ -175,14 +175,14 @@ TEST(every_byte_arrives_once_however_packets_are_lost_repeated_and_reordered)
     }
 }
 
-/* As scripts/measure/measure-tcp: 200 messages, one each 100 ms. Returns the percentage that is
- * late. */
+/* Returns the percentage of messages that take longer than `late_ms` to arrive. Like
+ * scripts/measure/measure-tcp, it sends 200 messages per connection, one every 100 ms. */
 static double late_percent(uint64_t loss_percent, uint64_t late_ms)
 {
     enum { CONNECTIONS = 300, MESSAGES = 200 };
     uint64_t late = 0;
     for (uint64_t seed = 0; seed < CONNECTIONS; seed++) {
-        struct pair pair = established();
+        struct pair pair = established_pair();
         pair.seed = seed;
         pair.loss_percent[0] = pair.loss_percent[1] = loss_percent;
         for (uint64_t ms = 0, due = 0; due < MESSAGES; ms += 50) {
@@ -197,7 +197,7 @@ static double late_percent(uint64_t loss_percent, uint64_t late_ms)
     return 100.0 * (double)late / CONNECTIONS / MESSAGES;
 }
 
-TEST(messages_are_as_late_as_over_the_tcp_of_linux)
+TEST(message_delays_under_loss_match_measurements_of_linux_tcp)
 {
     char *table = file_text("reports/data/network/linux-tcp.csv");
     uint32_t rows = 0;

@@ -1,10 +1,11 @@
+/* Tests escaping, shell quoting, safe file names and the display width of text. */
 #include "sim/base/text.h"
 
 #include <string.h>
 
 #include "tests/unit/unit.h"
 
-TEST(control_characters_and_overrides_are_escaped_once)
+TEST(control_and_bidi_override_characters_are_escaped_only_once)
 {
     static const struct {
         const char *words, *shown;
@@ -34,7 +35,7 @@ TEST(control_characters_and_overrides_are_escaped_once)
     }
 }
 
-TEST(several_lines_keep_their_ends_and_tabs)
+TEST(escaping_multiline_text_keeps_newlines_and_tabs)
 {
     struct text text = {0};
     text_escape_lines(&text, "a\n\tb\033\n\n");
@@ -74,7 +75,7 @@ TEST(a_shell_word_is_quoted_only_when_it_must_be)
     }
 }
 
-TEST(a_file_named_after_anything_stays_in_its_folder)
+TEST(a_sanitised_file_name_cannot_leave_its_folder)
 {
     static const struct {
         const char *name, *file;

@@ -1,7 +1,9 @@
+/* Tests the ticker, the clock of a live node, which drops missed ticks as Go's time.Ticker does. */
 #include "sim/live/member/ticker.h"
 #include "tests/unit/unit.h"
 
-/* Ticks fall at 130, 230 ... of the core's time, which is 5000 behind the machine's. */
+/* This ticker ticks at 130, 230, ... ns on the Raft core's clock, which is 5000 ns behind the
+ * machine's. */
 static const struct ticker start = {
     .tick_ns = 100, .phase_ns = 30, .now_ns = 100, .behind_ns = 5000};
 
@@ -22,7 +24,7 @@ TEST(a_late_reader_gets_one_tick_and_keeps_its_phase)
     ck_assert_uint_eq(ticker_read(&ticker, 9130), 230);
 }
 
-TEST(without_ticks_all_time_counts_and_only_deadlines_wake)
+TEST(without_ticks_no_time_is_lost_and_only_deadlines_wake_the_reader)
 {
     struct ticker ticker = {.now_ns = 100, .behind_ns = 5000};
     ck_assert_uint_eq(ticker_next(&ticker, UINT64_MAX), UINT64_MAX);
@@ -30,7 +32,7 @@ TEST(without_ticks_all_time_counts_and_only_deadlines_wake)
     ck_assert_uint_eq(ticker_read(&ticker, 9050), 4050);
 }
 
-TEST(ticks_that_are_skipped_on_purpose_all_count)
+TEST(advancing_the_ticker_explicitly_loses_no_ticks)
 {
     struct ticker ticker = start;
     ticker_advance(&ticker, 8000);

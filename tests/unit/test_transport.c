@@ -1,5 +1,5 @@
-/* Connections in a cluster. n1 leads from 1 s on with a heartbeat each 100 ms, and nobody else
- * campaigns; links take 1 ms. */
+/* Tests simulated TCP connections in a cluster. n1 leads from 1 s on and sends a heartbeat every
+ * 100 ms, no other node campaigns, and links have a latency of 1 ms. */
 #include "sim/cluster/brokers/broker.h"
 #include "tests/unit/quoted.h"
 #include "tests/unit/unit.h"
@@ -8,18 +8,19 @@
 #define CUT(more) "{'at': '2s', 'do': 'cut', 'from': 'n1', 'to': 'n2', " more "}"
 #define LARGE_COMMAND "{'at': '2s', 'do': 'propose', 'size': '1MB'}"
 
-/* What happened between n1 and n2 from 2 s on; times in ms. */
+/* The observed traffic between n1 and n2 from 2 s on. Times are in ms. */
 struct seen {
-    uint64_t heard_ms, silence_ms; /* n2's last message from n1; its longest wait for one */
-    uint64_t appended_ms;          /* the last change of n2's log */
+    uint64_t heard_ms, silence_ms; /* when n2 last heard from n1; the longest gap in between */
+    uint64_t appended_ms;          /* when n2's log last changed */
     uint64_t last_id;
     uint32_t lost, disordered;
-    uint32_t pauses;                                  /* waits above 4 ms */
-    struct record stall, disconnect, last_disconnect; /* the longest; the first; the last */
-    uint64_t failed_ms;                               /* the first call of a client that failed */
+    uint32_t pauses;                                  /* number of gaps longer than 4 ms */
+    struct record stall, disconnect, last_disconnect; /* longest stall; first and last disconnect */
+    uint64_t failed_ms;                               /* when a client's call first failed */
 };
 
-static void see(void *state, const struct cluster_state *cluster, const struct record *record)
+static void observe_record(void *state, const struct cluster_state *cluster,
+                           const struct record *record)
 {
     struct seen *seen = state;
     uint64_t ms = cluster->now_ns / NS_PER_MS;
@@ -48,7 +49,7 @@ static void see(void *state, const struct cluster_state *cluster, const struct r
         seen->failed_ms = ms;
 }
 
-static struct seen run_with(const char *network, const char *timeline, const char *clients)
+static struct seen run_with_clients(const char *network, const char *timeline, const char *clients)
 {
     struct seen seen = {.heard_ms = 2000};
     struct scenario scenario;
@@ -63,7 +64,7 @@ static struct seen run_with(const char *network, const char *timeline, const cha
     ck_assert_msg(quoted_read(text_of(&text), &scenario, &error), "%s", error.text);
     world_open(world, &scenario, 1);
     cluster_subscribe(&world->state, record_all_kinds,
-                      (struct subscription){.observe = see, .state = &seen});
+                      (struct subscription){.observe = observe_record, .state = &seen});
     world_begin(world);
     while (world_step(world) == RUN_GOES_ON)
         continue;
@@ -73,9 +74,9 @@ static struct seen run_with(const char *network, const char *timeline, const cha
     return seen;
 }
 
-static struct seen run(const char *network, const char *timeline)
+static struct seen run_without_clients(const char *network, const char *timeline)
 {
-    return run_with(network, timeline, "");
+    return run_with_clients(network, timeline, "");
 }
 
 static void assert_near(uint64_t ms, uint64_t wanted_ms)
@@ -85,45 +86,47 @@ static void assert_near(uint64_t ms, uint64_t wanted_ms)
 
 TEST(lost_repeated_and_reordered_packets_leave_messages_whole_and_in_order)
 {
-    struct seen seen = run(LIKE("plain") ", 'loss': 0.05",
-                           "{'at': '2s', 'do': 'duplicate', 'probability': 0.5, 'add': '150ms'},"
-                           "{'at': '2s', 'do': 'reorder', 'probability': 0.2, 'add': '250ms'}");
+    struct seen seen =
+        run_without_clients(LIKE("plain") ", 'loss': 0.05",
+                            "{'at': '2s', 'do': 'duplicate', 'probability': 0.5, 'add': '150ms'},"
+                            "{'at': '2s', 'do': 'reorder', 'probability': 0.2, 'add': '250ms'}");
     ck_assert_uint_gt(seen.silence_ms, 190);
     ck_assert_uint_lt(seen.silence_ms, 3000);
     ck_assert_uint_eq(seen.lost + seen.disordered, 0);
 }
 
-/* The `delay` keeps the route awake, so that every packet is simulated. */
-TEST_EACH(a_rare_loss_delays_as_many_messages_on_a_calm_route, 0, 2)
+/* A route without faults ("calm") skips the simulation of single packets. The `delay` in the second
+ * iteration disables this shortcut, and the result must be the same. */
+TEST_EACH(rare_loss_delays_as_many_messages_with_and_without_per_packet_simulation, 0, 2)
 {
     const char *timelines[] = {"{'at': '2s', 'do': 'heal'}",
                                "{'at': '2s', 'do': 'delay', 'add': '1ns'}"};
-    struct seen seen =
-        run_with(LIKE("plain") ", 'loss': 0.004", timelines[_i], "{'propose': {'every': '3ms'}}");
+    struct seen seen = run_with_clients(LIKE("plain") ", 'loss': 0.004", timelines[_i],
+                                        "{'propose': {'every': '3ms'}}");
     ck_assert_double_eq_tol(seen.pauses, 0.004 * 28000 / 3, 18);
     ck_assert_uint_eq(seen.lost + seen.disordered, 0);
 }
 
 TEST(a_cut_delays_messages_until_the_next_retransmission)
 {
-    struct seen seen = run(LIKE("plain"), CUT("'for': '4s'"));
+    struct seen seen = run_without_clients(LIKE("plain"), CUT("'for': '4s'"));
     assert_near(seen.silence_ms, 6490);
     ck_assert_uint_eq(seen.lost, 0);
     ck_assert_uint_eq(seen.stall.detail, STALL_PACKET);
     ck_assert_uint_eq(seen.stall.index, 5);
 }
 
-TEST(a_cut_of_the_way_back_stops_messages_too)
+TEST(cutting_the_return_path_also_stops_messages)
 {
-    struct seen seen =
-        run(LIKE("plain"), "{'at': '2s', 'do': 'cut', 'from': 'n2', 'to': 'n1', 'for': '4s'}");
+    struct seen seen = run_without_clients(
+        LIKE("plain"), "{'at': '2s', 'do': 'cut', 'from': 'n2', 'to': 'n1', 'for': '4s'}");
     assert_near(seen.silence_ms, 6290);
     ck_assert_uint_eq(seen.stall.detail, STALL_ACK);
 }
 
-TEST(a_cut_that_resets_is_over_as_soon_as_it_ends)
+TEST(messages_resume_at_once_after_a_cut_that_resets_connections)
 {
-    struct seen seen = run(LIKE("plain"), CUT("'for': '4s', 'reset': true"));
+    struct seen seen = run_without_clients(LIKE("plain"), CUT("'for': '4s', 'reset': true"));
     assert_near(seen.silence_ms, 4050);
     ck_assert_uint_eq(seen.disconnect.detail, DISCONNECT_RESET);
 }
@@ -141,7 +144,7 @@ static const struct {
 
 TEST_EACH(the_dialer_closes_a_stalled_connection_and_its_queue_is_lost, 0, countof(timeouts))
 {
-    struct seen seen = run(timeouts[_i].network, CUT("'for': '15s'"));
+    struct seen seen = run_without_clients(timeouts[_i].network, CUT("'for': '15s'"));
     assert_near(seen.disconnect.at_ns / NS_PER_MS, 2000 + timeouts[_i].after_ms);
     ck_assert_uint_eq(seen.disconnect.node, timeouts[_i].dialer);
     ck_assert_uint_eq(seen.disconnect.detail, DISCONNECT_TIMEOUT);
@@ -151,34 +154,36 @@ TEST_EACH(the_dialer_closes_a_stalled_connection_and_its_queue_is_lost, 0, count
 
 TEST(etcd_without_its_read_timeout_waits_for_the_next_retransmission)
 {
-    ck_assert_uint_lt(run(LIKE("etcd"), CUT("'for': '14s'")).silence_ms, 18200);
-    assert_near(run(LIKE("etcd-no-timeout"), CUT("'for': '14s'")).silence_ms, 26460);
+    ck_assert_uint_lt(run_without_clients(LIKE("etcd"), CUT("'for': '14s'")).silence_ms, 18200);
+    assert_near(run_without_clients(LIKE("etcd-no-timeout"), CUT("'for': '14s'")).silence_ms,
+                26460);
 }
 
 TEST(keepalives_hold_the_idle_streams_of_etcd_open)
 {
-    struct seen seen = run(LIKE("etcd"), "{'at': '2s', 'do': 'delay', 'add': '1ms'}");
+    struct seen seen =
+        run_without_clients(LIKE("etcd"), "{'at': '2s', 'do': 'delay', 'add': '1ms'}");
     ck_assert_uint_eq(seen.disconnect.at_ns, 0);
 }
 
 TEST(a_killed_process_resets_its_connections_and_a_machine_without_power_is_silent)
 {
-    struct seen killed =
-        run(LIKE("plain"), "{'at': '2s', 'do': 'crash', 'node': 'n2', 'for': '4s'}");
+    struct seen killed = run_without_clients(
+        LIKE("plain"), "{'at': '2s', 'do': 'crash', 'node': 'n2', 'for': '4s'}");
     ck_assert_uint_eq(killed.disconnect.at_ns, 2001 * NS_PER_MS);
     ck_assert_uint_eq(killed.last_disconnect.detail, DISCONNECT_REFUSED);
     assert_near(killed.silence_ms, 4050);
-    struct seen dark =
-        run(LIKE("plain"), "{'at': '2s', 'do': 'crash', 'node': 'n2', 'for': '4s', 'power': true}");
+    struct seen dark = run_without_clients(
+        LIKE("plain"), "{'at': '2s', 'do': 'crash', 'node': 'n2', 'for': '4s', 'power': true}");
     assert_near(dark.disconnect.at_ns / NS_PER_MS, 8490);
     ck_assert_uint_eq(dark.disconnect.detail, DISCONNECT_RESET);
 }
 
 TEST(a_message_to_an_earlier_process_does_not_reach_the_next)
 {
-    struct seen seen =
-        run(LIKE("etcd") ", 'latency': '200ms'", "{'at': '3s', 'do': 'restart', 'node': 'n2'}");
-    ck_assert_uint_ge(seen.lost, 4); /* two under way, two before the reset arrives */
+    struct seen seen = run_without_clients(LIKE("etcd") ", 'latency': '200ms'",
+                                           "{'at': '3s', 'do': 'restart', 'node': 'n2'}");
+    ck_assert_uint_ge(seen.lost, 4); /* two in flight, and two sent before the reset arrives */
 }
 
 #define NO_DIAL "{'at': '2s', 'do': 'block-dial', 'from': 'n1', 'to': 'n2', 'by': 'certificate'}"
@@ -186,8 +191,8 @@ TEST(a_message_to_an_earlier_process_does_not_reach_the_next)
 
 TEST(a_node_that_cannot_dial_keeps_its_connection_until_that_is_reset)
 {
-    ck_assert_uint_le(run(LIKE("plain"), NO_DIAL).silence_ms, 101);
-    struct seen seen = run(LIKE("plain"), NO_DIAL RESET);
+    ck_assert_uint_le(run_without_clients(LIKE("plain"), NO_DIAL).silence_ms, 101);
+    struct seen seen = run_without_clients(LIKE("plain"), NO_DIAL RESET);
     assert_near(seen.silence_ms, 20000);
     ck_assert_uint_eq(seen.last_disconnect.detail, DISCONNECT_CERTIFICATE);
 }
@@ -195,38 +200,39 @@ TEST(a_node_that_cannot_dial_keeps_its_connection_until_that_is_reset)
 TEST(etcd_needs_only_one_of_two_members_to_dial)
 {
     struct seen seen =
-        run_with(LIKE("etcd"), NO_DIAL RESET ", {'at': '2s', 'do': 'crash', 'node': 'n3'}",
-                 "{'propose': {'every': '1s', 'from': '2500ms'}, 'timeout': '1s'}");
+        run_with_clients(LIKE("etcd"), NO_DIAL RESET ", {'at': '2s', 'do': 'crash', 'node': 'n3'}",
+                         "{'propose': {'every': '1s', 'from': '2500ms'}, 'timeout': '1s'}");
     ck_assert_uint_lt(seen.silence_ms, 250);
     ck_assert_uint_eq(seen.failed_ms, 0);
 }
 
-TEST(a_node_with_a_new_address_is_reached_only_over_what_it_dials_itself)
+TEST(a_node_with_a_new_address_is_reached_only_over_connections_that_it_opens)
 {
     const char *moves = "{'at': '2s', 'do': 'new-address', 'node': 'n2', 'for': '3s'}";
-    assert_near(run(LIKE("plain"), moves).silence_ms, 3100);
-    ck_assert_uint_lt(run(LIKE("etcd"), moves).silence_ms, 250);
+    assert_near(run_without_clients(LIKE("plain"), moves).silence_ms, 3100);
+    ck_assert_uint_lt(run_without_clients(LIKE("etcd"), moves).silence_ms, 250);
 }
 
-TEST_EACH(a_large_command_takes_its_size_over_the_bandwidth_and_heartbeats_wait_behind_it, 0, 2)
+TEST_EACH(a_large_command_delays_heartbeats_by_its_size_divided_by_the_bandwidth, 0, 2)
 {
     const char *networks[] = {"'bandwidth': '1Mbit/s'", LIKE("plain") ", 'bandwidth': '1Mbit/s'"};
-    struct seen seen = run(networks[_i], LARGE_COMMAND);
+    struct seen seen = run_without_clients(networks[_i], LARGE_COMMAND);
     assert_near(seen.silence_ms, _i ? 8000 * 1500 / 1448 : 8000);
     ck_assert_uint_eq(seen.stall.detail, _i ? STALL_BANDWIDTH : STALL_NONE);
 }
 
 TEST(the_followers_share_the_bandwidth_of_their_leader)
 {
-    struct seen seen =
-        run(LIKE("plain") ", 'interfaces': [{'node': 'n1', 'bandwidth': '1MB/s'}]", LARGE_COMMAND);
+    struct seen seen = run_without_clients(
+        LIKE("plain") ", 'interfaces': [{'node': 'n1', 'bandwidth': '1MB/s'}]", LARGE_COMMAND);
     ck_assert_uint_gt(seen.appended_ms, 3900);
     ck_assert_uint_lt(seen.appended_ms, 4100);
 }
 
 TEST(a_transfer_fills_the_link_although_a_small_buffer_drops_packets)
 {
-    struct seen seen = run(LIKE("plain") ", 'bandwidth': '1MB/s', 'buffer': '30kB'", LARGE_COMMAND);
+    struct seen seen = run_without_clients(LIKE("plain") ", 'bandwidth': '1MB/s', 'buffer': '30kB'",
+                                           LARGE_COMMAND);
     assert_near(seen.appended_ms, 3100);
 }
 
@@ -235,8 +241,8 @@ TEST(a_transfer_fills_the_link_although_a_small_buffer_drops_packets)
 TEST(the_commands_of_a_client_are_retransmitted)
 {
     const char *cut = "{'at': '2s', 'do': 'isolate', 'node': 'n3', 'for': '1s'}";
-    ck_assert_uint_eq(run_with(LIKE("plain"), cut, CLIENT).failed_ms, 0);
-    assert_near(run_with("", cut, CLIENT).failed_ms, 5000);
+    ck_assert_uint_eq(run_with_clients(LIKE("plain"), cut, CLIENT).failed_ms, 0);
+    assert_near(run_with_clients("", cut, CLIENT).failed_ms, 5000);
 }
 
 TEST_EACH(a_client_learns_of_a_reset_at_once_and_of_a_power_failure_by_its_timeout, 0, 3)
@@ -244,13 +250,14 @@ TEST_EACH(a_client_learns_of_a_reset_at_once_and_of_a_power_failure_by_its_timeo
     const char *faults[] = {"{'at': '2s', 'do': 'crash', 'node': 'n1'}",
                             "{'at': '2s', 'do': 'isolate', 'node': 'n1', 'reset': true}",
                             "{'at': '2s', 'do': 'crash', 'node': 'n1', 'power': true}"};
-    assert_near(run_with(LIKE("plain"), faults[_i], CLIENT).failed_ms, _i < 2 ? 2000 : 5000);
+    assert_near(run_with_clients(LIKE("plain"), faults[_i], CLIENT).failed_ms,
+                _i < 2 ? 2000 : 5000);
 }
 
-TEST(a_dial_timeout_below_the_round_trip_lets_nobody_connect)
+TEST(a_dial_timeout_below_the_round_trip_time_prevents_all_connections)
 {
-    struct seen seen =
-        run("'transport': 'tcp', 'latency': '30ms', 'connections': {'dial_timeout': '50ms'}",
-            "{'at': '2s', 'do': 'campaign', 'node': 'n1'}");
+    struct seen seen = run_without_clients(
+        "'transport': 'tcp', 'latency': '30ms', 'connections': {'dial_timeout': '50ms'}",
+        "{'at': '2s', 'do': 'campaign', 'node': 'n1'}");
     ck_assert_uint_eq(seen.silence_ms, 28000);
 }

@@ -1,3 +1,4 @@
+/* Tests decoding the write-ahead log of a live node from intact, truncated and damaged files. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -6,19 +7,20 @@
 
 static const struct raft_entry first[] = {{1, 0}, {1, 10}, {1, 11}}, later[] = {{2, 0}};
 
-/* A vote, three entries, a new term, and a new leader that overwrites two entries. */
+/* The writes in the example file: a vote, three entries, a new term, and a new leader's entry that
+ * overwrites two others. */
 static const struct raft_write writes[] = {
     {.term = 1, .vote = 3},
     {.term = 1, .vote = 3, .from = 1, .entries = first, .entry_count = 3},
     {.term = 2, .commit = 1},
     {.term = 2, .commit = 1, .from = 2, .entries = later, .entry_count = 1},
 };
-/* By the number of records. */
+/* The expected term and number of entries after 0, 1, 2, 3 and 4 records. */
 static const uint64_t terms[] = {0, 1, 1, 2, 2}, counts[] = {0, 0, 3, 3, 2};
 
 struct example {
     struct bytes file;
-    size_t ends[1 + countof(writes)]; /* of the header, then of each record */
+    size_t ends[1 + countof(writes)]; /* end offsets of the header and of each record */
 };
 
 static struct example example(void)
@@ -33,7 +35,7 @@ static struct example example(void)
     return example;
 }
 
-/* How many records end within `size` bytes. */
+/* Returns the number of complete records in the first `size` bytes. */
 static size_t records_within(const struct example *example, size_t size)
 {
     size_t count = 0;
@@ -42,12 +44,12 @@ static size_t records_within(const struct example *example, size_t size)
     return count;
 }
 
-static size_t sound_within(const struct example *example, size_t size)
+static size_t valid_size_within(const struct example *example, size_t size)
 {
     return size < example->ends[0] ? 0 : example->ends[records_within(example, size)];
 }
 
-TEST(records_add_up_to_the_last_state)
+TEST(replaying_all_records_gives_the_final_state)
 {
     struct example whole = example();
     struct wal wal;
@@ -63,8 +65,8 @@ TEST(records_add_up_to_the_last_state)
     free(whole.file.data);
 }
 
-/* The second time, zeros follow the cut. */
-TEST_EACH(a_file_cut_anywhere_keeps_its_whole_records, 0, 2)
+/* In the second iteration, zeros follow the point of truncation. */
+TEST_EACH(a_file_truncated_anywhere_keeps_its_complete_records, 0, 2)
 {
     struct example whole = example();
     size_t zeros = _i ? 512 : 0;
@@ -74,7 +76,7 @@ TEST_EACH(a_file_cut_anywhere_keeps_its_whole_records, 0, 2)
         size_t records = records_within(&whole, size);
         bool torn = zeros > 0 || size != whole.ends[records];
         assert_quietly(wal_decode(copy, size + zeros, &wal) == (torn ? WAL_TORN : WAL_WHOLE));
-        assert_quietly(wal.valid_size == sound_within(&whole, size));
+        assert_quietly(wal.valid_size == valid_size_within(&whole, size));
         assert_quietly(wal.durable.term == terms[records] && wal.durable.count == counts[records]);
         free(wal.entries);
         free(copy);
@@ -82,8 +84,8 @@ TEST_EACH(a_file_cut_anywhere_keeps_its_whole_records, 0, 2)
     free(whole.file.data);
 }
 
-/* But for the last byte becoming 0, which looks exactly like a write that was cut there. */
-TEST(any_change_of_any_byte_is_damage_at_its_record)
+/* There is one exception: if the last byte becomes 0, the file looks exactly like a torn write. */
+TEST(any_changed_byte_is_reported_as_damage_at_its_record)
 {
     struct example whole = example();
     uint8_t *bytes = whole.file.data;
@@ -94,14 +96,14 @@ TEST(any_change_of_any_byte_is_damage_at_its_record)
             bool cut = at == whole.file.size - 1 && bytes[at] == 0;
             assert_quietly(wal_decode(bytes, whole.file.size, &wal) ==
                            (cut ? WAL_TORN : WAL_DAMAGED));
-            assert_quietly(wal.valid_size == sound_within(&whole, at));
+            assert_quietly(wal.valid_size == valid_size_within(&whole, at));
             bytes[at] ^= (uint8_t)flip;
             free(wal.entries);
         }
     free(bytes);
 }
 
-TEST(zeros_before_a_good_record_are_damage)
+TEST(zeros_before_a_valid_record_are_reported_as_damage)
 {
     struct example whole = example();
     struct wal wal;
@@ -112,7 +114,7 @@ TEST(zeros_before_a_good_record_are_damage)
     free(whole.file.data);
 }
 
-TEST(entries_that_leave_a_gap_are_damage)
+TEST(entries_that_leave_a_gap_in_the_log_are_reported_as_damage)
 {
     struct example whole = example();
     struct wal wal;
