@@ -1,5 +1,5 @@
-/* Debian's libraft 0.15 (canonical/raft, the Raft of dqlite) under raftsim: a struct raft_io that
- * raftsim runs.
+/* Runs Debian's libraft 0.15 (canonical/raft, the Raft of dqlite) in raftsim, by implementing its
+ * struct raft_io with raftsim's disk, network and clock.
  *
  *   apt-get install libraft-dev
  *   cc -shared -fPIC -o libraft_node.so libraft_node.c -lraft
@@ -13,7 +13,7 @@
 
 #include "raftsim_node.h"
 
-#if __has_include(<raft.h>) /* `make lint` reads this file without it, too */
+#if __has_include(<raft.h>) /* `make lint` must also work without libraft */
 #include <raft.h>
 #endif
 
@@ -23,18 +23,19 @@
 
 enum { NS_PER_MS = 1000000, BARRIER_SIZE = 8 };
 
-/* ---- memory: a crash drops all that a node has, and closes nothing ---- */
+/* ---- memory: each node has its own heap, so that a crash can free all of it ---- */
 
 struct block {
     struct block *next, *previous;
 };
 
 struct memory {
-    struct block blocks; /* a ring */
+    struct block blocks; /* head of a circular list of all allocations */
     struct raft_heap heap;
 };
 
-/* Zeros: the library stores padding that it never set, and equal bytes are equal entries. */
+/* Allocates zeroed memory on a node's heap. It must be zeroed because the library stores
+ * uninitialised padding, and raftsim compares entries byte by byte. */
 static void *take(void *memory, size_t size)
 {
     struct block *first = &((struct memory *)memory)->blocks;
@@ -75,14 +76,14 @@ static void *resize(void *memory, void *data, size_t size)
 
 /* ---- a node ---- */
 
-/* An append on its way to the disk: its callback is due when the log is stored up to `last`. */
+/* An append that is not durable yet. Its callback runs when the log is stored up to `last`. */
 struct writing {
     struct writing *next;
     struct raft_io_append *request;
     uint64_t last;
 };
 
-/* A message was sent: its callback is due when the library has returned. */
+/* A sent message whose callback must run after the current library call returns. */
 struct sent {
     struct sent *next;
     struct raft_io_send *request;
@@ -95,10 +96,10 @@ struct node {
     struct raft_fsm machine;
     const struct raftsim_host *host;
     void *sim;
-    const struct raftsim_start *start; /* while it starts */
+    const struct raftsim_start *start; /* valid only during open() */
     uint64_t now_ns, tick_ns, next_ns;
-    uint64_t last; /* of the log, with what is on its way to the disk */
-    uint64_t term; /* the last that was saved */
+    uint64_t last; /* last log index, including entries that are not durable yet */
+    uint64_t term; /* the term that was last saved */
     int led, barrier, refused;
     raft_io_tick_cb tick;
     raft_io_recv_cb receive;
@@ -133,15 +134,17 @@ static void finish_writing(struct node *node, uint64_t stored)
     }
 }
 
-/* ---- entries: raftsim keeps the first, the configuration, as one of the library's own ---- */
+/* ---- conversion of entries between libraft and raftsim ---- */
 
-/* A barrier's data means nothing, and the library never sets it. */
+/* Returns the size of an entry's data. A barrier has a fixed size; the library never sets its
+ * data. */
 static size_t data_size(uint32_t kind, size_t size)
 {
     return kind == RAFTSIM_EMPTY ? BARRIER_SIZE : size;
 }
 
-/* The data of all entries lies in one block, which the library frees with the last of them. */
+/* Converts raftsim entries to libraft entries. Their data shares one allocation, which the library
+ * frees with the last of them. */
 static struct raft_entry *make_entries(const struct raftsim_entry *from, size_t count)
 {
     size_t size = 0;
@@ -189,7 +192,8 @@ static struct raft_configuration members_of(const struct raftsim_start *start)
     return members;
 }
 
-/* Every log begins with the same configuration, in term 1, as raft_bootstrap writes it. */
+/* Creates the first entry of every log: the initial configuration in term 1, as raft_bootstrap
+ * would write it. */
 static void bootstrap(const struct raftsim_start *start, struct raftsim_entry *first)
 {
     struct raft_configuration members = members_of(start);
@@ -212,7 +216,7 @@ static int io_init(struct raft_io *io, raft_id id, const char *address)
 
 static void io_close(struct raft_io *io, raft_io_close_cb done)
 {
-    (void)io, (void)done; /* nodes crash */
+    (void)io, (void)done; /* never called: a node only ends by crashing */
 }
 
 static int io_load(struct raft_io *io, raft_term *term, raft_id *vote,
@@ -266,7 +270,8 @@ static int io_set_vote(struct raft_io *io, raft_id vote)
     return 0;
 }
 
-/* Index 1 of the library is the configuration, so its index i is i - 1 of raftsim. */
+/* Starts writing entries. The library's entry 1 is the configuration, which raftsim does not store,
+ * so the library's index i is raftsim's index i - 1. */
 static int io_append(struct raft_io *io, struct raft_io_append *request,
                      const struct raft_entry entries[], unsigned count, raft_io_append_cb done)
 {
@@ -302,7 +307,7 @@ static int io_snapshot_put(struct raft_io *io, unsigned trailing,
                            const struct raft_snapshot *snapshot, raft_io_snapshot_put_cb done)
 {
     (void)io, (void)trailing, (void)request, (void)snapshot, (void)done;
-    return RAFT_IOERR; /* its threshold is out of reach */
+    return RAFT_IOERR; /* unused: the snapshot threshold is set too high to be reached */
 }
 
 static int io_snapshot_get(struct raft_io *io, struct raft_io_snapshot_get *request,
@@ -325,8 +330,8 @@ static int io_random(struct raft_io *io, int low, int high)
 
 /* ---- struct raft_io: messages ---- */
 
-/* The library's struct, without its pointers; the entries of an append follow, each as its head and
- * its data. */
+/* The header of one entry in a message body. A body is a struct raft_message without its pointers,
+ * followed in an append by the header and data of each entry. */
 struct head {
     uint64_t term;
     uint32_t kind, size;
@@ -360,14 +365,14 @@ static void write_body(const struct raft_message *message, char *body)
     }
 }
 
-/* What the safety rules rely on: the kind, term, index and reject of a message. */
+/* Fills in the fields of a message that the safety rules rely on: kind, term, index and reject. */
 static void label(const struct raft_message *message, struct raftsim_message *out)
 {
     const struct raft_append_entries *append = &message->append_entries;
     const struct raft_append_entries_result *appended = &message->append_entries_result;
     const struct raft_request_vote *vote = &message->request_vote;
     const struct raft_request_vote_result *voted = &message->request_vote_result;
-    uint64_t index = 1; /* of the library */
+    uint64_t index = 1; /* as the library counts */
     switch (message->type) {
     case RAFT_IO_APPEND_ENTRIES:
         out->kind = RAFTSIM_APPEND;
@@ -449,7 +454,7 @@ static void receive(struct node *node, const struct raftsim_message *in)
     node->receive(&node->io, &message);
 }
 
-/* ---- the state machine: raftsim's own ---- */
+/* ---- the state machine: empty, because raftsim has its own ---- */
 
 static int apply(struct raft_fsm *machine, const struct raft_buffer *command, void **result)
 {
@@ -532,7 +537,7 @@ static void step(void *self, const struct raftsim_input *input)
     node->refused = 0;
     if (input->kind == RAFTSIM_TIME) {
         node->tick(&node->io);
-        while (node->next_ns <= input->now_ns) /* as libuv: what was missed is not made up for */
+        while (node->next_ns <= input->now_ns) /* skip missed ticks, as libuv does */
             node->next_ns += node->tick_ns;
         node->host->wake(node->sim, node->next_ns);
     } else if (input->kind == RAFTSIM_RECEIVE) {

@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
-"""PySyncObj under raftsim: its SyncObj with raftsim's clock, transport, disk and random numbers.
+"""Runs PySyncObj in raftsim, with raftsim's clock, transport, disk and random numbers.
 
     apt-get install python3-pysyncobj
     raftsim run leader-crash --backend ./pysyncobj_node.py
 
-PySyncObj (0.3.11 to 0.3.14) stores neither term nor vote, so a node that restarts votes again in an old term, and the rules say so
-at the first vote. PYSYNCOBJ_SAVES=1 stores them for it, to see what else there is."""
+PySyncObj (0.3.11 to 0.3.14) stores neither term nor vote, so a node that restarts votes again in an old term.
+The safety rules report this at the first vote. Set PYSYNCOBJ_SAVES=1 to store both for the library, and so
+look for other bugs."""
 import base64
 import json
 import logging
@@ -21,8 +22,8 @@ from pysyncobj.node import Node as Peer  # type: ignore
 from pysyncobj.transport import Transport  # type: ignore
 
 SAVES = os.environ.get("PYSYNCOBJ_SAVES") == "1"
-TICK_NS = 50_000_000  # of its own thread, which raftsim replaces
-NO_OP = 1  # a command that its state machine ignores: a client's number follows
+TICK_NS = 50_000_000  # the tick interval of the library's thread, which raftsim replaces
+NO_OP = 1  # the command type that the library ignores; the client's value is appended to it
 ROLES = {0: "follower", 1: "candidate", 2: "leader"}
 KINDS = {"request_vote": "vote", "response_vote": "vote_reply", "append_entries": "append",
          "next_node_idx": "append_reply"}
@@ -32,7 +33,7 @@ logging.disable(logging.CRITICAL)
 
 
 class Clock:
-    """What the library asks for the time."""
+    """Replaces the library's clock with simulated time."""
     now_ns = 0
 
     def __call__(self) -> float:
@@ -40,15 +41,15 @@ class Clock:
 
 
 class Idle:
-    """In the place of its poller: there are no sockets."""
+    """Replaces the library's socket poller, and does nothing."""
     def poll(self, timeout: float) -> None: ...
     def subscribe(self, *_: Any) -> None: ...
     def unsubscribe(self, *_: Any) -> None: ...
 
 
 class Log(MemoryJournal):  # type: ignore
-    """Its first entry is the same on all nodes, so index 2 here is index 1 of raftsim."""
-    changed_from = 0  # index of raftsim; 0: nothing changed
+    """A journal that tracks changes. Its first entry is the same on all nodes, so its index 2 is raftsim's 1."""
+    changed_from = 0  # the first changed index, as raftsim counts; 0 if nothing changed
 
     def note(self, index: int) -> None:
         self.changed_from = min(self.changed_from or index, index)
@@ -121,7 +122,7 @@ class Node:
         self.raft.doTick()
         if self.log.changed_from:
             self.stored = min(self.stored, self.log.changed_from - 1)
-        # Its journal returns only when an entry is written, so it commits nothing before that.
+        # The real journal blocks until an entry is written, so report only stored entries as committed.
         commit = min(self.own("raftCommitIndex") - 1, self.stored)
         while self.wake <= call["now"]:
             self.wake += TICK_NS

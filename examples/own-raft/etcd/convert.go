@@ -1,6 +1,6 @@
 package main
 
-// The library's entries and messages in raftsim's terms, and back.
+// This file converts entries and messages between the types of etcd/raft and those of raftsim.
 
 import (
 	"encoding/binary"

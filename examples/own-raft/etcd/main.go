@@ -21,8 +21,8 @@ import (
 )
 
 func main() {
-	runtime.GOMAXPROCS(1) // calls come one at a time: more processors only spin
-	// The library draws its election timeouts from crypto/rand.
+	runtime.GOMAXPROCS(1) // calls arrive one at a time, so more threads would only spin
+	// The library draws its election timeouts from crypto/rand, so replace that with a seeded source.
 	random := new(rand.ChaCha8)
 	cryptorand.Reader = random
 	raftsim.Main(raftsim.Library{
@@ -41,7 +41,7 @@ type node struct {
 	random  *rand.ChaCha8
 	// writing is the Ready whose write is not durable yet. The next Ready waits for it.
 	writing *raft.Ready
-	// commit never exceeds the log that raftsim has been given.
+	// commit is the commit index to report. It never exceeds the log that was passed to raftsim.
 	commit         uint64
 	tick, nextTick time.Duration
 	// timeoutTicks is the election timeout in force, which the library does not export.
@@ -50,7 +50,7 @@ type node struct {
 
 func open(start *raftsim.Call, random *rand.ChaCha8) *node {
 	n := &node{storage: openStorage(start), random: random, commit: start.Commit, tick: start.Tick}
-	if n.tick == 0 { // the library has no timers but ticks
+	if n.tick == 0 { // the library counts time only in ticks, so choose a tick length
 		n.tick = start.Heartbeat / 10
 	}
 	n.nextTick = start.Now + n.tick - (start.Now-start.TickPhase%n.tick)%n.tick
@@ -67,7 +67,7 @@ func open(start *raftsim.Call, random *rand.ChaCha8) *node {
 		StepDownOnRemoval: start.StepDown,
 		Logger:            &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)},
 	}
-	if start.MaxEntries > 0 { // the library limits bytes
+	if start.MaxEntries > 0 { // the library limits an append by bytes, not by entries
 		config.MaxSizePerMsg = start.MaxEntries * commandEntryBytes
 		config.MaxCommittedSizePerReady = math.MaxUint64
 	}
@@ -100,14 +100,14 @@ func (n *node) Step(call *raftsim.Call, answer *raftsim.Answer) {
 	n.report(answer)
 }
 
-// input returns an error if the library refuses a request.
+// input passes a call to the library, and returns an error if the library refuses the request.
 func (n *node) input(call *raftsim.Call, answer *raftsim.Answer) error {
 	switch call.Name {
 	case raftsim.Receive:
-		// Answer.Restore belongs to the call that brings the snapshot, so its Ready cannot wait.
-		// The leader sends the snapshot again.
+		// Answer.Restore must be set in the call that delivers the snapshot, so drop a snapshot that
+		// arrives during a write. The leader will send it again.
 		if call.Kind != raftsim.MsgSnapshot || n.writing == nil {
-			_ = n.RawNode.Step(receivedMessage(call)) // an error means that it is ignored
+			_ = n.RawNode.Step(receivedMessage(call)) // an error means that the message is ignored
 		}
 	case raftsim.Stored:
 		n.finish(answer)
@@ -125,7 +125,7 @@ func (n *node) input(call *raftsim.Call, answer *raftsim.Answer) error {
 	return nil
 }
 
-// begin writes and sends what a Ready holds.
+// begin starts the write of a Ready, and sends its messages and read results.
 func (n *node) begin(ready raft.Ready, answer *raftsim.Answer) {
 	n.writing = &ready
 	writes := n.storage.write(&ready, answer)

@@ -1,5 +1,7 @@
 package main
 
+// This file implements the library's Storage interface on top of raftsim's disk.
+
 import (
 	"slices"
 
@@ -12,10 +14,10 @@ import (
 // storage is the library's copy of the disk, which raftsim owns.
 type storage struct {
 	*raft.MemoryStorage
-	ballot raftsim.Ballot // the last that was saved
+	ballot raftsim.Ballot // the term and vote that were last saved
 	// applied is the state machine: its last entry, and the members as of that entry.
 	applied raftpb.SnapshotMetadata
-	// A snapshot is due snapshotEvery entries after snapshotIndex; 0: never.
+	// The next snapshot is due snapshotEvery entries after snapshotIndex, or never if that is 0.
 	snapshotIndex, snapshotEvery, snapshotKeep uint64
 }
 
@@ -38,7 +40,7 @@ func openStorage(start *raftsim.Call) *storage {
 	}
 	members := &s.applied.ConfState
 	for _, id := range start.Learners {
-		if slices.Contains(start.Outgoing, id) { // it votes until the joint configuration ends
+		if slices.Contains(start.Outgoing, id) { // a demoted voter votes until the joint configuration ends
 			members.LearnersNext = append(members.LearnersNext, id)
 		} else {
 			members.Learners = append(members.Learners, id)
@@ -56,19 +58,19 @@ func openStorage(start *raftsim.Call) *storage {
 	return s
 }
 
-// InitialState adds the first members, which MemoryStorage can hold only in a snapshot.
+// InitialState also returns the initial members, which MemoryStorage can hold only in a snapshot.
 func (s *storage) InitialState() (raftpb.HardState, raftpb.ConfState, error) {
 	state, _, err := s.MemoryStorage.InitialState()
 	return state, s.applied.ConfState, err
 }
 
-// Snapshot is made when it is sent, as in etcd. A new member would refuse an older one, which does
-// not name it.
+// Snapshot creates a snapshot at the time of sending, as etcd does. A new member would refuse an
+// older snapshot that does not list it.
 func (s *storage) Snapshot() (raftpb.Snapshot, error) {
 	return raftpb.Snapshot{Metadata: s.applied}, nil
 }
 
-// write passes a Ready on to raftsim's disk, and returns whether the call Stored will follow.
+// write passes a Ready to raftsim's disk, and returns true if a Stored call will follow.
 func (s *storage) write(ready *raft.Ready, answer *raftsim.Answer) (writes bool) {
 	if !raft.IsEmptyHardState(ready.HardState) {
 		answer.SaveCommit = ready.Commit

@@ -18,10 +18,10 @@ import (
 	"raftsim"
 )
 
-// Node is an adapter's node. Its methods are called in its bubble and must not block: use a
-// goroutine for each call of the library that may.
+// Node is the interface that an adapter implements. Its methods run in the node's bubble and must
+// not block, so start a goroutine for any library call that may block.
 type Node interface {
-	// Handle begins to carry out a call. Timers that were due have fired before.
+	// Handle starts processing a call. All timers that were due have already fired.
 	Handle(call *raftsim.Call)
 	// Report fills in the node's state, once all goroutines are blocked.
 	Report()
@@ -61,7 +61,7 @@ func inBubbles(library raftsim.Library, open Open) raftsim.Library {
 
 type bubble struct {
 	calls   chan *raftsim.Call
-	done    chan struct{} // a call has been carried out; closed when the bubble has ended
+	done    chan struct{} // signals the end of each call; closed when the bubble ends
 	answer  raftsim.Answer
 	garbage *collector
 }
@@ -98,7 +98,8 @@ func (b *bubble) serve(open Open) {
 	synctest.Wait()
 }
 
-// collector frees memory between calls only: the automatic one would preempt goroutines.
+// collector runs the garbage collector only between calls, because automatic collection would
+// preempt goroutines.
 type collector struct {
 	calls int
 	limit uint64 // bytes of heap at which to collect next

@@ -1,5 +1,8 @@
 package bubble
 
+// These tests check that goroutines, timers and random numbers in a bubble follow simulated time
+// and the seed.
+
 import (
 	"math/rand"
 	"runtime"

@@ -1,11 +1,12 @@
 package bubble
 
-// These calls are in runtime.go.in. A program that is built without the overlay does not link.
+// These functions are implemented in runtime.go.in. A program that is built without the overlay
+// fails to link.
 
 import _ "unsafe" // for go:linkname
 
 // run calls f in a new bubble, as synctest.Test does, but needs no test. Goroutines that are still
-// blocked when f returns stay so.
+// blocked when f returns stay blocked.
 //
 //go:linkname run
 func run(f func())

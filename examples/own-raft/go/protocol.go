@@ -1,11 +1,13 @@
 package raftsim
 
+// This file defines the calls that raftsim sends to a node, and the node's answers.
+
 import (
 	"encoding/json"
 	"time"
 )
 
-// Name is that of a call, of a setting in Library.Takes, or of a need in Library.Needs.
+// Name identifies a call, a setting in Library.Takes, or a requirement in Library.Needs.
 type Name string
 
 const (
@@ -13,54 +15,55 @@ const (
 
 	Start   Name = "start"
 	Time    Name = "time"    // the time that Answer.Wake asked for has come
-	Receive Name = "receive" // a message
+	Receive Name = "receive" // a message has arrived
 	Stored  Name = "stored"  // a write is done: the log is durable up to the index Value
 	Propose Name = "propose" // Value is a client's command
 
-	// These come only to a library that takes them.
+	// raftsim makes these calls only if Library.Takes lists them.
 	Campaign    Name = "campaign"
 	Transfer    Name = "transfer"     // Value is the node that is to lead
 	Read        Name = "read"         // Value is the number of the read, for Answer.Reads
 	OneChange   Name = "change"       // one node joins or leaves
-	JointChange Name = "joint_change" // several at once
+	JointChange Name = "joint_change" // several nodes join or leave at once
 
-	// Settings that a library may follow.
+	// A library lists these in Library.Takes if it supports the scenario's setting.
 	PreVote      Name = "pre_vote"
 	CheckQuorum  Name = "check_quorum"
 	Snapshots    Name = "snapshot"             // Call.SnapshotEvery and SnapshotKeep
 	AppendLimits Name = "append_limits"        // Call.MaxEntries and MaxInflight
 	StepDown     Name = "step_down_on_removal" // Call.StepDown
 
-	// Apply says that the library fills Answer.Applies, so its state machine is checked.
+	// Apply declares that the library fills in Answer.Applies, so that raftsim can check its state
+	// machine.
 	Apply Name = "apply"
 
-	// TCP is a need: messages to a peer arrive in order and at most once.
+	// TCP, in Library.Needs, makes messages to a peer arrive in order and at most once.
 	TCP Name = "tcp"
-	// WaitForDisk is a need: after an answer that writes, the node's next call is Stored.
+	// WaitForDisk, in Library.Needs, blocks a node while it writes: its next call is always Stored.
 	WaitForDisk Name = "wait_for_disk"
 )
 
 // Call is one input of a node. Times are those of the node's own clock.
 type Call struct {
 	Name    Name          `json:"call"`
-	Node    uint64        `json:"node"` // tells the nodes of a process apart; not the node's ID
+	Node    uint64        `json:"node"` // distinguishes the nodes of one process; not the Raft ID
 	Now     time.Duration `json:"now"`
 	Random  uint64        `json:"random"` // a new number for each call
 	Value   uint64        `json:"value"`
-	Changes []Change      `json:"changes"` // OneChange, JointChange
-	Term    uint64        `json:"term"`    // Start: the stored term; Receive: the message's
+	Changes []Change      `json:"changes"` // set for OneChange and JointChange
+	Term    uint64        `json:"term"`    // the stored term for Start, the message's term for Receive
 
-	// Receive: the fields of the Message that was sent.
+	// A Receive call has the fields of the Message that was sent.
 	From   uint64          `json:"from"`
 	Kind   Kind            `json:"kind"`
 	Index  uint64          `json:"index"`
 	Reject bool            `json:"reject"`
 	Body   json.RawMessage `json:"body"`
 
-	// Start: what the disk holds.
+	// A Start call has the contents of the node's disk.
 	ID       uint64   `json:"id"`
 	Vote     uint64   `json:"vote"`     // 0: none
-	Snapshot Position `json:"snapshot"` // its last entry; zero: there is no snapshot
+	Snapshot Position `json:"snapshot"` // the snapshot's last entry; zero if there is no snapshot
 	Log      []Entry  `json:"log"`      // the entries after the snapshot
 	Commit   uint64   `json:"commit"`   // the last durable SaveCommit, but at least Snapshot.Index
 	// The members as of the snapshot; without one, those of the scenario.
@@ -68,7 +71,7 @@ type Call struct {
 	Learners []uint64 `json:"learners"`
 	Outgoing []uint64 `json:"outgoing"` // in a joint configuration, the voters before it
 
-	// Start: the scenario's settings.
+	// A Start call also has the scenario's settings.
 	ElectionMin   time.Duration `json:"election_min"`
 	ElectionMax   time.Duration `json:"election_max"`
 	Heartbeat     time.Duration `json:"heartbeat"`
@@ -76,11 +79,11 @@ type Call struct {
 	TickPhase     time.Duration `json:"tick_phase"` // ticks fall at TickPhase + n*Tick
 	PreVote       bool          `json:"pre_vote"`
 	CheckQuorum   bool          `json:"check_quorum"`
-	MaxEntries    uint64        `json:"max_entries"`          // in one append; 0: no limit
+	MaxEntries    uint64        `json:"max_entries"`          // entries per append; 0: no limit
 	MaxInflight   uint64        `json:"max_inflight"`         // unacknowledged appends to one follower; 0: no limit
 	SnapshotEvery uint64        `json:"snapshot_every"`       // applied entries between snapshots; 0: not set
-	SnapshotKeep  uint64        `json:"snapshot_keep"`        // entries of a snapshot that stay for slow followers
-	StepDown      bool          `json:"step_down_on_removal"` // a leader that is no voter any more becomes a follower
+	SnapshotKeep  uint64        `json:"snapshot_keep"`        // entries kept after a snapshot, for slow followers
+	StepDown      bool          `json:"step_down_on_removal"` // a leader that is no longer a voter becomes a follower
 }
 
 // Answer is what a node does in one step, and its state afterwards.
@@ -91,31 +94,31 @@ type Answer struct {
 	Compact uint64        `json:"compact,omitempty"` // a snapshot now covers the log up to here
 	Send    []Message     `json:"send,omitempty"`
 	Reads   []ReadIndex   `json:"reads,omitempty"`
-	Wake    time.Duration `json:"wake,omitempty"`    // call Time then; 0: as asked before
-	Refused bool          `json:"refused,omitempty"` // the request has no effect
+	Wake    time.Duration `json:"wake,omitempty"`    // when to get the next Time call; 0: unchanged
+	Refused bool          `json:"refused,omitempty"` // the node refused the request
 
 	Applies []AppliedEntry `json:"apply,omitempty"` // needs Apply in Library.Takes
-	Lines   []string       `json:"log,omitempty"`   // shown beside a failure
+	Lines   []string       `json:"log,omitempty"`   // log lines, shown when a run fails
 
 	// SaveCommit stores the commit index. It starts no write: it is durable with the next Save or
 	// Append, those of this answer included.
 	SaveCommit uint64 `json:"save_commit,omitempty"`
 
-	// The state is sent whole: set it in every step.
+	// The remaining fields are the node's state. Set all of them in every step.
 	Role       Role          `json:"role"`
 	Term       uint64        `json:"term"`
 	Vote       uint64        `json:"vote"`   // 0: none
 	Leader     uint64        `json:"leader"` // 0: unknown
 	Commit     uint64        `json:"commit"`
 	Applied    uint64        `json:"applied"`
-	Members    uint64        `json:"members"`            // votes are counted by the members as of this entry
-	Transferee uint64        `json:"transferee"`         // the leader hands over to this node; 0: none
-	Timeout    time.Duration `json:"timeout"`            // the election timeout in force; 0: until Wake
-	Progress   []Progress    `json:"progress,omitempty"` // optional, of a leader; empty: as before
-	Voters     []uint64      `json:"voters,omitempty"`   // optional: those that the node really counts
+	Members    uint64        `json:"members"`            // log index of the membership that the node uses
+	Transferee uint64        `json:"transferee"`         // the target of a leadership transfer; 0: none
+	Timeout    time.Duration `json:"timeout"`            // the current election timeout; 0: the time until Wake
+	Progress   []Progress    `json:"progress,omitempty"` // optional, for a leader; empty: unchanged
+	Voters     []uint64      `json:"voters,omitempty"`   // optional: the voters that the node actually counts
 }
 
-// Role is a node's part in the protocol.
+// Role is the Raft state of a node.
 type Role string
 
 const (
@@ -125,19 +128,19 @@ const (
 	Leader       Role = "leader"
 )
 
-// Kind is what a message is.
+// Kind is the type of a message.
 type Kind string
 
 const (
-	MsgAppend         Kind = "append"       // Index: of the entry before the first that is sent
-	MsgAppendReply    Kind = "append_reply" // Index: the log is stored up to there
+	MsgAppend         Kind = "append"       // Index is that of the entry before the first one sent
+	MsgAppendReply    Kind = "append_reply" // the log is stored up to Index
 	MsgHeartbeat      Kind = "heartbeat"
 	MsgHeartbeatReply Kind = "heartbeat_reply"
-	MsgVote           Kind = "vote" // Index: of the candidate's last entry
+	MsgVote           Kind = "vote" // Index is that of the candidate's last entry
 	MsgVoteReply      Kind = "vote_reply"
 	MsgPreVote        Kind = "prevote"
 	MsgPreVoteReply   Kind = "prevote_reply"
-	MsgSnapshot       Kind = "snapshot" // Index: of the last entry that the snapshot covers
+	MsgSnapshot       Kind = "snapshot" // Index is that of the last entry in the snapshot
 	MsgSnapshotReply  Kind = "snapshot_reply"
 	MsgTimeoutNow     Kind = "timeout_now"
 	MsgOther          Kind = "other"
@@ -150,8 +153,8 @@ type Message struct {
 	Term        uint64 `json:"term"`
 	Index       uint64 `json:"index,omitempty"`
 	Reject      bool   `json:"reject,omitempty"`
-	AfterAppend bool   `json:"after_append,omitempty"` // leaves once all earlier writes are durable
-	Entries     int    `json:"entries,omitempty"`      // how many the body carries; only shown
+	AfterAppend bool   `json:"after_append,omitempty"` // send only when all earlier writes are durable
+	Entries     int    `json:"entries,omitempty"`      // number of entries in Body; only for display
 	Body        any    `json:"body,omitempty"`         // arrives as JSON in Call.Body
 }
 
@@ -161,8 +164,8 @@ type Write struct {
 	Entries []Entry `json:"entries"`
 }
 
-// AppendAt replaces the log from index on by the entries. An answer holds one write, so several
-// are joined. With no entries it only cuts the log.
+// AppendAt replaces the log from index on with the entries. An answer holds only one write, so
+// several calls are merged. With no entries, it only truncates the log.
 func (a *Answer) AppendAt(index uint64, entries ...Entry) {
 	if a.Append == nil || index < a.Append.From {
 		a.Append = &Write{From: index, Entries: []Entry{}}

@@ -40,7 +40,7 @@ type Library struct {
 // Node is one node of a cluster. It must change only while Step runs, and take time and randomness
 // from the call alone.
 type Node interface {
-	// Step carries out the call and fills in the answer, which comes zeroed.
+	// Step processes the call and fills in the answer, which starts out zeroed.
 	Step(call *Call, answer *Answer)
 }
 

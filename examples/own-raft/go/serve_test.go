@@ -1,5 +1,7 @@
 package raftsim
 
+// These tests check how Serve decodes calls and encodes answers.
+
 import (
 	"encoding/json"
 	"reflect"
@@ -7,7 +9,7 @@ import (
 	"testing"
 )
 
-// echo writes the log that it started with, at each step.
+// echo is a test node that writes its initial log again at each step.
 type echo struct{ start Call }
 
 func (e *echo) Step(_ *Call, answer *Answer) {

@@ -1,6 +1,6 @@
 package raftsim
 
-// The types that the protocol writes as JSON lists.
+// This file defines the types that the protocol encodes as JSON lists.
 
 import (
 	"encoding/json"
@@ -8,13 +8,13 @@ import (
 	"strconv"
 )
 
-// EntryKind is what a log entry holds.
+// EntryKind is the type of a log entry.
 type EntryKind int
 
 const (
-	EntryEmpty   EntryKind = iota // what a new leader appends
+	EntryEmpty   EntryKind = iota // the empty entry that a new leader appends
 	EntryCommand                  // a client's command
-	EntryMembers                  // changes the members
+	EntryMembers                  // a membership change
 	EntryOwn                      // any other entry of the library
 )
 
@@ -22,14 +22,16 @@ const (
 type Entry struct {
 	Term    uint64
 	Kind    EntryKind
-	Command uint64 // EntryCommand
-	// EntryMembers: several changes begin a joint configuration, and none end it.
+	Command uint64 // set for EntryCommand
+	// Changes is set for EntryMembers. Several changes begin a joint configuration, and an empty list
+	// ends it.
 	Changes []Change
-	// EntryOwn: JSON that is neither a number nor null. Equal bytes are equal entries.
+	// Own is set for EntryOwn, to any JSON except a number or null. raftsim compares such entries byte
+	// by byte.
 	Own json.RawMessage
 }
 
-// ChangeKind is what happens to a member.
+// ChangeKind is the type of a membership change.
 type ChangeKind string
 
 const (
@@ -47,7 +49,7 @@ type Change struct {
 // Position names a log entry.
 type Position struct{ Index, Term uint64 }
 
-// Ballot is what a node stores beside its log.
+// Ballot is the term and vote that a node stores with its log.
 type Ballot struct{ Term, Vote uint64 }
 
 // ReadIndex lets a node answer a read once it has applied the log up to Index.

@@ -1,5 +1,7 @@
 package main
 
+// This file implements the library's storage interfaces on top of raftsim's disk.
+
 import (
 	"bytes"
 	"io"
@@ -22,12 +24,12 @@ type disk struct {
 	*raft.InmemStore
 	answer   *raftsim.Answer
 	ballot   raftsim.Ballot
-	snapshot raft.SnapshotMeta // the latest; Index 0: there is none
+	snapshot raft.SnapshotMeta // the latest snapshot; its Index is 0 if there is none
 
-	// The end of the log and of its durable part, by raftsim's indexes.
+	// last and durable are the last index of the log and of its durable part, as raftsim counts.
 	last, durable uint64
-	writing       bool          // the library's main loop waits for written
-	written       chan struct{} // closed after a crash
+	writing       bool          // true while the library's main loop waits on written
+	written       chan struct{} // signals that a write is durable; closed after a crash
 }
 
 func openDisk(start *raftsim.Call, answer *raftsim.Answer) *disk {
@@ -55,13 +57,14 @@ func (d *disk) loadLog(start *raftsim.Call) {
 	first := &raft.Log{Index: libraryIndex(start.Snapshot.Index)}
 	switch {
 	case start.Snapshot.Index > 0:
-		// Of the trailing entries that a real store keeps, raftsim knows only the term of the last.
-		// The library compares that term, and cannot send the entry without the one before it.
+		// A real store keeps some entries from before the snapshot, but raftsim knows only the term of
+		// the last one. Store a placeholder with that term: the library compares it, but never sends it,
+		// because the entry before it is missing.
 		first.Term, first.Type = start.Snapshot.Term, raft.LogNoop
 		d.snapshot = raft.SnapshotMeta{Version: raft.SnapshotVersionMax, Index: first.Index,
 			Term: first.Term, Configuration: members.Clone(), ConfigurationIndex: first.Index}
 	case len(start.Log) > 0 || find(members, serverID(start.ID)) >= 0:
-		// What raft.BootstrapCluster writes.
+		// Write the same first entry as raft.BootstrapCluster.
 		first.Term, first.Type, first.Data = 1, raft.LogConfiguration, raft.EncodeConfiguration(members)
 		check(d.SetUint64([]byte(keyTerm), max(start.Term, 1)))
 	default:
@@ -99,14 +102,15 @@ func (d *disk) save(ballot raftsim.Ballot) {
 
 func (d *disk) StoreLog(log *raft.Log) error { return d.StoreLogs([]*raft.Log{log}) }
 
-// StoreLogs also reports a cut of the log: the library cuts only just before it stores.
+// StoreLogs also reports any truncation to raftsim, because the library truncates the log only
+// right before it stores entries.
 func (d *disk) StoreLogs(logs []*raft.Log) error {
 	check(d.InmemStore.StoreLogs(logs))
 	d.write(logs[0].Index)
 	return nil
 }
 
-// write passes on the log from this index, and blocks until it is durable.
+// write passes the log from this index on to raftsim, and blocks until it is durable.
 func (d *disk) write(from uint64) {
 	from = max(from, d.snapshot.Index+1, libraryIndex(1))
 	var entries []raftsim.Entry
@@ -151,7 +155,8 @@ func (d *disk) termAt(index uint64) uint64 {
 
 // ---- snapshots ----
 
-// received is the content of a snapshot that comes from the leader. The node's own are empty.
+// received is the content of a snapshot from the leader. It distinguishes such a snapshot from the
+// node's own, which are empty.
 const received = "received"
 
 type sink struct {

@@ -1,6 +1,6 @@
 package main
 
-// Names, indexes and log entries, as the library has them and as raftsim does.
+// This file converts node names, indexes and log entries between hashicorp/raft and raftsim.
 
 import (
 	"encoding/binary"
@@ -35,11 +35,12 @@ func libraryIndex(index uint64) uint64 { return index + 1 }
 
 func command(value uint64) []byte { return binary.BigEndian.AppendUint64(nil, value) }
 
-// sameMembers stands for a configuration entry that changes nothing. An empty list of changes would
-// end a joint configuration.
+// sameMembers represents a configuration entry that changes nothing. An empty list of changes
+// cannot be used, because it would end a joint configuration.
 const sameMembers = `"same members"`
 
-// simEntry converts an entry. before returns the members before it.
+// simEntry converts a library entry to a raftsim entry. The function before must return the members
+// as of the previous entry.
 func simEntry(log *raft.Log, before func() raft.Configuration) raftsim.Entry {
 	entry := raftsim.Entry{Term: log.Term}
 	switch log.Type {
@@ -55,7 +56,8 @@ func simEntry(log *raft.Log, before func() raft.Configuration) raftsim.Entry {
 	return entry
 }
 
-// libraryEntry converts an entry, and applies its changes to the members.
+// libraryEntry converts a raftsim entry to a library entry, and applies any membership changes in
+// it to members.
 func libraryEntry(index uint64, entry raftsim.Entry, members *raft.Configuration) *raft.Log {
 	log := &raft.Log{Index: index, Term: entry.Term, Type: raft.LogNoop}
 	switch entry.Kind {

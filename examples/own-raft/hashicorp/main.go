@@ -1,5 +1,5 @@
-// The adapter of hashicorp/raft. The library is unmodified: it gets a transport and stores that
-// lead to raftsim, and runs in a bubble.
+// This program runs unmodified hashicorp/raft in raftsim. It gives the library a transport and
+// stores that are backed by raftsim, and runs each node in simulated time with package bubble.
 package main
 
 import (
@@ -30,7 +30,7 @@ type node struct {
 	disk      *disk
 	transport *transport
 	answer    *raftsim.Answer
-	timeout   time.Duration // the least election timeout
+	timeout   time.Duration // the minimum election timeout
 
 	current       *raftsim.Call // the call that is being handled; nil: none
 	transferee    uint64
@@ -51,7 +51,8 @@ func open(start *raftsim.Call, answer *raftsim.Answer) bubble.Node {
 	return n
 }
 
-// configure keeps the proportions of the library's defaults, which the preset hashicorp gives.
+// configure derives the library's timeouts from the scenario's. It keeps the ratios of the
+// library's defaults, so the preset hashicorp gives exactly those defaults.
 func configure(start *raftsim.Call) *raft.Config {
 	config := raft.DefaultConfig()
 	config.LocalID = serverID(start.ID)
@@ -125,7 +126,8 @@ func (n *node) transfer(to uint64) error {
 	return n.raft.LeadershipTransferToServer(serverID(to), address(to)).Error()
 }
 
-// read is ReadIndex (section 6.4 of Ongaro's thesis), with VerifyLeader as its round of heartbeats.
+// read implements ReadIndex (section 6.4 of Ongaro's thesis), with VerifyLeader as its round of
+// heartbeats.
 func (n *node) read(number uint64) error {
 	term, commit := n.raft.CurrentTerm(), n.raft.CommitIndex()
 	if n.raft.State() != raft.Leader || n.disk.termAt(commit) != term {
@@ -141,7 +143,8 @@ func (n *node) read(number uint64) error {
 	return nil
 }
 
-// applied includes a snapshot that is still being written, as raftsim requires.
+// applied returns the applied index. As raftsim requires, it includes a snapshot that is still
+// being written.
 func (n *node) applied() uint64 {
 	return simIndex(max(n.raft.AppliedIndex(), n.disk.snapshot.Index))
 }
@@ -164,7 +167,7 @@ func (n *node) Report() {
 	a.Commit, a.Applied = n.applied(), n.applied()
 	a.Members = n.disk.durable // the library follows a configuration once it is stored
 	a.Timeout = n.timeout
-	// The library keeps reads in a map by their addresses, which differ from run to run.
+	// Sort the reads: the library keeps them in a map keyed by memory address, so their order varies.
 	slices.SortFunc(a.Reads, func(x, y raftsim.ReadIndex) int { return cmp.Compare(x.Read, y.Read) })
 }
 

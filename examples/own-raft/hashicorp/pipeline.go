@@ -1,13 +1,16 @@
 package main
 
+// This file implements the library's AppendPipeline interface.
+
 import (
 	"time"
 
 	"github.com/hashicorp/raft"
 )
 
-// pipeline sends appends to one follower without waiting for each response. Like that of
-// raft.NetworkTransport, it returns the responses in order and blocks when too many are missing.
+// pipeline sends appends to one follower without waiting for each response. Like the pipeline of
+// raft.NetworkTransport, it returns the responses in order and blocks when too many are
+// outstanding.
 type pipeline struct {
 	transport *transport
 	to        raft.ServerID
@@ -20,7 +23,7 @@ func (t *transport) AppendEntriesPipeline(to raft.ServerID, _ raft.ServerAddress
 	if t.maxInFlight < 2 {
 		return nil, raft.ErrPipelineReplicationNotSupported
 	}
-	// One more append is being sent, and one more is being waited for.
+	// Two appends are in flight outside the queue: the one being sent and the one being awaited.
 	queued := t.maxInFlight - 2
 	p := &pipeline{t, to, make(chan *appendFuture, queued), make(chan raft.AppendFuture, queued), make(chan struct{})}
 	go p.awaitResponses()

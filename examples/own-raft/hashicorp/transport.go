@@ -1,5 +1,7 @@
 package main
 
+// This file implements the library's Transport interface on top of raftsim's network.
+
 import (
 	"cmp"
 	"errors"
@@ -12,13 +14,13 @@ import (
 	"raftsim"
 )
 
-// transport does what raft.NetworkTransport does, with a message for each request and response.
+// transport replaces raft.NetworkTransport. Each request and each response is one raftsim message.
 type transport struct {
 	id          uint64
 	answer      *raftsim.Answer
-	ballot      *raftsim.Ballot // the node's
+	ballot      *raftsim.Ballot // the node's current term and vote
 	timeout     time.Duration
-	maxInFlight uint64 // appends to one follower
+	maxInFlight uint64 // limit on unanswered appends per follower
 	requests    chan raft.RPC
 	heartbeat   func(raft.RPC) // handles heartbeats beside the library's main loop
 	closed      chan struct{}
@@ -188,7 +190,7 @@ func (t *transport) deliver(kind raftsim.Kind, request raft.RPC) bool {
 	}
 }
 
-// reply tells raftsim what a response means.
+// reply returns the raftsim message for a response of the library, without receiver and body.
 func reply(call *raftsim.Call, request, response any) raftsim.Message {
 	switch r := response.(type) {
 	case *raft.AppendEntriesResponse:

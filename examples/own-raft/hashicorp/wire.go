@@ -7,10 +7,11 @@ import (
 	"time"
 )
 
-// The body of a message is the number of its RPC and then each field of the library's request or
-// response, as varints in base64. As JSON they would take a third of a run.
+// This file encodes message bodies. A body is the number of its RPC and then each field of the
+// library's request or response, as varints in base64. Encoding them as JSON would take a third of
+// the run time.
 
-// encode returns a body; encoding/json writes it in base64.
+// encode returns the body for a request or response. encoding/json later writes it in base64.
 func encode(rpc uint64, message any) []byte {
 	return appendValue(binary.AppendUvarint(make([]byte, 0, 64), rpc), reflect.ValueOf(message))
 }
@@ -41,7 +42,8 @@ func appendValue(to []byte, v reflect.Value) []byte {
 	return binary.AppendUvarint(to, v.Uint())
 }
 
-// fieldCount leaves out the time at which an entry was appended: only metrics use it.
+// fieldCount returns how many fields of a struct are encoded. It skips timestamps, such as the time
+// at which an entry was appended, because only metrics use them.
 func fieldCount(v reflect.Value) int {
 	if v.Type() == reflect.TypeFor[time.Time]() {
 		return 0
@@ -49,10 +51,10 @@ func fieldCount(v reflect.Value) int {
 	return v.NumField()
 }
 
-// payload is what has not been read of a body.
+// payload is the unread part of a message body.
 type payload []byte
 
-// decode takes a body as a JSON string.
+// decode splits a body, given as a JSON string, into its RPC number and the remaining payload.
 func decode(body []byte) (rpc uint64, rest payload) {
 	rest = must(base64.StdEncoding.AppendDecode(nil, body[1:len(body)-1]))
 	rpc = rest.number()

@@ -35,12 +35,12 @@ type call struct {
 	Heartbeat   uint64   `json:"heartbeat"`
 }
 
-// entry is [term, command]; no command: the empty entry of a new leader.
+// entry is [term, command]. The command is nil in the empty entry of a new leader.
 type entry [2]*uint64
 
-// body is what a message carries beside the fields that raftsim knows.
+// body is the part of a message that only this program reads.
 type body struct {
-	LogTerm uint64  `json:"log_term"` // vote: of the last entry; append: of the one before the first
+	LogTerm uint64  `json:"log_term"` // term of the last entry (vote) or the preceding entry (append)
 	Commit  uint64  `json:"commit,omitempty"`
 	Entries []entry `json:"entries,omitempty"`
 }
@@ -75,14 +75,14 @@ type answer struct {
 }
 
 type node struct {
-	settings     call // of its start
+	settings     call // the start call, which has the scenario's settings
 	term         uint64
 	vote, leader uint32
 	role         string
 	log          []entry
 	commit       uint64
-	granted      map[uint32]bool   // candidate: who voted for it
-	match, next  map[uint32]uint64 // leader: stored up to there; the first entry to send
+	granted      map[uint32]bool   // the nodes that voted for this candidate
+	match, next  map[uint32]uint64 // Raft's matchIndex and nextIndex, used by the leader
 	now, random  uint64
 	out          answer
 }
@@ -193,7 +193,7 @@ func (n *node) onAppend(c *call) {
 		n.send(message{To: c.From, Kind: "append_reply", Index: hint, Reject: true})
 		return
 	}
-	stored, same := before+uint64(len(entries)), uint64(0) // only a conflicting entry cuts the log
+	stored, same := before+uint64(len(entries)), uint64(0) // only a conflict may truncate the log
 	for before+same < stored && before+same < n.last() && n.termAt(before+same+1) == *entries[same][0] {
 		same++
 	}
@@ -310,7 +310,7 @@ func main() {
 		}
 		var reply any = map[string]any{"version": 1, "name": "minimal-go"}
 		if c.Call != "hello" {
-			if c.Call == "start" { // also after a crash: nothing but the log, term and vote is left
+			if c.Call == "start" { // also sent after a crash: only log, term and vote survive
 				nodes[c.Node] = start(&c)
 			}
 			reply = nodes[c.Node].answer(&c)

@@ -1,4 +1,5 @@
-//! The server: a Ready loop that waits for each write. It knows nothing of raftsim.
+//! An example server with a raft-rs Ready loop that waits for each write. It does not depend on
+//! raftsim.
 
 use protobuf::Message as _;
 use raft::prelude::{
@@ -6,7 +7,8 @@ use raft::prelude::{
 };
 use raft::{storage::MemStorage, StateRole, Storage, INVALID_ID};
 
-/// All that the loop does to the world outside. In production these are sockets and files.
+/// The loop's interface to the network, the disk and the application. In production these are
+/// sockets and files.
 pub trait World {
     fn send(&mut self, message: &Message);
     /// Returns when the entries are durable.

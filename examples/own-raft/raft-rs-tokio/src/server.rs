@@ -14,7 +14,8 @@ use tokio::time::{self, Instant, MissedTickBehavior};
 const INBOX_CAPACITY: usize = 4096;
 const APPLY_CAPACITY: usize = 16;
 
-/// Everything outside the server. In production these are sockets, files and metrics.
+/// The server's interface to the network, the disk and the application. In production these are
+/// sockets, files and metrics.
 pub trait World: Send + Sync + 'static {
     fn send(&self, message: Message);
     /// Starts a write. The future completes when the write is durable.
@@ -27,7 +28,7 @@ pub trait World: Send + Sync + 'static {
     fn apply(&self, entry: &Entry);
     /// Publishes the node's role, term and indexes for monitoring.
     fn publish(&self, raft: &Raft<MemStorage>);
-    /// The random election timeout of the current term.
+    /// Returns the random election timeout of the current term, in ticks.
     fn election_ticks(&self) -> usize;
     fn log(&self, line: &str);
 }
@@ -80,7 +81,7 @@ impl Server {
         Ok(Self { inbox })
     }
 
-    /// Returns false if the server is overloaded.
+    /// Queues a request. Returns false if the server is overloaded.
     pub fn submit(&self, request: Request) -> bool {
         self.inbox.try_send(request).is_ok()
     }
@@ -131,7 +132,7 @@ impl<W: World> Shared<W> {
         }
     }
 
-    /// Returns the entries to apply.
+    /// Writes and sends one `Ready`, and returns the committed entries to apply.
     async fn handle_ready(&self, node: &mut RawNode<MemStorage>) -> Vec<Entry> {
         let mut ready = node.ready();
         if let Some(soft) = ready.ss() {

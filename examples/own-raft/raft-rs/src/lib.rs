@@ -117,7 +117,7 @@ fn load(start: &Start) -> Store {
 
 impl RaftRs {
     fn tick(&mut self, host: &Host, now_ns: u64) {
-        // raftsim does not say whether a snapshot arrived. If it did not, the next probe shows that.
+        // raftsim does not report whether a snapshot arrived. If it was lost, the next probe fails.
         for follower in take(&mut self.snapshots_sent) {
             self.raw.report_snapshot(follower, SnapshotStatus::Finish);
         }
@@ -131,7 +131,7 @@ impl RaftRs {
     }
 
     fn on_stored(&mut self, index: u64) {
-        // A later write may end at a lower index, if it cut the log.
+        // Search from the back: a later write may end at a lower index if it truncated the log.
         if let Some(last) = self.writes.iter().rposition(|w| w.last_index <= index) {
             self.raw.on_persist_ready(self.writes[last].ready_number);
             self.writes.drain(..=last);
@@ -202,7 +202,8 @@ impl RaftRs {
     }
 
     fn apply(&mut self, host: &Host, entry: &Entry) {
-        // raft-rs refuses a change that would leave no voter only now, on each node alike.
+        // raft-rs refuses a change that would leave no voter only when it is applied, and does so
+        // on every node.
         let change = convert::conf_change_in(entry);
         if let Some(Ok(members)) = change.map(|change| self.raw.apply_conf_change(&change)) {
             self.raw.mut_store().applied.set_conf_state(members);
@@ -221,7 +222,8 @@ impl RaftRs {
         }
     }
 
-    /// raft-rs must not be told that a snapshot is applied before it is durable.
+    /// Passes the applied index to raft-rs, but only once it is durable. This matters after a
+    /// snapshot is restored.
     fn advance_apply(&mut self) {
         let (applied, log) = (self.raw.store().applied.index, &self.raw.raft.raft_log);
         if log.applied < applied && applied <= log.persisted {

@@ -1,4 +1,4 @@
-//! The log as raft-rs reads it. It holds all that was written, durable or not.
+//! The `Storage` from which raft-rs reads the log. It holds all written entries, durable or not.
 //!
 //! The library's `MemStorage` does not fit: after `compact` it forgets the term of the last
 //! compacted entry, and it makes snapshots at the commit index with the members of the applied one.
@@ -8,8 +8,8 @@ use raft::{GetEntriesContext, Result, StorageError, NO_LIMIT};
 
 pub struct Store {
     pub hard_state: HardState,
-    /// The state machine: the last applied entry and the members as of it. A follower gets this
-    /// as its snapshot, for it refuses an older one that does not list it as a member.
+    /// The state machine: the last applied entry and the members as of that entry. It is sent as
+    /// the snapshot, because a follower refuses an older one that does not list it as a member.
     pub applied: SnapshotMetadata,
     /// Index and term of the entry before `entries`.
     compacted: (u64, u64),
@@ -39,7 +39,7 @@ impl Store {
         self.entries.extend(entries);
     }
 
-    /// Forgets the entries up to `index`.
+    /// Discards the entries up to `index`.
     pub fn compact(&mut self, index: u64) {
         let count = index.saturating_sub(self.compacted.0) as usize;
         if let Some(last) = self.entries.drain(..count).next_back() {

@@ -99,12 +99,14 @@ unsafe extern "C" fn state<N: Node>(process: *const c_void, raw: *mut sys::State
     process.shown.set(state);
 }
 
-/// A killed process runs no destructors, so a panic in one says nothing about the library.
+/// Frees a crashed node. A panic in a destructor is ignored, because a real killed process would
+/// not run destructors.
 unsafe extern "C" fn crash<N: Node>(process: *mut c_void) {
     let _ = panics::catch(|| drop(Box::from_raw(process.cast::<Process<N>>())));
 }
 
-/// C may pass NULL for an empty array, which `from_raw_parts` forbids.
+/// Converts a C array to a slice. C may pass NULL for an empty array, which `from_raw_parts`
+/// forbids.
 unsafe fn slice<'a, T>(first: *const T, count: impl Into<u64>) -> &'a [T] {
     match count.into() {
         0 => &[],
@@ -168,7 +170,7 @@ fn read_change(raw: &sys::Change) -> Change {
     }
 }
 
-/// `None` for an input of a later version of raftsim.
+/// Converts an input. Returns `None` for a kind that only a later version of raftsim has.
 unsafe fn read_input(raw: &sys::Input) -> Option<Input<'_>> {
     Some(match raw.kind {
         sys::TIME => Input::Time,

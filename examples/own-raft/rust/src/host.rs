@@ -33,8 +33,8 @@ impl Host {
         unsafe { (self.calls.save_commit)(self.sim, index) }
     }
 
-    /// Replaces the log from index `from` on. [`Input::Stored`](crate::Input::Stored) says when
-    /// the entries are durable.
+    /// Replaces the log from index `from` on. The node receives
+    /// [`Input::Stored`](crate::Input::Stored) when the entries are durable.
     pub fn append(&self, from: u64, entries: &[Entry]) {
         let encoded: Vec<_> = entries.iter().map(|entry| encode(&entry.payload)).collect();
         let raw: Vec<_> = std::iter::zip(entries, &encoded)
@@ -69,18 +69,18 @@ impl Host {
         unsafe { (self.calls.wake)(self.sim, at_ns) }
     }
 
-    /// A random number that depends on the seed, the node, its saved term and its draws in that
-    /// term.
+    /// Returns a random number that depends only on the seed, the node, its saved term, and how
+    /// many numbers it has drawn in that term.
     pub fn random(&self, range: RangeInclusive<u64>) -> u64 {
         unsafe { (self.calls.random_between)(self.sim, *range.start(), *range.end()) }
     }
 
-    /// The node may answer this read once it has applied the log up to `index`.
+    /// Reports that the node may answer this read once it has applied the log up to `index`.
     pub fn answer_read(&self, read: u64, index: u64) {
         unsafe { (self.calls.answer_read)(self.sim, read, index) }
     }
 
-    /// The node has a snapshot up to `index`, which must be applied and durable.
+    /// Reports that the node has a snapshot up to `index`, which must be applied and durable.
     pub fn compact(&self, index: u64) {
         unsafe { (self.calls.compact)(self.sim, index) }
     }
@@ -90,8 +90,9 @@ impl Host {
         unsafe { (self.calls.restore)(self.sim) }
     }
 
-    /// The node's state machine has applied this entry, and its command if it has one. Report every
-    /// entry, or only the commands. Needs [`Ability::Apply`](crate::Ability::Apply).
+    /// Reports that the state machine has applied this entry, with its command if it has one.
+    /// Report either every entry or only the commands. Needs
+    /// [`Ability::Apply`](crate::Ability::Apply).
     pub fn apply(&self, index: u64, command: Option<u64>) {
         unsafe { (self.calls.apply)(self.sim, index, command.unwrap_or(0)) }
     }
@@ -112,7 +113,7 @@ fn count<T>(items: &[T]) -> u32 {
     u32::try_from(items.len()).expect("raftsim counts bytes and entries in 32 bits")
 }
 
-/// The kind and the data of a `raftsim_entry`.
+/// Returns the kind and the data of the `raftsim_entry` for this payload.
 fn encode(payload: &Payload) -> (u32, Vec<u8>) {
     let words = |change: &Change| match *change {
         Change::AddVoter(node) => [sys::ADD_VOTER, node],

@@ -32,16 +32,16 @@ pub use types::*;
 /// One process of a cluster. All nodes live in one thread, and must share no state. A crash drops
 /// the node.
 pub trait Node: Sized {
-    /// The library's name on pages and in stores.
+    /// The library's name in reports and results files.
     const NAME: &'static std::ffi::CStr;
 
     /// raftsim refuses a scenario that needs an ability which is not listed here.
     const TAKES: &'static [Ability] = &[];
 
-    /// The library relies on messages that arrive in order and at most once.
+    /// Set this if the library needs messages to arrive in order and at most once.
     const NEEDS_TCP: bool = false;
 
-    /// After a call that writes, the node gets no input until that write is durable.
+    /// If true, a node that starts a write gets no input until that write is durable.
     const WAITS_FOR_DISK: bool = false;
 
     /// Starts the process from what its disk holds.
@@ -50,7 +50,7 @@ pub trait Node: Sized {
     /// Handles one input at the time `now_ns` of the node's clock.
     fn step(&mut self, host: &Host, now_ns: u64, input: Input) -> Result<(), Refused>;
 
-    /// raftsim asks for the state after `open` and after each `step`.
+    /// Returns the node's state. raftsim calls this after `open` and after each `step`.
     fn state(&self) -> State;
 }
 

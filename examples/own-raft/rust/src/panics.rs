@@ -1,4 +1,4 @@
-//! Turns a panic into a sentence with its file and line.
+//! Catches a panic and turns it into an error message with its file and line.
 
 use std::any::Any;
 use std::cell::Cell;
@@ -15,7 +15,8 @@ thread_local! {
 /// The payload of an unwind that [`catch`] reports as it is, without a file and line.
 pub struct Failure(pub String);
 
-/// Runs `call`. A panic in it prints nothing: a sweep may meet the same one thousands of times.
+/// Runs `call`, and returns the message of any panic as the error. The panic is not printed,
+/// because a sweep may hit the same one thousands of times.
 pub fn catch<T>(call: impl FnOnce() -> T) -> Result<T, String> {
     static HOOK: Once = Once::new();
     HOOK.call_once(|| {
@@ -35,7 +36,8 @@ pub fn catch<T>(call: impl FnOnce() -> T) -> Result<T, String> {
     })
 }
 
-/// The latest panic inside [`catch`], even if other code has caught it, as tokio does for a task.
+/// Takes the latest panic inside [`catch`], even if other code has caught it, as tokio does for a
+/// task.
 pub fn take_latest() -> Option<String> {
     LATEST.take()
 }
@@ -56,7 +58,7 @@ pub fn place(location: &Location) -> String {
     )
 }
 
-/// The path from the crate's folder on, so that a verdict is the same on every machine.
+/// Returns the path starting at the crate's folder, so that a verdict is the same on every machine.
 fn from_crate(file: &str) -> PathBuf {
     let parts: Vec<_> = Path::new(file).iter().collect();
     let src = parts.iter().rposition(|&part| part == "src").unwrap_or(0);

@@ -1,4 +1,4 @@
-//! The structs and numbers of `raftsim_node.h`, field by field.
+//! Rust copies of the structs and constants of `raftsim_node.h`, field by field.
 
 use std::ffi::{c_char, c_void};
 

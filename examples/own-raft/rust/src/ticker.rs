@@ -1,8 +1,8 @@
-//! The ticks of a library that counts time in them.
+//! A timer for libraries that count time in ticks.
 
 use crate::{Host, Start};
 
-/// Wakes a node at the ticks of the scenario, or ten times a heartbeat if the scenario has none.
+/// Wakes a node at the scenario's ticks, or ten times per heartbeat if the scenario has none.
 #[derive(Debug)]
 pub struct Ticker {
     tick_ns: u64,
@@ -31,7 +31,7 @@ impl Ticker {
         due
     }
 
-    /// The whole ticks in a duration.
+    /// Returns the number of whole ticks in a duration.
     pub fn ticks(&self, duration_ns: u64) -> usize {
         (duration_ns / self.tick_ns) as usize
     }

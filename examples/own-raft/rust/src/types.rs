@@ -1,6 +1,6 @@
-//! What a node and raftsim tell each other. Node ids begin at 1; 0 means none. Times are in ns.
+//! The types that a node and raftsim exchange. Node ids begin at 1; 0 means none. Times are in ns.
 
-/// An optional input, or a setting of the scenario that a library follows.
+/// An optional input or scenario setting that a library supports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ability {
     Campaign = 4,
@@ -58,13 +58,13 @@ pub struct Message<'a> {
     pub after_append: bool,
     pub term: u64,
     pub index: u64,
-    /// How many entries the body carries. It is shown, not judged.
+    /// The number of entries in the body. It is only used for display.
     pub entry_count: u32,
     /// The library's own encoding, which raftsim copies to the receiver.
     pub body: &'a [u8],
 }
 
-/// What a change of members does to one node.
+/// A membership change for one node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Change {
     AddVoter(u32),
@@ -78,7 +78,7 @@ pub enum Payload {
     Command(u64),
     /// The entry that a new leader appends.
     Empty,
-    /// Any other entry. Equal bytes are equal entries.
+    /// Any other entry. raftsim compares such entries byte by byte.
     Own(Vec<u8>),
     /// Several changes begin a joint configuration; an entry without any ends it.
     Members(Vec<Change>),
@@ -90,7 +90,7 @@ pub struct Entry {
     pub payload: Payload,
 }
 
-/// What a node's disk holds, and the scenario's settings.
+/// The contents of a node's disk at its start, and the scenario's settings.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Start {
@@ -149,11 +149,11 @@ pub enum Input<'a> {
     Change(Vec<Change>),
 }
 
-/// The input was a request, and has no effect.
+/// The error that a node returns when it refuses a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Refused;
 
-/// What a leader knows of a follower's log. It is also `raftsim_progress`.
+/// A leader's view of a follower's log. It has the layout of `raftsim_progress`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub struct Progress {
@@ -172,9 +172,9 @@ pub struct State {
     pub leader: u32,
     pub commit: u64,
     pub applied: u64,
-    /// The election timeout in force; 0 means as long as `wake` last asked for.
+    /// The current election timeout. If 0, raftsim uses the delay that `wake` last requested.
     pub timeout_ns: u64,
-    /// The node counts votes and copies by the members as of this entry.
+    /// The log index of the membership that the node uses for elections and commits.
     pub members_index: u64,
     /// The node that this leader is transferring leadership to.
     pub transferee: u32,

@@ -28,7 +28,7 @@ pub trait Service {
     /// Spawns the tasks, at first and after each crash. `config` counts time in units of `tick`.
     fn start(config: Config, tick: Duration, disk: Disk, io: AsyncIo) -> Self;
     fn receive(&self, message: Message) -> bool;
-    /// The command must become the data of an entry unchanged.
+    /// Proposes a command, which must become the data of an entry unchanged.
     fn propose(&self, command: Vec<u8>) -> bool;
     fn change_members(&self, change: ConfChangeV2) -> bool;
     fn transfer_leader(&self, to: u64) -> bool;
@@ -114,14 +114,14 @@ impl AsyncIo {
             applied: raft.raft_log.applied,
             members_index: raft.raft_log.applied,
             voters: Some(voters.into_iter().map(|id| id as u32).collect()),
-            // raft-rs 0.7.0 breaks `next-above-match`, which no server can prevent.
+            // Report no progress: raft-rs 0.7.0 itself breaks the rule `next-above-match`.
             progress: Vec::new(),
             ..convert::state(raft)
         };
     }
 
-    /// Pass this to `set_randomized_election_timeout` before each tick. raft-rs's own timeout does
-    /// not follow the seed.
+    /// Returns the election timeout to pass to `set_randomized_election_timeout` before each tick.
+    /// raft-rs's own timeout does not depend on the seed.
     pub fn election_ticks(&self) -> usize {
         self.shared().election_ticks
     }
@@ -132,7 +132,7 @@ impl AsyncIo {
     }
 }
 
-/// Makes a [`Node`] of a [`Service`].
+/// Adapts a [`Service`] to the [`Node`] trait.
 pub struct Asynchronous<S> {
     server: S,
     tasks: Tasks,

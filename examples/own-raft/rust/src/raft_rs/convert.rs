@@ -1,4 +1,4 @@
-//! Settings, state, entries and messages of raft-rs as raftsim sees them, and back.
+//! Converts settings, state, entries and messages between raft-rs and raftsim.
 
 use protobuf::Message as _;
 use raft::prelude::{ConfChangeSingle, ConfChangeType, ConfChangeV2};
@@ -9,9 +9,10 @@ use crate::{
     self as sim, Change, Host, MessageKind, Payload, Progress, Role, Start, State, Ticker,
 };
 
-/// About the size of an entry with a command: raft-rs limits an append by bytes, not by entries.
+/// The approximate size of a command's entry. raft-rs limits an append by bytes, not by entries.
 const ENTRY_BYTES: u64 = 16;
-/// raft-rs always limits the appends in flight, and reserves memory for that many.
+/// Stands in for "no limit": raft-rs always limits the appends in flight, and reserves memory for
+/// that many.
 const MANY_INFLIGHT: usize = 1 << 13;
 
 pub fn config(start: &Start, ticker: &Ticker) -> Config {
@@ -45,7 +46,7 @@ pub fn hard_state(start: &Start) -> HardState {
     }
 }
 
-/// The members as of the snapshot.
+/// Returns the members as of the snapshot.
 pub fn members(start: &Start) -> ConfState {
     let ids = |nodes: &[u32]| nodes.iter().map(|&id| id.into()).collect();
     // A demoted voter votes until the joint configuration ends.
@@ -63,7 +64,7 @@ pub fn members(start: &Start) -> ConfState {
     }
 }
 
-/// The log after the snapshot.
+/// Returns the log entries after the snapshot.
 pub fn entries(start: &Start) -> Vec<Entry> {
     let entries = (start.snapshot_index + 1..).zip(&start.entries);
     entries
@@ -71,7 +72,8 @@ pub fn entries(start: &Start) -> Vec<Entry> {
         .collect()
 }
 
-/// All that raft-rs knows. The caller adds `applied`, `members_index` and `timeout_ns`.
+/// Returns the state that raft-rs tracks. The caller adds `applied`, `members_index` and
+/// `timeout_ns`.
 pub fn state<S: Storage>(raft: &Raft<S>) -> State {
     let followers = (raft.prs().iter())
         .filter(|(&id, _)| raft.state == StateRole::Leader && id != raft.id)
@@ -121,12 +123,12 @@ pub fn conf_change_in(entry: &Entry) -> Option<ConfChangeV2> {
         .then(|| ConfChangeV2::parse_from_bytes(&entry.data).expect("raft-rs encoded this change"))
 }
 
-/// A command or the context of a read.
+/// Decodes the 8 bytes of a command or of a read's context.
 pub fn number(bytes: &[u8]) -> u64 {
     u64::from_le_bytes(bytes.try_into().expect("the adapter passed 8 bytes"))
 }
 
-/// `None` for an empty entry or a membership change.
+/// Returns the entry's command, or `None` for an empty entry or a membership change.
 pub fn command(entry: &Entry) -> Option<u64> {
     (entry.entry_type == EntryType::EntryNormal && !entry.data.is_empty())
         .then(|| number(&entry.data))

@@ -1,6 +1,6 @@
-//! For servers that are built on raft-rs. A synchronous loop implements [`Loop`], and a server of
-//! tokio tasks implements `Service`. Any other implements [`Node`](crate::Node) with the functions
-//! of [`convert`].
+//! Adapters for servers that are built on raft-rs. A synchronous loop implements [`Loop`], and a
+//! server of tokio tasks implements `Service`. Any other server implements [`Node`](crate::Node)
+//! with the functions of [`convert`].
 
 #[cfg(all(feature = "tokio", tokio_unstable))]
 mod asynchronous;

@@ -10,27 +10,28 @@ use crate::{Ability, Host, Input, Node, Refused, Start, State, Ticker};
 
 /// A server around a `RawNode`, without snapshots, reads or joint changes. Export it as `Synchronous<YourServer>`.
 pub trait Loop {
-    /// The server's name on pages and in stores.
+    /// The server's name in reports and results files.
     const NAME: &'static CStr;
     type Storage: Storage;
 
     /// Starts the server with the scenario's settings, at first and after each crash.
     fn start(config: Config, disk: Disk) -> Self;
-    /// raftsim reads the node's state here, and replaces its random election timeout.
+    /// Returns the `RawNode`, so that raftsim can read its state and replace its random election
+    /// timeout.
     fn raw(&mut self) -> &mut RawNode<Self::Storage>;
     fn tick(&mut self);
     fn receive(&mut self, message: Message);
-    /// The command must become the data of an entry unchanged.
+    /// Proposes a command, which must become the data of an entry unchanged.
     fn propose(&mut self, command: Vec<u8>) -> raft::Result<()>;
     fn change_members(&mut self, change: ConfChangeV2) -> raft::Result<()>;
     fn transfer_leader(&mut self, to: u64) {
         self.raw().transfer_leader(to);
     }
-    /// Handles all that is ready. It is called after each of the other calls.
+    /// Processes every pending `Ready`. It is called after each of the other methods.
     fn drive(&mut self, io: &mut Io);
 }
 
-/// What survived the last crash.
+/// The durable state that a server starts from.
 pub struct Disk {
     pub hard_state: HardState,
     /// The members before the first entry.
@@ -77,7 +78,8 @@ impl Io<'_> {
         }
     }
 
-    /// A change of only the commit index is not synced: it is durable with the next write.
+    /// Writes the hard state. A change of only the commit index is not synced: it becomes durable
+    /// with the next write.
     pub fn save(&mut self, state: &HardState) {
         if self.done.term_and_vote != (state.term, state.vote) {
             self.done.term_and_vote = (state.term, state.vote);
@@ -100,7 +102,7 @@ impl Io<'_> {
     }
 }
 
-/// Makes a [`Node`] of a [`Loop`].
+/// Adapts a [`Loop`] to the [`Node`] trait.
 pub struct Synchronous<L> {
     server: L,
     ticker: Ticker,
@@ -128,7 +130,7 @@ impl<L: Loop> Synchronous<L> {
             state.members_index = done.applied;
             state.voters = Some(voters.into_iter().map(|id| id as u32).collect());
         }
-        // raft-rs 0.7.0 breaks `next-above-match`, which no loop can prevent.
+        // Report no progress: raft-rs 0.7.0 itself breaks the rule `next-above-match`.
         state.progress.clear();
     }
 }
@@ -169,7 +171,7 @@ impl<L: Loop> Node for Synchronous<L> {
         let mut result = Ok(());
         match input {
             Input::Time => {
-                // Like most timers, it drops the ticks that it missed while it was blocked.
+                // Tick only once: like most timers, this drops the ticks missed while blocked.
                 self.ticker.advance(host, now_ns);
                 let raft = &mut self.server.raw().raft;
                 raft.set_randomized_election_timeout(self.timeout.ticks());

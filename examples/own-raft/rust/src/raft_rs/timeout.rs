@@ -1,4 +1,4 @@
-//! Election timeouts that repeat with the seed.
+//! Election timeouts that are determined by the seed.
 
 use std::ops::RangeInclusive;
 
@@ -6,9 +6,9 @@ use raft::{Config, Raft, StateRole, Storage};
 
 use crate::Host;
 
-/// raft-rs draws a timeout from the thread's generator at each new term or role, except that of a
-/// pre-candidate. Pass [`ticks`](Self::ticks) to `set_randomized_election_timeout` before each tick
-/// to replace it.
+/// A reproducible election timeout. raft-rs draws its own from the thread's random generator at
+/// each new term or role, except on becoming a pre-candidate. Pass [`ticks`](Self::ticks) to
+/// `set_randomized_election_timeout` before each tick to replace it.
 pub struct ElectionTimeout {
     range: RangeInclusive<u64>,
     ticks: usize,
@@ -24,7 +24,7 @@ impl ElectionTimeout {
         }
     }
 
-    /// Call this after each step.
+    /// Draws a new timeout if the term or role has changed. Call this after each step.
     pub fn update<S: Storage>(&mut self, host: &Host, raft: &Raft<S>) {
         self.update_for(host, raft.term, raft.state);
     }

@@ -47,9 +47,9 @@ struct Monitor {
 }
 
 impl Tasks {
-    /// tokio does not reveal when its next timer expires, so the node wakes once per `resolution`,
-    /// and a timer fires up to that much late. tokio's own resolution is 1 ms; a longer one runs
-    /// faster.
+    /// Creates a node's runtime. tokio does not reveal when its next timer expires, so the node
+    /// wakes once per `resolution`, and a timer fires up to that much late. tokio's own resolution
+    /// is 1 ms; a longer one runs faster.
     pub fn new(host: &Host, now_ns: u64, resolution: Duration) -> Self {
         Self::with_seed(host.random(0..=u32::MAX.into()), now_ns, resolution)
     }
@@ -144,7 +144,7 @@ impl Monitor {
         }
     }
 
-    /// Only the first failure is reported, because it may cause others.
+    /// Records a failure and ends the run. Only the first is kept, because it may cause others.
     fn fail(&self, why: String) {
         self.failure.get_or_init(|| why);
         self.finished.notify_waiters();

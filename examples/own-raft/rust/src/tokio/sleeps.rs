@@ -6,14 +6,15 @@ use std::time::{Duration, Instant};
 
 /// A shorter poll is not examined, which saves a system call.
 const SHORTEST_SLEEP: Duration = Duration::from_micros(500);
-/// A single sleep may have another cause, such as a stopped process.
+/// This many sleeps count as blocking. A single one may have another cause, such as a stopped
+/// process.
 const SLEEPS_TO_BLOCK: u32 = 3;
 
 #[derive(Default)]
 pub struct Sleeps {
     count: u32,
     poll_start: Option<Instant>,
-    /// As of the start of the run, or of the latest long poll.
+    /// The thread's usage at the start of the run, or after the latest long poll.
     usage: Usage,
 }
 

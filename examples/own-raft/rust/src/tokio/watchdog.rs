@@ -20,9 +20,9 @@ const SAMPLE_INTERVAL: Duration = Duration::from_millis(10);
 const SAMPLES_TO_BLOCK: u32 = 7;
 /// A poll that was asleep in this many samples is not expected to return.
 const SAMPLES_TO_DEADLOCK: u32 = 100;
-/// Linux counts CPU time in ticks of 10 ms.
+/// A poll that uses this much CPU time, in Linux's ticks of 10 ms, counts as spinning.
 const CPU_TICKS_TO_SPIN: u64 = 100;
-/// The only limit on a system without `/proc`.
+/// Without `/proc`, a poll is aborted after this many samples, whether it blocks or spins.
 const SAMPLES_WITHOUT_PROC: u32 = 500;
 
 #[derive(Default)]
@@ -43,7 +43,7 @@ struct Sample {
 }
 
 impl Watchdog {
-    /// All nodes of a thread share one watchdog, which ends with that thread.
+    /// Returns this thread's watchdog, which all its nodes share. It ends with the thread.
     pub fn of_this_thread() -> Arc<Self> {
         thread_local! {
             /// Stored with the process ID: raftsim forks its workers, and threads are not inherited.

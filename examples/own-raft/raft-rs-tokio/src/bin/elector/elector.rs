@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::protocol::*;
 
-/// After a dropped command, the next attempt waits for this fraction of the session timeout.
+/// After a dropped command, the next attempt waits for the session timeout divided by this number.
 const RETRIES_PER_TIMEOUT: u64 = 16;
 
 /// The brokers that may lead and join an ISR.
@@ -17,12 +17,13 @@ type Unfenced = BTreeSet<BrokerId>;
 #[derive(Default)]
 pub struct Elector {
     metadata: Metadata,
-    /// Set while this node is the Raft leader: it takes over once it has applied this index.
+    /// Set while this node is the Raft leader. The node becomes the controller once it has applied
+    /// this index.
     takeover_index: Option<u64>,
     controller: Option<Controller>,
 }
 
-/// The settings, and the log as far as it is applied.
+/// The settings, and the cluster metadata from the applied log entries.
 #[derive(Default)]
 struct Metadata {
     settings: Settings,
@@ -140,7 +141,7 @@ impl Controller {
         }
     }
 
-    /// Heartbeats can be reordered, so one may come from an earlier incarnation.
+    /// Extends a broker's session. Ignores a delayed heartbeat from an earlier incarnation.
     fn renew_session(&mut self, heartbeat: Heartbeat, expires_at: u64) {
         let session = self.sessions.entry(heartbeat.broker).or_default();
         if heartbeat.incarnation < session.incarnation {
