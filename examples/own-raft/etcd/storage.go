@@ -40,7 +40,7 @@ func openStorage(start *raftsim.Call) *storage {
 	}
 	members := &s.applied.ConfState
 	for _, id := range start.Learners {
-		if slices.Contains(start.Outgoing, id) { // a demoted voter votes until the joint configuration ends
+		if slices.Contains(start.Outgoing, id) { // demoted, but votes until the joint configuration ends
 			members.LearnersNext = append(members.LearnersNext, id)
 		} else {
 			members.Learners = append(members.Learners, id)
