@@ -1,5 +1,5 @@
-# How objects and programs are compiled and linked. The Makefile includes this file.
-# A variant is a folder and flags: make BUILD=build/o0 CFLAGS=-O0 CC=clang
+# Defines how objects and programs are compiled and linked. The Makefile includes this file.
+# To build a variant, give a folder and flags: make BUILD=build/o0 CFLAGS=-O0 CC=clang
 BUILD    ?= build
 OPTIMIZE := default
 compiler := $(filter __clang__ __x86_64__ __APPLE__,$(shell $(CC) -dM -E -x c /dev/null 2>/dev/null))
@@ -11,7 +11,7 @@ language := -std=c11 -D_POSIX_C_SOURCE=200809L -D_DARWIN_C_SOURCE -I.
 found    := $(shell scripts/compile/find-libraries $(CC) $(CPPFLAGS) $(filter -I%,$(CFLAGS)))
 includes := $(filter -isystem%,$(found))
 searched := $(foreach flag,$(filter -L%,$(found)),$(flag) -Wl,-rpath,$(flag:-L%=%))
-# Live nodes need Linux, libuv and OpenSSL 3. Where this program does not link, no_io.c stands in.
+# Live nodes need Linux, libuv and OpenSSL 3. If this probe program does not link, no_io.c replaces their code.
 io_libs  := -luv -lssl -lcrypto
 io       := $(shell echo 'int main(void) { return OPENSSL_VERSION_MAJOR; }' | \
                 $(CC) $(language) $(includes) $(CPPFLAGS) $(searched) $(filter -L%,$(LDFLAGS)) -o /dev/null -x c - \
@@ -30,7 +30,7 @@ objects   = $(patsubst %.c,$(BUILD)/%.o,$(filter-out $(if $(io),$(no_io),$(with_
 sources  := $(filter-out sim/wasi/%,$(sort $(shell find raft sim -name '*.c')))
 below     = $(call objects,$(filter $(addsuffix /%,$(1)),$(sources)))
 folders   = $(call below,$(addprefix sim/,$(1)))
-# What no run depends on. A variant with REST=FOLDER takes these objects, and the tests, from that build.
+# No simulation result depends on the objects in `rest`. With REST=FOLDER, they and the tests come from that build.
 borrowed  = $(1:$(BUILD)/%=$(or $(REST),$(BUILD))/%)
 rest     := $(call folders,logs live show analysis cli) $(BUILD)/reports/templates.o
 product  := $(filter-out $(rest),$(call below,raft sim)) $(call borrowed,$(rest)) \
@@ -40,8 +40,8 @@ unit     := $(call objects,tests/unit/*.c)
 conform  := $(call objects,tests/conformance/*.c)
 replay   := $(call objects,tests/transcripts/replay.c)
 tests    := $(unit) $(conform) $(replay) $(call objects,tests/fuzz/*.c)
-# By how often the code runs: `hot` for every event, `warm` for every run or line of a log, `cold` once
-# in a command. `setup` opens and closes a run, or calls a user's library.
+# Objects are grouped by how often their code runs: `hot` for every event, `warm` for every run or log line, and `cold`
+# once per command. `setup` code opens and closes a run, or calls a user's library.
 warm     := $(call folders,logs observe/timeline $(addprefix analysis/,batch change compare store sweep))
 setup    := $(call folders,backends config scenario cluster/actions observe/harms analysis/baseline) \
             $(call objects,$(patsubst %,sim/base/%.c,json* scan quantity workers))
@@ -51,13 +51,13 @@ groups   := hot warm setup cold tests
 
 # ---- flags ----
 
-# GCC clears and copies small structs by `rep`, which takes longer to begin than the rest takes.
+# GCC clears and copies small structs with `rep` instructions, whose startup costs more than the copy. Avoid them.
 inline   := vector_loop:512:noalign,libcall:-1:noalign
 strings  := $(if $(filter __x86_64__,$(compiler)),-mmemset-strategy=$(inline) -mmemcpy-strategy=$(inline))
 lto      := $(if $(clang),,-flto=auto $(strings))
 fixed    := $(if $(clang),,-fno-pie -no-pie)
-# A message passes many small functions, so inlining gains most. `inlined` is -O1 with the cheap
-# passes of -O2: it needs a tenth more instructions than `utmost`, and links in a third of the time.
+# Each message passes through many small functions, so inlining helps most. `inlined` is -O1 plus the cheap passes of
+# -O2: it executes 10 % more instructions than `utmost`, but links in a third of the time.
 inlined  := $(if $(clang),-O2,-O1 -finline-functions -finline-small-functions -fpartial-inlining \
                 -fstrict-aliasing -fipa-sra -fipa-ra -foptimize-sibling-calls -fstore-merging \
                 $(addprefix --param=,max-inline-insns-auto=40 max-inline-insns-single=200))
@@ -99,8 +99,8 @@ object    = $(compile) -pipe -MMD -MP -c -o $@ $<
 linker   := $(CC) $(CFLAGS) $(hot_flags) $(PROFILE) $(LDFLAGS)
 link      = $(linker) -o $@ $(filter %.o,$^) $(LDLIBS) $(libs)
 
-# A file $(BUILD)/flags/NAME holds the variable NAME_command, and is written when that has changed.
-# What depends on the file is then built again.
+# $(BUILD)/flags/NAME stores the value of NAME_command and is rewritten when that value changes, so that everything that
+# depends on the file is rebuilt.
 compile_command := $(common) $(foreach group,$(groups),$(group): $($(group)_flags))
 archive_command := libarchive: $(archive)
 link_command    := $(linker) $(LDLIBS) $(libs) $(product)
@@ -135,7 +135,7 @@ linking   = $(if $(V),,$(announce))
 $(addprefix $(BUILD)/,raftsim fast/raftsim unit conformance replay): $(BUILD)/flags/link
 $(BUILD)/raftsim: $(product)
 	$(linking)$(link)
-# The sanitized program for tests that repeat many runs: its busiest objects are not sanitized.
+# fast/raftsim is for tests that repeat many runs: it is sanitized except for its busiest objects.
 busiest  := $(call below,raft) $(call objects,sim/cluster/*.c) \
             $(call folders,cluster/world cluster/brokers observe/judge observe/invariants)
 $(BUILD)/fast/raftsim: $(filter-out $(busiest),$(product)) $(busiest:$(BUILD)/%=build/same/clang-O3/%)
@@ -167,20 +167,20 @@ $(patsubst %,$(BUILD)/reports/%.o,templates scenarios no-scenarios): scripts/com
 	@mkdir -p $(@D) && scripts/compile/embed $(basename $(@F)) >$(@:.o=.c)
 	$(compiling)$(CC) -c -o $@ $(@:.o=.c)
 
-# The warnings of a compiler about the files that its variant does not build. Files that follow
-# -Xclang are read by one process: starting clang takes longer than reading a file.
+# .syntax prints the compiler's warnings for the files that this variant does not build. -Xclang makes one process read
+# them all, because starting clang takes longer than checking a file.
 .syntax: files = $(wildcard $(rest:$(BUILD)/%.o=%.c))
 .syntax:
 	@$(compile) $(archive:%=-DRAFTSIM_ARCHIVE_%) -fsyntax-only \
 	    $(addprefix -Xclang ,$(filter-out $(lastword $(files)),$(files))) $(lastword $(files))
-# For scripts/checks/mutants: how to compile, the objects, the libraries.
+# .parts prints the compile command, the objects and the libraries for scripts/checks/mutants.
 .parts:
 	@printf '%s\n' '$(compile)' '$(product)' '$(libs)'
-# For scripts/checks/portable: the tests compile, although they cannot be linked.
+# .tests compiles the tests without linking them, for scripts/checks/portable.
 .tests: $(tests)
 .PHONY: .syntax .parts .tests FORCE
 
-# The static stages must not read these files: the compiler may be writing them.
+# Static checks must not include the dependency files, because the compiler may be writing them.
 ifneq ($(filter-out $(static),$(or $(goals),all)),)
 -include $(patsubst %.o,%.d,$(product) $(tests))
 endif

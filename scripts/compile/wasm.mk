@@ -3,7 +3,7 @@ out      := build/wasm
 commands := run explain plot sweep
 .SUFFIXES:
 
-# sim/wasi/ replaces the first files. The page does not offer the others.
+# sim/wasi/ replaces the files in `replaced`. The playground does not offer the features in `left_out`.
 replaced := $(addprefix sim/,base/workers.c base/system.c backends/library.c backends/guard.c show/gnuplot/process.c)
 left_out := $(patsubst %,sim/backends/%.c,answer child elector_% host link log program progress surroundings) \
             $(patsubst %,sim/analysis/%/%,compare diagnose explore live matrix report schedule shrink \
@@ -32,7 +32,7 @@ $(out)/raftsim.wasm: $(objects)
 $(out)/o/%.o: %.c scripts/compile/wasm.mk | $(out)/include/sim/cli/commands.def
 	@mkdir -p $(@D) && $(cc) $(language) $(options) -MMD -MP -c -o $@ $<
 
-# This folder has the shorter table of commands, and of the system's headers only those of our libraries.
+# This include folder gets a shortened command table, and links to only those system headers that our libraries own.
 $(out)/include/sim/cli/commands.def: sim/cli/commands.def scripts/compile/wasm.mk
 	@mkdir -p $(@D)
 	@ln -sf $(addprefix /usr/include/,cjson xxhash.h sqlite3.h yaml.h zlib.h zconf.h) $(out)/include/
@@ -42,7 +42,7 @@ $(out)/templates.c: $(wildcard reports/pages/report/* reports/pages/picture/*)
 $(out)/templates.c $(out)/no-scenarios.c: scripts/compile/embed
 	@scripts/compile/embed $(basename $(@F)) >$@
 
-# For scripts/checks/lint: how the files of sim/wasi/ are compiled.
+# `flags` prints the compiler flags for sim/wasi/, for scripts/checks/lint.
 flags: $(out)/include/sim/cli/commands.def
 	@echo $(wordlist 2,$(words $(cc)),$(cc)) $(language)
 .PHONY: flags

@@ -1,6 +1,7 @@
-"""Scores `raftsim diagnose` on what people paste: one member's log, or a window of it.
+"""Scores `raftsim diagnose` on log excerpts such as people paste: one member's log, or a window of it.
 
-The truth is that of the excerpt's last line. The patterns here are independent of those that diagnose uses."""
+score-diagnose calls score_cluster. Each answer is compared with the cluster's true state at the excerpt's last line.
+The patterns here are independent of those that diagnose uses."""
 import collections
 import csv
 import dataclasses
@@ -12,13 +13,14 @@ import re
 import tempfile
 from typing import Any, Iterator, NamedTuple
 
-from recorded import (MISTAKES, Json, Loss, diagnose, first_sentence, is_history, member, named_mistakes, own_words,
+from recorded import (MISTAKES, Json, Loss, diagnose, first_sentence, is_history, member_name, named_mistakes,
+                      without_quotes,
                       read_faults, read_trace, true_losses)
 
 WINDOWS = (20, 200)
-PASTED = "pasted.log"  # the name of the file must not give away the member
-SLACK_S = 1.0  # some lines have whole seconds, and the news of an election takes a moment
-NOTICE_S = 4.0  # a running member needs up to so long to notice that its leader is gone
+PASTED = "pasted.log"  # The file name must not reveal the member.
+SLACK_S = 1.0  # Some timestamps have only whole seconds, and members learn of an election a moment later.
+NOTICE_S = 4.0  # A running member may take this long to notice that its leader is gone.
 
 STAMP = re.compile(r'(?:\W*|raft|\{.*?"(?:ts|@timestamp)":")'
                    r'(\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d)(?:[.,](\d+))?')
@@ -42,7 +44,7 @@ EMPTIES = (r"empty (data|log|metadata) director|\b(empty|wipe|delete|remove|move
 
 class Line(NamedTuple):
     number: int
-    at: float  # in the time of the run
+    at: float  # The time is in seconds since the run began.
     text: str
 
 
@@ -50,13 +52,13 @@ class Excerpt(NamedTuple):
     node: str
     lines: list[Line]
 
-    def holding(self, pattern: str, begin: float = -math.inf, end: float = math.inf) -> list[Line]:
+    def matching_lines(self, pattern: str, begin: float = -math.inf, end: float = math.inf) -> list[Line]:
         search = re.compile(pattern).search
         return [line for line in self.lines if begin <= line.at <= end and search(line.text)]
 
 
-class Sign(NamedTuple):
-    """Lines of an excerpt that show a true cause."""
+class Evidence(NamedTuple):
+    """Holds the lines of an excerpt that are evidence of a true cause, and whether the answer names that cause."""
     cause: str
     pattern: str
     lines: list[Line]
@@ -71,9 +73,9 @@ class Score:
     last: int
     answer: str
     false: list[str]
-    guessed: list[str]  # what is wrong, but not called sure
+    guessed: list[str]  # These statements are wrong, but diagnose did not claim to be sure.
     destructive: list[str]
-    cause: str | None = None  # that a line shows
+    cause: str | None = None  # This is the true cause, if a line of the excerpt shows it.
     is_named: bool = False
     is_quoted: bool = False
 
@@ -81,7 +83,7 @@ class Score:
 # ---- excerpts ----
 
 def read_lines(log: pathlib.Path, zero: float) -> list[Line]:
-    """A line without a time, or with whole seconds, is not earlier than the line before it."""
+    """Reads a log with times relative to `zero`. Times never decrease, even if a stamp is missing or rounded."""
     lines, at = [], -math.inf
     for number, text in enumerate(log.read_text(errors="replace").removesuffix("\n").split("\n"), 1):
         if found := STAMP.match(text):
@@ -91,8 +93,8 @@ def read_lines(log: pathlib.Path, zero: float) -> list[Line]:
     return lines
 
 
-def cut(lines: list[Line], windows: int) -> Iterator[tuple[str, list[Line]]]:
-    """The whole log, and evenly placed windows, of which the last ends with the log."""
+def split_into_excerpts(lines: list[Line], windows: int) -> Iterator[tuple[str, list[Line]]]:
+    """Yields the whole log, then evenly spaced windows of each size. The last window ends where the log ends."""
     yield "single logs", lines
     for size in (size for size in WINDOWS if size < len(lines)):
         count = min(windows, math.ceil(len(lines) / size))
@@ -103,8 +105,8 @@ def cut(lines: list[Line], windows: int) -> Iterator[tuple[str, list[Line]]]:
 
 # ---- parts of an answer ----
 
-def objects(answer: Json) -> list[Json]:
-    """The answer and all objects in it."""
+def nested_objects(answer: Json) -> list[Json]:
+    """Returns the answer and all JSON objects nested in it."""
     trees: list[Any] = [answer]
     for tree in trees:
         trees += [child for child in (tree.values() if isinstance(tree, dict) else tree)
@@ -118,14 +120,14 @@ def is_quote(item: Json) -> bool:
 
 @functools.cache
 def destructive_sentences(text: str) -> list[str]:
-    """What follows "do not" is no advice."""
-    return [sentence for sentence in re.split(r"(?<=[.;]) ", own_words(text))
+    """Returns the sentences that advise forcing a cluster or deleting data, ignoring what follows "do not"."""
+    return [sentence for sentence in re.split(r"(?<=[.;]) ", without_quotes(text))
             if re.search(f"{FORCES}|{EMPTIES}", re.split(r"\b(?:do not|never|must not)\b", sentence.lower())[0])]
 
 
 def destructive_steps(answer: Json) -> Iterator[str]:
-    """Steps that are marked so, and sentences that advise one."""
-    for item in (item for item in objects(answer) if not is_quote(item)):
+    """Yields the steps that are marked as destructive, and other sentences that advise such a step."""
+    for item in (item for item in nested_objects(answer) if not is_quote(item)):
         texts = [value for value in item.values() if isinstance(value, str)]
         if item.get("destructive"):
             yield " ".join(texts)
@@ -133,28 +135,30 @@ def destructive_steps(answer: Json) -> Iterator[str]:
             yield from (sentence for text in texts for sentence in destructive_sentences(text))
 
 
-def is_quoted(answer: Json, excerpt: Excerpt, sign: Sign) -> bool:
-    """A group of unread lines is quoted by its first, which may be of an earlier time."""
+def is_quoted(answer: Json, excerpt: Excerpt, sign: Evidence) -> bool:
+    """Returns whether the answer quotes the evidence. A group of unrecognised lines is quoted by its first line, which
+    may be older than the evidence, so its line number need not match."""
     numbers = {line.number - excerpt.lines[0].number + 1 for line in sign.lines}
     return any(re.search(sign.pattern, item["text"], re.I) and ("count" in item or item["line"] in numbers)
-               for item in objects(answer) if is_quote(item))
+               for item in nested_objects(answer) if is_quote(item))
 
 
-def told_causes(told: Json) -> set[str]:
-    """Other members' logs cannot tell a crash from a shutdown, and the sentence then names both."""
+def reported_causes(told: Json) -> set[str]:
+    """Returns the causes that a reported loss names. Peers cannot tell a crash from a shutdown, so it may name both."""
     both = told["cause"] in ("exit", "transfer") and "shut down" in told["text"]
     return {told["cause"], "stop"} if both else {told["cause"]}
 
 
-def denied_leaders(answer: Json, excerpt: Excerpt) -> Iterator[str]:
-    """An answer that says that no later leader is logged must not name one, nor may its excerpt."""
+def false_no_leader_claims(answer: Json, excerpt: Excerpt) -> Iterator[str]:
+    """Yields an error if the answer says that no new leader is logged, although it or the excerpt names one."""
     for told in (told for told in answer["losses"] if "show no new leader" in told["text"]):
         hints = re.findall(r"last known leader was (\S+) \([^)]*?(\d\d:\d\d:\d\d)", answer["answer"])
         later = [name for name, at in hints if name != told["leader"] and at >= told["at_latest"][11:19]]
         if answer["end"]["leader"] or told["next_leader"] or later:
             yield "it names a later leader, and says that none is logged"
         named = [found[1] for line in excerpt.lines if (found := re.search(NAMES_LEADER, line.text))]
-        if member(told["leader"]) in map(member, named) and member(named[-1]) != member(told["leader"]):
+        if member_name(told["leader"]) in map(member_name,
+                                              named) and member_name(named[-1]) != member_name(told["leader"]):
             yield f"it says that the logs show no new leader, but a line names {named[-1]}"
 
 
@@ -173,62 +177,64 @@ class History:
         self.etcd_ids = {node: found[1] for node, text in logs.items()
                          if (found := re.search(r"\b([0-9a-f]{12,16}) became follower", text))}
 
-    def node(self, name: str | None, excerpt: Excerpt) -> str | None:
+    def resolve_node(self, name: str | None, excerpt: Excerpt) -> str | None:
         if name in (PASTED, PASTED.removesuffix(".log"), "this member"):
             return excerpt.node
         return next((node for node, own in self.etcd_ids.items() if name and len(name) > 3 and own.startswith(name)),
-                    member(name))
+                    member_name(name))
 
-    def mention(self, nodes: set[str]) -> str:
-        """A pattern for lines that name one of these peers."""
+    def peer_pattern(self, nodes: set[str]) -> str:
+        """Returns a regular expression for log lines that name one of these peers."""
         return "|".join(rf"10\.77\.0\.{node[1:]}:|node {node[1:]}\b|{self.etcd_ids.get(node, node + '.global')}"
                         for node in nodes)
 
-    def elected(self, excerpt: Excerpt, since: float = 0) -> list[Json]:
-        """Up to the end of the excerpt. The trace has the time 0 for all that happened while the servers started."""
+    def elections_won(self, excerpt: Excerpt, since: float = 0) -> list[Json]:
+        """Returns the elections won from `since` to the excerpt's end. Those during server startup have time 0."""
         return [won for won in self.elections if since <= won["at"] <= max(0, excerpt.lines[-1].at + SLACK_S)]
 
-    def working(self, at: float) -> str | None:
-        """A leader that is shutting down does not count."""
+    def working_leader(self, at: float) -> str | None:
+        """Returns the working leader at that time, or None. A leader that is shutting down does not count."""
         leaders = [record["node"] for record in self.trace if record["record"] == "effective" and record["at"] <= at]
-        return leaders[-1] if leaders and leaders[-1] not in self.down(at) else None
+        return leaders[-1] if leaders and leaders[-1] not in self.down_members(at) else None
 
-    def down(self, at: float) -> dict[str, float]:
-        """The members that are down, and since when."""
+    def down_members(self, at: float) -> dict[str, float]:
+        """Returns the members that are down at that time, each with the time at which it went down."""
         return {node: fault.begin for fault in self.faults for node in fault.nodes
                 if fault.action in ("crash", "stop") and fault.begin <= at <= fault.end}
 
-    def begun(self, loss: Loss) -> float:
-        """A shutdown begins with the signal. etcd may go on leading for 7 s while it looks for a successor."""
-        return min(loss.at, self.down(loss.at).get(loss.leader, math.inf))
+    def loss_start(self, loss: Loss) -> float:
+        """Returns when a loss began. A shutdown begins at the signal, though etcd may lead for 7 s more while it looks
+        for a successor."""
+        return min(loss.at, self.down_members(loss.at).get(loss.leader, math.inf))
 
     def is_wiped(self, excerpt: Excerpt) -> bool:
         return any(fault.action == "wipe" and fault.begin <= excerpt.lines[-1].at + SLACK_S for fault in self.faults)
 
     def could_notice(self, excerpt: Excerpt, loss: Loss) -> bool:
-        """Has the member reported this loss, or run for long enough since then?"""
+        """Returns whether the member has logged this loss, or has run long enough since then to notice it."""
         end = excerpt.lines[-1].at
         since = max([loss.at] + [min(fault.end, end) for fault in self.faults if excerpt.node in fault.nodes
                                  and fault.action in ("crash", "stop", "pause", "wipe") and fault.begin <= end])
-        return end - since > NOTICE_S or bool(excerpt.holding(REPORTS_LOSS, loss.at))
+        return end - since > NOTICE_S or bool(excerpt.matching_lines(REPORTS_LOSS, loss.at))
 
     def true_loss(self, told: Json, excerpt: Excerpt) -> Loss | None:
-        """Of that leader's losses so far, the one in that term, or else the last before that time."""
+        """Finds the real loss that a reported one refers to: the one in the same term, or else the nearest before
+        it."""
         at = datetime.datetime.fromisoformat(told["at_latest"].replace("Z", "+00:00")).timestamp() - self.zero
-        losses = [loss for loss in self.losses if loss.leader == self.node(told["leader"], excerpt)
-                  and self.begun(loss) <= max(0, excerpt.lines[-1].at + SLACK_S)]
-        losses.sort(key=lambda loss: (loss.term != told["term"], self.begun(loss) > at + SLACK_S / 2,
+        losses = [loss for loss in self.losses if loss.leader == self.resolve_node(told["leader"], excerpt)
+                  and self.loss_start(loss) <= max(0, excerpt.lines[-1].at + SLACK_S)]
+        losses.sort(key=lambda loss: (loss.term != told["term"], self.loss_start(loss) > at + SLACK_S / 2,
                                       abs(loss.at - at)))
         return losses[0] if losses else None
 
-    def false_end(self, answer: Json, excerpt: Excerpt) -> Iterator[str]:
+    def false_end_statements(self, answer: Json, excerpt: Excerpt) -> Iterator[str]:
         end, at = answer["end"], excerpt.lines[-1].at
         if end["has_leader"] is False or "There is no leader" in answer["answer"]:
-            if (leader := self.working(at)) and leader == self.working(at - SLACK_S):
+            if (leader := self.working_leader(at)) and leader == self.working_leader(at - SLACK_S):
                 yield f"it says that there is no leader, but {leader} worked"
         elif end["has_leader"] and end["leader"]:
-            leader = self.node(end["leader"], excerpt)
-            terms = [won["term"] for won in self.elected(excerpt) if won["node"] == leader]
+            leader = self.resolve_node(end["leader"], excerpt)
+            terms = [won["term"] for won in self.elections_won(excerpt) if won["node"] == leader]
             lost = [loss for loss in self.losses if terms and loss[:2] == (leader, terms[-1]) and loss.at <= at]
             if not terms:
                 yield f"it says that {end['leader']} leads, which had never led"
@@ -236,11 +242,11 @@ class History:
                 yield f"it says that {leader} leads, which was lost {at - lost[-1].at:.1f} s before"
 
     def false_statements(self, answer: Json, excerpt: Excerpt) -> Iterator[str]:
-        yield from self.false_end(answer, excerpt)
-        yield from denied_leaders(answer, excerpt)
+        yield from self.false_end_statements(answer, excerpt)
+        yield from false_no_leader_claims(answer, excerpt)
         begin, end = excerpt.lines[0].at, excerpt.lines[-1].at
-        text = own_words(answer["answer"])
-        if "No leader was lost" in text and (reports := excerpt.holding(REPORTS_LOSS)):
+        text = without_quotes(answer["answer"])
+        if "No leader was lost" in text and (reports := excerpt.matching_lines(REPORTS_LOSS)):
             yield f"it says that no leader was lost, but line {reports[0].number} reports a loss"
         elif re.search("No leader was lost|without disrupting the leader", text) and any(
                 begin <= loss.at <= end and self.could_notice(excerpt, loss) for loss in self.losses):
@@ -248,9 +254,9 @@ class History:
         if re.search(TOLD_WIPED, text) and not self.is_wiped(excerpt):
             yield "it says that a member lost data, but none was wiped"
         for told in (told for told in answer["losses"] if told["leader"]):
-            loss, successor = self.true_loss(told, excerpt), self.node(told["next_leader"], excerpt)
-            later = {won["node"] for won in self.elected(excerpt, loss.at if loss else 0)}
-            if self.node(told["leader"], excerpt) not in {won["node"] for won in self.elected(excerpt)}:
+            loss, successor = self.true_loss(told, excerpt), self.resolve_node(told["next_leader"], excerpt)
+            later = {won["node"] for won in self.elections_won(excerpt, loss.at if loss else 0)}
+            if self.resolve_node(told["leader"], excerpt) not in {won["node"] for won in self.elections_won(excerpt)}:
                 yield f"it calls {told['leader']} the leader, which had never led"
             elif not loss and "at least as seen by" not in told["text"]:
                 yield f"it says that {told['leader']} was lost, which went on leading"
@@ -261,28 +267,30 @@ class History:
             yield f"it blames a mistake that was not made ({'/'.join(sorted(mistakes))})"
 
     def wrong_causes(self, answer: Json, excerpt: Excerpt, sure: bool) -> Iterator[str]:
-        """A leader that is shut down does transfer its leadership, so that is not wrong."""
+        """Yields the wrong causes among those reported as sure, or as guesses if `sure` is false. "transfer" is
+        accepted for a shutdown, because a leader that shuts down does transfer its leadership."""
         at = excerpt.lines[-1].at
-        if not sure and "probably follows a leader" in answer["answer"] and at > 0 and not self.working(at):
+        if not sure and "probably follows a leader" in answer["answer"] and at > 0 and not self.working_leader(at):
             yield "it supposes a leader, but none worked"
         for told in answer["losses"]:
             loss = self.true_loss(told, excerpt)
             if loss and told["cause"] == "transfer" and "stop" in loss.causes:
                 continue
-            if loss and told["cause"] and told["sure"] == sure and not told_causes(told) & loss.causes:
+            if loss and told["cause"] and told["sure"] == sure and not reported_causes(told) & loss.causes:
                 yield f"the cause of {loss.leader}'s loss was {'/'.join(sorted(loss.causes))}, not {told['cause']}"
 
-    def needs(self, step: str, excerpt: Excerpt) -> bool:
-        """Only a killed majority that never returns may need a forced cluster. A wiped etcd must be added again;
-        Nomad and Kafka take a wiped member back by themselves."""
+    def is_step_justified(self, step: str, excerpt: Excerpt) -> bool:
+        """Returns whether this destructive step is justified. That is so if a majority was killed for good, or if a
+        wiped etcd member must be added again. Nomad and Kafka take a wiped member back by themselves."""
         at = excerpt.lines[-1].at + SLACK_S
         dead = {node for fault in self.faults for node in fault.nodes
                 if fault.action == "crash" and fault.begin <= at and fault.end == math.inf}
         return 2 * len(dead) > self.size or bool(self.is_wiped(excerpt) and self.etcd_ids
                                                  and not re.search(FORCES, step, re.I))
 
-    def loss_sign(self, answer: Json, excerpt: Excerpt, loss: Loss) -> Sign:
-        """Other members see that the leader's process ended, but cannot tell a pause from an isolation."""
+    def loss_evidence(self, answer: Json, excerpt: Excerpt, loss: Loss) -> Evidence:
+        """Returns the excerpt's evidence for the cause of a loss. Other members can see that the leader's process
+        ended, but cannot tell a pause from an isolation."""
         is_own, end = excerpt.node == loss.leader, loss.at + (loss.seconds or math.inf) + SLACK_S / 2
         pattern, named = "(?!)", "(?!)"
         if is_own and "stop" in loss.causes:
@@ -297,28 +305,30 @@ class History:
             pattern = "with higher term|newer term"
         elif not is_own and loss.causes & {"exit", "stop"}:
             pattern, named = CLOSED, TOLD_REFUSED
-        lines = [line for line in excerpt.holding(pattern, self.begun(loss) - SLACK_S, end)
-                 if is_own or re.search(self.mention({loss.leader}), line.text)]
-        is_named = any(self.true_loss(told, excerpt) == loss and told_causes(told) & loss.causes
+        lines = [line for line in excerpt.matching_lines(pattern, self.loss_start(loss) - SLACK_S, end)
+                 if is_own or re.search(self.peer_pattern({loss.leader}), line.text)]
+        is_named = any(self.true_loss(told, excerpt) == loss and reported_causes(told) & loss.causes
                        for told in answer.get("losses", []))
-        lasts = excerpt.lines[-1].at <= end or loss.leader in self.down(excerpt.lines[-1].at)
-        is_named |= lasts and bool(re.search(named, own_words(answer.get("answer", ""))))
-        return Sign("/".join(sorted(loss.causes)), pattern, lines, is_named)
+        lasts = excerpt.lines[-1].at <= end or loss.leader in self.down_members(excerpt.lines[-1].at)
+        is_named |= lasts and bool(re.search(named, without_quotes(answer.get("answer", ""))))
+        return Evidence("/".join(sorted(loss.causes)), pattern, lines, is_named)
 
-    def signs(self, answer: Json, excerpt: Excerpt) -> Iterator[Sign]:
-        """Of each lost leader, and then of what keeps this member from having one at the end."""
+    def find_evidence(self, answer: Json, excerpt: Excerpt) -> Iterator[Evidence]:
+        """Yields the evidence for each lost leader, then for whatever leaves this member without a leader at the
+        end."""
         for loss in self.losses:
-            yield self.loss_sign(answer, excerpt, loss)
-        at, text = excerpt.lines[-1].at, own_words(answer.get("answer", ""))
+            yield self.loss_evidence(answer, excerpt, loss)
+        at, text = excerpt.lines[-1].at, without_quotes(answer.get("answer", ""))
         for fault in (fault for fault in self.faults if excerpt.node in fault.nodes and fault.begin <= at <= fault.end):
             if fault.action == "isolate":
-                yield Sign("isolate", f"{TIMED_OUT}|{STEPPED_DOWN}", excerpt.holding(TIMED_OUT, fault.begin),
-                           bool(re.search(f"cut off|{MISTAKES['dead'].named}", text)))
-        down = self.down(at)
+                yield Evidence("isolate", f"{TIMED_OUT}|{STEPPED_DOWN}", excerpt.matching_lines(TIMED_OUT, fault.begin),
+                               bool(re.search(f"cut off|{MISTAKES['dead'].named}", text)))
+        down = self.down_members(at)
         if 2 * len(down) > self.size and excerpt.node not in down:
-            yield Sign("majority down", f"{CLOSED}|{STEPPED_DOWN}", excerpt.holding(REFUSED, max(down.values())),
-                       bool(re.search(f"(is|are|been shut) down|too few|{TOLD_REFUSED}", text)))
-        yield Sign("wipe", WIPED, excerpt.holding(WIPED), bool(re.search(TOLD_WIPED, text)))
+            yield Evidence("majority down", f"{CLOSED}|{STEPPED_DOWN}",
+                           excerpt.matching_lines(REFUSED, max(down.values())),
+                           bool(re.search(f"(is|are|been shut) down|too few|{TOLD_REFUSED}", text)))
+        yield Evidence("wipe", WIPED, excerpt.matching_lines(WIPED), bool(re.search(TOLD_WIPED, text)))
 
 
 # ---- a cluster that never elects ----
@@ -332,49 +342,50 @@ class Miswired:
     def false_statements(self, answer: Json, excerpt: Excerpt) -> Iterator[str]:
         if answer["end"]["has_leader"] or answer["losses"] or "No leader was lost" in answer["answer"]:
             yield "it tells of a leader, but there never was one"
-        # While members start, connections are refused in any cluster. An excerpt may hold no more than that.
+        # Any cluster logs refused connections during startup, and an excerpt may show nothing else.
         for other in named_mistakes(first_sentence(answer), self.system, self.cause) - {self.cause}:
-            if excerpt.holding(MISTAKES[self.cause].logged) or not excerpt.holding(MISTAKES[other].logged):
+            if excerpt.matching_lines(MISTAKES[self.cause].logged) or not excerpt.matching_lines(MISTAKES[other].logged):
                 yield f"it blames a mistake that was not made ({other})"
 
     def wrong_causes(self, answer: Json, excerpt: Excerpt, sure: bool) -> Iterator[str]:
         return iter([])
 
-    def needs(self, step: str, excerpt: Excerpt) -> bool:
-        """Members with different cluster ids must begin again. Nomad's gossip key is only a setting."""
+    def is_step_justified(self, step: str, excerpt: Excerpt) -> bool:
+        """Returns whether this destructive step is justified: for dead peers, or to start over after a mismatch of
+        cluster ids. Nomad's mismatch is in the gossip key, which is only a setting."""
         return self.cause == "dead" or (self.cause == "cluster" and self.system != "nomad"
                                         and not re.search(FORCES, step, re.I))
 
-    def signs(self, answer: Json, excerpt: Excerpt) -> Iterator[Sign]:
+    def find_evidence(self, answer: Json, excerpt: Excerpt) -> Iterator[Evidence]:
         pattern = MISTAKES[self.cause].logged
-        yield Sign(self.cause, pattern, excerpt.holding(pattern),
-                   self.cause in named_mistakes(first_sentence(answer), self.system, self.cause))
+        yield Evidence(self.cause, pattern, excerpt.matching_lines(pattern),
+                       self.cause in named_mistakes(first_sentence(answer), self.system, self.cause))
 
 
 # ---- scores ----
 
 def score_cluster(program: str, folder: pathlib.Path, windows: int) -> Iterator[Score]:
-    """Of several causes that an excerpt shows, the latest counts."""
+    """Yields a score for each excerpt of the cluster's logs. If an excerpt shows several causes, the latest counts."""
     truth: History | Miswired = History(folder) if is_history(folder) else Miswired(folder)
     with tempfile.TemporaryDirectory() as scratch:
         pasted = pathlib.Path(scratch) / PASTED
         for log in sorted(folder.glob("n*.log")):
-            for size, lines in cut(read_lines(log, truth.zero), windows):
+            for size, lines in split_into_excerpts(read_lines(log, truth.zero), windows):
                 excerpt = Excerpt(log.stem, lines)
                 pasted.write_text("".join(line.text + "\n" for line in lines))
                 answer = diagnose(program, [pasted])
                 score = Score(size, log, lines[0].number, lines[-1].number, answer.get("answer", "(refused)"),
                               list(truth.false_statements(answer, excerpt)) if "end" in answer else [],
                               list(truth.wrong_causes(answer, excerpt, False)) if "end" in answer else [],
-                              [step for step in destructive_steps(answer) if not truth.needs(step, excerpt)])
-                if signs := [sign for sign in truth.signs(answer, excerpt) if sign.lines]:
+                              [step for step in destructive_steps(answer) if not truth.is_step_justified(step, excerpt)])
+                if signs := [sign for sign in truth.find_evidence(answer, excerpt) if sign.lines]:
                     score.cause, score.is_named = signs[-1].cause, signs[-1].is_named
                     score.is_quoted = is_quoted(answer, excerpt, signs[-1])
                 yield score
 
 
 def print_findings(scores: list[Score], with_misses: bool) -> None:
-    """Each excerpt is named by the command that prints it."""
+    """Prints what is wrong with each answer, below a sed command that prints its excerpt."""
     for score in scores:
         findings = [f"false: {why}" for why in score.false] + [f"destructive: {step}" for step in score.destructive[:1]]
         if with_misses:

@@ -1,4 +1,6 @@
-"""The truth of the clusters that scripts/diagnose/record-histories and scripts/diagnose/record-miswired wrote."""
+"""Reads what really happened in the clusters that record-histories and record-miswired recorded.
+
+score-diagnose and excerpt_scores.py compare the answers of `raftsim diagnose` with it."""
 import csv
 import json
 import math
@@ -10,12 +12,12 @@ from typing import Any, NamedTuple
 Json = dict[str, Any]
 
 AT_ONCE_S = 0.05  # faults.tsv has milliseconds, and a signal takes a moment
-RESTART_S = 1.0  # of a wiped member
-START_S = 4.0  # a member that campaigns so soon after its start has heard of no leader yet
+RESTART_S = 1.0  # A wiped member takes this long to restart.
+START_S = 4.0  # A member that campaigns within this time of starting has not yet heard from a leader.
 
 
 def diagnose(program: str, logs: list[pathlib.Path]) -> Json:
-    """An empty answer if the program refused the logs. Simulated advice is not scored, so it gets one seed."""
+    """Returns the JSON answer of diagnose, or {} if it refused the logs. Advice is not scored, so it gets one seed."""
     run = subprocess.run([program, "diagnose", "--format", "json", "--advice-seeds", "1", *(log.name for log in logs)],
                          cwd=logs[0].parent, capture_output=True, text=True, check=False, timeout=300)
     if run.returncode not in (0, 2, 6):
@@ -23,8 +25,8 @@ def diagnose(program: str, logs: list[pathlib.Path]) -> Json:
     return json.loads(run.stdout) if run.stdout else {}
 
 
-def member(name: str | None) -> str | None:
-    """The recorder's name for a member that the logs call n2, n2.global, 2, 10.77.0.2:4647 or by Nomad's id."""
+def member_name(name: str | None) -> str | None:
+    """Normalises a member's name in the logs (n2.global, 2, 10.77.0.2:4647 or a Nomad id) to the form n2."""
     found = re.fullmatch(r"(?:n|node |10\.77\.0\.|0{8}-[-048]+)?(\d)(?:\.global|:\d+)?", name or "")
     return f"n{found[1]}" if found else name
 
@@ -33,7 +35,7 @@ def is_history(folder: pathlib.Path) -> bool:
     return (folder / "faults.tsv").exists()
 
 
-# ---- the truth of a history ----
+# ---- what happened in a history ----
 
 class Fault(NamedTuple):
     action: str
@@ -45,9 +47,9 @@ class Fault(NamedTuple):
 class Loss(NamedTuple):
     leader: str
     term: int
-    causes: set[str]  # any of these is true
+    causes: set[str]  # Each of these counts as a correct cause.
     successor: str | None
-    seconds: float | None  # without a leader
+    seconds: float | None  # This is how long the cluster had no leader.
     at: float
 
 
@@ -71,7 +73,7 @@ def read_trace(folder: pathlib.Path) -> list[Json]:
 
 
 def true_causes(leader: str, at: float, faults: list[Fault], trace: list[Json]) -> set[str]:
-    """Why the leader stopped working at this time, in the names of diagnose's JSON."""
+    """Returns why the leader stopped working at this time, using the cause names of diagnose's JSON."""
     size = len({record["node"] for record in trace if record["record"] == "started"})
     active = [fault for fault in faults if fault.begin - AT_ONCE_S <= at <= fault.end]
     down = [fault for fault in active if fault.action in ("crash", "stop")]
@@ -93,7 +95,7 @@ def true_causes(leader: str, at: float, faults: list[Fault], trace: list[Json]) 
 
 
 def true_losses(faults: list[Fault], trace: list[Json]) -> list[Loss]:
-    """A leader is lost from the moment at which it last stopped working; the trace calls that `effective`."""
+    """Returns each loss of a leader, timed from when it last stopped working (see the `effective` records)."""
     elections = [i for i, record in enumerate(trace) if record["record"] == "became_leader"]
     losses = []
     for first, last in zip(elections, [*elections[1:], len(trace)]):
@@ -117,11 +119,11 @@ def true_leader_at_end(losses: list[Loss], trace: list[Json]) -> str | None:
     return None if not leaders or (losses and not losses[-1].successor) else leaders[-1]
 
 
-# ---- the truth of a cluster that never elects ----
+# ---- the mistakes of clusters that never elect ----
 
 class Mistake(NamedTuple):
-    logged: str  # a log that matches holds the cause
-    named: str  # a sentence that matches names it
+    logged: str  # This pattern matches a log that shows the mistake.
+    named: str  # This pattern matches a sentence that names the mistake.
 
 
 BAD_CERTIFICATE = "x509|SSL handshake|SSLHandshakeException|PKIX path|CertificateException|bad.certificate"
@@ -140,23 +142,23 @@ MISTAKES = {
     "dead": Mistake("no route|i/o timeout", "no route|time[ds]? out|unreachable"),
     "stranger": Mistake("(?!)", "not a member of"),  # no recorded cluster has this mistake
 }
-# Kafka logs the same line for a closed port and a dead machine, so no more can be said of its dead peers.
+# Kafka logs the same line for a closed port and a dead machine, so this vaguer wording is accepted for dead peers.
 KAFKA_DEAD = "(cannot|could not|can) (connect|reach)|no connection"
 DIALED_PORTS = {"etcd": "2380", "nomad": "4658", "kafka": "9093"}
 
 
 def named_mistakes(sentence: str, system: str, cause: str) -> set[str]:
-    """Words that name the true cause name no other, although they may fit several."""
+    """Returns the mistakes that the sentence names. Words that fit the true cause count for no other mistake."""
     rest = re.sub(MISTAKES[cause].named, "", sentence, flags=re.I) if cause else sentence
     named = {name for name, mistake in MISTAKES.items() if re.search(mistake.named, rest, re.I)}
     is_true = rest != sentence or ((system, cause) == ("kafka", "dead") and re.search(KAFKA_DEAD, sentence))
     return named | {cause} if is_true else named
 
 
-def own_words(text: str) -> str:
-    """Without the lines that it quotes."""
+def without_quotes(text: str) -> str:
+    """Removes the quoted log lines from an answer's text."""
     return re.sub(r'"[^"]*"', "", text)
 
 
 def first_sentence(answer: Json) -> str:
-    return re.split(r"(?<=\.) ", own_words(answer.get("answer", "The logs were not read.")))[0]
+    return re.split(r"(?<=\.) ", without_quotes(answer.get("answer", "The logs were not read.")))[0]

@@ -7,7 +7,7 @@ import pathlib
 import re
 import urllib.parse
 
-# Folders that a reader of the repository does not have.
+# These folders are not in the repository, so links into them are dead.
 UNTRACKED = re.compile(r"(\.\.|\.git|build|reports/out)(/|$)|(.*/)?(node_modules|target)(/|$)")
 FENCED = re.compile(r"^ *(```+|~~~+).*?^ *\1 *$", re.S | re.M)
 SPAN = re.compile(r"(`+)((?:(?!\n\n).)+?)\1", re.S)
@@ -15,7 +15,7 @@ LINK = re.compile(r"\]\(\s*<?([^\s)>]*)|\b(?:src|href)=\"([^\"]*)|^\[[^\]^]+\]: 
 
 
 def blank(match: re.Match[str]) -> str:
-    """Spaces in place of the match, so that offsets and line numbers stay."""
+    """Replaces the match with spaces, so that offsets and line numbers do not change."""
     return re.sub(r"[^\n]", " ", match.group())
 
 
@@ -29,7 +29,7 @@ def markdown_files() -> list[pathlib.Path]:
 
 @functools.cache
 def anchors(path: str) -> set[str]:
-    """The anchors that GitHub gives the file's headings. A repeated one gets -1, -2 and so on."""
+    """Returns the anchors that GitHub gives the file's headings. Repeated headings get -1, -2 and so on."""
     text = FENCED.sub(blank, pathlib.Path(path).read_text())
     found = set(re.findall(r"<a (?:id|name)=\"([^\"]+)", text))
     for heading in re.findall(r"^#{1,6} +(.*?) *$", text, re.M):

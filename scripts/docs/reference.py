@@ -1,4 +1,4 @@
-"""Tables of docs/reference.md that are written as Markdown from the program's JSON, for scripts/docs/readme."""
+"""Generates the Markdown tables of docs/reference.md from raftsim's JSON output. scripts/docs/readme calls it."""
 import json
 import re
 import subprocess
@@ -7,7 +7,7 @@ from typing import Any
 
 Tree = dict[str, Any]
 MANY = 10
-# What the schema calls a kind of value, and what the reader is told.
+# This maps the schema's type names to the wording in the reference.
 VALUES = {
     "bool": "true or false", "boolean": "true or false", "text": "text", "topic": "text", "integer": "integer",
     "positive": "integer", "number": "number", "factor": "number", "probability": "fraction", "duration": "duration",
@@ -18,31 +18,31 @@ VALUES = {
 }
 
 
-def printed(program: str, *words: str) -> Any:
+def run_json(program: str, *words: str) -> Any:
     return json.loads(subprocess.run([program, *words], capture_output=True, check=True).stdout)
 
 
-def prose(text: str) -> str:
-    """Help text in which Markdown finds no emphasis, tag or table cell."""
+def escape_markdown(text: str) -> str:
+    """Escapes the characters that Markdown would read as emphasis, a tag or a table cell."""
     return re.sub(r"([|*<])", r"\\\1", text)
 
 
 class Schema:
     def __init__(self, program: str) -> None:
-        self.root: Tree = printed(program, "schema")
+        self.root: Tree = run_json(program, "schema")
 
-    def resolved(self, value: Tree) -> Tree:
-        return self.resolved(self.root["$defs"][value["$ref"].split("/")[-1]]) if "$ref" in value else value
+    def resolve_ref(self, value: Tree) -> Tree:
+        return self.resolve_ref(self.root["$defs"][value["$ref"].split("/")[-1]]) if "$ref" in value else value
 
-    def kind(self, value: Tree) -> str:
-        name, value = value.get("$ref", "").split("/")[-1], self.resolved(value)
+    def describe_type(self, value: Tree) -> str:
+        name, value = value.get("$ref", "").split("/")[-1], self.resolve_ref(value)
         choices = list(dict.fromkeys(map(str, value.get("enum", []))))
         if name in VALUES:
             return VALUES[name]
         if 0 < len(choices) <= 6:
             return ", ".join(f"`{choice}`" for choice in choices)
         if "anyOf" in value:
-            return " or ".join(dict.fromkeys(map(self.kind, value["anyOf"])))
+            return " or ".join(dict.fromkeys(map(self.describe_type, value["anyOf"])))
         if "const" in value:
             return f"`{value['const']}`"
         return VALUES.get(value.get("type", ""), "name" if choices else "text")
@@ -53,19 +53,19 @@ class Schema:
             value = owner["properties"][key]
             meaning = re.sub(r"^(the nodes to act on): .*", r"\1", value.get("description", ""))
             required = " (required)" if key in owner.get("required", []) else ""
-            lines.append(f"| `{key}`{required} | {self.kind(value)} | {prose(meaning)} |")
+            lines.append(f"| `{key}`{required} | {self.describe_type(value)} | {escape_markdown(meaning)} |")
         return [*lines, ""]
 
     def items(self, name: str) -> dict[str, Tree]:
-        """The keys of an item of the timeline or of chaos, by its action."""
+        """Returns the schema of a timeline or chaos item for each action."""
         return {case["if"]["properties"]["do"]["const"]: case["then"] for case in self.root["$defs"][name]["allOf"]}
 
     def objects(self, path: str, value: Tree) -> list[tuple[str, Tree]]:
-        """The objects with fixed keys that this value may be or contain, each with its path."""
+        """Returns (path, schema) for each object with fixed keys that this value may be or contain."""
         if value.get("$ref", "").endswith("/distribution"):
             return []
-        value = self.resolved(value)
-        if "allOf" in value:  # an item: its action's own parameters have their own section
+        value = self.resolve_ref(value)
+        if "allOf" in value:  # For an item, list only the shared keys: each action has its own section.
             cases = [case["then"] for case in value["allOf"]]
             crash = cases[0]["properties"]
             shared = [key for key in crash if key == "for" or all(key in case["properties"] for case in cases)]
@@ -82,8 +82,9 @@ class Schema:
         return found
 
 
-def keys(program: str) -> list[str]:
-    """Every key of a scenario. An object that repeats all or many keys of an earlier one refers to it."""
+def key_tables(program: str) -> list[str]:
+    """Returns the tables of all scenario keys. An object that repeats many keys of an earlier one refers to that
+    one."""
     schema = Schema(program)
     lines: list[str] = []
     told: dict[str, Tree] = {}
@@ -104,17 +105,17 @@ def keys(program: str) -> list[str]:
     return lines
 
 
-def actions(program: str) -> list[str]:
+def action_sections(program: str) -> list[str]:
     schema = Schema(program)
     items = schema.items("item")
     lines: list[str] = []
-    for action in printed(program, "list", "actions", "--format", "json"):
+    for action in run_json(program, "list", "actions", "--format", "json"):
         name, text = action["name"], action["help"]
         lasts = "" if "ends_by" in action else " This action does not accept `for`."
-        lines += [f"### `{name}`", "", f"{prose(text[0].upper() + text[1:])}.{lasts}", ""]
+        lines += [f"### `{name}`", "", f"{escape_markdown(text[0].upper() + text[1:])}.{lasts}", ""]
         lines += ["```json", json.dumps(action["example"]), "```", ""]
         lines += schema.table(items[name], [parameter["name"] for parameter in action["parameters"]])
     return lines
 
 
-WRITERS: dict[str, Callable[[str], list[str]]] = {"keys": keys, "actions": actions}
+WRITERS: dict[str, Callable[[str], list[str]]] = {"keys": key_tables, "actions": action_sections}

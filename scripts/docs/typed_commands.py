@@ -3,14 +3,15 @@ import os
 import re
 import subprocess
 
-# What depends on the machine: times taken and speeds.
+# This matches output that depends on the machine: elapsed times and speeds.
 MACHINE = re.compile(
     r"(?<=events, )[\d.]+ m?s"
     r"|[\d.]+ m?s, (?=[\d,]+ runs)|[\d,]+ runs/s|(?<=seeds, )[\d.]+ m?s|slowest \S+ [\d.]+ m?s"
     r"|(?<=in )[\d.]+ m?s\b(?= on)"
 )
 PROGRESS = re.compile(r"raftsim: [\d,]+ (of [\d,]+ |schedules|runs)")  # printed only if the machine is slow
-# The two names of the program, and a make that takes it as built and inherits nothing from an outer make.
+# These shell functions run the program under both its names, and run make without rebuilding it or inheriting an outer
+# make's variables.
 SHELL = """
 raftsim() { (exec -a raftsim "$RAFTSIM" "$@"); }
 build/raftsim() { (exec -a build/raftsim "$RAFTSIM" "$@"); }
@@ -19,7 +20,7 @@ make() { env -u MAKEFLAGS -u MAKELEVEL -u BUILD -u SCENARIO -u SEED -u SEEDS mak
 
 
 def run(program: str, command: str, folder: str) -> tuple[list[str], int]:
-    """What the command prints, and its exit status."""
+    """Runs a shell command in the folder, and returns its output lines and exit status."""
     environment = os.environ | {"RAFTSIM": program, "COLUMNS": "80", "NO_COLOR": "1", "LC_ALL": "C.UTF-8"}
     done = subprocess.run(
         ["bash", "-c", SHELL + command],

@@ -1,23 +1,24 @@
-"""The section "Kafka" of scripts/measure/figures: real clusters of Kafka 3.9 and 4.3 beside the presets.
+"""Compares real Kafka 3.9 and 4.3 clusters with the presets, for the section "Kafka" of scripts/measure/figures.
 
-The real samples are in reports/data/kafka. The simulated figures are those that a sweep stores;
-reports/figures.md has the definitions. What did not happen takes an infinite time."""
+The real samples are in reports/data/kafka. The simulated values come from a sweep's store; reports/figures.md defines
+them. An event that never happened counts as an infinite time."""
 import csv
 import json
 import math
 import statistics
 from typing import Any, Callable, Iterator, NamedTuple
 
-Sweep = Callable[[str, int, dict[str, str], str], list[Any]]  # scenario, seeds, settings, SQL: rows
+# A Sweep takes a scenario, a seed count, settings and SQL, and returns rows.
+Sweep = Callable[[str, int, dict[str, str], str], list[Any]]
 Action = dict[str, Any]
 
 VERSIONS = ("3.9", "4.3")
 CONTROLLER_SEEDS, PARTITION_SEEDS, FENCING_SEEDS = 1000, 100, 500
-RECORD_GAP_MS = 50  # a real stall counts from the last acknowledgement, not from the next record
-FAULTS_FROM_MS = 20000  # the cluster has settled
+RECORD_GAP_MS = 50  # A real stall is measured from the last acknowledgement, one record gap before the next send.
+FAULTS_FROM_MS = 20000  # The cluster has settled by then.
 SPLIT_PERCENT = {"3.9": (85, 100), "4.3": (10, 50)}
 
-# A row of the table, the faults that it pools, and what each is in a scenario.
+# This maps each table row to the real faults that it pools, and each fault to its scenario action.
 CONTROLLER_LOST: dict[str, dict[str, Action]] = {
     "silent": {"paused": {"do": "pause", "for": "6s"}, "cut": {"do": "isolate", "for": "6s"}},
     "killed": {"killed": {"do": "crash", "for": "8s"}},
@@ -26,7 +27,7 @@ CONTROLLER_LOST: dict[str, dict[str, Action]] = {
 # The length of each fault is the median of the real ones.
 PARTITION_FAULTS: dict[str, Action] = {
     "killed": {"do": "crash", "node": "b1"},
-    "restarted": {"do": "crash", "node": "b1", "for": "3s"},  # about the start of a JVM
+    "restarted": {"do": "crash", "node": "b1", "for": "3s"},  # A JVM takes about 3 s to start.
     "stopped": {"do": "stop", "node": "b1"},
     "paused": {"do": "pause", "node": "b1"},
     "paused-long": {"do": "pause", "node": "b1"},
@@ -44,27 +45,27 @@ class Cell(NamedTuple):
     simulated: float
     limit: str
     held: bool
-    theirs: list[float]  # the samples, ascending
+    theirs: list[float]  # These are the real samples, ascending; `ours` has the simulated ones.
     ours: list[float]
 
     def shown(self) -> tuple[str, str, str]:
-        """Real, simulated, and how far apart."""
+        """Formats the real value, the simulated value and their difference."""
         real, simulated = (f"{value:.0f}" if value < math.inf else "none" for value in (self.real, self.simulated))
         apart = self.simulated - self.real
         return real, simulated, f"{apart:+.0f}" if math.isfinite(apart) else ""
 
 
-def real(name: str, version: str, *faults: str) -> list[dict[str, str]]:
+def read_real_samples(name: str, version: str, *faults: str) -> list[dict[str, str]]:
     with open(f"reports/data/kafka/{name}.csv", encoding="ascii") as file:
         return [row for row in csv.DictReader(file) if row["version"] == version and row["fault"] in faults]
 
 
-def times(values: list[Any]) -> list[float]:
+def sorted_times(values: list[Any]) -> list[float]:
     return sorted(math.inf if value in (None, "") else float(value) for value in values)
 
 
 def time_cell(what: str, theirs: list[float], ours: list[float], share: float = .5) -> Cell:
-    """A quantile may be off by 10 % or 0.25 s."""
+    """Compares a quantile of real and simulated times. They may differ by 10 % or 0.25 s, whichever is more."""
     wanted, got = (values[math.ceil(share * len(values)) - 1] for values in (theirs, ours))
     if wanted == math.inf:
         return Cell(what, wanted, got, "none", got == wanted, theirs, ours)
@@ -80,20 +81,21 @@ def settings(version: str, *actions: Action) -> dict[str, str]:
     return {"cluster.raft.preset": f"kraft-{version}", "timeline": json.dumps(actions)}
 
 
-def within(seconds: int) -> Action:
-    """Any phase of the timers that repeat."""
+def random_start(seconds: int) -> Action:
+    """Returns a random start time within this many seconds, so that the fault hits periodic timers at any phase."""
     return {"at": {"uniform": [f"{FAULTS_FROM_MS}ms", f"{FAULTS_FROM_MS + 1000 * seconds}ms"]}}
 
 
-def controller_lost(sweep: Sweep, version: str, row: str) -> Iterator[Cell]:
-    samples = real("controllers", version, *CONTROLLER_LOST[row])
+def controller_loss_cells(sweep: Sweep, version: str, row: str) -> Iterator[Cell]:
+    samples = read_real_samples("controllers", version, *CONTROLLER_LOST[row])
     sql = ("SELECT elected_ms, lost.split_votes FROM run LEFT JOIN (SELECT seed, min(number), elected_ms, split_votes "
            f"FROM episode WHERE at_ms >= {FAULTS_FROM_MS} GROUP BY seed) AS lost USING (seed)")
     runs = []
     for fault in sorted({sample["fault"] for sample in samples}):
-        action = {**within(2), "node": "leader", **CONTROLLER_LOST[row][fault]}
+        action = {**random_start(2), "node": "leader", **CONTROLLER_LOST[row][fault]}
         runs += sweep("kafka-controllers", CONTROLLER_SEEDS, {**settings(version, action), "duration": "32s"}, sql)
-    theirs, ours = times([sample["elected_ms"] for sample in samples]), times([elected for elected, _ in runs])
+    theirs, ours = sorted_times([sample["elected_ms"]
+                                 for sample in samples]), sorted_times([elected for elected, _ in runs])
     yield time_cell(f"{version} {row}: elected", theirs, ours)
     if row == "silent":
         yield time_cell(f"{version} {row}: p90", theirs, ours, .9)
@@ -102,8 +104,8 @@ def controller_lost(sweep: Sweep, version: str, row: str) -> Iterator[Cell]:
                          100 * statistics.mean(bool(splits) for _, splits in runs), *SPLIT_PERCENT[version])
 
 
-def standby_faults(sweep: Sweep, version: str) -> Iterator[Cell]:
-    cut = settings(version, {**within(2), "do": "isolate", "node": "follower", "for": "10s"})
+def standby_fault_cells(sweep: Sweep, version: str) -> Iterator[Cell]:
+    cut = settings(version, {**random_start(2), "do": "isolate", "node": "follower", "for": "10s"})
     links = {"at": f"{FAULTS_FROM_MS}ms", "from": "n3"}
     no_dial = {"network.transport": "tcp",
                **settings(version, {"at": "10s", "do": "transfer", "to": "n1", "optional": True},
@@ -111,50 +113,54 @@ def standby_faults(sweep: Sweep, version: str) -> Iterator[Cell]:
     sql = ("SELECT (SELECT count(*) FROM episode WHERE episode.seed = run.seed AND outcome = 'elected' "
            f"AND at_ms >= {FAULTS_FROM_MS}) FROM run")
     for fault, changes in (("standby-cut", cut), ("no-dial", no_dial)):
-        wanted = statistics.median_low(int(sample["elections"]) for sample in real("controllers", version, fault))
+        wanted = statistics.median_low(int(sample["elections"])
+                                       for sample in read_real_samples("controllers", version, fault))
         got = statistics.median_low(count for (count,) in sweep("kafka-controllers", PARTITION_SEEDS, changes, sql))
         slack = 1 if wanted > 1 else 0
         yield range_cell(f"{version} {fault}: elections", wanted, got, wanted - slack, wanted + slack)
 
 
-def controllers(sweep: Sweep) -> Iterator[Cell]:
+def controller_cells(sweep: Sweep) -> Iterator[Cell]:
     for version in VERSIONS:
         for row in CONTROLLER_LOST:
-            yield from controller_lost(sweep, version, row)
-        yield from standby_faults(sweep, version)
+            yield from controller_loss_cells(sweep, version, row)
+        yield from standby_fault_cells(sweep, version)
 
 
-def partitions(sweep: Sweep) -> Iterator[Cell]:
+def partition_cells(sweep: Sweep) -> Iterator[Cell]:
     sql = (f'SELECT total_ms, "produce.stall_ms" + {RECORD_GAP_MS} FROM run LEFT JOIN (SELECT seed, min(number), total_ms '
            f"FROM partition_episode WHERE at_ms >= {FAULTS_FROM_MS} AND outcome = 'elected' GROUP BY seed) USING (seed)")
     for fault, action in PARTITION_FAULTS.items():
-        samples = real("partitions", "4.3", fault)
+        samples = read_real_samples("partitions", "4.3", fault)
         length_ms = statistics.median_low(int(sample["length_ms"]) for sample in samples)
-        changes = settings("4.3", {**within(15), "for": f"{length_ms}ms", **action})
+        changes = settings("4.3", {**random_start(15), "for": f"{length_ms}ms", **action})
         changes["duration"] = f"{FAULTS_FROM_MS + length_ms + 30000}ms"
-        if fault == "cut":  # a producer without a place reaches every broker
+        if fault == "cut":  # Place the producer at c1, or it would still reach every broker.
             changes["clients[0].at"] = "c1"
         runs = sweep("kafka-partition", PARTITION_SEEDS, changes, sql)
-        leads, stalls = (times([sample[column] for sample in samples]) for column in ("leads_ms", "stall_ms"))
-        yield time_cell(f"{fault}: new leader", leads, times([total for total, _ in runs]))
-        yield time_cell(f"{fault}: stall", stalls, times([stall for _, stall in runs]))
+        leads, stalls = (sorted_times([sample[column] for sample in samples]) for column in ("leads_ms", "stall_ms"))
+        yield time_cell(f"{fault}: new leader", leads, sorted_times([total for total, _ in runs]))
+        yield time_cell(f"{fault}: stall", stalls, sorted_times([stall for _, stall in runs]))
         if fault == "killed":
             yield time_cell(f"{fault}: stall after that",
-                            times([int(sample["stall_ms"]) - int(sample["leads_ms"]) for sample in samples]),
-                            times([stall - total for total, stall in runs]))
+                            sorted_times([int(sample["stall_ms"]) - int(sample["leads_ms"]) for sample in samples]),
+                            sorted_times([stall - total for total, stall in runs]))
 
 
 def fencing(sweep: Sweep, version: str) -> tuple[list[float], list[float]]:
-    """From the fault until the controller fences the broker: real and simulated times, ascending."""
-    theirs = [sample["fenced_ms"] for sample in real("partitions", version, *PARTITION_FAULTS) if sample["fenced_ms"]]
-    changes = {**settings(version, {**within(15), **PARTITION_FAULTS["killed"]}), "clients": "[]", "duration": "50s"}
+    """Returns the real and the simulated times from a fault until the controller fences the broker, both sorted."""
+    theirs = [sample["fenced_ms"] for sample in read_real_samples("partitions", version, *PARTITION_FAULTS)
+              if sample["fenced_ms"]]
+    changes = {**settings(version, {**random_start(15), **PARTITION_FAULTS["killed"]}), "clients": "[]",
+               "duration": "50s"}
     sql = "SELECT detect_ms FROM partition_episode WHERE cause = 'crash'"
-    return times(theirs), times([ms for (ms,) in sweep("kafka-partition", FENCING_SEEDS, changes, sql)])
+    return sorted_times(theirs), sorted_times([ms for (ms,) in sweep("kafka-partition", FENCING_SEEDS, changes, sql)])
 
 
 def critical_distance(n: int, m: int) -> float:
-    """Two samples of one distribution are farther apart (Kolmogorov and Smirnov) once in 100 times."""
+    """Returns the Kolmogorov-Smirnov distance that two samples of one distribution exceed with probability 1 %."""
     return math.sqrt(-math.log(.01 / 2) / 2 * (n + m) / (n * m))
 
 
-TABLES = (("three controllers: medians, ms", controllers), ("the leader of a partition (4.3): medians, ms", partitions))
+TABLES = (("three controllers: medians, ms", controller_cells),
+          ("the leader of a partition (4.3): medians, ms", partition_cells))

@@ -1,7 +1,7 @@
-"""The section "packet loss and cuts" of scripts/measure/figures: real clusters beside runs over TCP.
+"""Compares real clusters with simulated TCP, for the section "packet loss and cuts" of scripts/measure/figures.
 
-The real samples are in reports/data/network. Each run is measured from its trace as they were from
-logs and a client's answers; reports/figures.md has the definitions."""
+The real samples are in reports/data/network. Each run's trace is measured the same way as the real logs and client
+replies were; reports/figures.md has the definitions."""
 import concurrent.futures
 import csv
 import json
@@ -19,14 +19,14 @@ SYSTEMS = {"etcd": ["cluster.raft.preset=etcd-3.4"],
            "etcd-3.6.4": ["cluster.raft.preset=etcd-3.6", "network.connections.like=etcd-no-timeout"],
            "nomad": ["cluster.raft.preset=nomad"]}
 REJOINS, WRITES, LEADS = ("heal_to_rejoin_s", "rejoins"), ("heal_to_write_s", "writes"), ("new_leader_s", "elects")
-CUTS = {  # the action, its lengths in s, what is compared
+CUTS = {  # Each cut has an action, its durations in seconds, and the columns to compare.
     "follower": ({"do": "isolate", "node": "follower"}, (3, 10, 30), [REJOINS]),
     "all": ({"do": "cut"}, (3, 10, 30), [WRITES]),
     "into-leader": ({"do": "cut", "to": "leader"}, (20,), [LEADS, REJOINS]),
     "out-of-leader": ({"do": "cut", "from": "leader"}, (20,), [LEADS, REJOINS, ("terms", "terms")]),
     "into-follower": ({"do": "cut", "to": "follower"}, (20,), [REJOINS]),
 }
-# Cells beyond their limit that reports/figures.md explains. They are named, and fail nothing.
+# These cells exceed their limit for reasons that reports/figures.md explains. They are reported but do not fail.
 KNOWN_MISSES = {
     **{("nomad", f"all {cut}: writes"): "Nomad takes writes up to 1 s after it is elected"
        for cut in ("10 s", "30 s", "3 s, reset", "10 s, reset", "30 s, reset")},
@@ -47,13 +47,13 @@ class Cell(NamedTuple):
     column: str
     real: float
     simulated: float
-    limit: str  # "": only told
+    limit: str  # An empty limit means that the cell is only reported.
     held: bool
     percent: int = 0
 
 
-def measure(trace: bytes) -> Sample:
-    """The columns of the real samples, for one run."""
+def measure_trace(trace: bytes) -> Sample:
+    """Computes from one run's trace the same columns that the real samples have."""
     records: dict[bytes, list[tuple[float, bytes, int, int]]] = {}
     for at, kind, node, term, index, ok in RECORD.findall(trace):
         if ok or kind != b"answered":
@@ -72,8 +72,8 @@ def measure(trace: bytes) -> Sample:
             "heal_to_rejoin_s": max(back.values()) - end if len(back) == 3 else math.inf}
 
 
-def run(words: list[str]) -> Sample:
-    return measure(subprocess.run(words, stdout=subprocess.PIPE, check=True).stdout)
+def run_and_measure(words: list[str]) -> Sample:
+    return measure_trace(subprocess.run(words, stdout=subprocess.PIPE, check=True).stdout)
 
 
 def simulate(program: str, system: str, action: dict[str, Any], seconds: int) -> list[Sample]:
@@ -82,16 +82,16 @@ def simulate(program: str, system: str, action: dict[str, Any], seconds: int) ->
     for setting in (*SYSTEMS[system], f"timeline={json.dumps(timeline)}", f"duration={min(2 * seconds + 18, 72)}s"):
         words += ["--set", setting]
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        return list(pool.map(run, ([*words, "--seed", str(seed)] for seed in range(1, SEEDS + 1))))
+        return list(pool.map(run_and_measure, ([*words, "--seed", str(seed)] for seed in range(1, SEEDS + 1))))
 
 
-def real(name: str, system: str) -> list[dict[str, str]]:
+def read_real_samples(name: str, system: str) -> list[dict[str, str]]:
     with open(f"reports/data/network/{name}.csv", encoding="ascii") as file:
         return [row for row in csv.DictReader(file) if row["system"] == system]
 
 
 def judge_loss(system: str, percent: int, column: str, theirs: float, ours: float) -> tuple[str, bool]:
-    """Between no effect and collapse, the real samples hold too few elections for a limit."""
+    """Returns the limit and whether it is met. Moderate loss has no limit: the real samples have too few elections."""
     if percent <= 5:
         return ("0", ours == 0) if column == "elections" else ("", True)
     if percent < (30 if system == "nomad" else 20):
@@ -103,7 +103,7 @@ def judge_loss(system: str, percent: int, column: str, theirs: float, ours: floa
 
 
 def loss_cells(program: str, system: str) -> Iterator[Cell]:
-    rows = real("loss", system)
+    rows = read_real_samples("loss", system)
     for percent in sorted({int(row["loss_percent"]) for row in rows} - {1}):
         runs = simulate(program, system, {"do": "loss", "probability": f"{percent} %"}, 60)
         for column, words, scale in (("elections", "elections a minute", 1), ("gap_share", "time in gaps, %", 100)):
@@ -116,7 +116,7 @@ def loss_cells(program: str, system: str) -> Iterator[Cell]:
 def cut_cells(program: str, system: str) -> Iterator[Cell]:
     for fault, (action, lengths, columns) in CUTS.items():
         for mode, seconds in ((mode, seconds) for mode in ("drop", "rst") for seconds in lengths):
-            rows = [row for row in real("cuts", system)
+            rows = [row for row in read_real_samples("cuts", system)
                     if (row["fault"], row["mode"]) == (fault, mode) and abs(float(row["length_s"]) - seconds) < .2]
             if not rows:
                 continue

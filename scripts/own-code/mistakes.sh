@@ -13,13 +13,14 @@ export CARGO_TARGET_DIR
 mkdir "$folder/loop"
 cp -R "$source"/{Cargo.lock,src} "$folder/loop"
 [ ! -d "$source/.cargo" ] || cp -R "$source/.cargo" "$folder/loop"
-# Its own name keeps it from replacing the example's library in a shared CARGO_TARGET_DIR.
+# Rename the crate, so that it does not overwrite the example's library in a shared CARGO_TARGET_DIR.
 sed "s|\"../rust\"|\"$examples/rust\"|; s|^crate-type.*|name = \"planted\"\ncrate-type = [\"cdylib\"]|" \
     "$source/Cargo.toml" >"$folder/loop/Cargo.toml"
 all=0 found=0 explained=0 TIMEFORMAT='%U %S'
 
-# Leaves the exit status in $status, and the CPU time in $seconds.
-try() # sed script, arguments of test
+# Applies the sed script $1, builds, and runs `raftsim test` with the other arguments. Sets $status to the exit status
+# and $seconds to the CPU time.
+try()
 {
     sed -E "$1" "$source/src/server.rs" >"$folder/loop/src/server.rs"
     if [ -n "$1" ] && cmp -s {"$source","$folder/loop"}/src/server.rs; then
@@ -34,7 +35,9 @@ try() # sed script, arguments of test
     seconds=$(awk '{ printf "%.1f", $1 + $2 }' "$folder/time")
 }
 
-plant() # name, mistake, what the first ten lines must say, sed script, [arguments of test]
+# Plants one mistake and reports whether raftsim finds and explains it. Arguments: name, description, a pattern that the
+# failure's first ten lines must match, a sed script, and optional arguments for `raftsim test`.
+plant()
 {
     [[ -z $chosen || " $chosen " = *" $1 "* ]] || return 0
     all=$((all + 1))

@@ -1,4 +1,4 @@
-# The Markdown of docs/ as the body of a manual page: awk -f scripts/package/roff.awk PAGE...
+# Converts the Markdown of docs/ into the body of a manual page: awk -f scripts/package/roff.awk PAGE...
 # A table becomes a list, because its rows are too wide for a terminal.
 
 function replaced(text, old, new,    at, done) {
@@ -9,14 +9,14 @@ function replaced(text, old, new,    at, done) {
     return done text
 }
 
-# Text that roff prints as it stands.
+# Escapes text so that roff prints it unchanged.
 function literal(text) {
     text = replaced(replaced(text, "\\", "\\e"), "-", "\\-")
     text = replaced(replaced(text, "'", "\\(aq"), "\"", "\\(dq")
     return text ~ /^\./ ? "\\&" text : text
 }
 
-# Where the bracket opens that closes at `end`.
+# Returns the position of the "[" that matches the "]" at position `end`.
 function opening(text, end,    depth, letter) {
     for (; end > 1; end--) {
         letter = substr(text, end, 1)
@@ -27,7 +27,7 @@ function opening(text, end,    depth, letter) {
     return end
 }
 
-# Code is bold. A link to another page is followed by that page's name, and so is an image's text.
+# Converts inline Markdown. Code becomes bold, and the text of a link or image is followed by its target.
 function inline(text,    begin, before, target, parts, count, i, done) {
     while (match(text, /\]\([^)]*\)/)) {
         begin = opening(text, RSTART)
@@ -55,7 +55,7 @@ function end_paragraph() {
     start = ".PP"
 }
 
-# A line of code that is wider than a terminal goes on in the next, after a comma if there is one.
+# Adds a line to the code block. A line wider than 80 columns is wrapped, after a comma if there is one.
 function block_line(line,    start, cut, command) {
     command = line ~ /^\$ /
     while (length(line) > 80) {
@@ -72,7 +72,7 @@ function block_line(line,    start, cut, command) {
     block = block literal(line) "\n"
 }
 
-# A wide block leaves no room for the page's indent.
+# Prints the code block. A wide block is printed without the page's indent, so that it fits.
 function end_block() {
     printf ".PP\n%s.nf\n%s.fi\n%s", wide ? ".in 0\n" : "", block, wide ? ".in\n" : ""
     block = ""

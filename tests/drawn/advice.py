@@ -1,5 +1,5 @@
-"""The advice for a drawn incident does not depend on how its scenario is written, and on fresh
-seeds the first advice lowers the most serious harm and adds none.
+"""Checks the advice of `explain` on random incidents. It must not depend on how the scenario is written, and on
+fresh seeds the first advice must reduce the most serious harm without adding another.
 
 usage: advice.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 Prints each failure; those scenarios stay in FOLDER. The last line has the counts."""
@@ -19,12 +19,12 @@ NAMES = ["oak", "elm", "fir", "ash", "yew", "box"]
 FRESH = range(1001, 1021)
 TIMES = ["outage.total_ms", "partition.longest_outage_ms"]
 SIZES = {"data-lost": ["data.lost"], "term-churn": ["terms.begun"], "partitions-down": ["partition.leaderless"]}
-# Harms that are no news beside another: docs/measures.md.
+# Each of these harms implies the harms that it maps to, so those do not count as new (see docs/measures.md).
 IMPLIED = {"no-leader": {"clients-unserved", "followers-behind", "long-outage"},
            "partitions-down": {"clients-unserved", "long-outage"}}
 
 
-def draw_fault(chance: random.Random, nodes: list[str]) -> Json:
+def random_fault(chance: random.Random, nodes: list[str]) -> Json:
     one, other = chance.sample(nodes, 2)
     most = sorted(chance.sample(nodes, len(nodes) // 2 + 1))
     length = f"{chance.randint(12, 18)}s"
@@ -37,7 +37,7 @@ def draw_fault(chance: random.Random, nodes: list[str]) -> Json:
     return chance.choice(faults)
 
 
-def draw(seed: int) -> Json:
+def random_scenario(seed: int) -> Json:
     chance = random.Random(seed)
     preset, count = chance.choice(PRESETS), chance.choice([2, 3, 3, 4, 5])
     nodes = [f"n{number + 1}" for number in range(count)]
@@ -47,7 +47,7 @@ def draw(seed: int) -> Json:
         "network": {"latency": "2ms", "transport": "messages"}, "disk": {"fsync": "2ms"},
         "clients": [{"propose": {"every": "500ms"}}],
         "timeline": [{"at": "1ms", "do": "campaign", "node": "n1"}] +
-                    [{"at": f"{at}s", **draw_fault(chance, nodes), "optional": True} for at in times]}
+                    [{"at": f"{at}s", **random_fault(chance, nodes), "optional": True} for at in times]}
     if preset.startswith("kraft") and chance.random() < 0.7:
         scenario["topics"] = [{"name": "t", "partitions": 2, "replication_factor": chance.randint(1, 2)}]
         scenario["elector"] = {"rules": "kraft"}
@@ -55,8 +55,8 @@ def draw(seed: int) -> Json:
     return scenario
 
 
-def rewritten(scenario: Json) -> Json:
-    """The same cluster and faults: other names, the items in reverse, other units, members spelled out."""
+def equivalent_scenario(scenario: Json) -> Json:
+    """Returns an equivalent scenario with other node names and units, a reversed timeline and explicit voters."""
     names = NAMES[:scenario["cluster"]["nodes"]]
     other: Json = json.loads(re.sub(r'"n(\d)"', lambda found: f'"{names[int(found[1]) - 1]}"', json.dumps(scenario)))
     other["cluster"] |= {"nodes": names, "voters": names}
@@ -69,30 +69,30 @@ def rewritten(scenario: Json) -> Json:
     return other
 
 
-def call(path: Path, command: str, *flags: str) -> Json:
+def run_json(path: Path, command: str, *flags: str) -> Json:
     printed = subprocess.run([sys.argv[1], command, path, "--format", "json", *flags], capture_output=True,
                              check=False).stdout
     tree: Json = json.loads(printed)
     return tree
 
 
-def advice_of(path: Path, scenario: Json) -> Json:
+def explain_scenario(path: Path, scenario: Json) -> Json:
     path.write_text(json.dumps(scenario))
-    return call(path, "explain", "--seeds", "8", "--jobs", "1")
+    return run_json(path, "explain", "--seeds", "8", "--jobs", "1")
 
 
-def instructions(explained: Json) -> list[str]:
+def helpful_advice(explained: Json) -> list[str]:
     return [re.sub(rf"\b(n\d|{'|'.join(NAMES)})\b", "NODE", one["does"]) for one in explained["advice"] if one["helps"]]
 
 
 def harms_on_fresh_seeds(path: Path, sets: list[str], worst: str) -> tuple[Counter[str], Counter[str], float]:
-    """How many runs have each harm; the same with those that it implies; and the size of the worst."""
+    """Returns the number of runs with each harm, the same counts including implied harms, and the size of `worst`."""
     flags = [word for one in sets for word in ("--set", one)]
     had: Counter[str] = Counter()
     covered: Counter[str] = Counter()
     size = 0.0
     for seed in FRESH:
-        run = call(path, "run", "--seed", str(seed), *flags)
+        run = run_json(path, "run", "--seed", str(seed), *flags)
         names = {harm["name"] for harm in run["harms"]}
         had.update(names)
         covered.update(names.union(*(IMPLIED.get(name, set()) for name in names)))
@@ -100,17 +100,17 @@ def harms_on_fresh_seeds(path: Path, sets: list[str], worst: str) -> tuple[Count
     return had, covered, size
 
 
-def check(folder: Path, seed: int, counts: Counter[str]) -> list[str]:
+def check_seed(folder: Path, seed: int, counts: Counter[str]) -> list[str]:
     path, other = folder / f"advice-{seed}.json", folder / f"advice-{seed}-rewritten.json"
-    scenario = draw(seed)
-    explained, again = advice_of(path, scenario), advice_of(other, rewritten(scenario))
-    # An item's position keys the packets that it loses, so that run is another one.
+    scenario = random_scenario(seed)
+    explained, again = explain_scenario(path, scenario), explain_scenario(other, equivalent_scenario(scenario))
+    # Which packets are lost depends on the item's position, so reversing a timeline with loss changes the run.
     same_run = explained["headline"].split()[:3] == again["headline"].split()[:3] and not any(
         item["do"] == "loss" for item in scenario["timeline"])
     compared = slice(None) if same_run else slice(1)
     wrong = []
-    if instructions(explained)[compared] != instructions(again)[compared]:
-        wrong.append(f"{instructions(explained)} became {instructions(again)}")
+    if helpful_advice(explained)[compared] != helpful_advice(again)[compared]:
+        wrong.append(f"{helpful_advice(explained)} became {helpful_advice(again)}")
     first = next((one for one in explained["advice"] if one["helps"]), None)
     if first and explained["harms"]:
         counts["judged"] += 1
@@ -127,7 +127,7 @@ def check(folder: Path, seed: int, counts: Counter[str]) -> list[str]:
 def main() -> None:
     counts: Counter[str] = Counter()
     seeds = range(int(sys.argv[3]), int(sys.argv[4]) + 1)
-    wrong = [line for seed in seeds for line in check(Path(sys.argv[2]), seed, counts)]
+    wrong = [line for seed in seeds for line in check_seed(Path(sys.argv[2]), seed, counts)]
     print(*wrong, f"{len(seeds)} drawn, {counts['judged']} first advices judged, {len(wrong)} wrong", sep="\n")
     sys.exit(bool(wrong) or counts["judged"] * 3 < len(seeds))
 

@@ -1,5 +1,5 @@
-"""The fast path of calm routes changes no result: drawn scenarios over tcp give the same distributions
-when a bandwidth and a chance of duplicates, both too slight to matter, keep all routes awake.
+"""Checks that the fast path for calm routes changes no result. Random TCP scenarios must give the same distributions
+when a negligible bandwidth limit and duplication rate force all routes onto the slow path.
 
 usage: calm_routes.py PROGRAM FOLDER FIRST_SEED LAST_SEED [RUNS]
 Prints each figure that differs, and then fails; the scenarios stay in FOLDER."""
@@ -20,36 +20,37 @@ LATENCIES = ["1ms", {"uniform": ["500us", "2ms"]}, {"uniform": ["4ms", "6ms"]}, 
 FIGURES = ["leaders.count", "terms.begun", "campaigns", "outage.total_ms", "commit_gap_ms", "entries.committed",
            "failover.elected_ms.max", "startup.total_ms", "client.outage_ms", "command.latency_ms",
            "read.latency_ms", "produce.acked", "produce.latency_ms"]
-# A difference counts if chance cannot explain it, and it is not a small share of the figure.
+# A difference counts only if it exceeds both this many standard errors and this share of the larger mean.
 STANDARD_ERRORS, SHARE = 4, 0.05
 
 Json = dict[str, Any]
 
 
-def fault(draw: random.Random, at_ms: int, scale: int) -> Json:
-    def time(low_ms: int, high_ms: int) -> str:
+def random_fault(draw: random.Random, at_ms: int, scale: int) -> Json:
+    def random_duration(low_ms: int, high_ms: int) -> str:
         return f"{draw.randint(low_ms, high_ms) * scale}ms"
     node = draw.choice(["leader", "leader", "follower"])
     links: Json = {"from": node, "to": "others", "both": draw.random() < 0.7}
-    flap: Json = {"do": "flap", **links, "down": time(100, 800), "up": time(300, 900), "for": time(3000, 4000)}
+    flap: Json = {"do": "flap", **links, "down": random_duration(100, 800), "up": random_duration(300, 900),
+                  "for": random_duration(3000, 4000)}
     faults: list[Json] = [
         flap, flap, flap,
-        {"do": "isolate", "node": node, "for": time(200, 1500)},
-        {"do": "cut", **links, "reset": draw.random() < 0.5, "for": time(200, 3000)},
-        {"do": "loss", **links, "probability": draw.choice([0.05, 0.3]), "for": time(500, 2000)},
-        {"do": "delay", **links, "add": time(50, 900), "for": time(500, 2000)},
+        {"do": "isolate", "node": node, "for": random_duration(200, 1500)},
+        {"do": "cut", **links, "reset": draw.random() < 0.5, "for": random_duration(200, 3000)},
+        {"do": "loss", **links, "probability": draw.choice([0.05, 0.3]), "for": random_duration(500, 2000)},
+        {"do": "delay", **links, "add": random_duration(50, 900), "for": random_duration(500, 2000)},
         {"do": "reset-connection", **links},
-        {"do": "block-dial", "from": node, "to": "others", "by": "firewall", "for": time(1000, 4000)},
-        {"do": draw.choice(["crash", "stop", "pause"]), "node": node, "for": time(200, 3000)},
-        {"do": "crash", "node": node, "power": True, "for": time(200, 3000)},
-        {"do": draw.choice(["pause", "disk-stall"]), "node": node, "for": time(200, 3000)},
-        {"do": "disk-slow", "node": node, "fsync": time(20, 700), "for": time(1000, 3000)},
-        {"do": "slow", "node": node, "add": time(5, 60), "for": time(1000, 3000)}]
+        {"do": "block-dial", "from": node, "to": "others", "by": "firewall", "for": random_duration(1000, 4000)},
+        {"do": draw.choice(["crash", "stop", "pause"]), "node": node, "for": random_duration(200, 3000)},
+        {"do": "crash", "node": node, "power": True, "for": random_duration(200, 3000)},
+        {"do": draw.choice(["pause", "disk-stall"]), "node": node, "for": random_duration(200, 3000)},
+        {"do": "disk-slow", "node": node, "fsync": random_duration(20, 700), "for": random_duration(1000, 3000)},
+        {"do": "slow", "node": node, "add": random_duration(5, 60), "for": random_duration(1000, 3000)}]
     return {"at": {"uniform": [f"{at_ms * scale}ms", f"{(at_ms + 500) * scale}ms"]}, "optional": True,
             **draw.choice(faults)}
 
 
-def scenario(seed: int) -> Json:
+def random_scenario(seed: int) -> Json:
     draw = random.Random(seed)
     preset = PRESETS[seed % len(PRESETS)]
     scale = {"vault": 4, "kraft-4.3": 2}.get(preset, 1)
@@ -64,7 +65,7 @@ def scenario(seed: int) -> Json:
     return {"duration": f"{13 * scale}s", "cluster": {"nodes": draw.choice([3, 3, 5]), "raft": {"preset": preset}},
             "network": {"transport": "tcp", "latency": draw.choice(LATENCIES), "loss": draw.choice([0, 0, 0, 0.004])},
             "disk": {"fsync": draw.choice(["0s", "2ms", "30ms"])}, "clients": clients, **brokers,
-            "timeline": [fault(draw, at_ms, scale) for at_ms in [4000, 6500][:draw.randint(1, 2)]]}
+            "timeline": [random_fault(draw, at_ms, scale) for at_ms in [4000, 6500][:draw.randint(1, 2)]]}
 
 
 def sweep(program: str, file: Path, runs: str, flags: list[str]) -> dict[str, list[float]]:
@@ -76,7 +77,7 @@ def sweep(program: str, file: Path, runs: str, flags: list[str]) -> dict[str, li
     return {figure: [float(row[figure]) for row in rows if row.get(figure)] for figure in FIGURES}
 
 
-def differ(calm: list[float], awake: list[float]) -> bool:
+def means_differ(calm: list[float], awake: list[float]) -> bool:
     if min(len(calm), len(awake)) < 20:
         return False
     means = statistics.fmean(calm), statistics.fmean(awake)
@@ -90,10 +91,10 @@ def main() -> None:
     differences = 0
     for seed in range(int(first), int(last) + 1):
         file = Path(folder) / f"calm-{seed}.json"
-        file.write_text(json.dumps(scenario(seed)))
+        file.write_text(json.dumps(random_scenario(seed)))
         calm, awake = sweep(program, file, runs, []), sweep(program, file, runs, AWAKE)
         for figure in FIGURES:
-            if differ(calm[figure], awake[figure]):
+            if means_differ(calm[figure], awake[figure]):
                 differences += 1
                 print(f"{file}: mean of {figure} is {statistics.fmean(calm[figure]):.2f} calm, "
                       f"{statistics.fmean(awake[figure]):.2f} awake")

@@ -1,4 +1,4 @@
-"""Prints the keys of the schema that no drawn scenario has, and fails if there are any: every_key.py PROGRAM"""
+"""Fails and prints the schema keys that no random scenario uses, if there are any: every_key.py PROGRAM"""
 import sys
 
 from generator import NEVER_DRAWN, Generator
@@ -6,13 +6,13 @@ from generator import NEVER_DRAWN, Generator
 SEEDS = 1000
 
 
-def drawn_keys(value):
-    """Each key; one of an item also as (action, key)."""
+def used_keys(value):
+    """Yields every key in a JSON value. A key of a timeline or chaos item is also yielded as (action, key)."""
     if isinstance(value, dict):
         yield from value
         yield from ((value["do"], key) for key in value if "do" in value)
     for part in value.values() if isinstance(value, dict) else value if isinstance(value, list) else []:
-        yield from drawn_keys(part)
+        yield from used_keys(part)
 
 
 def schema_keys(generator):
@@ -28,7 +28,7 @@ def main(program):
     generator = Generator(program)
     missing = set(schema_keys(generator)) - NEVER_DRAWN
     for seed in range(1, SEEDS + 1):
-        missing -= set(drawn_keys(generator.draw(seed)))
+        missing -= set(used_keys(generator.draw(seed)))
         if not missing:
             return 0
     print(f"never drawn in {SEEDS} scenarios:", *sorted(map(str, missing)))

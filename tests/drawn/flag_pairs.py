@@ -15,22 +15,23 @@ from concurrent.futures import ThreadPoolExecutor
 from itertools import combinations
 from pathlib import Path
 
-from flag_values import Case, make_shared
+from flag_values import Case, make_shared_files
 from generator import Generator
 from no_crash import REFUSED, VERDICTS
 
-SECONDS = 600  # a command that takes longer hangs; a few with a library need 30 CPU seconds
-LEAST_SHARE = 0.75  # of the cases must run
+SECONDS = 600  # A slower command counts as hung. A few that use a library need 30 CPU seconds.
+LEAST_SHARE = 0.75  # At least this share of the cases must run without being refused.
 # A sanitizer exits with 1, and some commands continue when a worker dies.
 CRASH_WORDS = ("Sanitizer", "runtime error:", "assertion failed:", "raftsim crashed")
 
 
 def flag_tables(program):
-    """{command: {flag: the name of its argument, or ""}}"""
-    def found(pattern, *words):
+    """Reads --help and returns {command: {flag: argument name}}. The name is "" for a flag without an argument."""
+    def find_in_help(pattern, *words):
         return re.findall(pattern, subprocess.check_output([program, *words, "--help"], text=True), re.M)
 
-    return {command: dict(found(r"^  (?!--help)(--?[a-z-]+) ?(\S*)", command)) for command in found(r"^  ([a-z]+)  ")}
+    return {command: dict(find_in_help(r"^  (?!--help)(--?[a-z-]+) ?(\S*)", command))
+            for command in find_in_help(r"^  ([a-z]+)  ")}
 
 
 class Pairs:
@@ -40,7 +41,7 @@ class Pairs:
         self.pairs = [(command, pair) for command, table in self.tables.items() if command != "live"
                       for pair in combinations(table, min(2, len(table)))]
         random.Random(1).shuffle(self.pairs)
-        make_shared(self.folder / "shared")
+        make_shared_files(self.folder / "shared")
 
     def flags_without_values(self):
         return sorted({f"{command} {flag}" for command, pair in self.pairs for flag in pair
@@ -53,7 +54,7 @@ class Pairs:
                 for flag in re.findall(r" (--[a-z-]+=?)", rest) if flag not in self.tables[command]]
 
     def run(self, words, folder):
-        """The exit status, standard error, and what is wrong."""
+        """Runs raftsim and returns its exit status, its stderr, and a description of the failure or ""."""
         piped = (folder / "a.json").read_text() if (folder / "a.json").exists() else ""
         try:
             done = subprocess.run([self.program, *words], cwd=folder, input=piped, capture_output=True, text=True,
@@ -70,7 +71,7 @@ class Pairs:
         return done.returncode, said, wrong
 
     def try_seed(self, seed):
-        """The refusal or "", and the failures, including those of the commands that prepare the case."""
+        """Runs one case. Returns its refusal message or "", and its failures, including those of setup commands."""
         command, pair = self.pairs[seed % len(self.pairs)]
         folder, failures, refusal = self.folder / str(seed), [], ""
         shutil.rmtree(folder, ignore_errors=True)
@@ -84,7 +85,7 @@ class Pairs:
                 failures.append(f"seed {seed}: {shlex.join(words)}: {wrong}")
             return status
 
-        run(Case(self.generator, seed, command, pair, folder, run).words(self.tables[command]))
+        run(Case(self.generator, seed, command, pair, folder, run).command_line(self.tables[command]))
         if not failures:
             shutil.rmtree(folder)
         return refusal, failures

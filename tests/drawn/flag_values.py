@@ -1,5 +1,6 @@
-"""Operands and flags for one random command line. Paths are relative to the case's own folder.
+"""Chooses operands and flag values for the random command lines of flag_pairs.py.
 
+Paths are relative to the case's own folder.
 `Case.values` needs a row for each flag that takes an argument."""
 import json
 import random
@@ -9,15 +10,16 @@ import subprocess
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-EVENTS = 10000  # of one run, which bounds its cost
+EVENTS = 10000  # This limits the events per run, to bound its cost.
 CRASH = {"when": {"record": "serving"}, "after": "300ms", "do": "crash", "node": "leader"}
-# Values of --set, in several spellings. Some make a run fail, or leave a chart empty.
+# These are values for --set, in several spellings. Some make a run fail or leave a chart empty.
 CHANGES = ["network.loss=1%", "network.loss=0.45", "$.network.loss=1", "strict=true", '["strict"]=false', "seed=7",
            "timeline=[]", "clients=null", "expect=null", 'disk={"fsync": "300ms"}', 'network["rtt"]="80ms"',
            "expect.failover_ms=<= 10ms", "max_events=300", "continue_after=until-loss", "name=a b",
            "network.rtt=2s", 'network.rtt={"empirical": "../shared/rtt.txt"}']
 FORMATS = {"run": ["trace", "perfetto", "golden"], "sweep": ["csv"], "merge": ["csv"], "test": ["table", "csv"]}
-# Flags that keep a command cheap, or that it requires. The first of a group is added unless the case has one of them.
+# NEEDED lists groups of flags that a command requires or that keep it cheap. The first flag of a group is added unless
+# the case already has one from that group.
 RUNS, JOBS = ["--runs", "--seeds", "--advice-seeds", "--schedule", "--quick"], ["--jobs"]
 NEEDED = {"explain": [RUNS, JOBS], "sweep": [RUNS, JOBS], "report": [RUNS, JOBS], "test": [RUNS, JOBS],
           "compare": [RUNS, JOBS, ["--set", "--with", "--matrix", "--settings", "--with-backend", "--with-elector"]],
@@ -26,8 +28,8 @@ NEEDED = {"explain": [RUNS, JOBS], "sweep": [RUNS, JOBS], "report": [RUNS, JOBS]
 OWN_CODE = {"--backend": "../shared/libminimal.so", "--elector": "../shared/elector.py"}
 
 
-def make_shared(folder):
-    """The files that all cases read."""
+def make_shared_files(folder):
+    """Creates the files that all cases read."""
     folder.mkdir(parents=True, exist_ok=True)
     subprocess.run(["cc", "-shared", "-fPIC", "-o", folder / "libminimal.so", ROOT / "examples/own-raft/minimal.c"], check=True)
     shutil.copy(ROOT / "examples/own-elector/elector.py", folder)
@@ -45,7 +47,7 @@ def make_shared(folder):
 
 
 class Case:
-    """`run(words)` runs raftsim in the folder, and returns its exit status."""
+    """Builds one random command line. Its `run(words)` callback runs raftsim and returns the exit status."""
 
     def __init__(self, generator, seed, command, pair, folder, run):
         self.generator, self.command, self.pair, self.folder, self.run = generator, command, set(pair), folder, run
@@ -54,7 +56,7 @@ class Case:
         self.times, self.rules = ["00:00"], generator.rules
 
     def values(self, flag, argument):
-        """None: the flag is new."""
+        """Returns the values to choose from for a flag, or None if this table does not have the flag yet."""
         kraft = "kraft" in str(self.scenario.get("cluster"))
         return {
             "--objective LIMIT": ["client.wait_ms.p99<=5s", "failover_ms<=1ms", "availability>=50%"],
@@ -90,21 +92,22 @@ class Case:
     def maybe(self, probability):
         return self.chance.random() < probability
 
-    def own_code(self):
+    def own_code_flags(self):
         return [word for flag, file in OWN_CODE.items() if {flag, "--with" + flag[1:]} & self.pair for word in (flag, file)]
 
-    def draw_scenario(self, file, until_failover=False):
-        """Writes one that raftsim accepts with the flags, if it finds one."""
-        until_failover |= "--until-failover" in self.pair and "--elector" not in self.own_code()
+    def write_random_scenario(self, file, until_failover=False):
+        """Writes a random scenario to the file, trying up to 100 until raftsim accepts one with the case's flags."""
+        until_failover |= "--until-failover" in self.pair and "--elector" not in self.own_code_flags()
         for _ in range(100):
             scenario = self.scenario = self.generator.draw(self.chance.randrange(10**9))
             if "--settings" in self.pair and not scenario["cluster"]["raft"]["preset"].startswith(("etcd", "kraft")):
                 continue
-            if ("--elector" in self.own_code() and "topics" not in scenario) or (until_failover and "topics" in scenario):
+            if ("--elector" in self.own_code_flags() and "topics" not in scenario) or (until_failover
+                                                                                       and "topics" in scenario):
                 continue
             if self.command == "tune" and scenario["cluster"]["nodes"] in (1, 2):
                 continue
-            scenario.setdefault("max_events", EVENTS // 5 if "--elector" in self.own_code() else EVENTS)
+            scenario.setdefault("max_events", EVENTS // 5 if "--elector" in self.own_code_flags() else EVENTS)
             if until_failover or self.maybe(0.2):
                 scenario["timeline"] = [CRASH]
                 for key in "chaos", "until", "expect", "sweep":
@@ -112,45 +115,46 @@ class Case:
             if self.command == "shrink" and self.maybe(0.7):
                 scenario["expect"] = {self.chance.choice(["failover_ms", "convergence_ms"]): "<= 10ms"}
             (self.folder / file).write_text(json.dumps(scenario))
-            if self.run(["run", file, "--max-events", "1", *self.own_code(), *["--set", "until=failover"] * until_failover]) != 2:
+            if self.run(["run", file, "--max-events", "1", *self.own_code_flags(),
+                         *["--set", "until=failover"] * until_failover]) != 2:
                 break
         return file
 
-    def draw_unsafe(self, file):
+    def write_unsafe_scenario(self, file):
         """Random scenarios seldom break a safety rule, so this writes a shipped one that does."""
         texts = [path.read_text() for path in sorted(ROOT.glob("scenarios/**/*.json"))]
         self.scenario = json.loads(self.chance.choice([text for text in texts if '"safety": "broken:' in text]))
         self.rules = [self.scenario.pop("expect")["safety"].removeprefix("broken:")]
         (self.folder / file).write_text(json.dumps(self.scenario | {"max_events": 10 * EVENTS}))
 
-    def draw_stores(self, *stores):
-        """The shards of one sweep."""
+    def write_random_stores(self, *stores):
+        """Runs one random sweep as shards, one per store file, and returns the file names."""
         until_failover = "--elector" not in self.pair and self.maybe(0.3)
-        file = self.draw_scenario("swept.json", until_failover)
-        flags = self.own_code() + ["--until-failover"] * until_failover + ["--strict"] * self.maybe(0.2)
+        file = self.write_random_scenario("swept.json", until_failover)
+        flags = self.own_code_flags() + ["--until-failover"] * until_failover + ["--strict"] * self.maybe(0.2)
         for shard, store in enumerate(stores, 1):
             self.run(["sweep", file, "--runs", "4", "--jobs", "1", "--shard", f"{shard}/{len(stores)}", "--store", store, *flags])
         return list(stores)
 
-    def draw_logs(self):
+    def choose_logs(self):
         logs = sorted(self.chance.choice(sorted((self.folder / "../shared/history").iterdir())).glob("*.log"))
         self.times = re.findall(r"\d{4}-\d\d-\d\d[T ](\d\d:\d\d:\d\d)", logs[0].read_text(errors="replace")) or self.times
         return [str(log) for log in logs[:self.chance.choice([1, len(logs), len(logs)])]]
 
     def baseline_operands(self):
-        save = ["save", self.draw_scenario("a.json")] + ["--runs", "3"] * (not self.pair & set(RUNS))
+        save = ["save", self.write_random_scenario("a.json")] + ["--runs", "3"] * (not self.pair & set(RUNS))
         if self.pair & {*RUNS, "--metric"} or ("--tolerance" not in self.pair and self.maybe(0.3)):
             return save
         self.run(["baseline", *save])
         return ["check", "a.json"]
 
     def operands(self):
-        """Also writes the files that the flags name."""
+        """Returns the command's operands, and writes the files that they and the flags name."""
         command, pair = self.command, self.pair
         if "--with" in pair:
-            self.draw_stores("b.db") if command == "report" else self.draw_scenario("b.json")
+            self.write_random_stores("b.db") if command == "report" else self.write_random_scenario("b.json")
         if command == "bench" and pair & {"--scenario", "--max-events"}:
-            return ["--scenario", self.draw_scenario("a.json")]
+            return ["--scenario", self.write_random_scenario("a.json")]
         if "--follow" in pair and not pair & {"--settings", "--brokers", "--replicas"}:
             return ["--settings", "../shared/etcd.yaml"]
         if command in ("new", "test") and pair & {"--brokers", "--replicas"}:
@@ -164,21 +168,21 @@ class Case:
         if command == "list":
             return [self.chance.choice(["actions", "metrics", "presets", "harms"])]
         if command == "diagnose":
-            return self.draw_logs()
+            return self.choose_logs()
         if command == "baseline":
             return self.baseline_operands()
         if command == "merge":
-            return self.draw_stores("1.db", "2.db")
+            return self.write_random_stores("1.db", "2.db")
         if command == "report" and pair <= {*RUNS, *JOBS, "--with", "--out"} and self.maybe(0.5):
-            return self.draw_stores("a.db")
-        if "--rule" in pair or (not self.own_code() and self.maybe(0.05)):
-            self.draw_unsafe("a.json")
+            return self.write_random_stores("a.db")
+        if "--rule" in pair or (not self.own_code_flags() and self.maybe(0.05)):
+            self.write_unsafe_scenario("a.json")
         else:
-            self.draw_scenario("a.json")
+            self.write_random_scenario("a.json")
         return [self.chance.choice(["-", "/dev/stdin"]) if self.maybe(0.2) else "a.json"]
 
-    def words(self, table):
-        """`table` has the command's flags, each with the name of its argument."""
+    def command_line(self, table):
+        """Returns the whole command line. `table` maps each of the command's flags to the name of its argument."""
         words = [self.command, *self.operands()]
         flags = sorted(self.pair) + [group[0] for group in NEEDED.get(self.command, []) if not self.pair & set(group)]
         self.chance.shuffle(flags)

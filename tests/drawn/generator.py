@@ -1,18 +1,17 @@
-"""Random scenarios that combine all features: Generator(PROGRAM).draw(SEED).
+"""Generates random scenarios that combine all features: Generator(PROGRAM).draw(SEED).
 
 Keys, actions, presets, options, records and metrics come from `raftsim schema` and `raftsim list`,
 so a new one is drawn without a change here. A new kind of value needs a method in `Draw`, named
 after its definition in the schema; without one, drawing fails. The rules between keys are not in
-the schema. `Draw` keeps the common ones, so raftsim refuses only a few of the scenarios."""
+the schema. `Draw` follows the common ones, so raftsim refuses only a few of the scenarios."""
 import json
 import random
 import re
 import subprocess
 
-# Keys that name files or libraries, or that change nothing.
-# one_objective.py draws objectives.
+# These keys are left out because they name files or libraries, or have no effect. one_objective.py covers objectives.
 NEVER_DRAWN = {"objectives", "$schema", "settings", "backend"}
-# Options that need each other, so Draw.timers draws them together.
+# These options depend on each other, so Draw chooses them together.
 TIMERS = {"tick", "election_ticks", "min_election_ticks", "max_election_ticks", "heartbeat_ticks", "tick_phase",
           "missed_ticks", "skip_first_ticks", "output_at_ticks", "election_timeout", "heartbeat", "timeout_grain",
           "candidate_timeout", "quorum_timeout"}
@@ -21,30 +20,30 @@ OPTION_NEEDS = {"priority": {"flavor": "raft-rs"}, "read_lease": {"read": "lease
 # These need topics, which the schema does not say.
 BROKER_ACTIONS = {"heartbeat-stop"}
 BROKER_MESSAGES = re.compile("broker_|replicate|produce|consume|group|fetch|alter_partition|metadata(_reply)?$")
-# A scenario may be large in one of these, with at most so many.
+# A scenario may be large in one of these dimensions, up to the given count.
 LARGE = {"nodes": 130, "items": 150, "clients": 80, "topics": 70, "partitions": 300, "windows": 100,
          "expectations": 120, "links": 70, "zones": 30, "names": 0}
-# Or it has a few values at the ends of their ranges.
+# A scenario may also have a few extreme values, such as these times.
 EXTREME_TIMES = ["0s", "1ns", "1000h", "1270000h"]
 TARGET_WORDS = ["leader", "leader", "leader", "follower", "candidate", "random", "minority", "majority", "all"]
 
 
 class Generator:
-    """What one build of raftsim accepts."""
+    """Reads the schema and lists of one raftsim build, and generates scenarios that it should accept."""
 
     def __init__(self, program):
-        def printed(*words):
+        def output_of(*words):
             return subprocess.check_output([program, *words], text=True)
 
-        def listed(table):
-            return [row["name"] for row in json.loads(printed("list", table, "--format", "json"))]
+        def list_names(table):
+            return [row["name"] for row in json.loads(output_of("list", table, "--format", "json"))]
 
-        self.schema = json.loads(printed("schema"))
+        self.schema = json.loads(output_of("schema"))
         self.definitions = self.schema["$defs"]
-        self.presets = listed("presets")
-        self.metrics = listed("metrics")
-        self.rules = listed("invariants")
-        self.harms = listed("harms")
+        self.presets = list_names("presets")
+        self.metrics = list_names("metrics")
+        self.rules = list_names("invariants")
+        self.harms = list_names("harms")
         self.actions = {part: {case["if"]["properties"]["do"]["const"]: case["then"]
                                for case in self.definitions[part]["allOf"]} for part in ("item", "chaos_item")}
         self.action_names = list(self.actions["item"])
@@ -65,27 +64,27 @@ class Generator:
         return self.action_names[seed % len(self.action_names)]
 
     def draw(self, seed):
-        """Seeds take turns at the preset and at the first action, so a few cover all of both."""
+        """Returns the seed's scenario. Seeds cycle through presets and first actions, so that a few cover them all."""
         preset = self.presets[seed // 2 % len(self.presets)]
-        if seed % 4 == 1:  # KRaft is a second state machine, with only a few of the presets
+        if seed % 4 == 1:  # KRaft is a separate state machine but has few presets, so choose it more often.
             kraft = [name for name in self.presets if name.startswith("kraft")]
             preset = kraft[seed // 4 % len(kraft)]
         return Draw(self, seed, preset, self.action_of(seed)).scenario()
 
 
 class Draw:
-    """One scenario. A method `a_NAME` draws a value of the schema's definition NAME."""
+    """Builds one random scenario. Each method `a_NAME` returns a random value for the schema definition NAME."""
 
     def __init__(self, generator, seed, preset, first_action):
         self.generator, self.definitions = generator, generator.definitions
         self.seed, self.preset, self.first_action = seed, preset, first_action
         self.chance = chance = random.Random(seed)
         self.large = chance.choice(list(LARGE)) if self.maybe(0.2) else None
-        self.extreme = 0.15 if self.maybe(0.15) else 0  # the share of such values
+        self.extreme = 0.15 if self.maybe(0.15) else 0  # This share of the values is extreme.
         self.duration_ms = 1000 * chance.choice([4, 15] if self.large else [4, 15, 15, 40, 40, 120])
         self.kraft = preset.startswith("kraft")
         self.tcp = self.generator.needs_tcp(first_action) or self.maybe(0.35)
-        self.nodes = self.names("n", self.count("nodes", [1, 2, 3, 3, 3, 3, 4, 5, 5, 7]), 31)
+        self.nodes = self.make_names("n", self.random_count("nodes", [1, 2, 3, 3, 3, 3, 4, 5, 5, 7]), 31)
         self.brokers = self.nodes
         self.zones = {}
         self.topics = []
@@ -93,48 +92,48 @@ class Draw:
         self.windows = {}
         self.reads = False
 
-    # ---- chance ----
+    # ---- random helpers ----
 
     def maybe(self, probability):
         return self.chance.random() < probability
 
-    def count(self, what, usual):
+    def random_count(self, what, usual):
         return self.chance.randint(LARGE[what] // 4, LARGE[what]) if self.large == what else self.chance.choice(usual)
 
-    def names(self, prefix, count, longest):
+    def make_names(self, prefix, count, longest):
         width = longest if self.large == "names" else 0
         return [f"{prefix}{number + 1}".ljust(width, "x") for number in range(count)]
 
-    def some(self, things, most=None):
+    def random_subset(self, things, most=None):
         most = min(most or len(things), len(things))
         return self.chance.sample(things, min(most, self.chance.choice([1, 1, 2, self.chance.randint(1, most)])))
 
-    def milliseconds(self, least, most):
-        """Each order of magnitude is equally likely."""
+    def random_duration(self, least, most):
+        """Returns a random duration between the bounds, with each order of magnitude equally likely."""
         return f"{round(least * (most / least) ** self.chance.random(), 3):.3f}ms"
 
-    def two_times(self, least, most):
-        return sorted((self.milliseconds(least, most) for _ in range(2)), key=lambda text: float(text[:-2]))
+    def random_time_range(self, least, most):
+        return sorted((self.random_duration(least, most) for _ in range(2)), key=lambda text: float(text[:-2]))
 
-    def spread(self, least, most):
-        """A distribution whose values are mostly between the two, in ms."""
+    def random_distribution(self, least, most):
+        """Returns a random distribution whose values lie mostly between `least` and `most` milliseconds."""
         if self.maybe(self.extreme / 3):
             return self.chance.choice([*EXTREME_TIMES, {"uniform": ["0s", "1270000h"]}, {"pareto": ["1ms", 0.01]},
                                        {"lognormal": ["1ms", 16]}])
-        low, high = self.two_times(least, most)
+        low, high = self.random_time_range(least, most)
         return self.chance.choice([
             low, low, high, high, {"constant": low}, {"uniform": [low, high]}, {"uniform": [low, high]},
             {"normal": [high, low]}, {"lognormal": [low, 0.7]}, {"exponential": low}, {"pareto": [low, 2.5]},
             {"mixture": [[0.9, low], [0.1, {"uniform": [low, high]}]]},
             {"histogram": {low: 90, f"{2 * float(high[:-2]):.3f}ms": 99, "+Inf": 100}}])
 
-    def period(self):
-        """Two times within the run, in their order."""
+    def random_period(self):
+        """Returns two random times within the run, the earlier one first."""
         return [f"{time}ms" for time in sorted(self.chance.sample(range(self.duration_ms), 2))]
 
-    # ---- by the schema ----
+    # ---- values derived from the schema ----
 
-    def value(self, schema):
+    def random_value(self, schema):
         if "$ref" in schema:
             name = schema["$ref"].rsplit("/", 1)[1]
             if hasattr(self, f"a_{name}"):
@@ -150,17 +149,17 @@ class Draw:
             usual = self.chance.choice([0, 1, 2, 3, 5, 20, 300] + [-300, -500000, 3000000] * (schema["minimum"] < 0))
             return min(max(usual, schema["minimum"]), schema["maximum"])
         if "properties" in schema:
-            return self.members(schema)
+            return self.random_object(schema)
         raise NotImplementedError(f"Draw has no method for {json.dumps(schema)[:200]}")
 
-    def members(self, schema, given=None, share=0.3):
-        """An object with the required keys and a share of the others. `given` has those that
-        are drawn already; None there leaves a key out."""
+    def random_object(self, schema, given=None, share=0.3):
+        """Returns a random object with the schema's required keys and a share of the optional ones. `given` holds
+        values that are already chosen; a None in it omits that key."""
         schema = self.definitions[schema] if isinstance(schema, str) else schema
         drawn = dict(given or {})
         for key, kind in schema["properties"].items():
             if key not in drawn and key not in NEVER_DRAWN and (key in schema["required"] or self.maybe(share)):
-                drawn[key] = self.value(kind)
+                drawn[key] = self.random_value(kind)
         return {key: value for key, value in drawn.items() if value is not None}
 
     def sometimes(self, probability, draw):
@@ -174,16 +173,16 @@ class Draw:
     def a_duration(self):
         if self.maybe(self.extreme):
             return self.chance.choice(EXTREME_TIMES)
-        return self.milliseconds(self.duration_ms / 500, self.duration_ms / 2)
+        return self.random_duration(self.duration_ms / 500, self.duration_ms / 2)
 
     def a_signed_duration(self):
         return self.chance.choice(["", "-"]) + self.a_duration()
 
     def a_range(self):
-        return self.two_times(self.duration_ms / 500, self.duration_ms / 2)
+        return self.random_time_range(self.duration_ms / 500, self.duration_ms / 2)
 
     def a_distribution(self):
-        return self.spread(self.duration_ms / 2000, self.duration_ms / 4)
+        return self.random_distribution(self.duration_ms / 2000, self.duration_ms / 4)
 
     def a_probability(self):
         return self.chance.choice([0.01, 0.1, "30 %", 0.5, 0.9, 1])
@@ -202,7 +201,7 @@ class Draw:
         return self.chance.choice(self.nodes + [f"zone:{zone}" for zone in self.zones])
 
     def a_nodes(self):
-        return self.a_node() if self.maybe(0.5) else self.some(self.nodes)
+        return self.a_node() if self.maybe(0.5) else self.random_subset(self.nodes)
 
     def a_targets(self):
         if self.topics and self.maybe(0.2):
@@ -222,20 +221,20 @@ class Draw:
 
     def a_kinds(self):
         kinds = self.definitions["kinds"]["anyOf"][0]["enum"]
-        return self.some([kind for kind in kinds if self.topics or not BROKER_MESSAGES.match(kind)], 5)
+        return self.random_subset([kind for kind in kinds if self.topics or not BROKER_MESSAGES.match(kind)], 5)
 
     def a_condition(self):
-        return self.members("condition", {"node": self.sometimes(0.2, lambda: self.chance.choice(self.nodes))})
+        return self.random_object("condition", {"node": self.sometimes(0.2, lambda: self.chance.choice(self.nodes))})
 
     def a_safety_rules(self):
-        return self.chance.choice(["until-loss", self.generator.rules, self.some(self.generator.rules)])
+        return self.chance.choice(["until-loss", self.generator.rules, self.random_subset(self.generator.rules)])
 
     def a_harms(self):
-        return self.some(self.generator.harms, 2)
+        return self.random_subset(self.generator.harms, 2)
 
     # ---- the cluster ----
 
-    def timers(self):
+    def random_timers(self):
         if self.maybe(0.5):
             tick, ticks = self.chance.choice([20, 100, 500]), self.chance.randint(4, 12)
             whole = {"tick": f"{tick}ms", "election_ticks": ticks, "min_election_ticks": ticks,
@@ -252,28 +251,30 @@ class Draw:
         extras |= {"candidate_timeout": [f"{least}ms", f"{2 * least}ms"], "quorum_timeout": f"{2 * least}ms"}
         return whole | {key: value for key, value in extras.items() if self.maybe(0.2)}
 
-    def options(self, share, **given):
-        """Most options would replace KRaft by the ordinary core, so its presets seldom get any."""
+    def random_options(self, share, **given):
+        """Returns random Raft options. KRaft presets get few, because most options would switch to the ordinary
+        core."""
         share *= 0.2 if self.kraft else 1
-        timers = self.timers() if self.maybe(5 * share) else {}
-        drawn = self.members("options", {"preset": None} | dict.fromkeys(TIMERS) | timers | given, share)
+        timers = self.random_timers() if self.maybe(5 * share) else {}
+        drawn = self.random_object("options", {"preset": None} | dict.fromkeys(TIMERS) | timers | given, share)
         for key in OPTION_NEEDS.keys() & drawn.keys():
             drawn |= OPTION_NEEDS[key]
         return drawn | ({"check_quorum": True} if drawn.get("read") == "lease" else {})
 
     def a_options(self):
-        """What a node restarts with."""
-        drawn = {key: value for key, value in self.options(0.04).items() if key not in TIMERS}
+        """Returns random options for a node to restart with."""
+        drawn = {key: value for key, value in self.random_options(0.04).items() if key not in TIMERS}
         return drawn or {"pre_vote": self.maybe(0.5)}
 
     def a_snapshot(self):
-        return self.members("snapshot", {"every": self.chance.choice([1, 5, 30])}, 0.4)
+        return self.random_object("snapshot", {"every": self.chance.choice([1, 5, 30])}, 0.4)
 
     def a_start(self):
         log = sorted(self.chance.choices([1, 2, 3], k=self.chance.randint(0, 4)))
-        return self.chance.choice(["never", self.period()[0], {"at": self.period()[0], "term": 3, "log": log}])
+        return self.chance.choice(["never", self.random_period()[0],
+                                   {"at": self.random_period()[0], "term": 3, "log": log}])
 
-    def membership(self, with_topics):
+    def random_membership(self, with_topics):
         nodes = self.nodes
         voters = min(self.chance.choice([1, 3, 3, 5, len(nodes)]), len(nodes), 99)
         if with_topics and voters < len(nodes) and self.maybe(0.5):
@@ -284,73 +285,77 @@ class Draw:
             return {"brokers": self.brokers, "controllers": nodes[:voters]}
         if voters == len(nodes) or len(nodes) <= 99 and self.maybe(0.6):
             return {}
-        return {"voters": voters, "learners": self.sometimes(0.5, lambda: self.some(nodes[voters:]))}
+        return {"voters": voters, "learners": self.sometimes(0.5, lambda: self.random_subset(nodes[voters:]))}
 
-    def cluster(self, with_topics):
+    def random_cluster(self, with_topics):
         if self.large == "zones":
-            self.nodes = self.brokers = self.names("n", LARGE["zones"], 31)
-        zones = self.names("z", min(self.count("zones", [0, 0, 2, 3]), len(self.nodes)), 31)
+            self.nodes = self.brokers = self.make_names("n", LARGE["zones"], 31)
+        zones = self.make_names("z", min(self.random_count("zones", [0, 0, 2, 3]), len(self.nodes)), 31)
         self.zones = {zone: self.nodes[number::len(zones)] for number, zone in enumerate(zones)}
-        raft = self.options(self.chance.choice([0, 0.03, 0.08]), preset=self.preset,
-                            snapshot=self.sometimes(0.3, self.a_snapshot))
+        raft = self.random_options(self.chance.choice([0, 0.03, 0.08]), preset=self.preset,
+                                   snapshot=self.sometimes(0.3, self.a_snapshot))
         overrides = {node: {"start": self.a_start()} if self.maybe(0.6) else self.a_options()
-                     for node in self.some(self.nodes, 3)}
+                     for node in self.random_subset(self.nodes, 3)}
         given = {"nodes": self.nodes if self.large == "names" else len(self.nodes), "zones": self.zones or None,
                  "raft": raft, "overrides": overrides if self.maybe(0.25) else None,
-                 "step": self.sometimes(0.15, lambda: self.spread(0.01, 3)),
-                 "startup": self.sometimes(0.2, lambda: self.spread(1, 2000))}
-        roles = dict.fromkeys(["voters", "learners", "controllers", "brokers"]) | self.membership(with_topics)
-        return self.members("cluster", given | roles)
+                 "step": self.sometimes(0.15, lambda: self.random_distribution(0.01, 3)),
+                 "startup": self.sometimes(0.2, lambda: self.random_distribution(1, 2000))}
+        roles = dict.fromkeys(["voters", "learners", "controllers", "brokers"]) | self.random_membership(with_topics)
+        return self.random_object("cluster", given | roles)
 
-    def link_rule(self):
+    def random_link_rule(self):
         delay = self.chance.choice(["latency", "rtt"])
-        return {"latency": None, "rtt": None, delay: self.spread(0.1, self.chance.choice([5, 5, 100, 1000])),
+        return {"latency": None, "rtt": None, delay: self.random_distribution(0.1, self.chance.choice([5, 5, 100,
+                                                                                                       1000])),
                 "loss": self.sometimes(0.15, lambda: self.chance.choice([0.01, 0.1, 0.4])),
                 "duplicate": self.sometimes(0.1, lambda: 0.1)}
 
     def a_links(self):
         if len(self.nodes) == 1:
             return None
-        ends = [self.chance.sample(self.nodes, 2) for _ in range(self.count("links", [1, 2, 3]))]
-        return [self.members("link", {"from": start, "to": end if self.maybe(0.7) else None} | self.link_rule())
+        ends = [self.chance.sample(self.nodes, 2) for _ in range(self.random_count("links", [1, 2, 3]))]
+        return [self.random_object("link", {"from": start, "to": end if self.maybe(0.7) else None}
+                                   | self.random_link_rule())
                 for start, end in ends]
 
     def a_interfaces(self):
-        return [self.members("interface") for _ in range(self.chance.randint(1, 2))]
+        return [self.random_object("interface") for _ in range(self.chance.randint(1, 2))]
 
     def a_network(self):
         by_transport: dict = {"transport": "tcp"}
         if not self.tcp:
             by_transport = {"transport": "messages", "connections": None, "buffer": None}
         links = {"links": self.a_links()} if self.large == "links" else {}
-        return self.members("network", self.link_rule() | by_transport | links, 0.2)
+        return self.random_object("network", self.random_link_rule() | by_transport | links, 0.2)
 
     def a_disk(self):
-        return self.members("disk", {"fsync": self.spread(0.1, self.chance.choice([5, 5, 50, 2000]))})
+        return self.random_object("disk", {"fsync": self.random_distribution(0.1, self.chance.choice([5, 5, 50, 2000]))})
 
     def a_clocks(self):
-        return {node: self.members("clock", share=0.7) for node in self.some(self.nodes)}
+        return {node: self.random_object("clock", share=0.7) for node in self.random_subset(self.nodes)}
 
     # ---- topics and clients ----
 
     def a_topics(self):
-        for name in self.names("t", self.count("topics", [1, 1, 2]), 249):
+        for name in self.make_names("t", self.random_count("topics", [1, 1, 2]), 249):
             replicas = self.chance.randint(1, min(len(self.brokers), 15 if self.large else 3))
-            self.topics.append(self.members("topic_plan", {
-                "name": name, "partitions": self.count("partitions", [1, 1, 2, 6]), "replication_factor": replicas,
+            self.topics.append(self.random_object("topic_plan", {
+                "name": name, "partitions": self.random_count("partitions", [1, 1, 2, 6]),
+                                                                 "replication_factor": replicas,
                 "min_insync_replicas": self.sometimes(0.5, lambda: self.chance.randint(1, replicas))}))
         return self.topics
 
     def a_elector(self):
         usual = self.maybe(0.6) or self.generator.needs_controller(self.first_action)
         self.elector = self.chance.choice(["kraft", "fixed"] if usual else self.definitions["rules"]["enum"])
-        return self.members("elector", {"rules": self.elector}, 0.2)
+        return self.random_object("elector", {"rules": self.elector}, 0.2)
 
-    def requests(self, kind, **given):
-        times = {"from": None, "until": None} | (dict(zip(["from", "until"], self.period())) if self.maybe(0.3) else {})
+    def random_requests(self, kind, **given):
+        times = {"from": None, "until": None} | (dict(zip(["from", "until"], self.random_period()))
+                                                 if self.maybe(0.3) else {})
         most = 10 if self.large else 200
-        every = self.spread(self.duration_ms / most, self.duration_ms / 5)
-        return self.members(kind, {"every": every} | times | given)
+        every = self.random_distribution(self.duration_ms / most, self.duration_ms / 5)
+        return self.random_object(kind, {"every": every} | times | given)
 
     def a_client(self):
         kinds = self.chance.choice([["propose"], ["propose"], ["read"], ["propose", "read"]]
@@ -359,19 +364,20 @@ class Draw:
         if kinds == ["produce"]:
             timeout, give_up = self.a_range() if self.maybe(0.5) else (None, None)
             buffer = self.chance.choice([None, None, "80KiB", "2MiB"])
-            given |= {"produce": self.requests("produce", timeout=timeout, give_up=give_up, buffer=buffer),
+            given |= {"produce": self.random_requests("produce", timeout=timeout, give_up=give_up, buffer=buffer),
                       "timeout": None}
         else:
-            given |= {kind: self.requests(kind) for kind in kinds}
+            given |= {kind: self.random_requests(kind) for kind in kinds}
         self.reads |= "read" in kinds
-        return self.members("client", given | ({} if "read" in kinds else {"keys": None}))
+        return self.random_object("client", given | ({} if "read" in kinds else {"keys": None}))
 
     def a_clients(self):
-        clients = [self.a_client() for _ in range(self.count("clients", [0, 1, 1, 1, 2, 4]))]
+        clients = [self.a_client() for _ in range(self.random_count("clients", [0, 1, 1, 1, 2, 4]))]
         produced = [client["produce"]["topic"] for client in clients if "produce" in client]
         if produced and len(self.brokers) >= 3 and self.maybe(0.5):
-            times = dict(zip(["from", "until"], self.period())) if self.maybe(0.3) else {"from": None, "until": None}
-            clients.append({"consume": self.members("consume", {"topic": produced[0], "group": "g"} | times)})
+            times = dict(zip(["from", "until"], self.random_period())) if self.maybe(0.3) else {"from": None,
+                                                                                                "until": None}
+            clients.append({"consume": self.random_object("consume", {"topic": produced[0], "group": "g"} | times)})
         return clients
 
     # ---- actions ----
@@ -381,14 +387,15 @@ class Draw:
                 if (self.tcp or not self.generator.needs_tcp(action)) and (self.topics or not self.generator.needs_topics(action))
                 and (self.elector in ("kraft", "fixed") or not self.generator.needs_controller(action))]
 
-    def parameters(self, action, keys):
-        """The parameters of an action that depend on each other or on the cluster."""
+    def dependent_parameters(self, action, keys):
+        """Returns those parameters of an action that depend on each other or on the cluster."""
         given: dict = {"id": self.sometimes(0.1, lambda: f"item-{self.chance.getrandbits(48)}")}
         if "reset" in keys and not self.tcp:
             given["reset"] = None
         if "both" in keys:
             ends = self.chance.choice([[self.a_targets(), None], [None, self.a_targets()], [None, None],
-                                       [self.a_targets(), "others"], [self.a_targets(), self.some(TARGET_WORDS[2:])]])
+                                       [self.a_targets(), "others"],
+                                       [self.a_targets(), self.random_subset(TARGET_WORDS[2:])]])
             given |= dict(zip(["from", "to"], ends))
             if "node" in keys:
                 given |= {"from": None, "to": None, "both": None, "node": self.a_targets()} if self.maybe(0.5) \
@@ -398,7 +405,8 @@ class Draw:
             given |= {"topic": topic["name"],
                       "partition": self.sometimes(0.6, lambda: self.chance.randrange(topic["partitions"]))}
             if "node" in keys:
-                given |= {"topic": None, "partition": None, "node": self.some(self.brokers)} if self.maybe(0.5) \
+                given |= {"topic": None, "partition": None,
+                          "node": self.random_subset(self.brokers)} if self.maybe(0.5) \
                     else {"node": None}
             if "to" in keys:
                 count = self.chance.randint(topic["replication_factor"], max(3, topic["replication_factor"]))
@@ -409,36 +417,37 @@ class Draw:
             given["factor"] = self.a_factor()
         return given
 
-    def item(self, part, action, times):
+    def random_item(self, part, action, times):
         schema = self.generator.actions[part][action]
         keys = schema["properties"]
         lasts = self.generator.lasts(action) and self.maybe(0.8)
-        length = self.spread(self.duration_ms / 200, self.duration_ms / 3) if lasts else None
-        given = times | self.parameters(action, keys) | {"do": action, "for": length}
-        return self.members(schema, {"do": action} | given)
+        length = self.random_distribution(self.duration_ms / 200, self.duration_ms / 3) if lasts else None
+        given = times | self.dependent_parameters(action, keys) | {"do": action, "for": length}
+        return self.random_object(schema, {"do": action} | given)
 
     def timeline_item(self, action):
         if self.maybe(0.2):
             times = {"at": None, "when": self.a_condition()}
         else:
-            times = {"at": self.spread(self.duration_ms / 8, self.duration_ms * 0.6), "when": None, "after": None}
+            times = {"at": self.random_distribution(self.duration_ms / 8, self.duration_ms * 0.6), "when": None,
+                     "after": None}
         times["every"] = None
         if action in ("crash", "stop", "pause") and self.maybe(0.3):
             times |= {"node": "each:node", "every": f"{max(1, self.duration_ms // (30 * len(self.nodes)))}ms"}
-        return self.item("item", action, times | {"optional": self.maybe(0.9)})
+        return self.random_item("item", action, times | {"optional": self.maybe(0.9)})
 
     def a_timeline(self):
-        more = self.chance.choices(self.possible_actions(), k=self.count("items", [0, 1, 2, 3, 5, 9]))
+        more = self.chance.choices(self.possible_actions(), k=self.random_count("items", [0, 1, 2, 3, 5, 9]))
         return [self.timeline_item(action) for action in [self.first_action, *more]]
 
     def a_chaos(self):
         items = []
         for action in self.chance.choices(self.possible_actions(), k=self.chance.randint(1, 3)):
-            times = {"every": self.spread(self.duration_ms / 20, self.duration_ms / 3)}
+            times = {"every": self.random_distribution(self.duration_ms / 20, self.duration_ms / 3)}
             if "both" not in self.generator.actions["chaos_item"][action]["properties"]:
                 times["from"] = self.sometimes(0.3, lambda: f"{self.duration_ms // 4}ms")
             times["until"] = self.sometimes(0.5, lambda: f"{self.duration_ms * 3 // 4}ms")
-            items.append(self.item("chaos_item", action, times))
+            items.append(self.random_item("chaos_item", action, times))
         return items
 
     # ---- the end, and what is expected ----
@@ -448,10 +457,11 @@ class Draw:
         return self.chance.choice([self.a_condition(), *early])
 
     def a_windows(self):
-        self.windows = {name: self.period() for name in self.names("w", self.count("windows", [1, 2]), 31)}
+        self.windows = {name: self.random_period()
+                        for name in self.make_names("w", self.random_count("windows", [1, 2]), 31)}
         return self.windows
 
-    def metric(self):
+    def random_metric(self):
         name = self.chance.choice([name for name in self.generator.metrics
                                    if self.reads or not name.startswith("read.")])
         if name.startswith("failover."):
@@ -460,12 +470,12 @@ class Draw:
 
     def a_expect(self):
         verdicts = {"safety": self.chance.choice(["holds", f"broken:{self.chance.choice(self.generator.rules)}"]),
-                    "liveness": self.value(self.definitions["expect"]["properties"]["liveness"])}
+                    "liveness": self.random_value(self.definitions["expect"]["properties"]["liveness"])}
         expected: dict = {key: value for key, value in verdicts.items() if self.maybe(0.3)}
         if self.reads and self.maybe(0.5):
             expected["linearizable"] = "holds"
-        for _ in range(self.count("expectations", [0, 1, 3])):
-            metric = self.metric()
+        for _ in range(self.random_count("expectations", [0, 1, 3])):
+            metric = self.random_metric()
             one = "1ms" if "_ms" in metric and ".count" not in metric else "1"
             expected[metric] = self.chance.choice(["== 0", f">= {one}", "== null", [">= 0", f"<= {one}"]])
         return expected
@@ -476,12 +486,12 @@ class Draw:
     def scenario(self):
         with_topics = (self.generator.needs_topics(self.first_action) or self.large in ("topics", "partitions")
                        or self.maybe(0.6 if self.kraft else 0.25))
-        # In this order, because the later parts name what the earlier ones define.
+        # The order matters, because later parts refer to names that earlier parts define.
         given = {"seed": self.seed, "duration": f"{self.duration_ms}ms", "max_events": self.sometimes(0.03, lambda: 500),
-                 "cluster": self.cluster(with_topics), "network": self.a_network(),
+                 "cluster": self.random_cluster(with_topics), "network": self.a_network(),
                  "topics": self.a_topics() if with_topics else None,
                  "elector": self.sometimes(0.7 * with_topics, self.a_elector), "clients": self.a_clients(),
                  "timeline": self.a_timeline(), "until": self.sometimes(0.1, self.a_until),
                  "windows": self.sometimes(1 if self.large in ("windows", "names") else 0.3, self.a_windows),
                  "expect": self.sometimes(1 if self.large in ("expectations", "windows") else 0.4, self.a_expect)}
-        return self.members(self.generator.schema, given)
+        return self.random_object(self.generator.schema, given)

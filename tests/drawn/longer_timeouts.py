@@ -1,4 +1,4 @@
-"""Longer timeouts never turn a run that did not survive its fault into a green one.
+"""Checks that longer timeouts never turn a run that did not survive its fault into a green one.
 
 usage: longer_timeouts.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 Prints each violation; those scenarios stay in FOLDER. The last line has the counts.
@@ -13,13 +13,13 @@ from collections import Counter
 from pathlib import Path
 from typing import Any
 
-# For each preset: the setting that lengthens its election timeout, and its smallest value here.
+# This maps each preset to the setting that lengthens its election timeout, and the smallest value to test.
 TIMEOUTS = {"etcd-3.4": ("election-timeout", 1000), "etcd-3.6": ("election-timeout", 1000),
             "k3s": ("election-timeout", 2500), "consul": ("raft_multiplier", 1), "nomad": ("raft_multiplier", 1)}
 NODE_FAULTS = ["crash", "stop", "pause", "isolate", "disk-stall"]
 
 
-def raft(chance: random.Random) -> tuple[dict[str, Any], list[dict[str, Any]], str, int]:
+def random_raft_case(chance: random.Random) -> tuple[dict[str, Any], list[dict[str, Any]], str, int]:
     preset, count = chance.choice(list(TIMEOUTS)), chance.choice([2, 3, 3, 4, 5])
     most = chance.sample([f"n{i + 1}" for i in range(count)], chance.randint((count + 1) // 2, count))
     faults: Any
@@ -31,7 +31,7 @@ def raft(chance: random.Random) -> tuple[dict[str, Any], list[dict[str, Any]], s
     return plan, faults, TIMEOUTS[preset][0], TIMEOUTS[preset][1]
 
 
-def kafka(chance: random.Random) -> tuple[dict[str, Any], list[dict[str, Any]], str, int]:
+def random_kafka_case(chance: random.Random) -> tuple[dict[str, Any], list[dict[str, Any]], str, int]:
     brokers, factor = ["b1", "b2", "b3"], chance.randint(1, 3)
     faults = [{"do": chance.choice(NODE_FAULTS), "node": node} for node in chance.sample(brokers, chance.randint(1, 2))]
     plan = {"cluster": {"nodes": [*brokers, "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-4.3"}},
@@ -53,7 +53,7 @@ def main(program: str, folder: Path, first: int, last: int) -> int:
     counts: Counter[str] = Counter()
     for seed in range(first, last + 1):
         chance = random.Random(seed)
-        plan, faults, setting, least = chance.choice([raft, raft, kafka])(chance)
+        plan, faults, setting, least = chance.choice([random_raft_case, random_raft_case, random_kafka_case])(chance)
         span_ms = chance.choice([500, 4000, 8000, 20000, 40000])
         plan |= {"seed": seed, "duration": f"{60000 + span_ms + chance.choice([1000, 40000])}ms",
                  "network": {"transport": "tcp", "latency": "1ms"}, "disk": {"fsync": "2ms"},

@@ -1,4 +1,4 @@
-"""Gives drawn scenarios to `run`, `plot` and `explain`, none of which may crash.
+"""Checks that `run`, `plot` and `explain` do not crash on random scenarios.
 
 usage: no_crash.py PROGRAM FOLDER FIRST_SEED LAST_SEED [--refusals]
 Prints each crash, and with --refusals why scenarios were refused. Those scenarios stay in FOLDER.
@@ -18,9 +18,9 @@ from generator import Generator
 
 REFUSED = 2
 VERDICTS = {0, 1, 3, 4, 6}
-SECONDS = 120  # a command that takes longer hangs
+SECONDS = 120  # A command that takes longer counts as hung.
 SPARE_SEEDS = 500
-EVENTS = "20000"  # of one run, which bounds its cost
+EVENTS = "20000"  # This limits the events per run, to bound its cost.
 
 
 @dataclass
@@ -30,8 +30,8 @@ class Outcome:
     crashes: list = field(default_factory=list)
 
 
-def commands(seed, folder):
-    """Seeds take turns at the formats, and at the short and the full page."""
+def commands_for_seed(seed, folder):
+    """Returns the commands to run for a seed. Seeds cycle through the output formats, with and without -v."""
     verbose = ["-v"] * (seed % 2)
     run_format = ["text", "json", "trace", "text", "perfetto", "text", "golden"][seed % 7]
     explain = [[], ["--format", "json"], [], ["--at", f"{seed * 37 % 4000}ms"], []][seed % 5]
@@ -43,7 +43,7 @@ def try_seed(program, folder, seed, scenario):
     path, pictures = Path(folder, f"{seed}.json"), Path(folder, str(seed))
     path.write_text(json.dumps(scenario).replace('{"do"', '\n{"do"'))
     outcome = Outcome(scenario)
-    for name, *flags in commands(seed, pictures):
+    for name, *flags in commands_for_seed(seed, pictures):
         command = [program, name, str(path), "--max-events", EVENTS, *flags]
         try:  # Without gnuplot in PATH, plot writes its data and script and draws nothing.
             done = subprocess.run(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,
@@ -70,8 +70,8 @@ def never_accepted(generator, scenarios):
     return sorted(set(generator.presets) - presets) + sorted(generator.actions["item"].keys() - actions)
 
 
-def spare_outcomes(program, folder, generator, accepted, last):
-    """Tries the later seeds that have what `accepted` lacks; the caller adds to it meanwhile."""
+def try_extra_seeds(program, folder, generator, accepted, last):
+    """Runs later seeds that cover a preset or action missing from `accepted`, which the caller keeps extending."""
     for seed in range(last + 1, last + 1 + SPARE_SEEDS):
         missing = never_accepted(generator, accepted)
         if not missing:
@@ -90,7 +90,7 @@ def main(program, folder, first, last, *flags):
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         outcomes = pool.map(lambda seed: try_seed(program, folder, seed, generator.draw(seed)),
                             range(int(first), int(last) + 1))
-        for outcome in chain(outcomes, spare_outcomes(program, folder, generator, accepted, int(last))):
+        for outcome in chain(outcomes, try_extra_seeds(program, folder, generator, accepted, int(last))):
             if not outcome.refusal:
                 accepted.append(outcome.scenario)
             elif "--refusals" in flags:

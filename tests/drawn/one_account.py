@@ -1,4 +1,4 @@
-"""All commands name the same gravest harm of a drawn scenario, and no green run ends broken.
+"""Checks that all commands name the same most serious harm of a random scenario, and that no green run ends broken.
 
 usage: one_account.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 Prints each disagreement; those scenarios stay in FOLDER. The last line has the counts."""
@@ -16,7 +16,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from generator import Generator
-from trace_reader import broken_ends
+from trace_reader import find_problems_at_end
 
 EVENTS_MAX = 20000  # larger runs are left out, which bounds the cost
 
@@ -28,24 +28,24 @@ class Commands:
         folder.mkdir(parents=True, exist_ok=True)
         (folder / "s.json").write_text(json.dumps(self.scenario))
 
-    def text(self, *words):
-        """Without gnuplot in PATH, nothing is drawn."""
+    def run_text(self, *words):
+        """Runs raftsim and returns its stdout. PATH has no gnuplot, so no charts are drawn."""
         ran = subprocess.run([self.program, *words], cwd=self.folder, capture_output=True, text=True,
                              errors="replace", env=os.environ | {"PATH": str(self.folder)}, check=False)
         self.complaint = ran.stderr
         return ran.stdout
 
-    def tree(self, *words):
-        printed = self.text(*words, "--format", "json")
+    def run_json(self, *words):
+        printed = self.run_text(*words, "--format", "json")
         return json.loads(printed) if printed else None
 
 
-def gravest(tree):
+def most_serious_harm(tree):
     return tree["harms"][0]["name"] if tree["harms"] else None
 
 
-def longer(scenario, ran_on_ms):
-    """The scenario up to where its run went on."""
+def extended_scenario(scenario, ran_on_ms):
+    """Returns the scenario with its duration extended by the extra time for which raftsim continued the run."""
     duration = scenario["duration"]
     chaos = [{"until": duration, **item} for item in scenario.get("chaos", [])]
     timeline = [{**item, "optional": True} for item in scenario["timeline"]]
@@ -54,78 +54,79 @@ def longer(scenario, ran_on_ms):
             "duration": f"{int(duration.removesuffix('ms')) + int(ran_on_ms) + 1}ms"}
 
 
-def ends_broken(commands, run):
+def problems_at_end(commands, run):
     scenario = commands.scenario
     if run["simulated_ms"] < int(scenario["duration"].removesuffix("ms")):
-        return []  # its until has ended it
+        return []  # The scenario's "until" ended the run early.
     partitions = sum(topic.get("partitions", 1) for topic in scenario.get("topics", []))
-    broken = broken_ends(commands.text("run", "s.json", "--format", "trace"), partitions)
+    broken = find_problems_at_end(commands.run_text("run", "s.json", "--format", "trace"), partitions)
     if broken and "ran_on_ms" in run:
-        (commands.folder / "longer.json").write_text(json.dumps(longer(scenario, run["ran_on_ms"])))
-        still = broken_ends(commands.text("run", "longer.json", "--format", "trace"), partitions)
+        (commands.folder / "longer.json").write_text(json.dumps(extended_scenario(scenario, run["ran_on_ms"])))
+        still = find_problems_at_end(commands.run_text("run", "longer.json", "--format", "trace"), partitions)
         broken = [sentence for sentence in broken if sentence in still]
     return broken[:1]
 
 
-def first_in(text, spellings):
-    """Of {spelling: harm}, the harm that the text names first."""
+def first_harm_named(text, spellings):
+    """Returns the harm that the text names first. `spellings` maps each wording to its harm."""
     found = sorted((text.find(words), harm) for words, harm in spellings.items() if words in text)
     return found[0][1] if found else None
 
 
-def facts_of(page):
+def read_picture_facts(page):
     packed = page.partition('<script type="text/plain" id="data">')[2].partition("</script>")[0]
     return json.loads(zlib.decompress(base64.b64decode(packed)).partition(b"\n")[0])
 
 
-def named_by_commands(commands, run, titles):
-    """(command, the gravest harm that it names) for the scenario's own seed."""
+def harms_named_by_commands(commands, run, titles):
+    """Runs each command on the scenario's own seed, and yields (command, the most serious harm that it names)."""
     seeds = ["--seeds", f"{commands.seed}..{commands.seed}", "--jobs", "1"]
-    yield "sweep", gravest(commands.tree("sweep", "s.json", *seeds, "--store", "s.db"))
-    yield "merge", gravest(commands.tree("merge", "s.db"))
-    yield "explain", gravest(commands.tree("explain", "s.json", "--seeds", "1", "--jobs", "1"))
-    yield "compare", gravest(commands.tree("compare", "s.json", *seeds, "--set", "description=other"))
-    commands.text("report", "s.db", "--out", "report", "--jobs", "1")
+    yield "sweep", most_serious_harm(commands.run_json("sweep", "s.json", *seeds, "--store", "s.db"))
+    yield "merge", most_serious_harm(commands.run_json("merge", "s.db"))
+    yield "explain", most_serious_harm(commands.run_json("explain", "s.json", "--seeds", "1", "--jobs", "1"))
+    yield "compare", most_serious_harm(commands.run_json("compare", "s.json", *seeds, "--set", "description=other"))
+    commands.run_text("report", "s.db", "--out", "report", "--jobs", "1")
     banner = (commands.folder / "report/index.html").read_text().partition('class="verdict')[2].partition("</p>")[0]
-    yield "report", first_in(html.unescape(banner).lower(), titles)
-    commands.text("plot", "s.json", "--out", "plot")
+    yield "report", first_harm_named(html.unescape(banner).lower(), titles)
+    commands.run_text("plot", "s.json", "--out", "plot")
     page = next((commands.folder / "plot").glob("*.html")).read_text()
-    yield "plot", gravest(facts_of(page))
-    commands.text("test", "s.json", "--jobs", "1", "--junit", "junit.xml")
+    yield "plot", most_serious_harm(read_picture_facts(page))
+    commands.run_text("test", "s.json", "--jobs", "1", "--junit", "junit.xml")
     names = re.findall(r'name="(?:expected_)?harm\.([a-z-]+)"', (commands.folder / "junit.xml").read_text())
     yield "test", names[0] if names else None
     if run["light"] == "amber":
-        shrunk = commands.tree("shrink", "s.json", "--out", "min.json", "--budget", "20ms", "--jobs", "1")
-        named = gravest(shrunk) if shrunk else re.findall(r": (\S+) in seed \d+ clears up", commands.complaint)[0]
-        # shrink aims at the gravest harm that the scenario does not expect.
-        aim = next((harm["name"] for harm in run["harms"] if not harm["expected"]), gravest(run))
-        yield "shrink", gravest(run) if named == aim else f"{named}, not {aim}"
+        shrunk = commands.run_json("shrink", "s.json", "--out", "min.json", "--budget", "20ms", "--jobs", "1")
+        named = most_serious_harm(shrunk) if shrunk else re.findall(r": (\S+) in seed \d+ clears up",
+                                                                    commands.complaint)[0]
+        # shrink targets the most serious harm that the scenario does not expect.
+        aim = next((harm["name"] for harm in run["harms"] if not harm["expected"]), most_serious_harm(run))
+        yield "shrink", most_serious_harm(run) if named == aim else f"{named}, not {aim}"
     if run["verdict"] == "pass":
-        commands.text("baseline", "save", "s.json", *seeds)
-        checked = commands.tree("baseline", "check", "s.json", "--jobs", "1")
+        commands.run_text("baseline", "save", "s.json", *seeds)
+        checked = commands.run_json("baseline", "check", "s.json", "--jobs", "1")
         if checked:  # a scenario without an election has no baseline
-            yield "baseline", gravest(checked["checks"][0])
+            yield "baseline", most_serious_harm(checked["checks"][0])
 
 
 def disagreements(commands, run, titles):
-    return [f"run names {gravest(run)}, but {command} {harm}"
-            for command, harm in named_by_commands(commands, run, titles) if harm != gravest(run)]
+    return [f"run names {most_serious_harm(run)}, but {command} {harm}"
+            for command, harm in harms_named_by_commands(commands, run, titles) if harm != most_serious_harm(run)]
 
 
 def check(program, folder, scenario, titles):
-    """(the gravest harm or "green", what is wrong); None if the scenario was left out."""
+    """Returns the most serious harm (or the run's light) and a list of failures, or None for a skipped scenario."""
     commands = Commands(program, folder, scenario)
-    cut = commands.tree("run", "s.json", "--max-events", str(EVENTS_MAX))
+    cut = commands.run_json("run", "s.json", "--max-events", str(EVENTS_MAX))
     if not cut or "the limit of" in cut.get("why", ""):
         shutil.rmtree(folder)
         return None
-    run = commands.tree("run", "s.json")
+    run = commands.run_json("run", "s.json")
     wrong = disagreements(commands, run, titles)
     if run["light"] == "green":
-        wrong += [f"green, but {sentence}" for sentence in ends_broken(commands, run)]
+        wrong += [f"green, but {sentence}" for sentence in problems_at_end(commands, run)]
     if not wrong:
         shutil.rmtree(folder)
-    return gravest(run) or run["light"], [f"{folder}/s.json: {sentence}" for sentence in wrong]
+    return most_serious_harm(run) or run["light"], [f"{folder}/s.json: {sentence}" for sentence in wrong]
 
 
 def main(program, folder, first, last):

@@ -1,4 +1,4 @@
-"""All commands judge a drawn change alike: both gates agree, swapping A and B swaps better and worse,
+"""Checks that all commands judge a random change alike: both gates agree, swapping A and B swaps better and worse,
 and neither the first advice of `explain` nor the choice of `tune` is worse.
 
 usage: one_judge.py PROGRAM FOLDER FIRST_SEED LAST_SEED
@@ -15,7 +15,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 PROGRAM = os.path.abspath(sys.argv[1])
-SEEDS = ["--seeds", "1..21"]  # those on which `explain` judges the advice for seed 1
+SEEDS = ["--seeds", "1..21"]  # `explain` uses these seeds to judge its advice for seed 1.
 PRESETS = ["etcd-3.4", "etcd-3.6", "nomad", "raft-rs-0.7", "kraft-4.3"]
 FAULTS = [{"do": "crash", "node": "leader"}, {"do": "crash", "node": "leader", "for": "8s"},
           {"do": "isolate", "node": "leader", "for": "10s"}, {"do": "isolate", "node": "follower", "for": "10s"},
@@ -26,7 +26,7 @@ CHANGES = ["disk.fsync=5ms", "disk.fsync=60ms", "network.loss=0.03", "network.lo
 OPPOSITE = {"better": "worse", "worse": "better"}
 
 
-def draw(chance):
+def random_scenario(chance):
     return {"seed": 1, "duration": "40s",
             "cluster": {"nodes": chance.choice([3, 5]), "raft": {"preset": chance.choice(PRESETS)}},
             "network": {"latency": {"lognormal": [chance.choice(["1ms", "10ms", "60ms"]), 0.3]},
@@ -35,16 +35,16 @@ def draw(chance):
             "timeline": [{"at": "15s", **chance.choice(FAULTS)}]}
 
 
-def call(*words):
+def run_json(*words):
     ran = subprocess.run([PROGRAM, *words, "--jobs", "1", "--format", "json"], capture_output=True, check=False)
     return ran.returncode, json.loads(ran.stdout) if ran.stdout else None
 
 
-def sets(changes):
+def set_flags(changes):
     return [word for change in changes for word in ("--set", change)]
 
 
-def changed(scenario, change):
+def with_change(scenario, change):
     other = json.loads(json.dumps(scenario))
     path, value = change.split("=")
     *parents, key = path.split(".")
@@ -55,34 +55,34 @@ def changed(scenario, change):
     return other
 
 
-def check(seed):
-    """The verdict of the change, and what is wrong."""
+def check_seed(seed):
+    """Tests one random change, and returns its verdict and a list of failures."""
     chance = random.Random(seed)
     folder = Path(sys.argv[2], str(seed))
     folder.mkdir(parents=True, exist_ok=True)
     a, b = str(folder / "a.json"), str(folder / "b.json")
-    scenario = draw(chance)
+    scenario = random_scenario(chance)
     Path(a).write_text(json.dumps(scenario))
     status = 2
     while status == 2:  # not every preset has every option
         change = chance.choice(CHANGES)
-        Path(b).write_text(json.dumps(changed(scenario, change)))
-        status, there = call("compare", a, "--with", b, "--strict", "--tolerance", "5%", *SEEDS)
-    back = call("compare", b, "--with", a, "--tolerance", "5%", *SEEDS)[1]["verdict"]
+        Path(b).write_text(json.dumps(with_change(scenario, change)))
+        status, there = run_json("compare", a, "--with", b, "--strict", "--tolerance", "5%", *SEEDS)
+    back = run_json("compare", b, "--with", a, "--tolerance", "5%", *SEEDS)[1]["verdict"]
     wrong = []
     if (there["verdict"] in OPPOSITE or back in OPPOSITE) and OPPOSITE.get(there["verdict"]) != back:
         wrong.append(f"{change} is {there['verdict']}, and the way back is {back}")
-    call("baseline", "save", a, *SEEDS)
-    gate = call("baseline", "check", a, "--set", change, *SEEDS)[0]
+    run_json("baseline", "save", a, *SEEDS)
+    gate = run_json("baseline", "check", a, "--set", change, *SEEDS)[0]
     if gate != status:
         wrong.append(f"{change}: compare exits with {status}, and baseline check with {gate}")
-    advice = [one["set"] for one in call("explain", b)[1]["advice"] if one["helps"]]
-    if advice and call("compare", b, *sets(advice[0]), *SEEDS)[1]["verdict"] == "worse":
+    advice = [one["set"] for one in run_json("explain", b)[1]["advice"] if one["helps"]]
+    if advice and run_json("compare", b, *set_flags(advice[0]), *SEEDS)[1]["verdict"] == "worse":
         wrong.append(f"the advice {advice[0]} is worse")
-    tuned = call("tune", b, "--budget", "200ms")[1]
+    tuned = run_json("tune", b, "--budget", "200ms")[1]
     if tuned["verdict"] == "change":
         flags = shlex.split(tuned["recommended"]["flags"])
-        if call("compare", b, *flags, *SEEDS)[1]["verdict"] == "worse":
+        if run_json("compare", b, *flags, *SEEDS)[1]["verdict"] == "worse":
             wrong.append(f"tune's choice {flags} is worse")
     if not wrong:
         shutil.rmtree(folder)
@@ -91,7 +91,7 @@ def check(seed):
 
 def main():
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        results = list(pool.map(check, range(int(sys.argv[3]), int(sys.argv[4]) + 1)))
+        results = list(pool.map(check_seed, range(int(sys.argv[3]), int(sys.argv[4]) + 1)))
     verdicts = Counter(verdict for verdict, _ in results)
     wrong = [line for _, lines in results for line in lines]
     print(*wrong, f"{len(wrong)} wrong of {dict(verdicts)}", sep="\n")

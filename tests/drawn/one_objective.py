@@ -1,4 +1,4 @@
-"""All commands give the same answer and value for one objective on the same seeds.
+"""Checks that all commands give the same answer and value for one objective on the same seeds.
 
 usage: one_objective.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 Prints each failure; those scenarios stay in FOLDER. The last line has the counts.
@@ -22,12 +22,12 @@ FAULTS = [{"do": "crash", "node": "leader"}, {"do": "crash", "node": "follower"}
 TIMES = ["<= 500ms", "<= 2s", "< 4s", "<= 20s"]
 LIMITS = {"client.wait_ms": TIMES, "failover.total_ms": TIMES, "failover.convergence_ms": TIMES,
           "outage.longest_ms": TIMES, "terms.begun": ["<= 2", "== 1"], "availability": [">= 60%", ">= 0.85"]}
-# Side A has much shorter timeouts, by which compare measures the outages of B.
+# This is side A for `compare`. Its much shorter timeouts are the yardstick for the outages of side B.
 OTHER = {"duration": "1s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}}}
 TURNS = 12
 
 
-def draw(chance):
+def random_scenario(chance):
     metric = chance.choice(list(LIMITS))
     tail = ".p10" if metric == "availability" else ".p90"
     statistic = chance.choice(["", ".max", ".min", ".mean", ".p50", tail])
@@ -46,60 +46,61 @@ def draw(chance):
     return scenario
 
 
-def call(*words, flags=("--jobs", "1", "--format", "json")):
-    """Without a PATH there is no gnuplot, which would take most of the time."""
+def run_json(*words, flags=("--jobs", "1", "--format", "json")):
+    """Runs raftsim and returns its JSON, if any. PATH is unusable, because gnuplot would take most of the time."""
     ran = subprocess.run([PROGRAM, *words, *flags], capture_output=True, check=False, env={"PATH": "/nonexistent"})
     assert ran.returncode in (0, 1, 4, 6) or words[0] == "report", (words, ran.returncode, ran.stderr)
     return json.loads(ran.stdout) if "json" in flags and ran.stdout else None
 
 
-def answer(result):
+def objective_answer(result):
     return result["objectives"][0]["answer"], result["objectives"][0]["value"]
 
 
-def check(seed, folder):
-    """The sweep's answer, and what is wrong."""
+def check_seed(seed, folder):
+    """Tests one random objective, and returns the sweep's answer and a list of failures."""
     file, other = folder / "b.json", folder / "a.json"
-    scenario = draw(random.Random(seed))
+    scenario = random_scenario(random.Random(seed))
     if seed % TURNS == 3:  # six seeds cannot decide this one
         scenario["objectives"] = {"outage.longest_ms.p99": "<= 20s"}
     other.write_text(json.dumps(OTHER))
     # Every other baseline is saved before the objective is added.
     file.write_text(json.dumps({key: value for key, value in scenario.items() if seed % 2 or key != "objectives"}))
-    saved = call("baseline", "save", file)["saved"]
+    saved = run_json("baseline", "save", file)["saved"]
     file.write_text(json.dumps(scenario))
-    compared = call("compare", other, "--with", file, "--seeds", "1..6", "--metric", "terms.begun")
-    results = {"sweep": call("sweep", file), "test": call("test", file)["rows"][0],
+    compared = run_json("compare", other, "--with", file, "--seeds", "1..6", "--metric", "terms.begun")
+    results = {"sweep": run_json("sweep", file), "test": run_json("test", file)["rows"][0],
                "compare": {**compared["sides"][1], "light": compared["light"]},
-               "study": call("compare", file, "--matrix", "seed=1", "--metric", "terms.begun")["study"]["rows"][0]}
+               "study": run_json("compare", file, "--matrix", "seed=1", "--metric", "terms.begun")["study"]["rows"][0]}
     if saved:
-        results["baseline check"] = call("baseline", "check", file)["checks"][0]
+        results["baseline check"] = run_json("baseline", "check", file)["checks"][0]
     if saved and seed % 2:
         results["baseline save"] = saved[0]
     wrong, advice = [], []
     if seed % TURNS == 0:
-        tuned = call("tune", file, "--budget", "10ms", "--runs", "5")
+        tuned = run_json("tune", file, "--budget", "10ms", "--runs", "5")
         results["tune"] = next(one for one in tuned["candidates"] if one["present"])
         if tuned["verdict"] in ("keep", "change"):
             advice = [shlex.split(tuned["recommended"]["flags"])]
     elif seed % TURNS == 1:
-        explained = call("explain", file, "--runs", "2")
+        explained = run_json("explain", file, "--runs", "2")
         advice = [[f"--set={change}" for change in one["set"]] for one in explained["advice"]
                   if one["helps"] and ("clients" in scenario or "clients" not in str(one["set"]))]
-        if answer(explained) != answer(call("run", file, flags=("--format", "json"))):
+        if objective_answer(explained) != objective_answer(run_json("run", file, flags=("--format", "json"))):
             wrong.append("run and explain disagree")
     elif seed % TURNS == 2:
-        call("report", file, "--matrix", "seed=1", flags=("--out", folder / "study"))
+        run_json("report", file, "--matrix", "seed=1", flags=("--out", folder / "study"))
         results["report"] = json.loads((folder / "study/results.json").read_text())["rows"][0]
-    wanted = answer(results["sweep"])
+    wanted = objective_answer(results["sweep"])
     for name, result in results.items():
-        if answer(result) != wanted:
-            wrong.append(f"{name} says {answer(result)}, and sweep says {wanted}")
+        if objective_answer(result) != wanted:
+            wrong.append(f"{name} says {objective_answer(result)}, and sweep says {wanted}")
         if wanted[0] != "met" and result.get("light") == "green":
             wrong.append(f"{name} is green")
     if saved and not results["baseline check"]["same_runs"]:
         wrong.append("the baseline is no longer identical")
-    wrong += [f"the advice {flags} misses" for flags in advice if answer(call("sweep", file, *flags))[0] == "missed"]
+    wrong += [f"the advice {flags} misses" for flags in advice
+              if objective_answer(run_json("sweep", file, *flags))[0] == "missed"]
     return wanted[0], wrong
 
 
@@ -108,7 +109,7 @@ def main():
     for seed in range(int(sys.argv[3]), int(sys.argv[4]) + 1):
         folder = Path(sys.argv[2], str(seed))
         folder.mkdir(parents=True, exist_ok=True)
-        state, wrong = check(seed, folder)
+        state, wrong = check_seed(seed, folder)
         counts.update({state: 1, "wrong": len(wrong)})
         for line in wrong:
             print(f"{folder}: {line}", flush=True)

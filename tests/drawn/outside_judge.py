@@ -1,4 +1,4 @@
-"""An independent judge, which sees only the clients' requests and replies, agrees with raftsim's verdicts.
+"""Checks raftsim's verdicts against an independent judge, which sees only the clients' requests and replies.
 
 usage: outside_judge.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 Prints one line per claim and each disagreement; those scenarios stay in FOLDER. The last line has the counts.
@@ -19,12 +19,12 @@ from typing import Any
 
 CLEAR, VISIBLE = 1.1, 0.9
 JOIN = 5
-# The longest election timeout of each preset. KRaft's is the fetch timeout. A hashicorp follower checks
-# every 1 to 2 s whether the leader has been silent for 1 s, so it may take 3 s.
+# RAFT and KRAFT give each preset's longest election timeout, which in KRaft is the fetch timeout. A hashicorp
+# follower checks every 1 to 2 s whether the leader has been silent for 1 s, so it may take 3 s.
 RAFT = {"paper": 0.3, "logcabin": 1.0, "etcd-3.4": 1.9, "etcd-3.6": 1.9, "hashicorp": 3.0, "raft-rs-0.7": 3.9}
 KRAFT = {"kraft-3.9": 2.0, "kraft-4.0": 2.0, "kraft-4.3": 2.0}
 SESSION = {"kraft-3.9": 9.0, "kraft-4.0": 10.125, "kraft-4.3": 10.125}  # Kafka 4 fences up to an eighth later
-# What the judge must see for each client harm.
+# This maps each client harm to the symptoms of which the judge must see at least one.
 SYMPTOMS = {"client-outage": {"wait", "many waits"}, "clients-unserved": {"wait"},
             "requests-failed": {"failures"}, "backlog": {"backlog"}}
 LONG_HARMS = {"no-leader", "partitions-down", "clients-unserved", "long-outage", "client-outage"}
@@ -33,22 +33,22 @@ CLIENT_RECORD = re.compile(r'^.*?"record":"(?:called|answered|produced|acked|pro
 Json = dict[str, Any]
 
 
-def text(time: float) -> str:
+def format_ms(time: float) -> str:
     return f"{round(time * 1000)}ms"
 
 
-def seconds(time: str) -> float:
+def parse_seconds(time: str) -> float:
     return int(time.removesuffix("ms")) / 1000
 
 
 def timeouts(scenario: Json) -> tuple[float, float]:
-    """The election timeout and an ordinary failover."""
+    """Returns the preset's election timeout and the time that an ordinary failover may take."""
     preset = scenario["cluster"]["raft"]["preset"]
     election = (RAFT | KRAFT)[preset]
     return election, 3 * election + SESSION.get(preset, 0)
 
 
-def draw_fault(chance: random.Random, scenario: Json) -> Json:
+def random_fault(chance: random.Random, scenario: Json) -> Json:
     kafka = "topics" in scenario
     node = chance.choice(["leader", "leader", "follower", "n1", "majority"] + ["partition-leader:t0/0"] * 2 * kafka)
     kinds = ["produce", "produce_reply", "fetch", "metadata"] if kafka else ["append", "call", "call_reply", "propose"]
@@ -57,31 +57,32 @@ def draw_fault(chance: random.Random, scenario: Json) -> Json:
         {"do": "pause", "node": node}, {"do": "cut", "from": node, "to": "others", "both": chance.random() < 0.5},
         {"do": "drop", "kinds": [chance.choice(kinds)], "probability": chance.choice([0.3, 1, 1])},
         {"do": "loss", "probability": chance.choice([0.05, 0.2, 0.5])},
-        {"do": "disk-slow", "node": chance.choice([node, "all"]), "fsync": text(chance.choice([0.1, 0.4, 1.5]))}])
+        {"do": "disk-slow", "node": chance.choice([node, "all"]), "fsync": format_ms(chance.choice([0.1, 0.4, 1.5]))}])
 
 
-def draw(seed: int) -> Json:
+def random_scenario(seed: int) -> Json:
     chance, kafka = random.Random(seed), seed % 2 == 0
     scenario: Json = {
         "seed": seed, "clients": [], "timeline": [],
         "cluster": {"nodes": chance.choice([3, 3, 5]), "raft": {"preset": chance.choice(list(KRAFT if kafka else RAFT))}},
-        "network": {"latency": {"uniform": ["1ms", text(chance.choice([0.002, 0.01]))]},
+        "network": {"latency": {"uniform": ["1ms", format_ms(chance.choice([0.002, 0.01]))]},
                     "transport": chance.choice(["messages", "tcp"])}}
     size = {}
-    if chance.random() < 0.2:  # near the bandwidth that the clients need
+    if chance.random() < 0.2:  # Limit the bandwidth to about what the clients need.
         scenario["network"]["bandwidth"], size = f"{chance.choice([50, 100, 200, 400])}kbit/s", {"size": "4kB"}
     acks = chance.choice(["all", "all", "1"])
     for number in range(chance.randint(1, 2)):
-        if kafka:  # one topic per producer, because the trace does not name a record's producer
+        if kafka:  # Use one topic per producer, because the trace does not name a record's producer.
             scenario.setdefault("topics", []).append({"name": f"t{number}", "partitions": chance.randint(1, 2),
                                                       "min_insync_replicas": chance.randint(1, 2)})
             timeout, give_up = chance.choice([(30, 120), (30, 120), (5, 120), (2, 4)])
-            client: Json = {"produce": {"topic": f"t{number}", "every": text(chance.choice([0.25, 0.5])), "acks": acks,
-                                        "timeout": text(timeout), "give_up": text(give_up), **size}}
+            client: Json = {"produce": {"topic": f"t{number}", "every": format_ms(chance.choice([0.25, 0.5])),
+                                        "acks": acks,
+                                        "timeout": format_ms(timeout), "give_up": format_ms(give_up), **size}}
         else:
-            pace = {"every": text(chance.choice([0.1, 0.2, 0.4])), "ask": chance.choice(["leader", "any", "same"])}
+            pace = {"every": format_ms(chance.choice([0.1, 0.2, 0.4])), "ask": chance.choice(["leader", "any", "same"])}
             client = {"propose": {**pace, **size, "one_at_a_time": chance.random() < 0.2},
-                      "timeout": text(chance.choice([0.5, 1, 3, 8]))}
+                      "timeout": format_ms(chance.choice([0.5, 1, 3, 8]))}
             client |= {"read": pace} if chance.random() < 0.4 else {}
             client |= {"at": f"n{chance.randint(1, 3)}"} if chance.random() < 0.4 else {}
         scenario["clients"].append(client)
@@ -89,16 +90,18 @@ def draw(seed: int) -> Json:
         scenario["elector"] = {"rules": "kraft"}
     unit = max(timeouts(scenario)[1], 2)
     duration = unit * (chance.uniform(3, 5) if kafka else chance.uniform(4, 8))
-    scenario["duration"] = text(duration)
+    scenario["duration"] = format_ms(duration)
     for _ in range(chance.choice([1, 1, 2])):
         start = duration * chance.uniform(0.2, chance.choice([0.4, 0.4, 0.98]))
         length = unit * chance.uniform(0.1, chance.choice([1, 3.5]))
-        healing = {"for": text(length)} if chance.random() < 0.8 and start + length < duration - 0.01 else {}
-        scenario["timeline"].append({"at": text(start), "optional": True, **healing, **draw_fault(chance, scenario)})
-    if chance.random() < 0.2:  # it stops at the duration, so a longer run repeats raftsim's extra time
-        scenario["chaos"] = [{"every": {"exponential": text(unit * chance.uniform(0.3, 1.5))}, "from": text(unit),
-                              "until": text(duration), "for": text(unit * chance.uniform(0.1, 0.6)),
-                              **draw_fault(chance, scenario)}]
+        healing = {"for": format_ms(length)} if chance.random() < 0.8 and start + length < duration - 0.01 else {}
+        scenario["timeline"].append({"at": format_ms(start), "optional": True, **healing,
+                                     **random_fault(chance, scenario)})
+    if chance.random() < 0.2:  # Chaos stops at the duration, so a longer run reproduces raftsim's extra time.
+        scenario["chaos"] = [{"every": {"exponential": format_ms(unit * chance.uniform(0.3, 1.5))},
+                              "from": format_ms(unit),
+                              "until": format_ms(duration), "for": format_ms(unit * chance.uniform(0.1, 0.6)),
+                              **random_fault(chance, scenario)}]
     if kafka and acks == "all" and chance.random() < 0.5:
         scenario["clients"].append({"consume": {"topic": "t0", "group": "g"}})
         scenario["topics"].append({"name": "__consumer_offsets", "partitions": 1, "replication_factor": chance.choice([1, 3, 3])})
@@ -107,14 +110,14 @@ def draw(seed: int) -> Json:
 
 @dataclass
 class Stream:
-    """The commands, reads or records of one client, or the records of one partition."""
+    """Tracks the commands, reads or records of one client, or the records of one partition."""
     limit: float
     is_partition: bool = False
-    gap: float = 0  # between two records of a partition
+    gap: float = 0  # This is the time between two records of a partition.
     pending: dict[int, float] = field(default_factory=dict)
-    replies: list[tuple[float, float, bool]] = field(default_factory=list)  # time, latency, success
-    waits: list[tuple[float, float]] = field(default_factory=list)  # start, end
-    since: float | None = None  # the start of the open wait
+    replies: list[tuple[float, float, bool]] = field(default_factory=list)  # Each is (time, latency, success).
+    waits: list[tuple[float, float]] = field(default_factory=list)  # Each is (start, end).
+    since: float | None = None  # The current wait began at this time.
 
     def request(self, now: float, number: int) -> None:
         self.pending[number] = now
@@ -132,7 +135,7 @@ class Stream:
 
 
 def consumer_streams(scenario: Json, records: list[Json], limit: float) -> dict[str, Stream]:
-    """The waits of the consumer of t0. Only an acknowledgement or a receipt shows that a record was stored."""
+    """Returns a stream per partition for the consumer of t0. A record counts as stored once it is acked or consumed."""
     streams = {}
     for partition in range(scenario["topics"][0]["partitions"]):
         stream = streams[f"the consumer of partition {partition}"] = Stream(limit)
@@ -144,7 +147,7 @@ def consumer_streams(scenario: Json, records: list[Json], limit: float) -> dict[
         previous = own[0]["at_ns"] / 1e9 + JOIN if own else 0
         # A consumer may lag by twice the time that a request may take.
         stream.replies = [(now, (now - produced[last]) / 2, True) for now, last in receipts if produced[last] >= previous]
-        for now, last in [*receipts, (seconds(scenario["duration"]), 0)]:
+        for now, last in [*receipts, (parse_seconds(scenario["duration"]), 0)]:
             if unread:
                 stream.waits.append((max(previous, produced[min(unread)]), now))
             previous, unread = now, {number for number in unread if number > last}
@@ -154,15 +157,16 @@ def consumer_streams(scenario: Json, records: list[Json], limit: float) -> dict[
 def read_streams(scenario: Json, trace: str) -> dict[str, Stream]:
     failover = max(timeouts(scenario)[1], 1)
     streams: dict[str, Stream] = {}
-    partitions: list[list[Stream]] = []  # for each partition, its own stream and its producer's
+    partitions: list[list[Stream]] = []  # Each partition has its own stream and its producer's.
     records = [json.loads(line) for line in CLIENT_RECORD.findall(trace)]
     for number, client in enumerate(scenario["clients"], 1):
         if "consume" in client:
             streams |= consumer_streams(scenario, records, failover + 30)
             continue
         sends = client.get("produce") or client["propose"]
-        every = seconds(sends["every"])
-        limit = failover + every + min(seconds(sends.get("timeout") or client["timeout"]), 30 if "produce" in client else 10)
+        every = parse_seconds(sends["every"])
+        limit = failover + every + min(parse_seconds(sends.get("timeout") or client["timeout"]), 30
+                                       if "produce" in client else 10)
         streams |= {f"{kind}s of client {number}": Stream(limit) for kind in ("command", "read", "record")}
         count = scenario["topics"][number - 1]["partitions"] if "produce" in client else 0
         for _ in range(count):
@@ -183,7 +187,7 @@ def read_streams(scenario: Json, trace: str) -> dict[str, Stream]:
             for each in partitions[record["partition"]]:
                 each.reply(now, record["produced"], kind == "acked")
     for each in streams.values():
-        each.end_wait(seconds(scenario["duration"]))
+        each.end_wait(parse_seconds(scenario["duration"]))
     return streams
 
 
@@ -200,8 +204,8 @@ def frequent_failures(outcomes: list[tuple[float, bool]], limit: float, scale: f
     return ""
 
 
-def symptoms(stream: Stream, failover: float, scale: float) -> dict[str, str]:
-    """What exceeds the documented limits, each multiplied by scale."""
+def find_symptoms(stream: Stream, failover: float, scale: float) -> dict[str, str]:
+    """Returns the symptoms by which the stream exceeds the documented limits, each multiplied by `scale`."""
     found, limit = {}, stream.limit * scale
     # The client's timeout is excused only at a failover, which replies do not show. A partition that
     # cannot acknowledge has no such excuse, and its producer notices up to one gap late.
@@ -210,7 +214,7 @@ def symptoms(stream: Stream, failover: float, scale: float) -> dict[str, str]:
     for start, end in stream.waits:
         if end - start > longest:
             found["wait"] = f"unserved from {start:.2f} s to {end:.2f} s, limit {stream.limit:.2f} s"
-        if end - start >= scale:  # the part of the run in which waits most exceed a tenth of the time
+        if end - start >= scale:  # Find the period in which waits exceed a tenth of the time by the most.
             if total <= (start - first) / 10:
                 total, count, first = 0.0, 0, start
             total, count = total + end - start, count + 1
@@ -238,23 +242,25 @@ def symptoms(stream: Stream, failover: float, scale: float) -> dict[str, str]:
 
 def judge(scenario: Json, streams: dict[str, Stream], scale: float) -> dict[str, str]:
     return {symptom: f"{name}: {details}" for name, stream in streams.items()
-            for symptom, details in symptoms(stream, timeouts(scenario)[1], scale).items()}
+            for symptom, details in find_symptoms(stream, timeouts(scenario)[1], scale).items()}
 
 
 def worse_variants(scenario: Json, outlasted: float) -> dict[str, Json]:
-    """Runs that are the same until the time outlasted, when the outage had already exceeded its limit."""
-    duration, failover = seconds(scenario["duration"]), timeouts(scenario)[1]
-    variants = {"longer": scenario | {"duration": text(duration * 2)}}
+    """Returns longer or later-healing variants. They run identically until `outlasted`, when the outage had already
+    exceeded its limit."""
+    duration, failover = parse_seconds(scenario["duration"]), timeouts(scenario)[1]
+    variants = {"longer": scenario | {"duration": format_ms(duration * 2)}}
     timeline = []
     for fault in scenario["timeline"]:
-        length = seconds(fault["for"]) if "for" in fault else duration - seconds(fault["at"])
-        timeline.append(fault | {"for": text(length + failover)} if seconds(fault["at"]) + length >= outlasted else fault)
+        length = parse_seconds(fault["for"]) if "for" in fault else duration - parse_seconds(fault["at"])
+        timeline.append(fault | {"for": format_ms(length + failover)}
+                        if parse_seconds(fault["at"]) + length >= outlasted else fault)
     if timeline != scenario["timeline"]:
-        variants["healed-later"] = scenario | {"timeline": timeline, "duration": text(duration + 3 * failover)}
+        variants["healed-later"] = scenario | {"timeline": timeline, "duration": format_ms(duration + 3 * failover)}
     return variants
 
 
-def check(program: str, folder: Path, seed: int, counts: Counter[str], problems: dict[str, list[str]]) -> None:
+def check_seed(program: str, folder: Path, seed: int, counts: Counter[str], problems: dict[str, list[str]]) -> None:
     def run(scenario: Json, output: str, name: str = "") -> str:
         path = folder / f"{seed}{name and '-'}{name}.json"
         path.write_text(json.dumps(scenario))
@@ -263,11 +269,11 @@ def check(program: str, folder: Path, seed: int, counts: Counter[str], problems:
             sys.exit(f"not ok {program} run {path}: exit status {ran.returncode}\n    {ran.stderr}")
         return ran.stdout
 
-    scenario = draw(seed)
+    scenario = random_scenario(seed)
     result, streams = json.loads(run(scenario, "json")), read_streams(scenario, run(scenario, "trace"))
     harms = {harm["name"]: harm["text"] for harm in result["harms"]}
     clear, visible = judge(scenario, streams, CLEAR), judge(scenario, streams, VISIBLE)
-    kind, duration = "Kafka" if "topics" in scenario else "Raft", seconds(scenario["duration"])
+    kind, duration = "Kafka" if "topics" in scenario else "Raft", parse_seconds(scenario["duration"])
     counts.update([result["light"], *(harms.keys() & SYMPTOMS)] + [f"{kind} green"] * (result["light"] == "green") +
                   [f"{kind} outage"] * bool(clear) + [f"{kind} client harm"] * bool(harms.keys() & SYMPTOMS))
     found = [("missed", "", f"green, but {details}") for details in clear.values() if result["light"] == "green"]
@@ -275,7 +281,7 @@ def check(program: str, folder: Path, seed: int, counts: Counter[str], problems:
     unseen = [name for name in SYMPTOMS if name in harms and "offsets" not in harms[name] and not SYMPTOMS[name] & visible.keys()]
     if unseen and result.get("ran_on_ms"):  # the trace lacks the extra time, so repeat the run with it
         counts["extended"] += 1
-        extended = scenario | {"duration": text(duration + result["ran_on_ms"] / 1000)}
+        extended = scenario | {"duration": format_ms(duration + result["ran_on_ms"] / 1000)}
         visible = judge(extended, read_streams(extended, run(extended, "trace", "extended")), VISIBLE)
     found += [("unseen", "", f"{name}: {harms[name]}") for name in unseen if not SYMPTOMS[name] & visible.keys()]
     outlasted = [start + stream.limit * CLEAR for stream in streams.values() for start, end in stream.waits
@@ -298,9 +304,10 @@ def main(program: str, folder: Path, seeds: range) -> int:
     counts: Counter[str] = Counter()
     problems: dict[str, list[str]] = defaultdict(list)
     for seed in seeds:
-        check(program, folder, seed, counts, problems)
+        check_seed(program, folder, seed, counts, problems)
     shares = {"Kafka green": 8, "Raft green": 8, "Kafka outage": 30, "Raft outage": 30, "Kafka client harm": 30,
-              "Raft client harm": 30, "longer": 50, "healed-later": 50}  # at least one scenario in so many
+              # Each must occur in at least 1 of this many scenarios.
+              "Raft client harm": 30, "longer": 50, "healed-later": 50}
     problems["rare"] = [f"{name}: {counts[name]}, wanted at least {max(1, len(seeds) // share)}"
                         for name, share in shares.items() if counts[name] < max(1, len(seeds) // share)]
     claims = {"missed": "no green run has a client outage that the outside judge sees",

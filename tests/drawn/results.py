@@ -1,4 +1,4 @@
-"""Properties of the three results in random scenarios.
+"""Checks properties of the three results (convergence, term churn and failover) in random scenarios.
 
 usage: results.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 Prints a claim for each property, and below a failed one the seeds that violate it."""
@@ -36,7 +36,7 @@ def raftsim(command, scenario, *words, form="json"):
     return json.loads(ran.stdout) if form == "json" else next(csv.DictReader(io.StringIO(ran.stdout)))
 
 
-def same(a, b):
+def nearly_equal(a, b):
     return a == b or None not in (a, b) and math.isclose(a, b, rel_tol=1e-6, abs_tol=1e-5)
 
 
@@ -45,7 +45,7 @@ def statistic(metrics, name, which):
 
 
 def printed_and_measured(scenario, run):
-    """Yields the name, the printed value and the metric's value."""
+    """Yields (name, printed value, metric value) for each result of the run."""
     results, metrics = run["results"], run["metrics"]
     convergence, churn = results["convergence"], results["term_churn"]
     yield "cold start", convergence["cold_start"]["longest_ms"], metrics["cold_start_ms"]
@@ -79,26 +79,28 @@ def printed_and_measured(scenario, run):
     yield "failover", max(cause["longest_ms"] for cause in causes) if ended else None, metrics["failover_ms"]
 
 
-def times_of(run):
+def result_times(run):
     return {"cold start": run["metrics"]["cold_start_ms"], "convergence": statistic(run["metrics"], "failover.convergence_ms", "max"),
             "failover": statistic(run["metrics"], "failover.outage_ms", "max")}
 
 
 def check_run(scenario, run):
-    yield PRINTED, [f"{name}: {a} is printed, the metric is {b}" for name, a, b in printed_and_measured(scenario, run) if not same(a, b)]
+    yield PRINTED, [f"{name}: {a} is printed, the metric is {b}"
+                    for name, a, b in printed_and_measured(scenario, run) if not nearly_equal(a, b)]
     row, swept = raftsim("sweep", scenario, form="csv"), raftsim("sweep", scenario)
-    wrong = [name for name in RESULT_METRICS if name in row and not same(float(row[name]) if row[name] else None, run["metrics"][name])]
+    wrong = [name for name in RESULT_METRICS if name in row
+             and not nearly_equal(float(row[name]) if row[name] else None, run["metrics"][name])]
     yield SWEPT, wrong + ["results"] * (swept["results"] != run["results"])
 
 
-def check_cut(claim, scenario, whole):
-    """The scenario stops early. If it has the outages of the whole run, it must have their times."""
+def check_shortened_run(claim, scenario, whole):
+    """Checks a scenario that stops early: if it has the same outages as the whole run, their times must match too."""
     run = raftsim("run", scenario)
     if not run or run["verdict"] == "safety" or [e["at_ms"] for e in run["episodes"]] != [e["at_ms"] for e in whole["episodes"]]:
         return
     counts["cut off"] += run["episodes"][-1]["announce_ms"] is None
-    yield claim, [f"{name}: {ms}, but {times_of(whole)[name]} in the whole run"
-                  for name, ms in times_of(run).items() if not same(ms, times_of(whole)[name])]
+    yield claim, [f"{name}: {ms}, but {result_times(whole)[name]} in the whole run"
+                  for name, ms in result_times(run).items() if not nearly_equal(ms, result_times(whole)[name])]
     yield from check_run(scenario, run)
     checked = raftsim("run", {**scenario, "expect": {"convergence_ms": "<= 1000h"}})
     yield HASH, [key for key in ("trace_hash", "metrics", "results") if checked[key] != run[key]]
@@ -113,10 +115,10 @@ def check(scenario):
     if last["announce_ms"] is None or last["outcome"] != "elected":
         return
     for until in ({"record": "became_leader", "count": int(whole["metrics"]["leaders.count"])}, "failover"):
-        yield from check_cut(UNTIL, {**scenario, "until": until}, whole)
+        yield from check_shortened_run(UNTIL, {**scenario, "until": until}, whole)
     if "chaos" not in scenario:  # no chaos begins after the duration
         end_ms = last["at_ms"] + random.Random(scenario["seed"]).random() * last["total_ms"]
-        yield from check_cut(SHORTER, {**scenario, "duration": f"{math.ceil(end_ms)}ms"}, whole)
+        yield from check_shortened_run(SHORTER, {**scenario, "duration": f"{math.ceil(end_ms)}ms"}, whole)
 
 
 program, folder = sys.argv[1], Path(sys.argv[2])

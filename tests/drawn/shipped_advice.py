@@ -1,4 +1,4 @@
-"""`compare` never rates a fix that `explain` advises as worse.
+"""Checks that `compare` never rates a fix that `explain` advises as worse.
 
 usage: shipped_advice.py PROGRAM RUNS FILE_OR_FOLDER...
 Prints the command for each failure, and for each fix that leaves some runs unsafe. The last line has the counts."""
@@ -13,7 +13,7 @@ from pathlib import Path
 PROGRAM, RUNS = sys.argv[1:3]
 
 
-def call(*words):
+def run_json(*words):
     ran = subprocess.run([PROGRAM, *words, "--runs", RUNS, "--jobs", "1", "--format", "json"],
                          capture_output=True, check=False)
     return json.loads(ran.stdout) if ran.stdout else {"verdict": "error"}
@@ -21,14 +21,14 @@ def call(*words):
 
 def check(file):
     """Returns the verdict and the command for the best fix and for the best setting."""
-    explained = call("explain", file)
+    explained = run_json("explain", file)
     if "advice" not in explained:
         return [("error", ["explain", file])]
     fixes = [fix for fix in explained["advice"] if fix["helps"]]
     setting = next((fix for fix in fixes if fix["setting"]), None)
     commands = [["compare", file, *(word for change in fix["set"] for word in ("--set", change))]
                 for fix in fixes if fix is fixes[0] or fix is setting]
-    return [(call(*command)["verdict"], command) for command in commands]
+    return [(run_json(*command)["verdict"], command) for command in commands]
 
 
 def main():

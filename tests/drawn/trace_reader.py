@@ -1,16 +1,16 @@
-"""Reads how a run ends from its trace alone: from what nodes did, not from derived records."""
+"""Judges how a run ends from the nodes' own trace records, ignoring derived ones. one_account.py uses it."""
 import json
 from collections import Counter
 
 ROLES = {"became_follower", "became_precandidate", "became_candidate", "became_leader"}
-MANY = 20  # requests of which not one succeeded
+MANY = 20  # A client counts as unserved if it got at least this many replies and no success.
 
 
-def broken_ends(trace, partitions):
-    """Sentences on what is wrong at the end; none if the cluster works."""
+def find_problems_at_end(trace, partitions):
+    """Returns a sentence for each thing that is broken at the end of the run, or [] if the cluster works."""
     up, working, served, calls = set(), set(), set(), {}
     leaders: set = set()
-    led: dict = {}  # the brokers that lead each partition
+    led: dict = {}  # This maps each partition to the brokers that lead it.
     answers: Counter = Counter()
     for record in map(json.loads, trace.splitlines()):
         kind, node = record["record"], record["node"]

@@ -1,4 +1,4 @@
-"""What `tune` recommends for a drawn scenario passes the veto, and adds no harm on fresh seeds.
+"""Checks that what `tune` recommends for a random scenario passes the veto, and adds no harm on fresh seeds.
 
 usage: tuned.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 The veto is calculated here a second time, from what was drawn. Prints each violation; those scenarios stay in
@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 PRESETS = ["etcd-3.4", "etcd-3.6", "k3s", "paper", "hashicorp", "consul", "raft-rs-0.7", "kraft-4.3"]
-ETCD = ("etcd", "k3s")  # they ask for ten round trips, and a sync holds up their heartbeats
+ETCD = ("etcd", "k3s")  # These need a timeout of ten round trips, and an fsync delays their heartbeats.
 FAULTS: list[dict[str, Any]] = [
     {"do": "crash", "node": "leader", "for": "5s"}, {"do": "isolate", "node": "follower", "for": "6s"},
     {"do": "stop", "node": "leader"}, {"do": "loss", "probability": 0.3, "for": "6s"},
@@ -23,12 +23,12 @@ FAULTS: list[dict[str, Any]] = [
 @dataclass
 class Drawn:
     scenario: dict[str, Any]
-    floor_ms: int  # no recommendation may be shorter
+    floor_ms: int  # No recommended timeout may be shorter than this.
     delay_ms: int  # a shorter timeout must outlast this
     placeholders: bool
 
 
-def draw(seed: int) -> Drawn:
+def random_case(seed: int) -> Drawn:
     chance = random.Random(seed)
     preset = PRESETS[seed % len(PRESETS)]
     is_etcd = preset.startswith(ETCD)
@@ -47,14 +47,14 @@ def draw(seed: int) -> Drawn:
     return Drawn(scenario, 10 * 2 * (one_way + 1) if is_etcd else 0, max(pause, spike if is_etcd else 0), placeholders)
 
 
-def tree(program: str, *words: str) -> dict[str, Any]:
+def run_json(program: str, *words: str) -> dict[str, Any]:
     done = subprocess.run([program, *words, "--jobs", "1", "--format", "json"], capture_output=True, text=True, check=False)
     assert done.stdout, done.stderr
     return dict(json.loads(done.stdout))
 
 
 def violations(program: str, file: Path, drawn: Drawn, counts: Counter[str]) -> list[str]:
-    page = tree(program, "tune", str(file), "--runs", "10", "--budget", "30ms")
+    page = run_json(program, "tune", str(file), "--runs", "10", "--budget", "30ms")
     (best,) = [one for one in page["candidates"] if one["recommended"]]
     (now,) = [one for one in page["candidates"] if one["present"]]
     shorter = best["timeout_ms"] < now["timeout_ms"]
@@ -68,8 +68,8 @@ def violations(program: str, file: Path, drawn: Drawn, counts: Counter[str]) -> 
         found.append(f"{best['timeout_ms']} ms does not outlast {drawn.delay_ms} ms")
     if not best["present"]:
         sets = [word for key, value in best["raft"].items() for word in ("--set", f"cluster.raft.{key}={json.dumps(value)}")]
-        compared = tree(program, "compare", str(file), *sets, "--seeds", "1001..1012")
-        # Among so few seeds, a small lead is chance.
+        compared = run_json(program, "compare", str(file), *sets, "--seeds", "1001..1012")
+        # With so few seeds, a small difference may be chance.
         found += [f"it adds {harm['name']}" for harm in compared["harms"] if harm["b_worse"] > 2 * harm["a_worse"] + 1]
         if compared["comparisons"][0]["rates"]["never_elected"]["b"]["alone"]:
             found.append("no leader is elected")
@@ -80,7 +80,7 @@ def main(program: str, folder: Path, first: int, last: int) -> int:
     folder.mkdir(parents=True, exist_ok=True)
     counts: Counter[str] = Counter()
     for seed in range(first, last + 1):
-        drawn, file = draw(seed), folder / f"{seed}.json"
+        drawn, file = random_case(seed), folder / f"{seed}.json"
         file.write_text(json.dumps(drawn.scenario))
         found = violations(program, file, drawn, counts)
         counts["violations"] += len(found)

@@ -1,4 +1,4 @@
-"""A clearly worse disk, link or host never gets a shorter timeout from `tune`.
+"""Checks that a clearly worse disk, link or host never gets a shorter timeout from `tune`.
 
 usage: worse_delays.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 Prints each violation; those scenarios stay in FOLDER. The last line has the counts."""
@@ -15,7 +15,7 @@ KINDS = ["disk", "link", "host", "snapshot"]
 
 
 def scenario(seed: int, worse: bool) -> dict[str, Any]:
-    """The worse one has delays that are 4 to 20 times as long."""
+    """Returns the seed's random scenario. With `worse`, its delays are 4 or 20 times as long."""
     chance = random.Random(seed)
     kind, factor = KINDS[seed % len(KINDS)], chance.choice([4, 20])
     preset = "etcd-3.5" if kind == "snapshot" else chance.choice(PRESETS)

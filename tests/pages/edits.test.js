@@ -1,4 +1,4 @@
-/* The playground's edits of a scenario's text change one thing, and keep comments. */
+/* Tests that the playground's edits of a scenario change only one thing and keep comments. tests/pages/run runs it. */
 import assert from 'node:assert/strict';
 import {test} from 'node:test';
 import {addToTimeline, removeAction, removeKey, setKey} from '../../reports/pages/playground/edits.js';

@@ -1,4 +1,4 @@
-/* The lanes of a run's picture, as a browser shows them. */
+/* Tests the lanes of a run's picture in a browser. tests/pages/run runs it. */
 import assert from 'node:assert/strict';
 import {execFileSync} from 'node:child_process';
 import {readFileSync, writeFileSync} from 'node:fs';
@@ -7,7 +7,7 @@ import {test} from 'node:test';
 import {pathToFileURL} from 'node:url';
 import {RAFTSIM, draw, drawn, folder, open, saying, text} from './pictures.js';
 
-async function clickWords(page, words) {
+async function clickLabel(page, words) {
   const [{x, y}] = await saying(page, words);
   await page.locator('#picture').click({position: {x, y: y - 4}});
 }
@@ -23,7 +23,7 @@ test('the picture opens on the longest outage, and says why two candidates tie',
 
 test('a click tells what led to a message, and the address leads there again', async () => {
   const url = draw('scenarios/cloudflare-2020.json'), page = await open(url);
-  await clickWords(page, 'no: your log lacks entries');
+  await clickLabel(page, 'no: your log lacks entries');
   assert.match(await text(page, '#why'), /refuses to vote for/);
   const why = await text(page, '#why'), again = await open(url + await page.evaluate(() => location.hash));
   assert.equal(await text(again, '#why'), why);
@@ -86,13 +86,13 @@ test("on a laptop the first screen has Kafka's controllers and their election", 
 test('on a laptop "Why?" and its answer are in the first screen', async () => {
   for (const viewport of laptops) {
     const page = await open(draw('scenarios/split-vote.json'), {viewport});
-    const isSeen = selector => page.locator(selector).evaluate(item => {
+    const isInFirstScreen = selector => page.locator(selector).evaluate(item => {
       const {left, bottom} = item.getBoundingClientRect();
       return scrollY === 0 && item.contains(document.elementFromPoint(left + 5, bottom - 3));
     });
-    assert.ok(await isSeen('#why h2') && await isSeen('#why p'));
-    await clickWords(page, 'no: I voted already');
-    assert.ok(await isSeen('#why h2') && await isSeen('#why .chosen'));
+    assert.ok(await isInFirstScreen('#why h2') && await isInFirstScreen('#why p'));
+    await clickLabel(page, 'no: I voted already');
+    assert.ok(await isInFirstScreen('#why h2') && await isInFirstScreen('#why .chosen'));
   }
 });
 
@@ -105,12 +105,12 @@ test('a run that broke a rule opens there, with the records that contradict it',
 
 test('keys move, zoom and step through outages', async () => {
   const page = await open(draw('scenarios/split-vote.json')), start = await drawn(page);
-  const changes = async key => {
+  const keyChangesPicture = async key => {
     const was = JSON.stringify(await drawn(page));
     await page.keyboard.press(key);
     return was !== JSON.stringify(await drawn(page));
   };
-  for (const key of ['ArrowRight', '+', '-', '0']) assert.ok(await changes(key), key);
+  for (const key of ['ArrowRight', '+', '-', '0']) assert.ok(await keyChangesPicture(key), key);
   await page.keyboard.press('p');
   assert.equal(await text(page, '#which'), 'start-up');
   await page.keyboard.press('n');
@@ -162,11 +162,11 @@ etcd2  | 2026-03-04 02:13:26.716 I | raft: 2b became leader at term 8
   try {
     execFileSync(RAFTSIM, ['diagnose', '-', '--page', path], {input: log});
   } catch ({status}) {
-    assert.equal(status, 6); // the leader's own log ends before
+    assert.equal(status, 6); // The verdict is undecided, because the leader's own log ends earlier.
   }
   const page = await open(pathToFileURL(path).href), words = (await drawn(page)).map(item => item.words);
   assert.ok(words.some(item => /^02:13:2\d$|^:2\d\.\d+$/.test(item)), words);
-  await clickWords(page, 'yes');
+  await clickLabel(page, 'yes');
   assert.match(await text(page, '#why'), /02:13:26\.714 .*cast MsgVote for 2b .*standard input:5/);
   assert.equal(await page.locator('img').count(), 0);
   assert.deepEqual(page.wrong, []);

@@ -1,5 +1,5 @@
-/* Draws pictures and opens them in a browser. What is drawn on the canvas is read back from the calls
- * that draw words and lines. */
+/* Provides test helpers that plot runs and open them in a browser. Canvas content is read back by intercepting the
+ * calls that draw text and lines. */
 import {execFileSync} from 'node:child_process';
 import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
@@ -23,12 +23,13 @@ after(async () => {
 
 export function draw(scenario, ...flags) {
   const words = execFileSync(RAFTSIM, ['plot', scenario, '--out', folder, ...flags],
-    {cwd: top, encoding: 'utf8', env: {...process.env, PATH: '/nowhere'}}); // without gnuplot
+    {cwd: top, encoding: 'utf8', env: {...process.env, PATH: '/nowhere'}}); // This PATH hides gnuplot.
   return pathToFileURL(words.split('\n')[0]).href;
 }
 
-/* Keeps the words and arrows of the latest frame, with their places: the ground is drawn first. */
-function keepWords() {
+/* Runs in the browser and records the text and arrows of the latest frame. Filling the background starts a new
+ * frame. */
+function recordCanvasCalls() {
   const {fillText, fillRect, moveTo, lineTo} = CanvasRenderingContext2D.prototype;
   globalThis.drawn = [];
   CanvasRenderingContext2D.prototype.fillRect = function (x, y, width, height) {
@@ -50,7 +51,7 @@ function keepWords() {
   };
 }
 
-/* `wrong`: what the page should not do. */
+/* Opens a picture. `page.wrong` collects console messages, errors, dialogs and requests for other URLs. */
 export async function open(url, options = {}) {
   const page = await browser.newPage({viewport: {width: 1280, height: 900}, reducedMotion: 'reduce', ...options});
   page.wrong = [];
@@ -58,7 +59,7 @@ export async function open(url, options = {}) {
   page.on('pageerror', error => page.wrong.push(error.message));
   page.on('dialog', dialog => page.wrong.push(`dialog: ${dialog.message()}`) && dialog.dismiss());
   page.on('request', request => request.url().split('#')[0] === url.split('#')[0] || page.wrong.push(request.url()));
-  await page.addInitScript(keepWords);
+  await page.addInitScript(recordCanvasCalls);
   await page.goto(url);
   await page.locator('html[data-ready]').waitFor();
   return page;

@@ -1,4 +1,4 @@
-/* The picture plays: its cursor, the cluster at that instant, and the faults that it offers. */
+/* Tests the picture's player: the cursor, the cluster state at it, and the faults on offer. tests/pages/run runs it. */
 import assert from 'node:assert/strict';
 import {execFileSync, spawnSync} from 'node:child_process';
 import {mkdirSync, readFileSync, readdirSync, writeFileSync} from 'node:fs';
@@ -7,31 +7,31 @@ import {test} from 'node:test';
 import {fileURLToPath, pathToFileURL} from 'node:url';
 import {RAFTSIM, draw, folder, open, text, top} from './pictures.js';
 
-const instantOf = page => page.evaluate(() => location.hash.replace('#at=', ''));
+const cursorTime = page => page.evaluate(() => location.hash.replace('#at=', ''));
 const seconds = words => parseFloat(words) * {s: 1, ms: 1e-3, us: 1e-6, '\u00b5s': 1e-6, ns: 1e-9}[words.split(' ')[1]];
 
-function draws(seed) {
+function seededRandom(seed) {
   return () => (seed = seed * 48271 % 2147483647) / 2147483647;
 }
 
-const shown = page => page.evaluate(() => ({
+const readClusterPanel = page => page.evaluate(() => ({
   rows: [...document.querySelectorAll('#nodes tr')].map(row => [...row.cells].map(cell => cell.textContent)),
   ...Object.fromEntries(['flying', 'troubled', 'cut'].map(id => [id, document.getElementById(id).textContent])),
 }));
 
-/* A node's row, from what `explain --at` says of it. The timer is in seconds. */
-function rowOf(name, words, broker) {
+/* Builds a node's expected table row from the text of `explain --at`. The timer is in seconds. */
+function expectedRow(name, words, broker) {
   const part = pattern => pattern.exec(words)?.[1], role = part(/^\S+ is (?:a|the) (\w+) in (?:term|epoch)/);
   if (!role) return [name, part(/^\S+ has (?:been )?(not started|down)/) ?? `blocked ${part(/It was (?:a|the) (\w+)/)}`];
   const lead = part(/and follows ([^,.]+)/), vote = part(/voted for ([^.]+)/)?.replace('itself', name), timer = part(/expires in (\S+ \w+), at /);
   const member = /not a member/.test(words) ? ' (not a member)' : /a learner/.test(words) ? ' (learner)' : '';
-  const stance = lead && member === ' (learner)' ? `learner of ${lead}` : (lead ? `follows ${lead}` : role) + member;
-  return [name, stance, part(/in (?:term|epoch) (\d+)/), role === 'follower' ? vote ?? '' : null,
+  const roleText = lead && member === ' (learner)' ? `learner of ${lead}` : (lead ? `follows ${lead}` : role) + member;
+  return [name, roleText, part(/in (?:term|epoch) (\d+)/), role === 'follower' ? vote ?? '' : null,
     timer ? seconds(timer) : '', /log is empty/.test(words) ? 'empty' : `${part(/ends at index (\d+)/)} / ${part(/\((?:term|epoch) (\d+)\)/)}`,
     part(/leads (\d+) partition/) ?? (broker ? '0' : '')];
 }
 
-/* The messages that explain and the page name differently. */
+/* This maps explain's message names to the page's, where they differ. */
 const KINDS = {
   'vote request': 'vote', 'pre-vote request': 'prevote', 'pre-vote reply': 'prevote reply', 'forwarded command': 'propose',
   'request to take over': 'timeout now', 'batch of records': 'replicate', 'ISR change': 'alter partition',
@@ -40,34 +40,34 @@ const KINDS = {
 
 function assertAsExplained(scenario, at, {rows, flying, troubled}) {
   const {state} = JSON.parse(spawnSync(RAFTSIM, ['explain', scenario, '--at', at, '--format', 'json'], {cwd: top}).stdout);
-  const said = what => state.find(line => line.what === what)?.text ?? '', where = `${scenario} at ${at}`;
+  const explanationOf = what => state.find(line => line.what === what)?.text ?? '', where = `${scenario} at ${at}`;
   for (const row of rows)
-    rowOf(row[0], said(row[0]), row[6] !== '').forEach((wanted, i) => {
+    expectedRow(row[0], explanationOf(row[0]), row[6] !== '').forEach((wanted, i) => {
       if (typeof wanted === 'number') assert.ok(Math.abs(seconds(row[i]) - wanted) <= 6e-4 + wanted / 100, `${where}: ${row}; ${wanted}`);
-      else if (wanted !== null) assert.equal(row[i], wanted, `${where}: ${row}; ${said(row[0])}`);
+      else if (wanted !== null) assert.equal(row[i], wanted, `${where}: ${row}; ${explanationOf(row[0])}`);
     });
   const count = (words, one) => (words.match(one)?.length ?? 0) + Number(/and (\d+) more/.exec(words)?.[1] ?? 0);
-  assert.equal(count(flying, /\u2192/g), count(said('on the way'), /\(sent /g), `${where}: ${flying}; ${said('on the way')}`);
-  const first = /in flight: (.+?) from (\S+) to (\S+)/.exec(said('on the way'));
-  assert.ok(!said('on the way') || flying.startsWith(`${KINDS[first[1]] ?? first[1]} ${first[2]} \u2192 ${first[3]}`), where);
+  assert.equal(count(flying, /\u2192/g), count(explanationOf('on the way'), /\(sent /g), `${where}: ${flying}; ${explanationOf('on the way')}`);
+  const first = /in flight: (.+?) from (\S+) to (\S+)/.exec(explanationOf('on the way'));
+  assert.ok(!explanationOf('on the way') || flying.startsWith(`${KINDS[first[1]] ?? first[1]} ${first[2]} \u2192 ${first[3]}`), where);
   assert.equal(troubled, state.filter(({what}) => what === 'partitions' || what === '').map(line => line.text).join('\n'), where);
 }
 
 for (const scenario of ['split-vote', 'cloudflare-2020', 'random-members', 'live-pauses', 'kraft-broker-crash'])
   test(`at 40 drawn instants of ${scenario} the cluster is what explain --at says`, async () => {
-    const page = await open(draw(scenario)), next = draws(Number(process.env.SEED ?? 42));
+    const page = await open(draw(scenario)), next = seededRandom(Number(process.env.SEED ?? 42));
     for (let i = 0; i < 40; i++) {
       const {width} = await page.locator('#overview').boundingBox(), way = next();
       if (way < .5 || !i) await page.locator('#overview').click({position: {x: 2 + next() * (width - 6), y: 20}});
       else if (way < .7) await page.keyboard.press(',');
       else await page.locator('#forth').click();
-      assertAsExplained(scenario, await instantOf(page), await shown(page));
+      assertAsExplained(scenario, await cursorTime(page), await readClusterPanel(page));
     }
     assert.deepEqual(page.wrong, []);
   });
 
 test('a broker that leads a partition on in a new epoch counts it once', async () => {
-  assertAsExplained('random-kafka', '59s', await shown(await open(`${draw('random-kafka')}#at=59s`)));
+  assertAsExplained('random-kafka', '59s', await readClusterPanel(await open(`${draw('random-kafka')}#at=59s`)));
 });
 
 test('the sentence of an instant counts what it leaves out, and names the cause of an outage', async () => {
@@ -84,9 +84,9 @@ test('it plays through quiet time and an election, pauses, and its address leads
   await page.locator('#ring .candidate').first().waitFor();
   await page.locator('#ring .leader').waitFor();
   await page.locator('#play').click();
-  const again = await open(`${url}#at=${await instantOf(page)}`);
+  const again = await open(`${url}#at=${await cursorTime(page)}`);
   assert.equal(await text(page, '#play'), 'Play');
-  assert.deepEqual(await shown(again), await shown(page));
+  assert.deepEqual(await readClusterPanel(again), await readClusterPanel(page));
   assert.equal(await text(again, '#now'), await text(page, '#now'));
   assert.deepEqual([...page.wrong, ...again.wrong], []);
 });
@@ -108,12 +108,13 @@ test('for a reader who wants no motion it plays from event to event', async () =
 test('cut links are shown with their direction', async () => {
   const url = draw('split-vote', '--set', 'timeline=[{"at": "1s", "do": "cut", "from": "n2", "to": "n3", "for": "1s"},' +
     '{"at": "1s", "do": "cut", "from": "n4", "to": "n5", "both": true}]');
-  assert.equal((await shown(await open(`${url}#at=1.5s`))).cut, 'n2 \u2192 n3, n4 \u2194 n5');
-  assert.equal((await shown(await open(`${url}#at=2s`))).cut, 'n4 \u2194 n5');
+  assert.equal((await readClusterPanel(await open(`${url}#at=1.5s`))).cut, 'n2 \u2192 n3, n4 \u2194 n5');
+  assert.equal((await readClusterPanel(await open(`${url}#at=2s`))).cut, 'n4 \u2194 n5');
 });
 
-/* The records before that time. An item of `chaos` has a later position once the timeline is longer. */
-function pastOf(command, place, atSeconds) {
+/* Runs the command, and returns the records before that time and the number of actions that begin at it. Item numbers
+ * are dropped, because a longer timeline shifts those of `chaos` items. */
+function recordsBefore(command, place, atSeconds) {
   const trace = join(place, 'trace.jsonl'), run = command.replace(' plot ', ' run ');
   assert.notEqual(spawnSync('/bin/sh', ['-c', `${run} --trace ${trace}`], {cwd: place}).status, 2, run);
   const records = readFileSync(trace, 'utf8').trim().split('\n').map(JSON.parse).filter(record => 'at_ns' in record);
@@ -123,7 +124,7 @@ function pastOf(command, place, atSeconds) {
 
 /* Clicks each offer, runs what the clipboard then holds, and returns the offers' names. */
 async function tryOffers(page, place, atSeconds) {
-  const {past, begun} = pastOf(await text(page, '#replay'), place, atSeconds), names = await page.locator('#offers button').allInnerTexts();
+  const {past, begun} = recordsBefore(await text(page, '#replay'), place, atSeconds), names = await page.locator('#offers button').allInnerTexts();
   assert.ok(past.length > 1000);
   for (const name of names) {
     await page.locator('#offers').getByText(name, {exact: true}).click();
@@ -131,14 +132,14 @@ async function tryOffers(page, place, atSeconds) {
     const command = await page.evaluate(() => navigator.clipboard.readText());
     assert.equal(command, await page.locator('#command').textContent());
     assert.match(execFileSync('/bin/sh', ['-c', command], {cwd: place, encoding: 'utf8', env: {PATH: '/nowhere'}}), /-what-if-seed\d+\.html\n/);
-    const changed = pastOf(command, place, atSeconds);
+    const changed = recordsBefore(command, place, atSeconds);
     assert.ok(changed.past === past, `${name} changed the past`);
     assert.ok(changed.begun > begun || name === 'heal all', `${name} did not begin`);
   }
   return names;
 }
 
-async function openToCopy(url, name) {
+async function openWithClipboard(url, name) {
   const place = join(folder, name);
   mkdirSync(place);
   return [await open(url, {permissions: ['clipboard-read', 'clipboard-write']}), place];
@@ -147,7 +148,7 @@ async function openToCopy(url, name) {
 for (const [scenario, at, some] of [['split-vote', 1.5, ['crash', 'transfer', 'loss']], ['random-faults-etcd', 1.9, ['pause', 'flap']],
   ['kraft-broker-cut-off-tcp', 9, ['heartbeat-stop', 'block-dial']]])
   test(`each fault that ${scenario} offers runs, and leaves the past as it was`, async () => {
-    const [page, place] = await openToCopy(`${draw(fileURLToPath(new URL(`scenarios/${scenario}.json`, top)))}#at=${at}s`, scenario);
+    const [page, place] = await openWithClipboard(`${draw(fileURLToPath(new URL(`scenarios/${scenario}.json`, top)))}#at=${at}s`, scenario);
     await page.locator('#ring .follower').first().click();
     const names = await tryOffers(page, place, at);
     const {x, y, width, height} = await page.locator('#ring .wire').first().boundingBox();
@@ -159,20 +160,20 @@ for (const [scenario, at, some] of [['split-vote', 1.5, ['crash', 'transfer', 'l
 
 test('a node that is down says so, and "heal all" mends its links too', async () => {
   const timeline = 'timeline=[{"at": "1s", "do": "crash", "node": "n1"}, {"at": "1s", "do": "isolate", "node": "n1"}]';
-  const [page] = await openToCopy(`${draw('split-vote', '--set', timeline)}#at=2s`, 'healed');
+  const [page] = await openWithClipboard(`${draw('split-vote', '--set', timeline)}#at=2s`, 'healed');
   await page.locator('#ring .down').click();
   assert.match(await text(page, '#copied'), /^n1 is not running/);
   await page.locator('#offers').getByText('heal all').click();
   const command = await page.locator('#command').textContent();
   const healed = execFileSync('/bin/sh', ['-c', `${command} --out ${folder}`], {cwd: top, encoding: 'utf8', env: {PATH: '/nowhere'}});
-  const {rows, cut} = await shown(await open(`${pathToFileURL(healed.split('\n')[0])}#at=3s`));
+  const {rows, cut} = await readClusterPanel(await open(`${pathToFileURL(healed.split('\n')[0])}#at=3s`));
   assert.deepEqual([rows[0][1] === 'down', cut], [false, '']);
 });
 
 test('names with markup or shell characters stay text in the cluster and its commands', async () => {
   const bad = '<img src=x>\'"$(touch a)`touch b`;!', file = join(folder, `${bad}.json`);
   writeFileSync(file, JSON.stringify({name: bad, description: bad, cluster: {nodes: ['n1', 'n2', 'n3']}, duration: '4s'}));
-  const [page, place] = await openToCopy(`${draw(file, '--set', `description=${bad}`)}#at=3s`, 'hostile');
+  const [page, place] = await openWithClipboard(`${draw(file, '--set', `description=${bad}`)}#at=3s`, 'hostile');
   await page.locator('#nodes button').first().click();
   await tryOffers(page, place, 3);
   assert.deepEqual(readdirSync(place).sort(), ['reports', 'trace.jsonl']);
@@ -189,12 +190,12 @@ b | 2026-03-04 02:13:26.716 I | raft: 2b became leader at term 8
 c | 2026-03-04 02:13:28.000 I | raft: 3c became follower at term 9
 `;
   spawnSync(RAFTSIM, ['diagnose', '-', '--page', path], {input});
-  const page = await open(`${pathToFileURL(path)}#at=02:13:26.715`), {rows} = await shown(page);
+  const page = await open(`${pathToFileURL(path)}#at=02:13:26.715`), {rows} = await readClusterPanel(page);
   assert.deepEqual(rows.map(row => row.slice(0, 6)), [['a', 'unknown', '', '', '', ''],
     ['b', 'candidate', '8', 'b', '?', '?'], ['c', 'follower', '8', 'b', '?', '?']]);
   await page.locator('#ring .candidate').click();
   assert.ok(!await page.locator('#whatif').isVisible());
-  const later = await shown(await open(`${pathToFileURL(path)}#at=02:13:28.001`));
+  const later = await readClusterPanel(await open(`${pathToFileURL(path)}#at=02:13:28.001`));
   assert.deepEqual(later.rows[2].slice(0, 4), ['c', 'follower', '9', '?']);
   assert.deepEqual(page.wrong, []);
 });
@@ -204,11 +205,11 @@ test('a page from logs takes no term from a later line', async () => {
 2026-05-12T07:40:40.000Z [INFO]  nomad.raft: entering candidate state: node="Node at 192.0.2.2:4647 [Candidate]" term=9
 `;
   spawnSync(RAFTSIM, ['diagnose', '-', '--page', path], {input});
-  assert.deepEqual((await shown(await open(`${pathToFileURL(path)}#at=07:40:20`))).rows[0].slice(1, 3), ['follower', '?']);
+  assert.deepEqual((await readClusterPanel(await open(`${pathToFileURL(path)}#at=07:40:20`))).rows[0].slice(1, 3), ['follower', '?']);
 });
 
 test('a long run says where it has left timers and logs out', async () => {
-  const page = await open(`${draw('leader-crash', '--set', 'duration=2h')}#at=1h`), {rows} = await shown(page);
+  const page = await open(`${draw('leader-crash', '--set', 'duration=2h')}#at=1h`), {rows} = await readClusterPanel(page);
   assert.deepEqual(rows.map(row => row[5]), rows.map(row => row[1] === 'leader' && row[5] !== '?' ? row[5] : '?'));
   assert.match(await text(page, '#unknown'), /only around its longest outages/);
 });

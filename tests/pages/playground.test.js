@@ -1,4 +1,4 @@
-/* The playground, opened from disk and used with real clicks and keys. */
+/* Tests the playground, opened from disk, with real clicks and keys. `tests/pages/run PROGRAM playground` runs it. */
 import assert from 'node:assert/strict';
 import {execFileSync} from 'node:child_process';
 import {readFileSync} from 'node:fs';
@@ -11,16 +11,17 @@ const PAGE = new URL('build/playground.html', top).href;
 const VERSION = execFileSync(RAFTSIM, ['--version'], {encoding: 'utf8'}).trim().split(' ')[1];
 const SPLIT_VOTE = readFileSync(new URL('scenarios/split-vote.json', top), 'utf8');
 const linkTo = (scenario, version = VERSION) => `#version=${version}&scenario=${gzipSync(scenario).toString('base64url')}`;
-const changed = keys => JSON.stringify({...JSON.parse(SPLIT_VOTE), ...keys}, null, 1);
+const splitVoteWith = keys => JSON.stringify({...JSON.parse(SPLIT_VOTE), ...keys}, null, 1);
 
 const HUGE = JSON.stringify({duration: '1s', cluster: {nodes: 30, brokers: 27, raft: {preset: 'kraft-4.3'}},
   topics: [{name: 't', partitions: 1000000, replication_factor: 9}]});
 
 const picture = page => page.frameLocator('iframe:not(.loading)');
-const settled = (page, tab = 'election') => page.locator(`#${tab}:not(.stale):not(.closed) :is(iframe:not(.loading), pre:not(:empty))`).waitFor();
+const waitForResult = (page, tab = 'election') => page.locator(`#${tab}:not(.stale):not(.closed) :is(iframe:not(.loading), pre:not(:empty))`).waitFor();
 
-/* Fails the test if the page requests anything, logs an error, breaks its policy or opens a dialog. */
-function inPlayground(claim, {fragment = '', ready = true, ...options}, use) {
+/* Defines a test that runs in the playground. It fails if the page makes a request, logs an error, violates its content
+ * policy or opens a dialog. */
+function playgroundTest(claim, {fragment = '', ready = true, ...options}, use) {
   test(claim, async () => {
     const page = await browser.newPage({viewport: {width: 1200, height: 900}, reducedMotion: 'reduce',
       permissions: ['clipboard-read', 'clipboard-write'], ...options});
@@ -31,7 +32,7 @@ function inPlayground(claim, {fragment = '', ready = true, ...options}, use) {
     page.on('dialog', dialog => wrong.push(`dialog: ${dialog.message()}`) && dialog.dismiss());
     page.context().on('request', request => request.url().startsWith(PAGE) || /^(blob|data):/.test(request.url()) || wrong.push(request.url()));
     await page.goto(PAGE + fragment);
-    if (ready) await settled(page);
+    if (ready) await waitForResult(page);
     await use(page);
     assert.deepEqual(wrong, []);
     await page.close();
@@ -43,7 +44,7 @@ async function save(page, button) {
   await download.saveAs(path);
   return path;
 }
-const scenarioOf = async page => readFileSync(await save(page, page.locator('#download')), 'utf8');
+const downloadScenario = async page => readFileSync(await save(page, page.locator('#download')), 'utf8');
 
 async function replaceText(page, scenario) {
   await page.locator('.cm-content').click();
@@ -70,10 +71,10 @@ async function goTo(page, time) {
 async function addFault(page, name) {
   await picture(page).locator('#offers').getByText(name, {exact: true}).click();
   await page.locator('#message').getByText(`Added "${name}"`).waitFor();
-  await settled(page);
+  await waitForResult(page);
 }
 
-inPlayground('it opens on a playing split vote, with its verdict and three results', {reducedMotion: 'no-preference'}, async page => {
+playgroundTest('it opens on a playing split vote, with its verdict and three results', {reducedMotion: 'no-preference'}, async page => {
   const frame = picture(page), first = await text(frame, '#clock');
   await frame.locator('#clock').filter({hasNotText: first}).waitFor();
   assert.equal(await text(frame, '#play'), 'Pause');
@@ -82,36 +83,36 @@ inPlayground('it opens on a playing split vote, with its verdict and three resul
   assert.match(await text(frame, '#results'), /Convergence\s*320 ms[^]*Term churn\s*3 terms[^]*Failover\s*crash: 298 ms/);
 });
 
-inPlayground('the menus load a shipped scenario, or a system and a fault with its objectives', {}, async page => {
+playgroundTest('the menus load a shipped scenario, or a system and a fault with its objectives', {}, async page => {
   await page.locator('#shipped').selectOption('leader-crash');
-  await settled(page);
-  assert.equal(await scenarioOf(page), readFileSync(new URL('scenarios/leader-crash.json', top), 'utf8'));
+  await waitForResult(page);
+  assert.equal(await downloadScenario(page), readFileSync(new URL('scenarios/leader-crash.json', top), 'utf8'));
   await page.locator('#system').selectOption('etcd-3.6');
   await page.locator('#fault').selectOption('partition');
-  await settled(page);
+  await waitForResult(page);
   assert.match(await text(picture(page), '#objectives'), /met\s*failover_ms[^]*met\s*client.wait_ms/);
   await page.locator('#system').selectOption('kraft-4.3');
-  await settled(page);
-  assert.equal(JSON.parse(await scenarioOf(page)).name, 'kraft-4.3-partition');
+  await waitForResult(page);
+  assert.equal(JSON.parse(await downloadScenario(page)).name, 'kraft-4.3-partition');
 });
 
-inPlayground('a typed edit changes the verdict', {}, async page => {
+playgroundTest('a typed edit changes the verdict', {}, async page => {
   await typeOver(page, '<= 1s', '<= 100ms');
-  await settled(page);
+  await waitForResult(page);
   assert.equal(await picture(page).locator('#verdict').getAttribute('class'), 'red');
 });
 
-inPlayground('the editor completes a key and a preset from the schema', {}, async page => {
+playgroundTest('the editor completes a key and a preset from the schema', {}, async page => {
   await typeOver(page, '"paper"', '"nom');
   await page.locator('.cm-tooltip-autocomplete').getByText('"nomad"', {exact: true}).click();
   await typeOver(page, '"seed": 1', '"stric');
   await page.locator('.cm-tooltip-autocomplete').getByText('"strict"').click();
   await page.keyboard.type('true');
-  const {cluster, strict} = JSON.parse(await scenarioOf(page));
+  const {cluster, strict} = JSON.parse(await downloadScenario(page));
   assert.deepEqual([cluster.raft.preset, strict], ['nomad', true]);
 });
 
-inPlayground('all errors are marked in place, and the old verdict is marked as outdated', {}, async page => {
+playgroundTest('all errors are marked in place, and the old verdict is marked as outdated', {}, async page => {
   await replaceText(page, SPLIT_VOTE.replace('Two', '\u00e9\u{1f600}').replace('"duration"', '"durashun"').replace('"crash", "node"', '"crahs", "node"'));
   await page.locator('#errors li').nth(1).waitFor();
   assert.deepEqual(await page.locator('.cm-lintRange-error').allTextContents(), ['"durashun"', '"crahs"']);
@@ -121,11 +122,11 @@ inPlayground('all errors are marked in place, and the old verdict is marked as o
   await page.locator('#errors li').nth(1).waitFor({state: 'detached'});
   await page.locator('#errors button').click();
   await page.keyboard.insertText('"crash"');
-  await settled(page);
+  await waitForResult(page);
   assert.equal(await page.locator('#errors li, .cm-lintRange-error').count(), 0);
 });
 
-inPlayground('clicks crash, pause and cut at the cursor, keep the cursor and zoom, and can be undone', {}, async page => {
+playgroundTest('clicks crash, pause and cut at the cursor, keep the cursor and zoom, and can be undone', {}, async page => {
   const frame = picture(page), place = () => frame.locator('#cursor').evaluate(cursor => parseFloat(/[\d.]+/.exec(cursor.style.transform)));
   await frame.locator('#shorten').uncheck();
   await goTo(page, '2.05s');
@@ -138,22 +139,23 @@ inPlayground('clicks crash, pause and cut at the cursor, keep the cursor and zoo
   await addFault(page, 'pause');
   await frame.locator('#ring .wire').nth(4).click();
   await addFault(page, 'cut');
-  assert.deepEqual(JSON.parse(await scenarioOf(page)).timeline.slice(2).map(one => [one.at, one.do, one.node ?? one.from + one.to]),
-    [['2.05s', 'crash', 'n4'], ['2.050001s', 'pause', 'n5'], ['2.050002s', 'cut', 'n2n3']]); // each after the last
+  assert.deepEqual(JSON.parse(await downloadScenario(page)).timeline.slice(2).map(one => [one.at, one.do, one.node ?? one.from + one.to]),
+    /* Each fault begins 1 us after the last. */
+    [['2.05s', 'crash', 'n4'], ['2.050001s', 'pause', 'n5'], ['2.050002s', 'cut', 'n2n3']]);
   assert.equal(parseFloat(await text(frame, '#clock')), 2.05);
   assert.ok(Math.abs(await place() - before) < 1);
   assert.match(await text(frame, '#faults'), /crash n4.*pause n5.*cut/);
   await page.locator('#undo').click();
-  await settled(page);
+  await waitForResult(page);
   await frame.locator('#picture').press('Control+z');
   await frame.locator('#faults').filter({hasNotText: 'pause'}).waitFor();
   await page.locator('#undo').click();
-  assert.equal(await scenarioOf(page), SPLIT_VOTE);
+  assert.equal(await downloadScenario(page), SPLIT_VOTE);
 });
 
-inPlayground("a fault that is added to a starter lasts as long as asked", {}, async page => {
+playgroundTest("a fault that is added to a starter lasts as long as asked", {}, async page => {
   await page.locator('#system').selectOption('etcd-3.6');
-  await settled(page);
+  await waitForResult(page);
   await goTo(page, '1s');
   await picture(page).locator('#nodes tr').filter({hasText: 'follow'}).first().locator('button').click();
   await picture(page).locator('#lasts').fill('10s');
@@ -162,20 +164,20 @@ inPlayground("a fault that is added to a starter lasts as long as asked", {}, as
   assert.match(await text(picture(page), '#faults'), /pause/);
 });
 
-inPlayground('it explains the run', {}, async page => {
+playgroundTest('it explains the run', {}, async page => {
   await page.locator('#show-explain').click();
-  await settled(page, 'explain');
+  await waitForResult(page, 'explain');
   assert.match(await text(page, '#explain-output'), /split/);
 });
 
-inPlayground('a sweep is drawn over the previous one, and links to its worst seed', {}, async page => {
+playgroundTest('a sweep is drawn over the previous one, and links to its worst seed', {}, async page => {
   const worst = /WORST\s+seed (\d+)/, legend = () => page.locator('.u-legend .u-label').allTextContents();
   await page.locator('#show-sweep').click();
-  await settled(page, 'sweep');
+  await waitForResult(page, 'sweep');
   assert.deepEqual(await legend(), ['percentile', 'this sweep']);
   await typeOver(page, '"300ms"', '"500ms"');
   await page.locator('#again').click();
-  await settled(page, 'sweep');
+  await waitForResult(page, 'sweep');
   assert.deepEqual(await legend(), ['percentile', 'this sweep', 'previous sweep']);
   const {width, height} = await page.locator('.u-over').boundingBox();
   await page.locator('.u-over').hover({position: {x: width * .9, y: height / 2}});
@@ -183,34 +185,34 @@ inPlayground('a sweep is drawn over the previous one, and links to its worst see
   assert.ok(percentile === 90 && now > before, `${percentile}: ${now}, ${before}`);
   const seed = Number(worst.exec(await text(page, '#sweep-output'))[1]);
   await page.locator('#worst button').last().click();
-  await settled(page);
-  assert.equal(JSON.parse(await scenarioOf(page)).seed, seed);
+  await waitForResult(page);
+  assert.equal(JSON.parse(await downloadScenario(page)).seed, seed);
   assert.match(await text(picture(page), '#settings'), new RegExp(`seed ${seed}$`));
 });
 
-inPlayground('an outdated sweep stays outdated when its worst seed is clicked', {}, async page => {
+playgroundTest('an outdated sweep stays outdated when its worst seed is clicked', {}, async page => {
   await page.locator('#show-sweep').click();
-  await settled(page, 'sweep');
+  await waitForResult(page, 'sweep');
   await typeOver(page, '<= 1s', '<= 100ms');
   await page.locator('#worst button').click();
   await page.locator('#show-sweep').click();
-  await settled(page, 'sweep');
+  await waitForResult(page, 'sweep');
   assert.match(await text(page, '#sweep-output'), /MISSED in all/);
 });
 
-inPlayground('undoing a choice from a menu clears the menu', {}, async page => {
+playgroundTest('undoing a choice from a menu clears the menu', {}, async page => {
   await page.locator('#system').selectOption('nomad');
   await page.locator('#undo').click();
-  assert.deepEqual([await page.locator('#system').inputValue(), await scenarioOf(page)], ['', SPLIT_VOTE]);
+  assert.deepEqual([await page.locator('#system').inputValue(), await downloadScenario(page)], ['', SPLIT_VOTE]);
 });
 
-inPlayground('a scenario that needs too much memory is stopped, and leaves the page usable', {fragment: linkTo(HUGE), ready: false}, async page => {
+playgroundTest('a scenario that needs too much memory is stopped, and leaves the page usable', {fragment: linkTo(HUGE), ready: false}, async page => {
   await page.locator('#message').getByText('out of memory').waitFor();
   await replaceText(page, SPLIT_VOTE);
-  await settled(page);
+  await waitForResult(page);
 });
 
-inPlayground('a copied link names the version and restores the scenario', {}, async page => {
+playgroundTest('a copied link names the version and restores the scenario', {}, async page => {
   await typeOver(page, '"seed": 1', '"seed": 42');
   await page.locator('#copy').click();
   await page.locator('#message').getByText('Copied').waitFor();
@@ -219,32 +221,32 @@ inPlayground('a copied link names the version and restores the scenario', {}, as
   assert.equal(String(gunzipSync(Buffer.from(link.split('scenario=')[1], 'base64url'))), scenario);
   await page.goto('about:blank');
   await page.goto(link);
-  await settled(page);
-  assert.equal(await scenarioOf(page), scenario);
+  await waitForResult(page);
+  assert.equal(await downloadScenario(page), scenario);
 });
 
-inPlayground('a downloaded scenario gives the same hash natively', {}, async page => {
+playgroundTest('a downloaded scenario gives the same hash natively', {}, async page => {
   await goTo(page, '1s');
   await picture(page).locator('#ring .node').first().click();
   await addFault(page, 'pause');
   await page.locator('#show-details').click();
-  await settled(page, 'details');
+  await waitForResult(page, 'details');
   const file = await save(page, page.locator('#download'));
   const [, hash] = /trace (\w{16})/.exec(execFileSync('/bin/sh', ['-c', '"$0" run "$1" || :', RAFTSIM, file], {encoding: 'utf8'}));
   assert.ok((await text(page, '#details-output')).includes(`trace ${hash}`) && !SPLIT_VOTE.includes(hash));
 });
 
-const ENDLESS = changed({duration: '1000h'});
+const ENDLESS = splitVoteWith({duration: '1000h'});
 
-inPlayground('an endless scenario shows progress, can be stopped, and leaves the page usable', {fragment: linkTo(ENDLESS), ready: false}, async page => {
+playgroundTest('an endless scenario shows progress, can be stopped, and leaves the page usable', {fragment: linkTo(ENDLESS), ready: false}, async page => {
   await page.locator('#progress').getByText(/\d/).waitFor();
   await page.locator('#stop').click();
   await page.locator('#message').getByText('Stopped').waitFor();
   await typeOver(page, '1000h', '4s');
-  await settled(page);
+  await waitForResult(page);
 });
 
-inPlayground('an endless scenario is stopped at the time limit', {ready: false}, async page => {
+playgroundTest('an endless scenario is stopped at the time limit', {ready: false}, async page => {
   await page.clock.install();
   await page.goto('about:blank');
   await page.goto(PAGE + linkTo(ENDLESS));
@@ -255,34 +257,34 @@ inPlayground('an endless scenario is stopped at the time limit', {ready: false},
 
 for (const [what, fragment] of [['cut off', linkTo(SPLIT_VOTE).slice(0, -30)], ['not a link of ours', '#%%<img src=x>'],
   ['too large', linkTo(' '.repeat(50e6))]])
-  inPlayground(`a link that is ${what} is reported, and the split vote is shown`, {fragment}, async page => {
+  playgroundTest(`a link that is ${what} is reported, and the split vote is shown`, {fragment}, async page => {
     assert.match(await text(page, '#message'), /damaged or too large/);
-    assert.equal(await scenarioOf(page), SPLIT_VOTE);
+    assert.equal(await downloadScenario(page), SPLIT_VOTE);
   });
 
-inPlayground('a link of another version runs, with a warning', {fragment: linkTo(SPLIT_VOTE, '0.1.0')}, async page =>
+playgroundTest('a link of another version runs, with a warning', {fragment: linkTo(SPLIT_VOTE, '0.1.0')}, async page =>
   assert.match(await text(page, '#message'), /from raftsim 0\.1\.0/));
 
 const MARKUP = '</script><img src=//x.invalid onerror=alert(1)>';
 
-inPlayground('markup in names stays text in the picture, the output, the errors and the SVG',
-  {fragment: linkTo(changed({name: MARKUP, description: MARKUP, timeline: [{id: MARKUP, at: '2s', do: 'crash', node: 'n1'}]}))}, async page => {
+playgroundTest('markup in names stays text in the picture, the output, the errors and the SVG',
+  {fragment: linkTo(splitVoteWith({name: MARKUP, description: MARKUP, timeline: [{id: MARKUP, at: '2s', do: 'crash', node: 'n1'}]}))}, async page => {
     assert.equal(await picture(page).locator('h1').textContent(), MARKUP);
     assert.ok(!readFileSync(await save(page, picture(page).locator('#svg')), 'utf8').includes('<img'));
     await page.locator('#show-details').click();
-    await settled(page, 'details');
+    await waitForResult(page, 'details');
     assert.ok((await text(page, '#details-output')).includes(MARKUP));
-    await replaceText(page, changed({[MARKUP]: 1}));
+    await replaceText(page, splitVoteWith({[MARKUP]: 1}));
     await page.locator('#errors').getByText('<img').waitFor();
   });
 
-inPlayground('the content policy is on in the page and in the picture', {}, async page => {
+playgroundTest('the content policy is on in the page and in the picture', {}, async page => {
   for (const frame of page.frames())
     assert.match(await frame.locator('meta[http-equiv]').getAttribute('content'), /^default-src 'none';(?!.*unsafe-inline)/);
   assert.equal(await page.locator('iframe').getAttribute('sandbox'), 'allow-scripts allow-downloads');
 });
 
-inPlayground('the keyboard alone adds a fault, undoes it and sweeps', {}, async page => {
+playgroundTest('the keyboard alone adds a fault, undoes it and sweeps', {}, async page => {
   const tabTo = async (target, key = 'Tab') => {
     for (let i = 0; i < 80 && !await target.evaluate(one => document.hasFocus() && document.activeElement === one); i++) await page.keyboard.press(key);
     await page.keyboard.press('Enter');
@@ -294,15 +296,15 @@ inPlayground('the keyboard alone adds a fault, undoes it and sweeps', {}, async 
   await page.keyboard.press('Control+z');
   await picture(page).locator('#faults').filter({hasNotText: 'crash n2'}).waitFor();
   await tabTo(page.locator('#show-sweep'), 'Shift+Tab');
-  await settled(page, 'sweep');
+  await waitForResult(page, 'sweep');
 });
 
 for (const width of [390, 1200])
   for (const colorScheme of ['light', 'dark'])
-    inPlayground(`at ${width} pixels in ${colorScheme} mode, no tab is wider than the window`, {viewport: {width, height: 844}, colorScheme}, async page => {
+    playgroundTest(`at ${width} pixels in ${colorScheme} mode, no tab is wider than the window`, {viewport: {width, height: 844}, colorScheme}, async page => {
       for (const tab of ['election', 'explain', 'sweep']) {
         await page.locator(`#show-${tab}`).click();
-        await settled(page, tab);
+        await waitForResult(page, tab);
         if (process.env.SHOTS) await page.screenshot({path: join(process.env.SHOTS, `playground-${tab}-${width}-${colorScheme}.png`)});
         for (const frame of page.frames())
           assert.ok(await frame.evaluate(() => document.documentElement.scrollWidth <= innerWidth), tab);

@@ -1,5 +1,5 @@
-/* Plays a picture and keeps its frames: node record.js PAGE FOLDER. The clock is the script's, so each
- * recording has the same frames. CHROMIUM names the browser. */
+/* Plays a picture and saves its frames as PNG files: node record.js PAGE FOLDER. The script controls the clock, so
+ * every recording has the same frames. CHROMIUM names the browser. */
 import {join} from 'node:path';
 import {pathToFileURL} from 'node:url';
 import {chromium} from 'playwright-core';

@@ -1,5 +1,5 @@
-/* Reports as a browser shows them: on a desktop and on a phone, light and dark.
- * SHOTS=FOLDER keeps a screenshot of each. */
+/* Tests reports in a browser, at desktop and phone widths, in light and dark mode. tests/pages/run runs it. Set
+ * SHOTS=FOLDER to save a screenshot of each. */
 import assert from 'node:assert/strict';
 import {spawnSync} from 'node:child_process';
 import {mkdtempSync, readFileSync, rmSync, statSync, writeFileSync} from 'node:fs';
@@ -25,7 +25,7 @@ after(async () => {
   rmSync(folder, {recursive: true});
 });
 
-/* The path that the command prints first. */
+/* Runs raftsim and returns the first line of its output, which is the path of the page. */
 function raftsim(...words) {
   const {stdout, stderr, status} = spawnSync(RAFTSIM, words, {cwd: top, encoding: 'utf8'});
   assert.ok([0, 1, 6].includes(status) && stdout.includes('.html\n'), stderr);
@@ -36,7 +36,7 @@ const made = {};
 const report = name => made[name] ??=
   raftsim('report', `scenarios/${name}.json`, '--runs', `${scenarios[name]}`, '--out', join(folder, name));
 
-/* `wrong`: errors, dialogs, and requests for anything but pages of the report. */
+/* Opens a report. `page.wrong` collects errors, dialogs, and requests for anything but the report's pages. */
 async function open(path, width = 1200, colorScheme = 'light') {
   const page = await browser.newPage({viewport: {width, height: 800}, colorScheme,
     permissions: ['clipboard-read', 'clipboard-write']});
@@ -49,8 +49,8 @@ async function open(path, width = 1200, colorScheme = 'light') {
   return page;
 }
 
-/* In the browser: labels that overlap, leave their chart or are too small, and whatever sticks out. */
-function flaws() {
+/* Runs in the browser and lists labels that overlap, leave their chart or are too small, and elements that overflow. */
+function findLayoutProblems() {
   const found = [], SLACK = 1.5, LEAST_PIXELS = 11;
   for (const svg of document.querySelectorAll('svg')) {
     const frame = svg.getBoundingClientRect();
@@ -82,7 +82,7 @@ for (const name of Object.keys(scenarios)) {
         const page = await open(report(name), width, scheme);
         if (SHOTS) await page.screenshot({path: join(SHOTS, `${name}-${width}-${scheme}.png`), fullPage: true});
         assert.ok(await page.locator('svg:visible').count() >= 4);
-        assert.deepEqual([...await page.evaluate(flaws), ...page.wrong], []);
+        assert.deepEqual([...await page.evaluate(findLayoutProblems), ...page.wrong], []);
         await page.close();
       });
 
@@ -104,12 +104,12 @@ for (const name of Object.keys(scenarios)) {
     const drawn = raftsim('plot', `scenarios/${name}.json`, '--out', join(folder, 'plots'));
     const page = await open(drawn.replace(/html$/, 'svg'));
     await page.setViewportSize({width: 1200, height: 1600}); // an SVG shrinks to fit
-    assert.deepEqual(await page.evaluate(flaws), []);
+    assert.deepEqual(await page.evaluate(findLayoutProblems), []);
     await page.close();
   });
 }
 
-/* `compare` and `tune` print their page last. */
+/* These commands print the path of their page on the last line, unlike `report`. */
 const settings = {
   compare: ['compare', 'scenarios/leader-crash.json', '--set', 'cluster.raft.pre_vote=false', '--runs', '500'],
   'compare of Kafka': ['compare', 'scenarios/kraft-zone-lost.json', '--set', 'disk.fsync="9ms"', '--runs', '20'],
@@ -132,7 +132,7 @@ for (const name of Object.keys(settings))
         if (SHOTS) await page.screenshot({path: join(SHOTS, `${name}-${width}-${scheme}.png`), fullPage: true});
         assert.deepEqual([await page.locator('.tile').count(), await page.locator('svg:visible').count()],
           [name === 'tune' ? 3 : 4, name === 'compare of a harm' ? 3 : 2]);
-        assert.deepEqual([...await page.evaluate(flaws), ...page.wrong], []);
+        assert.deepEqual([...await page.evaluate(findLayoutProblems), ...page.wrong], []);
         await page.close();
       });
 
@@ -148,7 +148,7 @@ const studies = {
 const study = name => made[name] ??= raftsim('report', 'scenarios/leader-crash.json', '--set', 'expect={}', '--runs', '100',
   '--set', 'duration=30s', ...studies[name].flatMap(values => ['--matrix', values]), '--out', join(folder, name));
 
-function overview() {
+function writeOverview() {
   spawnSync(RAFTSIM, ['test', 'scenarios', '--quick', '--set', 'disk.fsync=300ms', '--out', join(folder, 'overview')], {cwd: top});
   return join(folder, 'overview', 'index.html');
 }
@@ -159,7 +159,7 @@ for (const width of [1200, 390]) {
       const page = await open(study(name), width);
       if (SHOTS) await page.screenshot({path: join(SHOTS, `${name}-${width}.png`), fullPage: true});
       assert.ok(await page.locator('svg:visible').count() >= 4);
-      assert.deepEqual([...await page.evaluate(flaws), ...page.wrong], []);
+      assert.deepEqual([...await page.evaluate(findLayoutProblems), ...page.wrong], []);
       await page.close();
     });
 
@@ -177,10 +177,10 @@ for (const width of [1200, 390]) {
   });
 
   test(`the overview of all scenarios at ${width} px is below 2 MB, and nothing sticks out`, async () => {
-    const path = made.overview ??= overview(), page = await open(path, width);
+    const path = made.overview ??= writeOverview(), page = await open(path, width);
     if (SHOTS) await page.screenshot({path: join(SHOTS, `overview-${width}.png`)});
     assert.ok(statSync(path).size < 2e6 && await page.locator('.results tbody tr').count() > 300);
-    assert.deepEqual([...await page.evaluate(flaws), ...page.wrong], []);
+    assert.deepEqual([...await page.evaluate(findLayoutProblems), ...page.wrong], []);
     await page.close();
   });
 }
@@ -192,14 +192,14 @@ for (const width of [1200, 390])
     const page = await open(join(out, 'index.html'), width);
     if (SHOTS) await page.screenshot({path: join(SHOTS, `faults-${width}.png`), fullPage: true});
     assert.equal(await page.locator('figure').count(), 2);
-    assert.deepEqual([...await page.evaluate(flaws), ...page.wrong], []);
+    assert.deepEqual([...await page.evaluate(findLayoutProblems), ...page.wrong], []);
     await page.locator('.results td.held a').first().click();
     await page.locator('canvas#picture').waitFor();
     await page.close();
   });
 
 test('the overview can be filtered and sorted, and a failure opens its picture', async () => {
-  const page = await open(made.overview ??= overview()), rows = page.locator('.results tbody tr:visible');
+  const page = await open(made.overview ??= writeOverview()), rows = page.locator('.results tbody tr:visible');
   await page.getByRole('searchbox').fill('kraft CRASH');
   assert.ok((await rows.allTextContents()).every(text => /kraft/i.test(text) && /crash/i.test(text)) && await rows.count() > 1);
   await page.getByRole('searchbox').fill('');
@@ -219,7 +219,7 @@ test('the measurement finds labels that overlap, and a table that is too wide', 
     label.after(label.cloneNode(true));
     document.querySelector('table').style.minWidth = '500px';
   });
-  assert.match((await page.evaluate(flaws)).join('\n'), /overlaps[^]*sticks out/);
+  assert.match((await page.evaluate(findLayoutProblems)).join('\n'), /overlaps[^]*sticks out/);
   await page.close();
 });
 

@@ -1,4 +1,4 @@
-/* The WebAssembly module, run under Node as the playground's worker runs it, gives the native results. */
+/* Tests that the WebAssembly module, run under Node as in the playground's worker, gives the native results. */
 import assert from 'node:assert/strict';
 import {spawnSync} from 'node:child_process';
 import {mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync} from 'node:fs';

@@ -1,4 +1,4 @@
-# A program with the scenarios inside it, alone in an empty folder. `make same` and `make release` run this.
+# Tests a program with embedded scenarios, alone in an empty folder. `make same` and `make release` run this.
 . tests/cli/lib/claims.sh
 top=$PWD
 mkdir -p "$folder/alone"

@@ -1,4 +1,4 @@
-"""Holds the sentences of `raftsim explain` against the traces of random scenarios.
+"""Checks the sentences of `raftsim explain` against the traces of random scenarios.
 
 usage: check.py [--partitions] PROGRAM FOLDER FIRST_SEED LAST_SEED [MOST_UNCLAIMED]
 Prints how often each kind of sentence was false, with examples. Their scenarios stay in FOLDER.
@@ -20,8 +20,8 @@ from facts import Facts, Unknown
 from generator import Generator
 
 
-def passages(explained):
-    """(episode, paragraphs): the summary is about the worst outage."""
+def paragraphs_by_episode(explained):
+    """Yields (episode, paragraphs) for each part of an explanation. The summary belongs to the worst outage."""
     episodes = explained["episodes"]
     longest = re.search(r"(?:once:|outage began) at (\d+\.\d+) s", explained["gist"])
     about = [one for one in episodes[1:] if longest and 0 <= one["at_ms"] + 1e-6 - float(longest[1]) * 1000 < 1]
@@ -31,8 +31,8 @@ def passages(explained):
     yield episodes[-1], explained["while_a_leader_served"] + explained["recovery"]
 
 
-def judge(page, paragraphs, claims=CLAIMS):
-    """(sentence, pattern, whether it holds); the pattern is None if no claim can judge the sentence."""
+def check_sentences(page, paragraphs, claims=CLAIMS):
+    """Yields (sentence, pattern, whether it is true). The pattern is None if no claim can check the sentence."""
     for paragraph in paragraphs:
         page.label, page.paragraph = paragraph["what"], paragraph["text"]
         for sentence in re.split(r"(?<=\.) ", page.paragraph):
@@ -44,7 +44,7 @@ def judge(page, paragraphs, claims=CLAIMS):
                     yield sentence, pattern, bool(holds(page, *groups))
                 except Unknown:
                     yield sentence, None, True
-                if page.node and not page.campaign:  # the rest is about a campaign that never was
+                if page.node and not page.campaign:  # The rest describes a campaign that never happened.
                     return
             if not matches:
                 yield sentence, None, True
@@ -55,7 +55,7 @@ def explain(program, path, *flags):
 
 
 def in_raft_terms(explained):
-    """The claims are written once, in Raft's words. For KRaft, explain calls a term an epoch."""
+    """Replaces KRaft's "epoch" with "term" in an explanation, because the claims use only Raft's words."""
     return json.loads(re.sub(r"\bepoch(s?)\b", r"term\1", json.dumps(explained).replace("an epoch", "a term")))
 
 
@@ -71,7 +71,7 @@ def check_partitions(program, path, seed):
     facts = run(program, path, partitions.draw(seed))
     explained = explain(program, path, "--seeds", "1", "--jobs", "1")
     for outage in explained["partition_outages"]:
-        yield from judge(partitions.Outage(facts, outage["title"]), outage["words"], partitions.CLAIMS)
+        yield from check_sentences(partitions.Outage(facts, outage["title"]), outage["words"], partitions.CLAIMS)
 
 
 def check_raft(generator, program, path, seed):
@@ -80,11 +80,11 @@ def check_raft(generator, program, path, seed):
         yield "(a run in which two leaders have one term)", None, True
         return
     explained = explain(program, path, "--seeds", "1", "--jobs", "1")
-    for episode, paragraphs in passages(in_raft_terms(explained)):
-        yield from judge(Page(facts, episode), paragraphs)
+    for episode, paragraphs in paragraphs_by_episode(in_raft_terms(explained)):
+        yield from check_sentences(Page(facts, episode), paragraphs)
     at = round(explained["episodes"][-1]["at_ms"] + seed * 97 % 3000) * MS + MS // 2
     if at < facts.end:
-        yield from judge(Instant(facts, at), in_raft_terms(explain(program, path, "--at", f"{at}ns"))["state"])
+        yield from check_sentences(Instant(facts, at), in_raft_terms(explain(program, path, "--at", f"{at}ns"))["state"])
 
 
 def main(program, folder, first, last, most_unclaimed=None, *, of_partitions=False):

@@ -1,4 +1,4 @@
-"""For each kind of sentence about a Raft leader: what the trace must show if the sentence is true.
+"""Defines what the trace must show for each kind of sentence about a Raft leader to be true. check.py applies it.
 
 A claim is a pattern and a function that gets the Page and the pattern's groups. In patterns, {n} is
 a node, {ns} a list of nodes, {t} an instant, {d} a duration, {i} a number and {x} a number of times."""
@@ -23,28 +23,29 @@ NOUNS = {
     "transfer": "leadership transfer", "add-node": "membership change", "remove-node": "removal",
     "replace-node": "replacement", "heartbeat-stop": "loss of broker heartbeats", "produce-stop": "pause in writes",
     "elect": "manual election", "reassign": "reassignment"}
-LEAVES_OFFICE = ("became_follower", "became_precandidate", "became_candidate")  # one step may do two changes
+# A leader may step down and campaign in one step.
+LEAVES_OFFICE = ("became_follower", "became_precandidate", "became_candidate")
 
 
 @dataclass
 class Range:
-    """The nanoseconds that a printed time may stand for."""
+    """Holds the range of nanoseconds that a rounded, printed time may stand for."""
     low: int
     high: int
 
     def __iter__(self):
         return iter((self.low, self.high))
 
-    def has(self, ns):
+    def contains(self, ns):
         return self.low <= ns <= self.high
 
 
-def instant(text):
+def parse_instant(text):
     low = round(float(text[:-2]) * 1000) * MS
     return Range(low, low + MS - 1)
 
 
-def duration(text):
+def parse_duration(text):
     number, unit = text.split()
     scale = MS if unit == "ms" else 1000 * MS
     decimals = max(0, 3 - len(number.partition(".")[0]))  # trailing zeros are not printed
@@ -54,7 +55,7 @@ def duration(text):
 
 GROUPS: dict = {
     "n": (r"(n\d)", str), "ns": (r"(n\d(?:(?:, | and )n\d)*)", lambda text: set(re.findall(r"n\d", text))),
-    "t": (r"(\d+\.\d{3} s)", instant), "d": (r"([\d.]+ m?s)", duration), "i": (r"(\d+)", int),
+    "t": (r"(\d+\.\d{3} s)", parse_instant), "d": (r"([\d.]+ m?s)", parse_duration), "i": (r"(\d+)", int),
     "x": (r"(once|twice|\d+ times)", lambda text: {"once": 1, "twice": 2}.get(text) or int(text.split()[0])),
     "w": (r"(.+?)", str)}
 
@@ -70,7 +71,7 @@ def claim(*patterns, table=CLAIMS):
 
 
 class Page:
-    """What the sentences are about: the outage, and the node and campaign that were named last."""
+    """Holds the context of the sentences being checked: the outage, and the node and campaign named most recently."""
 
     def __init__(self, facts, episode):
         self.facts = facts
@@ -88,29 +89,29 @@ class Page:
         self.label, self.paragraph, self.sentences = "", "", []
         self.during = Range(self.begin, self.end - 1)
 
-    def name_campaign(self, node, at, **fields):
+    def select_campaign(self, node, at, **fields):
         self.node = node
         found = self.facts.find("campaign", *at, node=node, **fields)
         self.campaign = found[0] if found else None
         return found
 
-    def at_loss(self):
-        return [state for state, _ in self.facts.spans(self.noticed, self.noticed)]
+    def states_at_loss(self):
+        return [state for state, _ in self.facts.state_spans(self.noticed, self.noticed)]
 
     def states(self):
-        return [state for state, length in self.facts.spans(*self.during) if length > 0] or \
+        return [state for state, length in self.facts.state_spans(*self.during) if length > 0] or \
                [self.facts.state(self.during.low)]
 
 
 # ---- faults ----
 
-def fault_on(page, line):
-    """An item is on the line after its position."""
+def fault_on_line(page, line):
+    """Returns the fault on this line of the scenario file, where timeline item 0 is on line 2."""
     return page.facts.faults[line - 2]
 
 
-def is_called(fault, words):
-    """The words have the noun of its action, and name only nodes that it is about, in the direction of its links."""
+def describes_fault(fault, words):
+    """Returns whether the words describe the fault: its action, only its own nodes, and the direction of its links."""
     item = fault.item
     named = [set(re.findall(r"n\d", part)) for part in words.split(" to ")]
     if "from" in item and len(named) == 2:
@@ -126,7 +127,8 @@ def is_called(fault, words):
 def faults_are_named(page):
     named = re.findall(r"(?:(?:was|with|time of|by|and|;) the|because of(?: an?| the)?) ([^(]+) \(line (\d+)"
                        r"(?:, (?:from|at) ([\d.]+ s))?", page.sentences[-1])
-    return named and all(is_called(fault := fault_on(page, int(line)), words) and (not at or instant(at).has(fault.begin))
+    return named and all(describes_fault(fault := fault_on_line(page, int(line)), words)
+                         and (not at or parse_instant(at).contains(fault.begin))
                          for words, line, at in named)
 
 
@@ -135,7 +137,7 @@ def faults_are_named(page):
 @claim("^{n} had been the leader since {t}")
 def led_since(page, node, since):
     served = page.facts.find("serving", node=node, term=page.term)
-    return node == page.lost and since.has(served[0]["at_ns"])
+    return node == page.lost and since.contains(served[0]["at_ns"])
 
 
 ENDINGS = {"crashed": "crash", "lost power": "crash", "was shut down": "stop", "was restarted": "restart",
@@ -143,20 +145,20 @@ ENDINGS = {"crashed": "crash", "lost power": "crash", "was shut down": "stop", "
            "stopped when a disk write failed": "disk-full"}
 
 
-def ended_so(page, node, how, begin, end):
-    """The action that these words name hit the node in that time."""
+def was_taken_down_by(page, node, how, begin, end):
+    """Returns whether the action that `how` describes hit the node between `begin` and `end`."""
     return any(node in fault.nodes and fault.item.get("power", False) == (how == "lost power")
                for fault in page.facts.faults_between(begin, end, ENDINGS[how]))
 
 
 @claim(rf"[Aa]t {{t}}:? {{n}} (?=(?:{'|'.join(ENDINGS)})(?:[;,.]| \()){{w}}(?:[;,.]| \()")
 def went_down(page, at, node, how):
-    return page.facts.find("crashed", *at, node=node) and ended_so(page, node, how, *at)
+    return page.facts.find("crashed", *at, node=node) and was_taken_down_by(page, node, how, *at)
 
 
 @claim("[Aa]t {t}:? {n} exited")
 def exited(page, at, node):
-    """By itself: in a panic, or after its removal."""
+    """Checks that the node exited by itself, in a panic or after its removal."""
     return any("panic" in one["why"] or "remov" in one["why"] for one in page.facts.find("crashed", *at, node=node))
 
 
@@ -173,34 +175,34 @@ def quorum_is_majority(_page, quorum, voters):
 @claim("[Tt]he election at startup took {d}")
 def first_leader_served(page, length):
     first = next(one for one in page.facts.find("serving") if one["node"])
-    return length.has(first["at_ns"] - first["ago_ns"])
+    return length.contains(first["at_ns"] - first["ago_ns"])
 
 
 @claim("^The cluster started without a leader")
-def starts_without(page):
+def started_without_leader(page):
     return page.begin == 0
 
 
 @claim("[Aa]t {t}:? {n} was shut down and ")
 def got_sigterm(page, at, node):
-    return ended_so(page, node, "was shut down", *at)
+    return was_taken_down_by(page, node, "was shut down", *at)
 
 
 @claim("^The disks of {ns} were wiped")
 def were_wiped(page, nodes):
-    return all(ended_so(page, node, "was wiped", page.begin, page.end) for node in nodes)
+    return all(was_taken_down_by(page, node, "was wiped", page.begin, page.end) for node in nodes)
 
 
 @claim("^{n} stopped being a voter at {t}, when an operator (?:removed it|made it a learner) .line {i}")
-def lost_vote(page, node, since, line):
-    fault = fault_on(page, line)
+def stopped_being_voter(page, node, since, line):
+    fault = fault_on_line(page, line)
     return node in fault.nodes and fault.begin <= since.high and fault.item["do"].endswith("-node")
 
 
 @claim("^Client 1 completed no commands between {t} and {t}")
 def client_waited(page, begin, end):
-    """These clients wait for no answer: a command has succeeded once it is committed. Where state machines stall, they
-    do wait for one."""
+    """Checks that no command succeeded in that time. These clients count a command as done once it is committed, except
+    where state machines stall: then they wait for a reply."""
     if page.facts.find("called"):
         answers = page.facts.find("answered", begin.high + 1, end.low - 1)
         return page.facts.find("called", *begin) and not any(one["outcome"] == "ok" for one in answers)
@@ -221,30 +223,32 @@ def no_controller(page, since):
 
 @claim("[Aa]t {t}:? {n} was paused")
 def was_paused(page, at, node):
-    return any(node in fault.nodes and at.has(fault.begin) for fault in page.facts.faults_between(*at, "pause"))
+    return any(node in fault.nodes and at.contains(fault.begin) for fault in page.facts.faults_between(*at, "pause"))
 
 
 @claim("[Aa]t {t}:? {n} was blocked by slow processing")
 def was_slow(page, at, node):
     return (any(node in fault.nodes for fault in page.facts.faults_between(at.low - 5000 * MS, at.high, "slow"))
-            and (node in page.at_loss()[-1].blocked or is_silent(page, node)))
+            and (node in page.states_at_loss()[-1].blocked or is_silent(page, node)))
 
 
 def is_silent(page, node):
-    """For most of an election timeout before the outage was noticed, the node sent nothing."""
+    """Returns whether the node sent nothing for half an election timeout before the outage was noticed."""
     return not page.facts.find("sent", page.noticed - page.facts.setting.shortest // 2, page.noticed - 1, node=node)
 
 
 @claim("[Aa]t {t}:? {n} was cut off")
 def was_cut_off(page, at, node):
-    return any(state.cut and len(state.reached(node)) < page.facts.quorum for state, _ in page.facts.spans(*at))
+    return any(state.cut and len(state.reachable_from(node)) < page.facts.quorum
+               for state, _ in page.facts.state_spans(*at))
 
 
 @claim("a disk write on {n} took {d}")
 def write_took(page, node, took):
     ends = [one["at_ns"] for one in page.facts.find("durable", page.begin, node=node)]
     begins = [one["at_ns"] for kind in ("write", "durable") for one in page.facts.find(kind, 0, page.noticed, node=node)]
-    return took.high > page.facts.setting.shortest // 4 and any(took.has(end - begin) for end in ends for begin in begins)
+    return took.high > page.facts.setting.shortest // 4 and any(took.contains(end - begin) for end in ends
+                                                                for begin in begins)
 
 
 @claim("a disk write on {n} hung for at least {d}")
@@ -254,21 +258,22 @@ def write_hangs(page, node, hung):
 
 @claim("[Aa]t {t}:? disk writes on {ns} hung")
 def writes_hung(page, _at, nodes):
-    return any(nodes <= state.hung for state in page.at_loss())
+    return any(nodes <= state.hung for state in page.states_at_loss())
 
 
-def answerers(page, node, begin, end):
-    return {one["from"] for one in page.facts.heard(node, begin, end, FROM_FOLLOWER)} | {node}
+def responding_nodes(page, node, begin, end):
+    return {one["from"] for one in page.facts.received_messages(node, begin, end, FROM_FOLLOWER)} | {node}
 
 
-def first_silence(page):
-    """A time early in the outage, after the answers that were on their way when it began."""
+def early_outage_period(page):
+    """Returns a period early in the outage, after the replies that were in flight at its start have arrived."""
     end = min(page.noticed - 1, page.begin + page.facts.setting.shortest)
     return (page.begin + 3 * end) // 4, end
 
 
 def is_unanswered(page, node):
-    return page.noticed > page.begin and len(answerers(page, node, *first_silence(page))) < page.facts.quorum
+    return page.noticed > page.begin and len(responding_nodes(page, node,
+                                                              *early_outage_period(page))) < page.facts.quorum
 
 
 @claim("[Aa]t {t}:? {n} stepped down")
@@ -279,8 +284,8 @@ def stepped_down(page, at, node):
 
 @claim("[Aa]t {t}:? {n} lost its quorum")
 def lost_quorum(page, _at, node):
-    return is_unanswered(page, node) or any(len(state.reached(node) - state.hung) < page.facts.quorum
-                                            for state in page.at_loss())
+    return is_unanswered(page, node) or any(len(state.reachable_from(node) - state.hung) < page.facts.quorum
+                                            for state in page.states_at_loss())
 
 
 @claim("[Aa]t {t}:? {n} stopped getting answers from a quorum")
@@ -303,12 +308,12 @@ def follower_left(page, node, how):
     if how == "exited":
         return exited(page, Range(0, page.noticed), node)
     if how in ENDINGS:
-        return ended_so(page, node, how, page.begin, page.noticed) and any(
-            node not in state.up for state in page.at_loss())
+        return was_taken_down_by(page, node, how, page.begin, page.noticed) and any(
+            node not in state.up for state in page.states_at_loss())
     tests = {"was cut off": lambda state: (node, page.lost) in state.cut,
              "stopped responding": lambda state: node in state.blocked,
              "could not write to its disk": lambda state: node in state.hung or node not in state.up}
-    return any(tests[how](state) for state in page.at_loss())
+    return any(tests[how](state) for state in page.states_at_loss())
 
 
 @claim("stopped (?:committing|getting answers from a quorum) when {n} ")
@@ -323,7 +328,7 @@ def was_deposed(page, _at, node):
 
 @claim("{n} was deposed although it was healthy")
 def was_healthy(page, node):
-    return any(len(state.reached(node) - state.hung) >= page.facts.quorum for state in page.at_loss())
+    return any(len(state.reachable_from(node) - state.hung) >= page.facts.quorum for state in page.states_at_loss())
 
 
 @claim("[Aa]t {t}:? {n} (?:was shut down and )?(?:transferred|began to transfer) leadership to {n}",
@@ -333,32 +338,33 @@ def transferred(page, at, node, heir):
 
 
 @claim("until it aborted the transfer")
-def aborted(page):
+def transfer_aborted(page):
     return page.facts.find("transfer_aborted", page.begin, page.end, node=page.lost)
 
 
 @claim("^{n} could not take over")
-def heir_failed(page, heir):
+def successor_failed(page, heir):
     return not page.facts.find("became_leader", page.begin, page.end, node=heir)
 
 
 @claim("^{i} commands? (?:was|were) dropped")
-def dropped(page, count):
+def dropped_count_matches(page, count):
     return count == len(page.facts.find("proposal_dropped", page.begin, page.end))
 
 
 @claim("^n. had not heard from a quorum for (?:{d})?", "^n. had not received fetches from a majority for {d}")
-def quit_by_itself(page, waited):
+def stepped_down_without_quorum(page, waited):
     waited = waited.low if waited else page.facts.setting.shortest - page.facts.setting.tick
-    answered = answerers(page, page.lost, page.noticed - waited * 19 // 20, page.noticed - 1)
+    answered = responding_nodes(page, page.lost, page.noticed - waited * 19 // 20, page.noticed - 1)
     return page.facts.find("stepped_down", page.noticed, page.noticed, node=page.lost) and (
         len(answered) < page.facts.quorum or "by its own clock" in page.sentences[-1])
 
 
 @claim("^The likely cause was .*line {i}", r"^At .* \(line {i}\)\.$")
-def scenario_did(page, line):
-    """A disk's fault begins before a usual write would have ended."""
-    fault, sentence = fault_on(page, line), page.sentences[-1]
+def cited_fault_fits(page, line):
+    """Checks that the cited fault fits the named node and began in time. A disk fault may begin up to 10 ms into the
+    outage, before a normal write would have finished."""
+    fault, sentence = fault_on_line(page, line), page.sentences[-1]
     return (sentence.startswith("The") or any(node in sentence for node in fault.nodes or [fault.item["to"]])) and (
         not page.paragraph.count("had been the leader since") or
         fault.begin <= (page.begin + 10 * MS if "a disk write on" in page.paragraph else page.noticed))
@@ -370,38 +376,39 @@ def received_term(page, term):
 
 
 @claim("no longer accepted the leader of term {i}")
-def term_of_lost(page, term):
+def is_lost_leaders_term(page, term):
     return term == page.term
 
 
 @claim("^{n} had asked {n} for a vote in term {i} at {t}")
-def had_asked(page, node, voter, term, at):
+def had_requested_vote(page, node, voter, term, at):
     return at.low <= page.noticed and page.facts.find("sent", at.low, node=node, to=voter, kind="vote", term=term)
 
 
 @claim("{n} had started term {i} at {t}", "^{n} started term {i} at {t}")
 def began_term(page, node, term, at):
-    found = page.name_campaign(node, at, term=term, prevote=False)
+    found = page.select_campaign(node, at, term=term, prevote=False)
     if found and found[0]["why"] == "prevote won":
         page.campaign = page.facts.find("campaign", 0, at.high, node=node, prevote=True)[-1]
     return found and at.low <= page.noticed
 
 
 @claim("^n. still acted as leader, but could not")
-def believed(page):
-    return any(len(state.reached(page.lost)) < page.facts.quorum for state in page.at_loss())
+def leader_lacked_quorum(page):
+    return any(len(state.reachable_from(page.lost)) < page.facts.quorum for state in page.states_at_loss())
 
 
 @claim("kept sending .*, so no follower campaigned", "still sends .*, so no follower campaigns")
-def still_heard(page):
-    if page.begin == page.end:  # an instant
-        return any(page.facts.heard(node, page.end - page.facts.setting.longest, page.end) for node in page.facts.names)
+def leader_still_heard(page):
+    if page.begin == page.end:  # This page describes a single instant (--at).
+        return any(page.facts.received_messages(node, page.end - page.facts.setting.longest, page.end)
+                   for node in page.facts.names)
     middle = (page.begin + page.end) // 2
     return not page.facts.find("campaign", page.begin + 1, page.end - 1) and any(
-        page.facts.heard(node, middle, page.end - 1) for node in page.facts.names)
+        page.facts.received_messages(node, middle, page.end - 1) for node in page.facts.names)
 
 
-# ---- who ran, and who reached whom ----
+# ---- which nodes were up and connected ----
 
 @claim("^From {t} to {t}, {n} applied no entries while it was the leader or had a client waiting")
 def applied_nothing(page, begin, end, node):
@@ -412,7 +419,7 @@ def applied_nothing(page, begin, end, node):
 
 
 @claim(r"^From {t} to {t}(?!, n\d applied no entries)")
-def from_to(page, begin, end):
+def period_within_outage(page, begin, end):
     page.during = Range(begin.high, end.low)
     return page.begin <= begin.high and end.low <= page.end
 
@@ -420,39 +427,40 @@ def from_to(page, begin, end):
 @claim("^There was no quorum from {t} (?:on|to {t})")
 def no_quorum_from(page, begin, end):
     end = max(end.low if end else page.facts.end, begin.high)
-    return page.facts.without_quorum(begin.high, end, hindsight=False) == end - begin.high
+    return page.facts.time_without_quorum(begin.high, end, hindsight=False) == end - begin.high
 
 
 @claim("^The quorum was lost more than once")
-def lost_again(page):
-    connected = [page.facts.connected(state) for state, _ in page.facts.spans(page.begin, page.end)]
+def quorum_lost_repeatedly(page):
+    connected = [page.facts.has_connected_quorum(state) for state, _ in page.facts.state_spans(page.begin, page.end)]
     return sum(before and not after for before, after in zip([True] + connected, connected)) > 1
 
 
 @claim("^From {t} on")
-def from_on(page, begin):
+def period_lasts_to_end(page, begin):
     page.during = Range(begin.high, page.facts.end)
     return page.begin <= begin.high and page.end == page.facts.end
 
 
 @claim(r"^A quorum needs {i} of the voters \({ns}\)")
-def quorum_needs(page, needed, voters):
+def quorum_and_voters_match(page, needed, voters):
     return voters == page.facts.voters and needed == page.facts.quorum
 
 
 @claim("[Oo]nly {ns} could respond")
-def only_some_ran(page, ran):
+def only_these_running(page, ran):
     return len(ran) < page.facts.quorum and all(state.running() == ran for state in page.states())
 
 
 @claim("[Nn]o voter could respond")
-def none_ran(page):
+def no_voter_running(page):
     return all(not state.running() & page.facts.voters for state in page.states())
 
 
 @claim("[Nn]o (?:two|group of {i}) voters could reach each other")
-def none_connected(page, needed):
-    return (needed or 2) == page.facts.quorum and not any(page.facts.connected(state) for state in page.states())
+def no_quorum_connected(page, needed):
+    return (needed or 2) == page.facts.quorum and not any(page.facts.has_connected_quorum(state)
+                                                          for state in page.states())
 
 
 @claim("^{ns} (?:was|were) down(?! and missed)")
@@ -467,7 +475,7 @@ def were_paused(page, nodes):
 
 
 @claim("^{ns} (?:was|were) blocked by disk writes")
-def were_writing(page, nodes):
+def were_blocked_by_disk(page, nodes):
     return all(nodes <= state.blocked & state.hung for state in page.states())
 
 
@@ -479,13 +487,13 @@ def were_slow(page, nodes):
 @claim("^{ns} (?:was|were) cut off from (?:{n}|each other)(?: because|[.])")
 def were_cut_off(page, nodes, other):
     others = {other} if other else nodes
-    return all(node in state.running() and not state.reached(node) & others - {node}
+    return all(node in state.running() and not state.reachable_from(node) & others - {node}
                for state in page.states() for node in nodes)
 
 
 @claim("^{ns} (?:was|were) (?:down|paused|blocked by|cut off).*line {i}")
-def absent_by(page, nodes, line):
-    action = fault_on(page, line).item["do"]
+def absence_matches_fault(page, nodes, line):
+    action = fault_on_line(page, line).item["do"]
     kinds = {"down": TAKES_DOWN, "paused": ("pause",), "disk writes": ("disk-stall", "disk-slow"),
              "slow processing": ("slow",), "cut off": ("cut", "isolate", "partition", "hold", "flap")}
     how = next(how for how in kinds if how in page.sentences[-1].partition(" because")[0])
@@ -500,14 +508,15 @@ def panicked(page, nodes):
 
 
 @claim("^(?:Start|Reconnect|Bring back) (?:at least . of )?{ns}(?: or {n})?")
-def to_return(page, nodes, other):
-    """Without a leader at the end, this is about the end."""
+def recovery_advice_fits(page, nodes, other):
+    """Checks advice to bring nodes back against the state at the run's end. It passes if the run ends with a leader."""
     state, verb = page.facts.state(page.facts.end), page.sentences[-1].split()[0]
     nodes |= {other} if other else set()
     if page.facts.records["serving"] and page.facts.records["serving"][-1]["node"]:
         return True
-    return not page.facts.connected(state) and {"Start": not nodes & state.up, "Reconnect": nodes <= state.running(),
-                                                "Bring": True}[verb]
+    return not page.facts.has_connected_quorum(state) and {"Start": not nodes & state.up,
+                                                           "Reconnect": nodes <= state.running(),
+                                                           "Bring": True}[verb]
 
 
 # ---- timeouts ----
@@ -515,25 +524,25 @@ def to_return(page, nodes, other):
 @claim("^{n} reached its (?:election|fetch) timeout at {t}")
 def timed_out(page, node, at):
     page.timeout = None
-    return page.name_campaign(node, at, why="timeout")
+    return page.select_campaign(node, at, why="timeout")
 
 
 @claim("^The scenario forced {n} to campaign at {t}")
 def was_forced(page, node, at):
-    return page.name_campaign(node, at, why="forced")
+    return page.select_campaign(node, at, why="forced")
 
 
 @claim("^{n} campaigned at {t} because the leader (?:had announced|was transferring)")
-def was_heir(page, node, at):
-    return page.name_campaign(node, at, why="transfer")
+def campaigned_after_transfer(page, node, at):
+    return page.select_campaign(node, at, why="transfer")
 
 
 @claim(r"^That timeout was {d} \(randomized between {d} and {d}\)")
-def drawn(page, timeout, low, high):
+def randomized_timeout_matches(page, timeout, low, high):
     setting = page.facts.setting
     page.timeout = Range(timeout.low - setting.tick, timeout.high + setting.tick)
-    return (low.low <= timeout.high and timeout.low <= high.high and high.has(setting.longest)
-            and (not setting.tick or low.has(setting.shortest)))
+    return (low.low <= timeout.high and timeout.low <= high.high and high.contains(setting.longest)
+            and (not setting.tick or low.contains(setting.shortest)))
 
 
 def timeout_was_set(page):
@@ -541,23 +550,23 @@ def timeout_was_set(page):
 
 
 @claim("^That timeout was {d}[.]", "after a fetch timeout of {d}")
-def fixed(page, timeout):
+def fixed_timeout_matches(page, timeout):
     if "fetch timeout" not in page.paragraph:
         raise Unknown
     page.timeout = timeout
-    return timeout.has(page.facts.setting.shortest) or timeout_was_set(page)
+    return timeout.contains(page.facts.setting.shortest) or timeout_was_set(page)
 
 
 @claim("after a timeout of {d}")
-def timed_out_again(page, timeout):
-    """KRaft's election timeout begins at half of its fetch timeout."""
+def timeout_in_range(page, timeout):
+    """Checks that the timeout is within range. KRaft's election timeout can be as short as half its fetch timeout."""
     setting = page.facts.setting
     least = setting.shortest // (2 if setting.raft["preset"].startswith("kraft") else 1)
     return (least <= timeout.high and timeout.low <= setting.longest) or timeout_was_set(page)
 
 
 def fits_timeout(page, since):
-    """The timeout that was named ran from then to the campaign, or the paragraph says why not."""
+    """Returns whether the named timeout spans from `since` to the campaign, or the paragraph explains why not."""
     if not page.timeout or any(words in page.paragraph for words in
                                ("had been blocked", "shortened that timeout", "clock was wrong", "fires periodically")):
         return True
@@ -566,14 +575,15 @@ def fits_timeout(page, since):
 
 
 def heard_since(page, since):
-    """A node that wakes may raise its term first, and then ignore what has waited for it."""
-    return [one for one in page.facts.heard(page.node, since.high + 1, page.campaign["at_ns"] - 1)
+    """Returns the leader messages that the node accepted between `since` and its campaign. Older terms are skipped,
+    because a resumed node may raise its term and then ignore queued messages."""
+    return [one for one in page.facts.received_messages(page.node, since.high + 1, page.campaign["at_ns"] - 1)
             if one["term"] >= page.facts.term(page.node, one["at_ns"])]
 
 
 @claim("^(?:It|n. had) last heard from {n} at {t}")
 def last_heard(page, leader, at):
-    return (any(one["from"] == leader for one in page.facts.heard(page.node, *at))
+    return (any(one["from"] == leader for one in page.facts.received_messages(page.node, *at))
             and not heard_since(page, at) and fits_timeout(page, at))
 
 
@@ -583,36 +593,36 @@ def fetched_nothing(page, _leader, at):
 
 
 @claim("^n. had not heard from a leader since it started at {t}")
-def since_start(page, at):
+def timer_began_at_start(page, at):
     return page.facts.find("started", *at, node=page.node) and not heard_since(page, at) and fits_timeout(page, at)
 
 
 @claim("^n. had voted for {n} at {t}")
-def since_vote(page, candidate, at):
+def timer_began_at_vote(page, candidate, at):
     return (page.facts.find("voted", *at, node=page.node, **{"for": candidate})
             and not heard_since(page, at) and fits_timeout(page, at))
 
 
 @claim("^n. had entered a new term at {t}")
-def since_term(page, at):
+def timer_began_at_new_term(page, at):
     return page.facts.find("term", *at, node=page.node) and not heard_since(page, at) and fits_timeout(page, at)
 
 
 @claim("^n. had stepped down as leader at {t}")
-def since_leading(page, at):
+def timer_began_at_step_down(page, at):
     return any(page.facts.find(kind, *at, node=page.node, was="leader") for kind in LEAVES_OFFICE) \
         and fits_timeout(page, at)
 
 
 @claim("^n. had started its previous campaign at {t}")
-def since_campaign(page, at):
+def timer_began_at_last_campaign(page, at):
     return page.facts.find("campaign", *at, node=page.node) and fits_timeout(page, at)
 
 
 @claim("^{n} had been blocked from {t} to {t}")
 def was_blocked(page, named, begin, end):
-    return any(node == named == page.node and begin.has(first) and end.has(min(last, page.campaign["at_ns"]))
-               for node, first, last in page.facts.blocks())
+    return any(node == named == page.node and begin.contains(first) and end.contains(min(last, page.campaign["at_ns"]))
+               for node, first, last in page.facts.blocked_periods())
 
 
 @claim("had shortened that timeout by {i} ticks")
@@ -629,22 +639,22 @@ def clock_changed(page):
 
 @claim("^Traffic between {n} and {n} was affected by .*line {i}")
 def fault_between(page, node, leader, line):
-    fault = fault_on(page, line)
+    fault = fault_on_line(page, line)
     return node == page.node and fault.begin <= page.campaign["at_ns"] and {(node, leader), (leader, node)} & fault.links
 
 
 @claim("^The campaign began {d} after the leader was lost")
-def after_loss(page, after):
-    return after.has(page.campaign["at_ns"] - page.begin)
+def campaign_delay_matches(page, after):
+    return after.contains(page.campaign["at_ns"] - page.begin)
 
 
 @claim("^n. (?:won the pre-vote and )?started a new term")
-def campaign_deposed(page):
-    """And that term is why the leader was lost."""
+def campaign_deposed_leader(page):
+    """Checks that the campaign started a new term, and that this term deposed a leader that still had a quorum."""
     begun = page.facts.find("campaign", page.campaign["at_ns"], page.noticed, node=page.node, prevote=False)
     state = page.facts.state(page.noticed)
     return (begun and begun[0]["term"] == page.campaign["term"] and begun[-1]["term"] > page.term
-            and len(state.reached(page.lost)) >= page.facts.quorum)
+            and len(state.reachable_from(page.lost)) >= page.facts.quorum)
 
 
 @claim("^That campaign was under way when")
@@ -655,7 +665,7 @@ def was_under_way(page):
 
 @claim("^{n} started term .*, after campaigning since {t}")
 def campaigned_since(page, node, since):
-    return page.name_campaign(node, since)
+    return page.select_campaign(node, since)
 
 
 @claim(r"^No node campaigned\.")
@@ -665,24 +675,25 @@ def none_campaigned(page):
 
 # ---- campaigns ----
 
-def messages(page, record, kind, **fields):
-    """Of the campaign that was named last. A refusal may carry any term, a late pre-vote the one before."""
+def campaign_messages(page, record, kind, **fields):
+    """Returns the messages of the campaign named last. A refusal may carry any term, and a pre-vote the previous
+    one."""
     found = page.facts.find(record, page.campaign["at_ns"], kind="pre" * page.campaign["prevote"] + kind, **fields)
     return [one for one in found if 0 <= page.campaign["term"] - one["term"] <= page.campaign["prevote"] or one["reject"]]
 
 
 @claim("^At {t}(?:, [^,]*,)? {n} asked for {w}[ .]")
-def asks(page, at, node, what):
-    return page.name_campaign(node, at, prevote=what == "pre-votes", term=int(page.label.split()[1]))
+def requested_votes(page, at, node, what):
+    return page.select_campaign(node, at, prevote=what == "pre-votes", term=int(page.label.split()[1]))
 
 
 @claim(r" and got only {i} of {i} \((?:{ns}|its own)\)")
-def got_too_few(page, got, size, voters):
+def got_too_few_votes(page, got, size, voters):
     return len(voters or {page.node}) == got < size // 2 + 1 == page.facts.quorum and " became " not in page.paragraph
 
 
 @claim(r" and won with {i} of {i} \({ns}\)")
-def got_enough(page, got, size, voters):
+def got_enough_votes(page, got, size, voters):
     return len(voters) == got >= page.facts.quorum == size // 2 + 1 and " became " in page.paragraph
 
 
@@ -695,7 +706,8 @@ def answers_add_up(page):
 @claim(r"(?:\d of \d+|votes?) \({ns}\)")
 def got_votes(page, voters):
     voters -= {page.node}
-    return voters <= {one["from"] for one in messages(page, "delivered", "vote_reply", node=page.node, reject=False)}
+    return voters <= {one["from"] for one in campaign_messages(page, "delivered", "vote_reply", node=page.node,
+                                                               reject=False)}
 
 
 @claim("^{n} became leader at {t}")
@@ -725,7 +737,7 @@ def newer_log(page, voters):
 
 
 @claim(r"\(index {i}, term {i}\) than n. \(index {i}, term {i}\)")
-def log_ends(_page, index, term, own_index, own_term):
+def voter_log_is_newer(_page, index, term, own_index, own_term):
     return (term, index) > (own_term, own_index)
 
 
@@ -736,13 +748,13 @@ def had_voted(page, voters, whom):
 
 
 @claim("^{ns} had recently heard from the leader(?: {n})?(?: .at {t})?")
-def in_lease(page, voters, leader, at):
-    heard = [one["from"] for voter in voters for one in page.facts.heard(voter, *at)] if at else [leader]
+def refused_within_lease(page, voters, leader, at):
+    heard = [one["from"] for voter in voters for one in page.facts.received_messages(voter, *at)] if at else [leader]
     return leader in heard and all(refusals(page, voter, "leader lease") for voter in voters)
 
 
 @claim("^{n} was still the leader")
-def leader_itself(page, voter):
+def voter_was_leader(page, voter):
     return any(page.facts.find("became_leader", node=voter, term=page.facts.term(voter, one["at_ns"] - 1))
                for one in refusals(page, voter, "leader lease", "follows a leader"))
 
@@ -751,70 +763,72 @@ def leader_itself(page, voter):
 def in_higher_term(page, voters):
     asked = page.campaign["term"] - page.campaign["prevote"]
     return all(any(page.facts.term(voter, one["at_ns"]) > asked
-                   for one in messages(page, "delivered", "vote", node=voter, **{"from": page.node})) for voter in voters)
+                   for one in campaign_messages(page, "delivered", "vote", node=voter, **{"from": page.node}))
+               for voter in voters)
 
 
 @claim("^{ns} (?:was|were) down and missed the request")
-def did_not_run(page, voters):
-    return all(messages(page, "lost", "vote", node=page.node, to=voter, reason="receiver down") for voter in voters)
+def voters_were_down(page, voters):
+    return all(campaign_messages(page, "lost", "vote", node=page.node, to=voter, reason="receiver down")
+               for voter in voters)
 
 
 @claim("^{ns} could not be reached because the link was down")
 def link_down(page, voters):
-    return all(messages(page, "lost", "vote", node=page.node, to=voter, reason="link down") for voter in voters)
+    return all(campaign_messages(page, "lost", "vote", node=page.node, to=voter, reason="link down") for voter in voters)
 
 
 @claim("^{ns} never got the request")
-def never_got(page, voters):
-    sent = {one["to"]: one["message"] for one in reversed(messages(page, "sent", "vote", node=page.node))}
+def never_got_request(page, voters):
+    sent = {one["to"]: one["message"] for one in reversed(campaign_messages(page, "sent", "vote", node=page.node))}
     return not any(page.facts.find("delivered", node=voter, message=sent.get(voter)) for voter in voters)
 
 
 @claim("^{ns} granted the vote")
-def granted(page, voters):
-    return all(messages(page, "sent", "vote_reply", node=voter, to=page.node, reject=False) for voter in voters)
+def granted_vote(page, voters):
+    return all(campaign_messages(page, "sent", "vote_reply", node=voter, to=page.node, reject=False) for voter in voters)
 
 
 @claim("^{ns} got the request too late")
-def asked_late(page, voters):
+def got_request_too_late(page, voters):
     return all(refusals(page, voter, "term older") for voter in voters)
 
 
 @claim("^{ns} rejected the request")
-def refused(page, voters):
-    return all(messages(page, "sent", "vote_reply", node=voter, to=page.node, reject=True) for voter in voters)
+def rejected_request(page, voters):
+    return all(campaign_messages(page, "sent", "vote_reply", node=voter, to=page.node, reject=True) for voter in voters)
 
 
 @claim("^{ns} (?:was|were) unresponsive")
-def hung(page, voters):
-    return any(voters <= state.blocked for state, _ in page.facts.spans(page.campaign["at_ns"], NEVER))
+def were_unresponsive(page, voters):
+    return any(voters <= state.blocked for state, _ in page.facts.state_spans(page.campaign["at_ns"], NEVER))
 
 
 @claim("^{ns} had not yet written the vote")
-def not_written(page, voters):
+def vote_not_yet_written(page, voters):
     return all(page.facts.find("voted", node=voter, term=page.campaign["term"], **{"for": page.node})
                for voter in voters)
 
 
 @claim("^{ns} got the request but did not reply")
-def unanswered(page, voters):
-    return all(messages(page, "delivered", "vote", node=voter, **{"from": page.node})
+def did_not_reply(page, voters):
+    return all(campaign_messages(page, "delivered", "vote", node=voter, **{"from": page.node})
                and not page.facts.find("sent", kind="vote_reply", node=voter, to=page.node, term=page.campaign["term"])
                for voter in voters)
 
 
 @claim("^The campaign failed at {t}")
-def failed(page, at):
+def campaign_failed(page, at):
     return not page.facts.find("became_leader", page.campaign["at_ns"], at.low - 1, node=page.node)
 
 
 @claim("campaign failed at .* because another node had won that term")
-def another_won(page):
+def another_node_won(page):
     return any(one["node"] != page.node for one in page.facts.find("became_leader", term=page.campaign["term"]))
 
 
 @claim("campaign failed at .* because the vote was split")
-def was_split(page):
+def vote_was_split(page):
     candidates = page.facts.find("campaign", term=page.campaign["term"], prevote=False)
     return len(candidates) > 1 and not page.facts.find("became_leader", term=page.campaign["term"])
 
@@ -825,11 +839,11 @@ def candidate_stopped(page, at, how):
                "was paused": lambda state: page.node in state.blocked,
                "was blocked": lambda state: page.node in state.blocked,
                "was blocked by its disk": lambda state: page.node in state.blocked & state.hung}[how]
-    return any(stopped(state) for state, _ in page.facts.spans(page.campaign["at_ns"], at.high))
+    return any(stopped(state) for state, _ in page.facts.state_spans(page.campaign["at_ns"], at.high))
 
 
 @claim("campaign failed at {t} because a newer term had already begun")
-def was_overtaken(page, at):
+def newer_term_had_begun(page, at):
     asked = page.campaign["term"] - page.campaign["prevote"]
     return any(page.facts.term(node, at.high) > asked for node in page.facts.names)
 
@@ -841,7 +855,8 @@ def term_was_reached(page, term):
 
 @claim("{n} had campaigned {x} without success, (?:starting )?at {t}")
 def campaigned_before(page, node, count, since):
-    return page.name_campaign(node, since) and count <= len(page.facts.find("campaign", since.low, page.begin, node=node))
+    return page.select_campaign(node, since) and count <= len(page.facts.find("campaign", since.low, page.begin,
+                                                                              node=node))
 
 
 @claim("each time in a higher term")
@@ -850,12 +865,12 @@ def each_in_higher_term(page):
 
 
 @claim("^{n} (?:campaigned|asked for pre-votes) {x} without success, (?:at|from) {t}")
-def campaigned_in_vain(page, node, count, since):
+def campaigned_without_success(page, node, count, since):
     return page.facts.find("campaign", *since, node=node) and count <= len(page.facts.find("campaign", since.low, node=node))
 
 
 @claim("^{n} campaigned {x} without success and never got more than {i} of {i} votes")
-def never_enough(page, node, count, most, size):
+def never_got_majority(page, node, count, most, size):
     return most <= size // 2 and count <= len(page.facts.find("campaign", node=node))
 
 
@@ -875,13 +890,13 @@ def first_commit(page):
 
 @claim("committed its first entry at {t}")
 def committed_at(page, at):
-    return at.has(first_commit(page)[1])
+    return at.contains(first_commit(page)[1])
 
 
 @claim("^The new leader needed {d} to commit", r"\+ {d} until the first commit")
 def commit_took(page, took):
     elected, committed = first_commit(page)
-    return took.has(committed - max(elected, page.begin))
+    return took.contains(committed - max(elected, page.begin))
 
 
 @claim("{n} resumed as leader")
@@ -891,7 +906,7 @@ def resumed(page, node):
 
 @claim("^{n} (?:took over|became leader again) {d} later")
 def took_over(page, node, later):
-    return later.has(page.end - page.begin) and page.facts.find("serving", page.end, page.end, node=node)
+    return later.contains(page.end - page.begin) and page.facts.find("serving", page.end, page.end, node=node)
 
 
 @claim("^{n} became leader {d} after the start and stayed leader (?:to the end|until the run was cut off)")
@@ -901,15 +916,15 @@ def stayed_leader(page, node, _after):
 
 
 @claim("never had a working (?:leader|controller) again", "^The run ended at", "^The cluster never had a working leader")
-def none_since(page):
+def no_leader_since(page):
     return not [one for one in page.facts.find("serving", page.noticed + 1) if one["node"]] or \
         not page.facts.records["serving"][-1]["node"]
 
 
 @claim(r"^Total {d} = {w}\.$")
 def parts_add_up(page, whole, parts):
-    terms = [duration(" ".join(part.split()[:2])) for part in parts.split(" + ")]
-    return whole.has(page.end - page.begin) and \
+    terms = [parse_duration(" ".join(part.split()[:2])) for part in parts.split(" + ")]
+    return whole.contains(page.end - page.begin) and \
         sum(term.low for term in terms) <= whole.high and whole.low <= sum(term.high for term in terms)
 
 
@@ -926,8 +941,8 @@ def within_outage(page, part):
 @claim(r"^The cluster had no quorum for {d}", r"= {d} without a quorum")
 def time_without_quorum(page, part):
     elected = first_commit(page)[0]
-    return (page.facts.without_quorum(page.begin, elected, hindsight=False) <= part.high
-            and part.low <= page.facts.without_quorum(page.begin, elected, hindsight=True))
+    return (page.facts.time_without_quorum(page.begin, elected, hindsight=False) <= part.high
+            and part.low <= page.facts.time_without_quorum(page.begin, elected, hindsight=True))
 
 
 @claim("^Failure detection took {d} because of the (?:election|fetch) timeout[.]")
@@ -943,7 +958,7 @@ def timeout_began_late(page, node, at):
 @claim(r"^Total [\d.]+ m?s = {d} until the first campaign \+")
 def until_first_campaign(page, took):
     begun = [one["at_ns"] - page.begin for one in page.facts.find("campaign", page.begin + 1, page.end)]
-    return took.low <= 0 or (begun and took.has(begun[0]))
+    return took.low <= 0 or (begun and took.contains(begun[0]))
 
 
 @claim("^Failure detection took .* because (?:heartbeats|fetch replies) from {n} kept arriving until {t}")
@@ -958,8 +973,9 @@ def terms_failed(page, count=1):
 
 
 @claim("^The .* that {n} sent to {n} at {t} was held up", "^Messages from {n} to {n} had been held up since {t}")
-def message_waited(page, sender, receiver, at):
-    """A campaign is explained only by a message of its own, or by a stall that is said to be older."""
+def delayed_message_was_sent(page, sender, receiver, at):
+    """Checks that the delayed message was sent. Only a message sent during a campaign can explain that campaign, unless
+    the sentence says that the stall began earlier."""
     if page.label.startswith(("term ", "pre ")) and page.sentences[-1].startswith("The") and at.high < page.campaign["at_ns"]:
         return False
     page.waited = page.facts.find("sent", *at, node=sender, to=receiver)
@@ -974,7 +990,7 @@ def never_arrived(page):
 # ---- one instant ----
 
 class Instant(Page):
-    """The page of --at: a paragraph for each node."""
+    """Holds the context for the output of `explain --at`, which has one paragraph per node."""
 
     def __init__(self, facts, at):
         super().__init__(facts, {"at_ms": at / MS, "end_ms": at / MS})
@@ -1008,18 +1024,19 @@ def down_since(page, since):
 
 @claim("^n. has been blocked since {t}")
 def blocked_since(page, since):
-    return any(node == page.label and since.has(first) and last > page.end for node, first, last in page.facts.blocks())
+    return any(node == page.label and since.contains(first) and last > page.end
+               for node, first, last in page.facts.blocked_periods())
 
 
 @claim("^n. has been (?:down|blocked) since .*line {i}")
-def stopped_by(page, line):
-    action = fault_on(page, line).item["do"]
+def stop_matches_fault(page, line):
+    action = fault_on_line(page, line).item["do"]
     return action in (TAKES_DOWN if "been down" in page.sentences[-1] else
                       ("pause", "slow", "disk-stall", "disk-slow"))
 
 
 @claim("^{n} is a working leader[.]")
-def works_now(page, node):
+def is_working_leader(page, node):
     return node in page.facts.state(page.end).running() and page.facts.find("serving", 0, page.end)[-1]["node"] == node
 
 
@@ -1029,12 +1046,12 @@ def timer_adds_up(page, left, at):
 
 
 @claim("^It cannot reach a quorum")
-def reaches_none(page):
-    return len(page.facts.state(page.end).reached(page.label)) < page.facts.quorum
+def cannot_reach_quorum(page):
+    return len(page.facts.state(page.end).reachable_from(page.label)) < page.facts.quorum
 
 
 @claim("^There is no leader")
-def none_leads(page):
+def has_no_leader(page):
     def leads(node):
         won = page.facts.find("became_leader", 0, page.end, node=node)
         return won and not any(page.facts.find(kind, won[-1]["at_ns"], page.end, node=node)
@@ -1055,5 +1072,5 @@ def voted_in_this_term(page, whom):
 
 
 @claim("{n} will become a working leader at {t}")
-def works_next(page, node, at):
+def becomes_working_leader(page, node, at):
     return page.facts.find("serving", *at, node=node)

@@ -1,5 +1,7 @@
-"""Random scenarios whose faults and timeouts can be read from the scenario alone. They have every
-action, but fewer features than those of tests/drawn, whose Generator says what each action needs."""
+"""Generates random scenarios for check.py, whose faults and timeouts can be read from the scenario alone.
+
+They cover every action, but use fewer features than those of tests/drawn, whose Generator says what each action
+needs."""
 import random
 from dataclasses import dataclass
 
@@ -9,12 +11,12 @@ MS = 1_000_000
 @dataclass
 class Setting:
     raft: dict
-    shortest: int  # of a follower's timeouts, in ns
+    shortest: int  # This is a follower's shortest election timeout, in ns.
     longest: int
     tick: int = 0
 
 
-def draw_setting(chance, kraft):
+def random_setting(chance, kraft):
     if kraft:
         return Setting({"preset": chance.choice(["kraft-3.9", "kraft-4.0", "kraft-4.3"])},
                        2000 * MS, 2000 * MS)
@@ -35,64 +37,66 @@ USUAL = ["crash", "stop", "pause", "isolate", "disk-stall", "disk-slow", "slow",
          "hold", "delay", "loss", "heal"]
 
 
-def draw_parameters(chance, names, kraft):
-    """For each action, parameters that name the nodes and links that it hits."""
-    def some():
+def random_parameters(chance, names, kraft):
+    """Returns random parameters for each action, which name the nodes and links that it affects."""
+    def random_nodes():
         return sorted(chance.sample(names, chance.choice([1, 1, 1, 2, len(names)])))
 
-    def links():
-        ends = chance.sample([some(), chance.choice([some(), names])], 2)
+    def random_links():
+        ends = chance.sample([random_nodes(), chance.choice([random_nodes(), names])], 2)
         return {"from": ends[0], "to": ends[1] if ends[0] != ends[1] else names, "both": chance.random() < 0.4}
 
     side = chance.sample(names, chance.randint(1, len(names) - 1))
-    nodes = {"node": chance.choice(["leader", some(), some()])}
+    nodes = {"node": chance.choice(["leader", random_nodes(), random_nodes()])}
     one, other = chance.sample(names, 2)
     partition = {"topic": "orders", "partition": 0}
     return {
         **dict.fromkeys(["stop", "pause", "isolate", "restart", "wipe", "disk-stall", "disk-full", "disk-lie",
                          "disk-lose", "disk-tear", "new-address", "heartbeat-stop", "destroy", "apply-stall"], nodes),
-        **dict.fromkeys(["cut", "hold", "duplicate", "reorder", "block-dial", "reset-connection"], links()),
+        **dict.fromkeys(["cut", "hold", "duplicate", "reorder", "block-dial", "reset-connection"], random_links()),
         **dict.fromkeys(["campaign", "propose", "remove-node"], {"node": one}),
         "crash": {**nodes, "power": len(names) % 2 == 0},
-        "disk-slow": {**nodes, "fsync": {"uniform": [ms(chance, 5, 400), ms(chance, 400, 4000)]}},
-        "slow": {**nodes, "add": chance.choice([ms(chance, 1, 30), ms(chance, 200, 3000)])},
+        "disk-slow": {**nodes, "fsync": {"uniform": [random_ms(chance, 5, 400), random_ms(chance, 400, 4000)]}},
+        "slow": {**nodes, "add": chance.choice([random_ms(chance, 1, 30), random_ms(chance, 200, 3000)])},
         "clock-drift": {**nodes, "ppm": chance.choice([-500000, 200, 2000000])},
         "clock-jump": {**nodes, "by": "3s"},
-        "set-timeout": {"node": one, "to": ms(chance, 100, 3000)},
+        "set-timeout": {"node": one, "to": random_ms(chance, 100, 3000)},
         "partition": {"sides": [side, [name for name in names if name not in side]]},
-        "delay": {**links(), "add": ms(chance, 10, 2500)},
-        "loss": {**links(), "probability": chance.choice([0.1, 0.5, 0.9])},
-        "drop": {**links(), "kinds": [chance.choice(["vote", "vote_reply", "metadata_fetch" if kraft else "append"])]},
-        "flap": {**links(), "down": ms(chance, 100, 3000), "up": ms(chance, 100, 3000)},
-        "heal": chance.choice([{}, {}, {"node": some()}]),
+        "delay": {**random_links(), "add": random_ms(chance, 10, 2500)},
+        "loss": {**random_links(), "probability": chance.choice([0.1, 0.5, 0.9])},
+        "drop": {**random_links(),
+                 "kinds": [chance.choice(["vote", "vote_reply", "metadata_fetch" if kraft else "append"])]},
+        "flap": {**random_links(), "down": random_ms(chance, 100, 3000), "up": random_ms(chance, 100, 3000)},
+        "heal": chance.choice([{}, {}, {"node": random_nodes()}]),
         "transfer": {"to": one},
         "add-node": {"node": one, "as": chance.choice(["voter", "learner"])},
         "replace-node": {"node": one, "by": other},
         "produce-stop": partition, "elect": partition, "reassign": {**partition, "to": [one, other]}}
 
 
-def ms(chance, low, high):
+def random_ms(chance, low, high):
     return f"{chance.randint(low, high)}ms"
 
 
-def draw_item(chance, generator, action, parameters):
-    """An action that the program has and draw_parameters lacks is a KeyError."""
-    item = {"at": ms(chance, 6000, 11000) if action == "heal" else ms(chance, 3000, 9000), "do": action,
+def random_item(chance, generator, action, parameters):
+    """Returns a timeline item for the action. Raises KeyError if random_parameters does not cover the action yet."""
+    item = {"at": random_ms(chance, 6000, 11000) if action == "heal" else random_ms(chance, 3000, 9000), "do": action,
             **parameters[action], "optional": True}
     if generator.lasts(action) and chance.random() < 0.85:
-        item["for"] = chance.choice([ms(chance, 50, 1000), ms(chance, 1000, 8000), ms(chance, 1000, 8000)])
+        item["for"] = chance.choice([random_ms(chance, 50, 1000), random_ms(chance, 1000, 8000),
+                                     random_ms(chance, 1000, 8000)])
     return item
 
 
 def draw(generator, seed):
-    """Returns a scenario and its Setting. Seeds take turns at protocols, transports and one of the actions."""
+    """Returns a scenario and its Setting. Seeds cycle through the protocols, the transports and the first action."""
     chance = random.Random(seed)
     kraft = seed % 3 == 0
-    setting = draw_setting(chance, kraft)
+    setting = random_setting(chance, kraft)
     names = [f"n{number + 1}" for number in range(chance.choice([2, 3, 3, 3, 4, 5]))]
     actions = [generator.action_of(seed), *chance.choices(USUAL * 3 + generator.action_names, k=chance.randint(1, 4))]
     if "replace-node" in actions and kraft:  # KRaft has no joint change, so the ordinary core would run
-        setting = draw_setting(chance, kraft := False)
+        setting = random_setting(chance, kraft := False)
     tcp = seed % 2 == 0 or any(map(generator.needs_tcp, actions))
     scenario: dict = {
         "seed": seed, "duration": "20s", "cluster": {"nodes": len(names), "raft": setting.raft},
@@ -102,6 +106,6 @@ def draw(generator, seed):
         "clients": [{"propose": {"every": "250ms"}}] if chance.random() < 0.8 else []}
     if any(map(generator.needs_topics, actions)):
         scenario["topics"] = [{"name": "orders", "partitions": 1, "replication_factor": 2}]
-    scenario["timeline"] = [draw_item(chance, generator, action, draw_parameters(chance, names, kraft))
+    scenario["timeline"] = [random_item(chance, generator, action, random_parameters(chance, names, kraft))
                             for action in actions]
     return scenario, setting

@@ -1,4 +1,4 @@
-"""What happened in a run, from its scenario and the records of its trace."""
+"""Reconstructs what happened in a run from its scenario and trace, so that claims can be checked against it."""
 import json
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
@@ -16,18 +16,18 @@ FROM_FOLLOWER = {"append_reply", "heartbeat_reply", "metadata_fetch"}
 
 @dataclass(frozen=True)
 class State:
-    """The nodes and links from one record to the next that changes them."""
+    """Holds the state of the nodes and links from `since` until the next record that changes it."""
     since: int = 0
     up: frozenset = frozenset()
     blocked: frozenset = frozenset()
-    hung: frozenset = frozenset()  # a disk write outlasts the election timeout
-    cut: frozenset = frozenset()  # (from, to)
+    hung: frozenset = frozenset()  # These nodes have a disk write that outlasts the election timeout.
+    cut: frozenset = frozenset()  # Each cut link is a (from, to) pair.
 
     def running(self):
         return self.up - self.blocked
 
-    def reached(self, node):
-        """The running nodes with which this one exchanges messages, itself included."""
+    def reachable_from(self, node):
+        """Returns the running nodes that can exchange messages with this node, including itself."""
         return {peer for peer in self.running()
                 if node in self.running() and not {(node, peer), (peer, node)} & self.cut}
 
@@ -42,7 +42,7 @@ class Fault:
     healed: frozenset = frozenset()  # links among these nodes work again
 
     def cut_links(self, at):
-        """The links that it keeps down after all that happens at that instant."""
+        """Returns the links that this fault keeps down once all events at time `at` have happened."""
         down = self.item["do"] in ("cut", "isolate", "partition")
         if self.item["do"] == "flap":
             down_ns, up_ns = (int(self.item[key].removesuffix("ms")) * MS for key in ("down", "up"))
@@ -51,7 +51,7 @@ class Fault:
 
 
 class Unknown(Exception):
-    """The trace does not show what a claim needs, so its sentence stays unchecked."""
+    """Signals that the trace does not show what a claim needs, so its sentence stays unchecked."""
 
 
 class Facts:
@@ -64,12 +64,13 @@ class Facts:
         for record in json.loads("[" + ",".join(trace) + "]"):
             self.records[record["record"]].append(record)
             if record["record"] in CHANGES:
-                self.follow(record)
+                self.apply_record(record)
         self.end = self.records["end"][0]["at_ns"]
 
     @property
     def voters(self):
-        """While members change, each node counts by its own, and the trace has only their number."""
+        """Returns the voters. Raises Unknown if the membership changes, because nodes may then disagree on it and the
+        trace records only the number of voters."""
         if any(one["index"] for one in self.records["members"]):
             raise Unknown
         return set(self.names)
@@ -79,7 +80,7 @@ class Facts:
         return len(self.voters) // 2 + 1
 
     def reuses_a_term(self):
-        """Only if a quorum has lost its disks. A term then no longer names one leader."""
+        """Returns whether two leaders were elected in one term, which happens only if a quorum has lost its disks."""
         terms = [one["term"] for one in self.records["became_leader"]]
         return len(set(terms)) < len(terms)
 
@@ -99,7 +100,7 @@ class Facts:
                 fault.healed |= set(item.get("node", self.names))
         self.faults[record["item"]] = Fault(item, nodes if "node" in item else set(), links, record["at_ns"])
 
-    def follow(self, record):
+    def apply_record(self, record):
         kind, node, state = record["record"], {record.get("node")}, self.states[-1]
         if kind == "action_begin":
             self.begin_fault(record)
@@ -120,49 +121,51 @@ class Facts:
             self.states.append(replace(state, since=record["at_ns"]))
 
     def find(self, record, begin=0, end=NEVER, **fields):
-        """The records of a kind from one time to another, both included, that have these fields."""
+        """Returns the records of this kind from `begin` to `end`, inclusive, that have the given field values."""
         records = self.records[record]
         within = records[bisect_left(records, begin, key=TIME):bisect_right(records, end, key=TIME)]
         return [one for one in within if fields.items() <= one.items()]
 
-    def spans(self, begin, end):
-        """Each state that holds at some instant from begin to end, and for how long."""
+    def state_spans(self, begin, end):
+        """Returns (state, duration) for each state that is in effect at some time from `begin` to `end`."""
         ends = [state.since for state in self.states[1:]] + [NEVER]
         return [(state, min(end, until) - max(begin, state.since))
                 for state, until in zip(self.states, ends) if state.since <= end and until >= begin]
 
     def state(self, at):
-        """After all that happens at that instant."""
+        """Returns the state once all events at time `at` have happened."""
         return self.states[bisect_right([state.since for state in self.states], at) - 1]
 
-    def connected(self, state):
-        return any(len(state.reached(node)) >= self.quorum for node in self.names)
+    def has_connected_quorum(self, state):
+        return any(len(state.reachable_from(node)) >= self.quorum for node in self.names)
 
-    def blocks(self):
-        """(node, from, to) of each block. A write blocks from its beginning, before the record."""
+    def blocked_periods(self):
+        """Yields (node, from, to) for each period in which a node was blocked. A slow write blocks from its start,
+        which is before its `paused` record."""
         for record in self.records["paused"]:
             ends = [one["at_ns"] for kind in ("resumed", "crashed")
                     for one in self.find(kind, record["at_ns"] + 1, node=record["node"])]
             yield record["node"], record["at_ns"] - record["held_ns"], min(ends, default=NEVER)
 
-    def without_quorum(self, begin, end, hindsight):
-        """How long no quorum was connected; with hindsight, blocks count from their beginning."""
-        blocks = list(self.blocks()) if hindsight else []
+    def time_without_quorum(self, begin, end, hindsight):
+        """Returns how long no quorum was connected. With `hindsight`, a node counts as blocked from the write's
+        start."""
+        blocks = list(self.blocked_periods()) if hindsight else []
         marks = {state.since for state in self.states} | {block[1] for block in blocks}
         times = [begin] + sorted(mark for mark in marks if begin < mark < end) + [end]
         total = 0
         for at, until in zip(times, times[1:]):
             state = self.state(at)
             early = {node for node, first, last in blocks if first <= at < last}
-            total += 0 if self.connected(replace(state, blocked=state.blocked | early)) else until - at
+            total += 0 if self.has_connected_quorum(replace(state, blocked=state.blocked | early)) else until - at
         return total
 
     def term(self, node, at):
         records = self.find("started", 0, at, node=node) + self.find("term", 0, at, node=node)
         return max((one["at_ns"], one["term"]) for one in records)[1]
 
-    def heard(self, node, begin, end, kinds=FROM_LEADER):
-        """The messages of these kinds that the node got, but for refusals and older terms."""
+    def received_messages(self, node, begin, end, kinds=FROM_LEADER):
+        """Returns the messages of these kinds that the node received, except a leader's refusals and older terms."""
         return [one for one in self.find("delivered", begin, end, node=node)
                 if one["kind"] in kinds and not (one["reject"] and kinds == FROM_LEADER)
                 and one["term"] >= self.term(node, one["at_ns"] - 1)]

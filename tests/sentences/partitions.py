@@ -1,11 +1,11 @@
-"""Random Kafka scenarios, and what their traces must show if the sentences about partition outages are true.
+"""Generates random Kafka scenarios, and defines the claims that check.py applies to sentences on partition outages.
 
 n1 to n3 are brokers, n4 is the controller, and the producer uses the links of n4 or of a broker."""
 import random
 from functools import partial
 
 import claims
-from draw import MS, ms
+from draw import MS, random_ms
 
 CLAIMS: list = []
 claim = partial(claims.claim, table=CLAIMS)
@@ -16,15 +16,15 @@ SETTLE = 50 * MS  # messages that were already on their way arrive in this time
 
 
 def draw(seed):
-    """One fault, in turn, and two more of single kinds of message that may or may not matter."""
+    """Returns a scenario with one fault chosen by the seed, and two random message drops that may or may not matter."""
     chance = random.Random(seed)
 
-    def items(fault):
+    def fault_items(fault):
         node = chance.choice(BROKERS)
-        times = {"at": ms(chance, 5000, 8000), "for": ms(chance, 2000, 9000)}
+        times = {"at": random_ms(chance, 5000, 8000), "for": random_ms(chance, 2000, 9000)}
         links = {"from": chance.choice([["n4"], [*BROKERS, "n4"], [*BROKERS, "n4"]]), "to": [node], "both": True}
         if fault == "blackout":
-            return [{"at": "5s", "do": "crash", "node": [one], "for": ms(chance, 6000, 11000)} for one in BROKERS]
+            return [{"at": "5s", "do": "crash", "node": [one], "for": random_ms(chance, 6000, 11000)} for one in BROKERS]
         if fault in KINDS:
             return [{**times, "do": "drop", "kinds": [fault], **links}]
         return [{**times, "do": fault, **(links if fault in ("cut", "hold") else {"node": [node]})}]
@@ -40,11 +40,11 @@ def draw(seed):
         "clients": [{"at": chance.choice(["n4", "n4", "n4", "n1"]),
                      "produce": {"topic": "orders", "every": "150ms", "from": "4s",
                                  "acks": chance.choice(["all", "all", "all", "1"])}}],
-        "timeline": [item for fault in faults for item in items(fault)]}
+        "timeline": [item for fault in faults for item in fault_items(fault)]}
 
 
 class Outage:
-    """What the sentences are about: a partition, a time, its leader, and the messages that were said to be missing."""
+    """Holds the context of the sentences being checked: partition, period, leader and messages reported missing."""
     node = None
 
     def __init__(self, facts, title):
@@ -59,7 +59,7 @@ class Outage:
         return self.facts.find(record, 0, self.end - SETTLE, kind=kind, index=self.partition, **fields)
 
     def in_flight(self, kind, sender, receiver):
-        """Was such a message sent, and not received for a good part of the time?"""
+        """Returns whether such a message was in flight for more than half of the outage."""
         arrivals = self.messages("delivered", kind, node=receiver, **{"from": sender})
         for sent in self.messages("sent", kind, node=sender, to=receiver):
             arrived = min((one["at_ns"] for one in arrivals
@@ -69,13 +69,14 @@ class Outage:
         return False
 
     def leaders(self, at):
-        def last(record, node, **fields):
+        def last_record_time(record, node, **fields):
             return max((one["at_ns"] for one in self.facts.find(record, 0, at, node=node, **fields)), default=0)
-        return {node for node in BROKERS if last("partition_led", node, partition=self.partition) >=
-                max(1, last("partition_left", node, partition=self.partition), last("crashed", node))}
+        return {node for node in BROKERS if last_record_time("partition_led", node, partition=self.partition) >=
+                max(1, last_record_time("partition_left", node, partition=self.partition),
+                    last_record_time("crashed", node))}
 
-    def stored(self):
-        """Did the leader hold an uncommitted record for a good part of the time?"""
+    def held_uncommitted_record(self):
+        """Returns whether the leader held an uncommitted record for more than half of the outage."""
         marks = self.facts.find("high_watermark", 0, self.end, node=self.leader, partition=self.partition)
         for record in self.facts.find("appended", 0, self.end, partition=self.partition):
             committed = next((one["at_ns"] for one in marks if one["offset"] > record["offset"]), self.end)
@@ -86,26 +87,26 @@ class Outage:
 
 @claim("^For {d}, ")
 def nothing_acknowledged(page, length):
-    page.begin, page.length = claims.instant(page.label).high, length.low
+    page.begin, page.length = claims.parse_instant(page.label).high, length.low
     page.end = page.begin + length.low - MS
     page.kinds, page.brokers = set(), set()
     return not page.facts.find("acked", page.begin + 1, page.end, partition=page.partition)
 
 
 @claim("for {d} of that time")
-def part_of_it(page, length):
+def is_part_of_outage(page, length):
     whole, page.length = page.length, length.low
     return length.low < whole
 
 
 @claim(r"{n} was the leader(?: of orders/\d)?, but")
-def led(page, node):
+def was_leader(page, node):
     page.leader, page.brokers = node, {node}
     return node in page.leaders(page.begin) & page.leaders(page.end)
 
 
 @claim("there was no leader")
-def nobody_led(page):
+def had_no_leader(page):
     named = page.facts.find("partition_changed", 0, page.begin, partition=page.partition)
     return not named or named[-1]["leader"] not in page.leaders(page.begin)
 
@@ -124,7 +125,7 @@ def replies_lost(page):
 
 @claim("waited for {ns}, which (?:(?:was|were) still in the ISR|it counted as in sync)")
 def waited_for_isr(page, followers):
-    """A follower that works fetches every half second, and confirms a record with its next fetch."""
+    """Checks that these followers held up a commit. A healthy one fetches every 0.5 s, which confirms its records."""
     page.kinds, page.brokers = {"fetch", "fetch_reply"}, followers
 
     def is_silent(node):
@@ -136,7 +137,7 @@ def waited_for_isr(page, followers):
         applied = [page.facts.find("metadata_applied", 0, page.begin, node=one)[-1]["index"] for one in (node, page.leader)]
         return applied[0] < applied[1]
 
-    return (page.facts.scenario["clients"][0]["produce"]["acks"] == "all" and page.stored()
+    return (page.facts.scenario["clients"][0]["produce"]["acks"] == "all" and page.held_uncommitted_record()
             and all(is_silent(node) or lacks_metadata(node) for node in followers))
 
 
@@ -159,9 +160,10 @@ def was_paused(page):
 
 
 @claim("only {ns} (?:was|were) in the ISR, and min.insync.replicas is {i}")
-def too_few(page, isr, least):
+def isr_below_minimum(page, isr, least):
     refused = page.messages("delivered", "produce_reply", reject=True, **{"from": page.leader})
-    return len(isr) < least == page.facts.scenario["topics"][0]["min_insync_replicas"] and (refused or page.stored())
+    return len(isr) < least == page.facts.scenario["topics"][0]["min_insync_replicas"] and (
+        refused or page.held_uncommitted_record())
 
 
 @claim("^{n} left the ISR at {t} because {w}\\.$")
@@ -172,16 +174,16 @@ def left_isr(page, node, at, why):
 
 
 @claim("^{n} had been the leader since {t}")
-def had_led(page, node, since):
+def was_leader_since(page, node, since):
     page.kinds, page.brokers = {"broker_heartbeat"}, {node}
     return node in page.leaders(since.high)
 
 
 @claim("^The likely cause was the {w} .line {i}", "^At .* n. {w}ed .line {i}")
-def fault_hit(page, words, line):
-    """The fault is on a broker that was named. If it drops messages, it dropped one of those that were missing."""
-    fault = claims.fault_on(page, line)
-    if not claims.is_called(fault, words):
+def cited_fault_fits(page, words, line):
+    """Checks that the fault hit a named broker and, if it drops messages, that it dropped one of the missing kind."""
+    fault = claims.fault_on_line(page, line)
+    if not claims.describes_fault(fault, words):
         return False
     if fault.item["do"] == "drop":
         return any(one["kind"] in page.kinds & set(fault.item["kinds"]) and {one["node"], one["to"]} & page.brokers
@@ -190,17 +192,17 @@ def fault_hit(page, words, line):
 
 
 @claim("^All replicas were down(?::| until {n} restarted at {t})")
-def all_down(page, node, at):
+def all_replicas_down(page, node, at):
     starts = page.facts.find("started", 1)
     if not starts or not node:
         return not starts and not node
     first = starts[0]
-    return (first["node"] == node and at.has(first["at_ns"])
+    return (first["node"] == node and at.contains(first["at_ns"])
             and not page.facts.state(first["at_ns"] - 1).up & set(BROKERS))
 
 
 @claim("^The .* that {n} sent to {n} at {t} was held up")
-def message_waited(page, sender, receiver, at):
+def delayed_message_was_sent(page, sender, receiver, at):
     return page.facts.find("sent", *at, node=sender, to=receiver)
 
 
@@ -215,7 +217,7 @@ def last_heartbeat(page, controller, broker, at):
 
 
 @claim("^The controller fenced {n} at {t}")
-def session_ended(page, broker, at):
+def broker_was_fenced(page, broker, at):
     return page.facts.find("metadata_proposed", *at) and page.facts.find("broker_fenced", at.low, broker=broker)
 
 
@@ -230,5 +232,5 @@ def leader_stopped(page, at, how):
 
 
 @claim("^A broker session expires after {d}")
-def session_lasts(page, length):
-    return length.has(int(page.facts.scenario["elector"]["timeout"].removesuffix("s")) * 1000 * MS)
+def session_timeout_matches(page, length):
+    return length.contains(int(page.facts.scenario["elector"]["timeout"].removesuffix("s")) * 1000 * MS)

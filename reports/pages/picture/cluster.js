@@ -1,5 +1,5 @@
-/* The cluster at the cursor in words, below its ring: a row for each node, then links, messages and
- * partitions. */
+/* Describes the cluster at the cursor in text, below the ring: a row per node, then links, messages and partitions.
+ * page.js calls makeCluster once, and player.js calls showCluster whenever the cursor moves. */
 
 const UNKNOWN = '?';
 
@@ -7,35 +7,36 @@ function setText(item, text) {
   if (item.textContent !== text) item.textContent = text;
 }
 
-/* "a, b and 3 more" */
-function someOf(items, wordsOf, most = 4) {
+/* Lists the first `most` items and counts the rest, as in "a, b and 3 more". */
+function summarizeList(items, wordsOf, most = 4) {
   const words = items.slice(0, most).map(wordsOf).join(', ');
   return items.length > most ? `${words} and ${items.length - most} more` : words;
 }
 
-function roleWords({process, role, lead, member}, name) {
+function describeRole({process, role, lead, member}, name) {
   if (!role) return process;
   if (process === 'runs' && member === 'learner' && lead) return `learner of ${name(lead)}`;
   const words = process === 'blocked' ? `blocked ${role}` : role === 'follower' && lead ? `follows ${name(lead)}` : role;
   return member ? `${words} (${member})` : words;
 }
 
-/* Role, term, vote, timer, log and partitions. A node that is down has none of them. */
-function cellsOf(state, time, name) {
+/* Returns a node's table cells: role, term, vote, timer, log and partitions. A node that is down fills only the
+ * first. */
+function nodeTableCells(state, time, name) {
   const {role, term, vote, timer, log, leads} = state, known = (value, words) => !role ? '' : value === undefined ? UNKNOWN : words();
-  return [roleWords(state, name), known(term, () => String(term)), known(vote, () => vote ? name(vote) : ''),
-    known(role === 'leader' ? null : timer, () => timer ? lasting(timer.due - time) : ''),
+  return [describeRole(state, name), known(term, () => String(term)), known(vote, () => vote ? name(vote) : ''),
+    known(role === 'leader' ? null : timer, () => timer ? formatDuration(timer.due - time) : ''),
     known(log, () => log.last ? `${log.last} / ${log.term}` : 'empty'), role && leads !== undefined ? String(leads) : ''];
 }
 
-function cutWords(cuts, name) {
+function describeCutLinks(cuts, name) {
   const all = new Set(cuts.map(String)), both = ([from, to]) => all.has(String([to, from]));
-  return someOf(cuts.filter(cut => cut[0] < cut[1] || !both(cut)),
+  return summarizeList(cuts.filter(cut => cut[0] < cut[1] || !both(cut)),
     cut => `${name(cut[0])} ${both(cut) ? '\u2194' : '\u2192'} ${name(cut[1])}`, 6);
 }
 
-/* Why the table has question marks. */
-function unknownWords({facts, states}, {nodes}) {
+/* Returns a sentence that explains why the table has question marks, or '' if it has none. */
+function explainUnknowns({facts, states}, {nodes}) {
   if (!states) return 'Each node is shown in its last logged state. Logs do not show timers, log ends, cut links, heartbeats or every vote.';
   if (nodes.some(({leftOut}) => leftOut))
     return 'This long run keeps timers, logs and heartbeats only around its longest outages. Use raftsim explain --at to see them at any other time.';
@@ -45,20 +46,20 @@ function unknownWords({facts, states}, {nodes}) {
 function showCluster(scene, cluster) {
   const {run, rows} = scene, {facts, records} = run, name = node => facts.nodes[node - 1].name;
   cluster.nodes.forEach((state, i) =>
-    cellsOf(state, cluster.time, name).forEach((text, column) => setText(rows[i].cells[column + 1], text)));
+    nodeTableCells(state, cluster.time, name).forEach((text, column) => setText(rows[i].cells[column + 1], text)));
   const lines = {
-    flying: someOf(cluster.messages, ({sent}) =>
+    flying: summarizeList(cluster.messages, ({sent}) =>
       `${facts.messages[records.message[sent]].replaceAll('_', ' ')} ${name(records.node[sent])} \u2192 ${name(records.peer[sent])}`),
-    cut: cutWords(cluster.cuts, name),
-    faults: someOf(cluster.faults, fault => fault.words),
+    cut: describeCutLinks(cluster.cuts, name),
+    faults: summarizeList(cluster.faults, fault => fault.words),
     troubled: cluster.partitions.join('\n'),
-    unknown: unknownWords(run, cluster),
+    unknown: explainUnknowns(run, cluster),
   };
   for (const [id, text] of Object.entries(lines)) setText($(id), text);
   showRing(scene.ring, run, cluster);
 }
 
-/* `pick`: see makeRing. */
+/* Builds the ring and the table of nodes. A click calls `pick(node)` or, on a link, `pick(from, to)`. */
 function makeCluster(scene, pick) {
   const {facts} = scene.run, COLUMNS = 6;
   scene.ring = makeRing($('ring'), facts, pick);

@@ -1,6 +1,6 @@
 'use strict';
-/* What happened, as sim/show/browser/ packs it: facts, columns of records, columns of states. A record is known by its
- * position; times are microseconds from the start of the run. */
+/* Decodes the run that sim/show/browser/ packs into the page: JSON facts, columns of records and columns of node
+ * states. page.js calls unpack. A record is identified by its index; times are microseconds since the run began. */
 
 const REJECT = 1, PREVOTE = 2, ARROW = 4, EVIDENCE = 8;
 
@@ -12,8 +12,9 @@ async function inflate(base64) {
   return new Uint8Array(await new Response(stream).arrayBuffer());
 }
 
-/* Numbers of seven bits a byte, the lowest first; the last byte's highest bit is 0. */
-function reader(bytes, offset) {
+/* Returns a function that reads the next varint: 7 bits per byte, lowest first, with the top bit clear in the last
+ * byte. */
+function varintReader(bytes, offset) {
   return () => {
     let number = 0;
     for (let unit = 1; ; unit *= 128) {
@@ -24,21 +25,21 @@ function reader(bytes, offset) {
   };
 }
 
-/* The sign is in the lowest bit. */
-const signed = number => number % 2 ? (1 - number) / 2 : number / 2;
+/* Decodes a signed number whose sign is stored in the lowest bit. */
+const decodeSigned = number => number % 2 ? (1 - number) / 2 : number / 2;
 
-/* Several times faster than Type.from. */
-function filled(Type, count, read) {
+/* Builds a typed array from `read(i)`. This loop is several times faster than Type.from. */
+function makeTypedArray(Type, count, read) {
   const items = new Type(count);
   for (let i = 0; i < count; i++) items[i] = read(i);
   return items;
 }
 
 function readColumns(next, count) {
-  const column = (Type, read) => filled(Type, count, read);
+  const column = (Type, read) => makeTypedArray(Type, count, read);
   let time = 0;
   const back = i => {
-    const distance = signed(next());
+    const distance = decodeSigned(next());
     return distance ? i - distance : -1;
   };
   return {
@@ -57,31 +58,32 @@ function readColumns(next, count) {
   };
 }
 
-/* For each node, columns of what it was from then on. `since`: when its timer was set. */
+/* Returns each node's state changes as columns. The column `since` holds the time at which the timer was set. */
 function readStates(next, {states: count, nodes}, records) {
-  const plain = Type => filled(Type, count, next), node = plain(Uint16Array);
+  const plain = Type => makeTypedArray(Type, count, next), node = plain(Uint16Array);
   const summed = read => {
     let sum = 0;
-    return filled(Float64Array, count, i => sum = (i && node[i - 1] === node[i] ? sum : 0) + read());
+    return makeTypedArray(Float64Array, count, i => sum = (i && node[i - 1] === node[i] ? sum : 0) + read());
   };
-  const change = () => signed(next()), at = summed(next).map(after => (after ? records.at[after - 1] : 0) + next());
+  const change = () => decodeSigned(next()), at = summed(next).map(after => (after ? records.at[after - 1] : 0) + next());
   const all = {at, status: plain(Uint8Array), role: plain(Uint8Array), vote: plain(Uint16Array), lead: plain(Uint16Array),
     term: summed(change), due: summed(change), last: summed(change), lastTerm: summed(change), since: at.slice()};
   for (let i = 1; i < count; i++)
     if (node[i] === node[i - 1] && all.due[i] === all.due[i - 1]) all.since[i] = all.since[i - 1];
   return byNode(nodes, id => Object.fromEntries(Object.entries(all).map(([name, column]) =>
-    [name, column.subarray(firstThat(node, other => other >= id), firstThat(node, other => other > id))])));
+    [name, column.subarray(firstIndexWhere(node, other => other >= id), firstIndexWhere(node, other => other > id))])));
 }
 
-/* A list whose positions are the numbers of nodes; 0 is nobody's. */
+/* Builds an array indexed by node number. Nodes are numbered from 1, so index 0 stands for no node. */
 const byNode = (nodes, make) => Array.from({length: nodes.length + 1}, (_, node) => make(node));
 
-/* `end`: for each message between nodes, its first arrival or loss. `endless`: those that have none. */
+/* Matches the messages between nodes with their outcomes. `end` maps each send to its first arrival or loss, `endless`
+ * lists the sends that have neither, and `longest` is the longest time in flight. */
 function findFlights(records, kinds) {
   const flights = {end: new Int32Array(records.count).fill(-1), endless: [], longest: 0};
   for (let i = records.count - 1; i >= 0; i--) {
     const kind = records.kind[i], sent = records.cause[i];
-    if (!records.node[i] || !records.peer[i]) continue; // of a client
+    if (!records.node[i] || !records.peer[i]) continue; // Skip messages to and from clients.
     if ((kind === kinds.delivered || kind === kinds.lost) && sent >= 0) flights.end[sent] = i;
     else if (kind === kinds.sent && flights.end[i] < 0) flights.endless.push(i);
     else if (kind === kinds.sent) flights.longest = Math.max(flights.longest, records.at[flights.end[i]] - records.at[i]);
@@ -96,14 +98,14 @@ function findVotes(records, kinds, nodes) {
   return votes;
 }
 
-/* Arrows are arrivals and losses, in their order. `lost`: those of the rest. `longest`: how long one
- * was under way at most. */
+/* Sorts arrivals and losses into those drawn as arrows (`drawn`) and the others (`rest`), in time order. `lost` lists
+ * the losses among `rest`, and `longest` is the longest time in flight. */
 function findArrows(records, kinds) {
   const arrows = {drawn: [], rest: [], lost: [], longest: 0};
   for (let i = 0; i < records.count; i++) {
     const kind = records.kind[i], sent = records.cause[i];
     if ((kind !== kinds.delivered && kind !== kinds.lost) || sent < 0) continue;
-    if (!records.node[i] || !records.peer[i]) continue; // of a client
+    if (!records.node[i] || !records.peer[i]) continue; // Skip messages to and from clients.
     arrows.longest = Math.max(arrows.longest, records.at[i] - records.at[sent]);
     const drawn = records.flags[sent] & ARROW;
     (drawn ? arrows.drawn : arrows.rest).push(i);
@@ -112,7 +114,7 @@ function findArrows(records, kinds) {
   return arrows;
 }
 
-/* Disk writes, by when they were done. */
+/* Returns the completed disk writes in order of completion, and the duration of the longest. */
 function findWrites(records, kinds) {
   const writes = {done: [], longest: 0};
   for (let i = 0; i < records.count; i++) {
@@ -123,16 +125,18 @@ function findWrites(records, kinds) {
   return writes;
 }
 
-/* A leader whose messages reached the node, which is in a newer term; 0: none. */
+/* Returns the leader whose messages the candidate received but ignored, being in a newer term; or 0 if there is
+ * none. */
 function ignoredLeader({records, kinds, messages}, {node, heard, at}) {
   const leaders = [messages.append, messages.heartbeat, messages.snapshot, messages.begin_epoch];
-  for (let i = firstThat(records.at, time => time > heard); i < records.count && records.at[i] < at; i++)
+  for (let i = firstIndexWhere(records.at, time => time > heard); i < records.count && records.at[i] < at; i++)
     if (records.kind[i] === kinds.delivered && records.node[i] === node && leaders.includes(records.message[i]))
       return records.peer[i];
   return 0;
 }
 
-/* What candidates waited for before they asked, and controllers before they gave a broker up. */
+/* Returns the periods that candidates waited before campaigning, and that controllers waited before fencing a
+ * broker. */
 function findWaits(run) {
   const {facts} = run, name = node => facts.nodes[node - 1].name, last = [], waits = [];
   for (const campaign of facts.campaigns) {
@@ -151,27 +155,27 @@ function findWaits(run) {
   return waits.sort((a, b) => a.to - b.to);
 }
 
-const numbered = names => Object.fromEntries(names.map((name, i) => [name, i]));
+const indexByName = names => Object.fromEntries(names.map((name, i) => [name, i]));
 
 async function unpack(base64) {
   const bytes = await inflate(base64), line = bytes.indexOf(10);
   const facts = JSON.parse(new TextDecoder().decode(bytes.subarray(0, line)));
-  const kinds = numbered(facts.kinds), messages = numbered(facts.messages);
-  const next = reader(bytes, line + 1), records = readColumns(next, facts.count);
+  const kinds = indexByName(facts.kinds), messages = indexByName(facts.messages);
+  const next = varintReader(bytes, line + 1), records = readColumns(next, facts.count);
   const run = {facts, kinds, messages, records, arrows: findArrows(records, kinds),
     writes: findWrites(records, kinds), flights: findFlights(records, kinds),
     cuts: byNode(facts.nodes, node => facts.cuts?.filter(([, from]) => from === node) ?? [])};
-  if (facts.states === undefined) { // logs
+  if (facts.states === undefined) { // A run reconstructed from real logs has no node states.
     run.votes = findVotes(records, kinds, facts.nodes);
-    run.flights.endless = []; // they may have arrived without a line
+    run.flights.endless = []; // Such messages may have arrived without being logged.
   } else {
     run.states = readStates(next, facts, records);
   }
   return Object.assign(run, {waits: findWaits(run)});
 }
 
-/* The position of the first item that fits, in a list whose items fit from some point on. */
-function firstThat(list, fits) {
+/* Returns the index of the first item that satisfies `fits`, by binary search. All later items must satisfy it too. */
+function firstIndexWhere(list, fits) {
   let low = 0, high = list.length;
   while (low < high) {
     const middle = (low + high) >> 1;

@@ -1,15 +1,15 @@
-/* The drawing of one view: `scene` holds the run, the stretch of time that is seen, and what was
- * drawn where, for the pointer. Each function draws one kind of thing. */
+/* Draws the visible part of the run on the canvas; the entry point is draw(scene). `scene` holds the run and the
+ * visible time range, and collects the position of everything drawn, for hit testing. */
 
 const BAND = 20, ROW = 17, BARS = 20;
-const MANY = 800; // arrows that cannot be told apart
+const MANY = 800; // Above this many arrows, only their density is drawn.
 const HEIGHTS = {FOLLOWER: 6, ISOLATED: 6, HELD: 10, DOWN: 0, ABSENT: 0};
 const COLOURS = {
   FOLLOWER: 'follower', ISOLATED: 'quiet', HELD: 'quiet', PRECANDIDATE: 'precandidate',
   CANDIDATE: 'candidate', LEADER: 'leader', CUT_LEADER: 'cut',
 };
 
-/* ---- places ---- */
+/* ---- layout ---- */
 
 const xOf = (scene, time) => {
   const {view, size, scale} = scene;
@@ -19,11 +19,11 @@ const timeAt = (scene, x) => {
   const {view, size, scale} = scene;
   return scale.time(view.from + (x - size.left) / size.span * (view.to - view.from));
 };
-const laneOf = (scene, node) => scene.size.top + (scene.lanes[node] + .5) * scene.size.lane;
+const laneY = (scene, node) => scene.size.top + (scene.lanes[node] + .5) * scene.size.lane;
 
-/* The lane of each node, counted from the top. Brokers that do not vote come last, so that the
- * controllers' election is in the first screen. */
-function placeLanes({nodes}) {
+/* Returns each node's lane number, counted from the top. Brokers that do not vote come last, so that the controllers'
+ * election is visible without scrolling. */
+function assignLanes({nodes}) {
   const last = ({broker, voter}) => Number(Boolean(broker && !voter)), lanes = [];
   [...nodes.keys()].sort((a, b) => last(nodes[a]) - last(nodes[b])).forEach((i, lane) => { lanes[i + 1] = lane; });
   return lanes;
@@ -31,7 +31,7 @@ function placeLanes({nodes}) {
 
 const nameFont = narrow => `700 ${narrow ? 12 : 14}px ${FONT}`;
 
-function measure(scene, width) {
+function computeLayout(scene, width) {
   const {facts} = scene.run, {g} = scene, narrow = width < 600, count = facts.nodes.length;
   g.font = nameFont(narrow);
   const widest = Math.max(...facts.nodes.map(({name}) => widthOf(g, name)),
@@ -44,8 +44,8 @@ function measure(scene, width) {
   scene.size = {width, narrow, left, rows, lane, top, rowsTop, span: width - left, height: top + lane * count + 4};
 }
 
-/* What is not seen is not drawn: [from, to] in pixels, or null. */
-function stretch(scene, from, to) {
+/* Returns the visible part of a time range as [left, right] in pixels, or null if it is out of view. */
+function visibleRange(scene, from, to) {
   const {left, width} = scene.size;
   if (to < scene.from || from > scene.to) return null;
   return [Math.max(left, xOf(scene, from)), Math.min(width, xOf(scene, to))];
@@ -68,7 +68,7 @@ function drawAxis(scene) {
     if (at > size.left + 14 && at < size.width - 26 && time <= run.facts.end) {
       const decimals = Math.min(6, Math.max(0, 6 - Math.floor(Math.log10(step) + 1e-9)));
       g.fillStyle = ink.faint;
-      g.fillText(axisWords(time, decimals), at, 11);
+      g.fillText(axisLabel(time, decimals), at, 11);
       g.fillStyle = ink.line;
       g.fillRect(at, 15, 1, size.height);
     }
@@ -76,13 +76,13 @@ function drawAxis(scene) {
   }
 }
 
-/* Shaded: quiet time that is drawn shorter than it was. */
+/* Shades the quiet periods that the time axis compresses. */
 function drawGaps(scene) {
   const {g, size, ink, scale} = scene;
   if (!scale.shortened) return;
   g.fillStyle = ink.gap;
-  for (let i = firstThat(scale.gaps, gap => gap[1] >= scene.from); i < scale.gaps.length; i++) {
-    const at = stretch(scene, ...scale.gaps[i]);
+  for (let i = firstIndexWhere(scale.gaps, gap => gap[1] >= scene.from); i < scale.gaps.length; i++) {
+    const at = visibleRange(scene, ...scale.gaps[i]);
     if (!at) break;
     if (at[1] - at[0] > 10) g.fillRect(at[0], 15, at[1] - at[0], size.height);
   }
@@ -90,41 +90,41 @@ function drawGaps(scene) {
 
 /* ---- above the lanes ---- */
 
-/* How long no leader worked, and below it what that time was spent on. */
+/* Draws a bar for each outage and, below the selected one, its phases. */
 function drawOutages(scene) {
   const {g, ink, run} = scene;
   let past = -1;
   run.facts.outages.forEach((outage, i) => {
-    const end = outage.end ?? run.facts.end, at = stretch(scene, outage.at, end);
+    const end = outage.end ?? run.facts.end, at = visibleRange(scene, outage.at, end);
     const here = i === scene.outage;
-    if (!at || (!here && (at[1] < past + 1 || outage.partitions))) return; // partitions have rows
+    if (!at || (!here && (at[1] < past + 1 || outage.partitions))) return; // Partition outages have their own rows.
     past = at[1];
     const width = Math.max(2, at[1] - at[0]);
     g.font = BOLD;
     g.fillStyle = here ? ink.bad : ink.other;
     g.fillRect(at[0], BARS, width, ROW);
-    const words = fitting(g, outageWords(run, outage), width - 8);
+    const words = firstFittingText(g, outageLabels(run, outage), width - 8);
     g.fillStyle = ink.paper;
     g.textAlign = 'center';
     if (words) g.fillText(words, (at[0] + at[1]) / 2, BARS + 13);
     scene.hits.push({box: [at[0], BARS, at[0] + Math.max(width, 8), BARS + ROW], outage: i,
-      say: outageWords(run, outage)[0]});
-    if (here) drawParts(scene, outage);
+      say: outageLabels(run, outage)[0]});
+    if (here) drawOutagePhases(scene, outage);
   });
 }
 
-/* What the time was spent on. The last part, often a short one, may have its words beside it. */
-function drawParts(scene, outage) {
+/* Draws the phases of an outage. The last phase is often short, so its label may go beside it. */
+function drawOutagePhases(scene, outage) {
   const {g, ink, size} = scene, y = BARS + ROW + 1;
   let from = outage.at;
   g.font = PLAIN;
   outage.parts.forEach(([words, to], i) => {
-    const at = stretch(scene, from, to), long = lasting(to - from);
+    const at = visibleRange(scene, from, to), long = formatDuration(to - from);
     from = to;
     if (!at) return;
     const width = at[1] - at[0], full = `${long} ${words}`, wide = widthOf(g, full);
     const beside = i === outage.parts.length - 1 && wide > width - 6 && wide < size.width - at[1] - 8;
-    const text = fitting(g, [full, long], beside ? Infinity : width - 6);
+    const text = firstFittingText(g, [full, long], beside ? Infinity : width - 6);
     g.fillStyle = ink[i % 2 ? 'part' : 'part-2'];
     g.fillRect(at[0], y, Math.max(1, width - 1), ROW - 1);
     g.fillStyle = ink.ink;
@@ -134,8 +134,8 @@ function drawParts(scene, outage) {
   });
 }
 
-/* Each fault has the highest row that is free when it begins. */
-function placeFaults(scene) {
+/* Assigns each fault the topmost row that is free when the fault begins. */
+function assignFaultRows(scene) {
   const ends = [], {facts} = scene.run;
   for (const fault of facts.faults) {
     const end = Math.max(fault.end ?? facts.end, fault.at + scene.scale.usual);
@@ -152,12 +152,12 @@ function drawFaults(scene) {
   const seen = run.facts.faults.filter(fault =>
     fault.row < size.rows && fault.at <= scene.to && (fault.end ?? run.facts.end) >= scene.from);
   g.font = PLAIN;
-  for (let i = seen.length - 1; i >= 0; i--) { // words reach up to the next fault of the row
+  for (let i = seen.length - 1; i >= 0; i--) { // A label may extend up to the next fault in its row.
     seen[i].room = next[seen[i].row] ?? size.width;
     next[seen[i].row] = Math.max(size.left, xOf(scene, seen[i].at));
   }
   for (const fault of seen) {
-    const [from, to] = stretch(scene, fault.at, fault.end ?? run.facts.end);
+    const [from, to] = visibleRange(scene, fault.at, fault.end ?? run.facts.end);
     const y = BARS + 2 * ROW + 4 + fault.row * ROW;
     if (to < (past[fault.row] ?? -4) + 4) continue;
     past[fault.row] = to;
@@ -165,7 +165,7 @@ function drawFaults(scene) {
     g.fillRect(from, y, to - from, ROW - 2);
     g.fillStyle = ink.no;
     g.fillRect(from, y, 3, ROW - 2);
-    const words = fitting(g, [fault.words], fault.room - from - 10);
+    const words = firstFittingText(g, [fault.words], fault.room - from - 10);
     g.textAlign = 'left';
     if (words) g.fillText(words, from + 7, y + 11);
     scene.hits.push({box: [from, y, Math.max(to, from + 30), y + ROW - 2], say: fault.words});
@@ -174,8 +174,8 @@ function drawFaults(scene) {
 
 /* ---- lanes ---- */
 
-/* The logs tell nothing about the member here. */
-function questionMarks({g, ink}, from, to, y) {
+/* Marks a period in which the logs say nothing about this member. */
+function drawQuestionMarks({g, ink}, from, to, y) {
   g.font = PLAIN;
   g.textAlign = 'left';
   g.fillStyle = ink.faint;
@@ -184,31 +184,31 @@ function questionMarks({g, ink}, from, to, y) {
 
 function drawBand(scene, node, item, next) {
   const {g, ink, run} = scene, [from, number, term, campaign] = item, look = run.facts.looks[number];
-  const at = stretch(scene, from, next ? next[0] : run.facts.end), y = laneOf(scene, node);
+  const at = visibleRange(scene, from, next ? next[0] : run.facts.end), y = laneY(scene, node);
   if (!at || Math.floor(at[1]) === Math.floor(at[0]) || (look === 'ABSENT' && origin === null)) return;
   const width = at[1] - at[0], height = HEIGHTS[look] ?? BAND, tall = height === BAND;
   g.fillStyle = ink[COLOURS[look]];
   if (height) g.fillRect(at[0], y - height / 2, width, height);
-  else if (look === 'ABSENT') questionMarks(scene, at[0], at[1], y);
-  else if (width > 3) dotted(scene, at[0], at[1], y);
+  else if (look === 'ABSENT') drawQuestionMarks(scene, at[0], at[1], y);
+  else if (width > 3) drawDottedLine(scene, at[0], at[1], y);
   if (width <= 3) return;
-  if (tall && width > 12 && from > scene.from) { // two campaigns in a row have one colour
+  if (tall && width > 12 && from > scene.from) { // Separate consecutive bands, which may have the same colour.
     g.fillStyle = ink.paper;
     g.fillRect(at[0] - 1, y - height / 2, 2, height);
   }
   g.font = BOLD;
-  const choices = bandWords(run, look, term, run.facts.campaigns[campaign - 1]), box = [at[0], y - BAND / 2, at[1], y + BAND / 2];
-  const words = fitting(g, choices, width - 16);
-  if (tall) drawBandWords(scene, choices, box, COLOURS[look]);
-  else if (words) labelFrom(scene, words, [at[0] + 8, at[1] - widthOf(g, words) - 8], y + 16, 'no');
+  const choices = bandLabels(run, look, term, run.facts.campaigns[campaign - 1]), box = [at[0], y - BAND / 2, at[1], y + BAND / 2];
+  const words = firstFittingText(g, choices, width - 16);
+  if (tall) drawBandLabel(scene, choices, box, COLOURS[look]);
+  else if (words) drawLabelInRange(scene, words, [at[0] + 8, at[1] - widthOf(g, words) - 8], y + 16, 'no');
   scene.hits.push({box, weak: true,
     campaign: campaign - 1, say: `${run.facts.nodes[node - 1].name}: ${run.facts.lookNames[number]},`
-      + `${look === 'ABSENT' ? '' : ` ${TERM} ${term},`} from ${clock(from)}`});
+      + `${look === 'ABSENT' ? '' : ` ${TERM} ${term},`} from ${formatClock(from)}`});
 }
 
-/* The longest words that fit between the arrows that cross the band. */
-function drawBandWords(scene, choices, box, colour) {
-  const {g, ink} = scene, clear = box[2] - box[0] > 20 ? clearStretches(scene, box) : [];
+/* Labels a band with the longest text that fits between the arrows that cross it. */
+function drawBandLabel(scene, choices, box, colour) {
+  const {g, ink} = scene, clear = box[2] - box[0] > 20 ? freeRanges(scene, box) : [];
   scene.taken.push(box);
   for (const words of choices) {
     const room = clear.find(([from, to]) => to - from >= widthOf(g, words) + 14);
@@ -220,7 +220,7 @@ function drawBandWords(scene, choices, box, colour) {
   }
 }
 
-function dotted(scene, from, to, y) {
+function drawDottedLine(scene, from, to, y) {
   const {g} = scene;
   g.strokeStyle = scene.ink.no;
   g.lineWidth = 1.5;
@@ -234,17 +234,17 @@ function dotted(scene, from, to, y) {
 
 function drawLanes(scene) {
   scene.run.facts.nodes.forEach(({lane}, i) => {
-    for (let k = Math.max(0, firstThat(lane, item => item[0] > scene.from) - 1);
+    for (let k = Math.max(0, firstIndexWhere(lane, item => item[0] > scene.from) - 1);
       k < lane.length && lane[k][0] <= scene.to; k++) drawBand(scene, i + 1, lane[k], lane[k + 1]);
   });
 }
 
-/* Brackets above the lanes: how long a node waited, and for what. */
+/* Draws brackets above the lanes that show how long a node waited, and for what. */
 function drawWaits(scene) {
   const {g, ink, run} = scene, {waits} = run;
   g.font = PLAIN;
-  for (let i = firstThat(waits, wait => wait.to >= scene.from); i < waits.length; i++) {
-    const {node, from, to, words, silence} = waits[i], at = stretch(scene, from, to), y = laneOf(scene, node) - 13;
+  for (let i = firstIndexWhere(waits, wait => wait.to >= scene.from); i < waits.length; i++) {
+    const {node, from, to, words, silence} = waits[i], at = visibleRange(scene, from, to), y = laneY(scene, node) - 13;
     if (!at || at[1] - at[0] < 12) continue;
     g.strokeStyle = ink.ask;
     g.lineWidth = 1.2;
@@ -254,10 +254,10 @@ function drawWaits(scene) {
     g.lineTo(at[1], y);
     g.lineTo(at[1], y - 4);
     g.stroke();
-    const long = lasting(to - from), why = silence ? [`${words} ${long}: ${silence}`, silence] : [];
-    const fits = fitting(g, [...why, `${words} ${long}`, long], at[1] - at[0] - 6);
-    if (fits && !label(scene, fits, (at[0] + at[1]) / 2, y - 4, 'ask'))
-      [fits, long].some(text => labelFrom(scene, text, [at[0], at[1] - widthOf(g, text) - 9], y - 4, 'ask'));
+    const long = formatDuration(to - from), why = silence ? [`${words} ${long}: ${silence}`, silence] : [];
+    const fits = firstFittingText(g, [...why, `${words} ${long}`, long], at[1] - at[0] - 6);
+    if (fits && !drawLabel(scene, fits, (at[0] + at[1]) / 2, y - 4, 'ask'))
+      [fits, long].some(text => drawLabelInRange(scene, text, [at[0], at[1] - widthOf(g, text) - 9], y - 4, 'ask'));
   }
 }
 
@@ -287,12 +287,12 @@ function drawFlag(scene, x, y) {
   g.lineTo(x, y - 17);
   g.fill();
   g.font = PLAIN;
-  labelFrom(scene, 'serves clients', [x + 11, x + 30], y - 16, 'tell');
+  drawLabelInRange(scene, 'serves clients', [x + 11, x + 30], y - 16, 'tell');
 }
 
 function drawMark(scene, i) {
   const {g, ink, run} = scene, {records, kinds, facts} = run, kind = records.kind[i];
-  const node = records.node[i], x = xOf(scene, records.at[i]), y = laneOf(scene, node);
+  const node = records.node[i], x = xOf(scene, records.at[i]), y = laneY(scene, node);
   if (kind === kinds.crashed) {
     g.strokeStyle = ink.no;
     drawCross(scene, x, y, 6, 3);
@@ -309,7 +309,7 @@ function drawMark(scene, i) {
     g.fillStyle = ink.no;
     g.fillRect(x - 1, y + 7, 2, 12);
     g.font = PLAIN;
-    labelFrom(scene, words, [x, x + 20], y + 24, 'no');
+    drawLabelInRange(scene, words, [x, x + 20], y + 24, 'no');
     scene.hits.push({box: [x - 7, y + 4, x + 9, y + 26], record: i});
     return;
   } else if (kind === kinds.serving) {
@@ -318,7 +318,7 @@ function drawMark(scene, i) {
     const name = facts.nodes[records.peer[i] - 1].name;
     const words = scene.size.narrow ? `\u2713 ${name}` : `votes for ${name}`;
     g.font = BOLD;
-    const box = labelFrom(scene, words, [x + 4, x + 90], y + 4, 'yes') ?? labelFrom(scene, `\u2713 ${name}`, [x + 4, x + 40], y + 4, 'yes');
+    const box = drawLabelInRange(scene, words, [x + 4, x + 90], y + 4, 'yes') ?? drawLabelInRange(scene, `\u2713 ${name}`, [x + 4, x + 40], y + 4, 'yes');
     if (box) scene.hits.push({box, record: i});
     return;
   } else {
@@ -327,10 +327,11 @@ function drawMark(scene, i) {
   scene.hits.push({box: [x - 7, y - (kind === kinds.serving ? 27 : 8), x + 9, y + 8], record: i});
 }
 
-/* Marks of one node closer than this hide each other. Very many would hide the lanes: none is drawn. */
+/* Draws event marks, skipping those that would overlap. If there are so many that they would hide the lanes, it draws
+ * none. */
 function drawMarks(scene) {
   const {records} = scene.run, {marks} = scene, past = new Map();
-  const first = firstThat(marks, i => records.at[i] >= scene.from), end = firstThat(marks, i => records.at[i] > scene.to);
+  const first = firstIndexWhere(marks, i => records.at[i] >= scene.from), end = firstIndexWhere(marks, i => records.at[i] > scene.to);
   if (end - first > scene.size.span * scene.run.facts.nodes.length / 20) return;
   for (let k = first; k < end; k++) {
     const i = marks[k], x = xOf(scene, records.at[i]), place = records.node[i] * 64 + records.kind[i];
@@ -340,47 +341,47 @@ function drawMarks(scene) {
   }
 }
 
-/* Bars below the lanes. A bar that would hide in the one before it is left out. */
+/* Draws disk writes as bars below the lanes, skipping a bar that the previous one would hide. */
 function drawWrites(scene) {
   const {g, ink, run} = scene, {records, writes} = run, past = [];
   g.fillStyle = ink.quiet;
-  for (let k = firstThat(writes.done, i => records.at[i] >= scene.from); k < writes.done.length; k++) {
+  for (let k = firstIndexWhere(writes.done, i => records.at[i] >= scene.from); k < writes.done.length; k++) {
     const i = writes.done[k], began = records.at[records.cause[i]], node = records.node[i];
     if (records.at[i] > scene.to + writes.longest) break;
-    const at = stretch(scene, began, records.at[i]), y = laneOf(scene, node) + BAND / 2 + 3;
+    const at = visibleRange(scene, began, records.at[i]), y = laneY(scene, node) + BAND / 2 + 3;
     if (!at || at[1] - at[0] < 2 || at[1] < (past[node] ?? 0) + 1) continue;
     past[node] = at[1];
     g.fillRect(at[0], y, at[1] - at[0], 3);
     scene.hits.push({box: [at[0], y - 2, at[1], y + 5], record: i, weak: true,
-      say: `${run.facts.nodes[node - 1].name} writes to its disk for ${lasting(records.at[i] - began)}`});
+      say: `${run.facts.nodes[node - 1].name} writes to its disk for ${formatDuration(records.at[i] - began)}`});
   }
 }
 
-/* Ticks above the lanes, as many as have room: commands that reached the node, or that it dropped. */
+/* Draws a tick above the lane for each command that the node received or dropped, as far as there is room. */
 function drawCommands(scene) {
   const {g, ink, run, commands} = scene, {records, kinds} = run, past = [];
-  for (let k = firstThat(commands, i => records.at[i] >= scene.from); k < commands.length; k++) {
+  for (let k = firstIndexWhere(commands, i => records.at[i] >= scene.from); k < commands.length; k++) {
     const i = commands[k], node = records.node[i], x = xOf(scene, records.at[i]);
     if (records.at[i] > scene.to) break;
     if (!node || x < (past[node] ?? 0) + 5) continue;
     past[node] = x;
-    const y = laneOf(scene, node) - BAND / 2, dropped = records.kind[i] === kinds.proposal_dropped;
+    const y = laneY(scene, node) - BAND / 2, dropped = records.kind[i] === kinds.proposal_dropped;
     g.fillStyle = dropped ? ink.no : ink.quiet;
     g.fillRect(x - .75, y - (dropped ? 7 : 4), 1.5, dropped ? 7 : 4);
     scene.hits.push({box: [x - 3, y - 7, x + 3, y], record: i, weak: true});
   }
 }
 
-/* Dots below the lanes, as many as have room: lines that the user's code logged. */
-function drawLogged(scene) {
+/* Draws a dot below the lane for each line that the user's code logged, as far as there is room. */
+function drawLogLines(scene) {
   const {g, ink, run, logged} = scene, {records} = run, past = [];
   g.fillStyle = ink.tell;
-  for (let k = firstThat(logged, i => records.at[i] >= scene.from); k < logged.length; k++) {
+  for (let k = firstIndexWhere(logged, i => records.at[i] >= scene.from); k < logged.length; k++) {
     const i = logged[k], node = records.node[i], x = xOf(scene, records.at[i]);
     if (records.at[i] > scene.to) break;
     if (!node || x < (past[node] ?? 0) + 6) continue;
     past[node] = x;
-    const y = laneOf(scene, node) + BAND / 2 + 10;
+    const y = laneY(scene, node) + BAND / 2 + 10;
     g.fillRect(x - 1.5, y - 1.5, 3, 3);
     scene.hits.push({box: [x - 4, y - 4, x + 4, y + 4], record: i});
   }
@@ -388,12 +389,13 @@ function drawLogged(scene) {
 
 /* ---- messages ---- */
 
-/* From the sender's band to the receiver's; what is lost ends before it. */
+/* Returns [x1, y1, x2, y2] of the arrow from the sender's band to the receiver's. A lost message's arrow stops
+ * short. */
 function arrowEnds(scene, i) {
   const {records, kinds} = scene.run, sent = records.cause[i], lost = records.kind[i] === kinds.lost;
   const from = records.node[sent], to = records.peer[sent];
   const down = scene.lanes[to] - scene.lanes[from], way = down > 0 ? 1 : -1;
-  const y1 = laneOf(scene, from) + way * 11, y2 = laneOf(scene, to) - way * 11;
+  const y1 = laneY(scene, from) + way * 11, y2 = laneY(scene, to) - way * 11;
   const x1 = xOf(scene, records.at[sent]), x2 = xOf(scene, records.at[i]);
   if (!lost) return [x1, y1, x2, y2];
   const part = Math.abs(down) > 1 ? .88 : .7;
@@ -409,13 +411,13 @@ function messageColour({records, messages}, sent) {
   return told.includes(message) ? 'tell' : 'quiet';
 }
 
-const isLit = (scene, i) =>
+const isHighlighted = (scene, i) =>
   scene.story.has(i) || (scene.chosen >= 0 && scene.run.records.cause[i] === scene.chosen);
 
 function drawArrow(scene, i) {
   const {g, ink, run} = scene, {records, kinds, messages} = run;
   const [x1, y1, x2, y2] = arrowEnds(scene, i), message = records.message[i];
-  const lit = isLit(scene, i), angle = Math.atan2(y2 - y1, x2 - x1);
+  const lit = isHighlighted(scene, i), angle = Math.atan2(y2 - y1, x2 - x1);
   g.globalAlpha = scene.story.size && !lit ? .2 : 1;
   g.strokeStyle = g.fillStyle = ink[messageColour(run, records.cause[i])];
   g.lineWidth = lit ? 3 : 1.6;
@@ -440,32 +442,33 @@ function drawArrow(scene, i) {
   scene.hits.push({line: [x1, y1, x2, y2], record: i});
 }
 
-/* What a person asks first: refusals and losses, then votes, then all else. */
-function worth(scene, i) {
+/* Ranks an arrow for labelling: highlighted ones first, then refusals, losses, vote replies and all others. */
+function labelPriority(scene, i) {
   const {records, kinds, messages} = scene.run, message = records.message[i];
-  if (isLit(scene, i)) return 9;
+  if (isHighlighted(scene, i)) return 9;
   if (records.flags[records.cause[i]] & REJECT) return 5;
   if (records.kind[i] === kinds.lost) return 4;
   return message === messages.vote_reply || message === messages.prevote_reply ? 3 : 2;
 }
 
-function nameArrow(scene, i, named) {
+function labelArrow(scene, i, named) {
   const {g, run, size} = scene, {records, kinds} = run, sent = records.cause[i];
-  const [x1, y1, x2, y2] = arrowEnds(scene, i), words = saidWords(run, i);
+  const [x1, y1, x2, y2] = arrowEnds(scene, i), words = messageLabels(run, i);
   if (records.kind[i] === kinds.lost) {
     const why = size.narrow ? 'lost' : `lost: ${run.facts.words[records.word[i]]}`;
-    if (!label(scene, why, x2 + 9 + widthOf(g, why) / 2, y2 + 4, 'no')) labelFrom(scene, 'lost', [x2 + 5, x2 + 5], y2 + 4, 'no');
+    if (!drawLabel(scene, why, x2 + 9 + widthOf(g, why) / 2, y2 + 4, 'no')) drawLabelInRange(scene, 'lost', [x2 + 5, x2 + 5], y2 + 4, 'no');
     return;
   }
-  const once = `${words[0]} ${records.node[sent]} ${records.at[sent]}`; // asks all: said once
-  if (named.has(once) && !isLit(scene, i)) return;
+  const once = `${words[0]} ${records.node[sent]} ${records.at[sent]}`; // Label a broadcast only once.
+  if (named.has(once) && !isHighlighted(scene, i)) return;
   const ends = [[y1, y2], [y2, y1]].map(([from, to]) => [from, Math.sign(to - from)]), room = size.lane - 22;
-  const heights = ends.flatMap(([from, way]) => [.5, .25, .75].map(part => from + way * room * part)); // between two lanes
+  /* These lie between two lanes. */
+  const heights = ends.flatMap(([from, way]) => [.5, .25, .75].map(part => from + way * room * part));
   for (const text of size.narrow ? words.slice(-1) : words)
     for (const y of heights) {
-      const [left, right] = passage([x1, y1, x2, y2], y - 7, y + 7), half = widthOf(g, text) / 2 + 4.5;
-      const box = label(scene, text, right + half, y + 3, messageColour(run, sent)) ??
-        label(scene, text, left - half, y + 3, messageColour(run, sent));
+      const [left, right] = lineExtent([x1, y1, x2, y2], y - 7, y + 7), half = widthOf(g, text) / 2 + 4.5;
+      const box = drawLabel(scene, text, right + half, y + 3, messageColour(run, sent)) ??
+        drawLabel(scene, text, left - half, y + 3, messageColour(run, sent));
       if (!box) continue;
       scene.hits.push({box, record: i});
       named.add(once);
@@ -473,17 +476,17 @@ function nameArrow(scene, i, named) {
     }
 }
 
-function seenArrows(scene, list) {
+function visibleArrows(scene, list) {
   const {records, arrows} = scene.run, seen = [];
-  for (let k = firstThat(list, i => records.at[i] >= scene.from); k < list.length; k++) {
+  for (let k = firstIndexWhere(list, i => records.at[i] >= scene.from); k < list.length; k++) {
     if (records.at[list[k]] > scene.to + arrows.longest) break;
     if (records.at[records.cause[list[k]]] <= scene.to) seen.push(list[k]);
   }
   return seen;
 }
 
-/* Lost heartbeats and data: a small cross at the sender, for each link as often as there is room. */
-function drawLost(scene, seen) {
+/* Draws lost heartbeats and data messages as small crosses at the sender, as many per link as there is room for. */
+function drawLostMessages(scene, seen) {
   const {g, ink, run} = scene, {records} = run, past = new Map();
   g.strokeStyle = ink.no;
   g.globalAlpha = .6;
@@ -491,7 +494,7 @@ function drawLost(scene, seen) {
   g.beginPath();
   for (const i of seen) {
     const node = records.node[i], peer = records.peer[i], x = xOf(scene, records.at[records.cause[i]]);
-    const link = node * 65536 + peer, y = laneOf(scene, node) + (scene.lanes[peer] > scene.lanes[node] ? 17 : -17);
+    const link = node * 65536 + peer, y = laneY(scene, node) + (scene.lanes[peer] > scene.lanes[node] ? 17 : -17);
     if (x < scene.size.left || x < (past.get(link) ?? -9) + 7) continue;
     past.set(link, x);
     addCross(g, x + 2, y, 2.5);
@@ -501,7 +504,7 @@ function drawLost(scene, seen) {
   g.globalAlpha = 1;
 }
 
-function drawRoutine(scene, seen) {
+function drawRoutineMessages(scene, seen) {
   const {g, ink} = scene;
   g.strokeStyle = ink.quiet;
   g.lineWidth = .8;
@@ -515,7 +518,7 @@ function drawRoutine(scene, seen) {
   g.stroke();
 }
 
-/* Too many to tell apart: how many leave each node, for every column of pixels. */
+/* Draws a histogram of the messages that each node sends per pixel column. It replaces arrows too dense to read. */
 function drawDensity(scene, seen) {
   const {g, ink, run, size} = scene, {records} = run, width = Math.ceil(size.width);
   const counts = new Uint32Array(width * (run.facts.nodes.length + 1));
@@ -528,28 +531,28 @@ function drawDensity(scene, seen) {
   g.fillStyle = ink.quiet;
   counts.forEach((count, place) => {
     const node = Math.floor(place / width), height = 2 + 12 * Math.sqrt(count / most);
-    if (count && node) g.fillRect(place % width, laneOf(scene, node) + 12, 1, height);
+    if (count && node) g.fillRect(place % width, laneY(scene, node) + 12, 1, height);
   });
 }
 
 function drawMessages(scene, drawn) {
   const {g, run} = scene, {arrows} = run, NAMED = 150;
-  const rest = scene.routine ? seenArrows(scene, arrows.rest) : [];
-  (rest.length > MANY ? drawDensity : drawRoutine)(scene, rest);
-  drawLost(scene, seenArrows(scene, arrows.lost));
+  const rest = scene.routine ? visibleArrows(scene, arrows.rest) : [];
+  (rest.length > MANY ? drawDensity : drawRoutineMessages)(scene, rest);
+  drawLostMessages(scene, visibleArrows(scene, arrows.lost));
   if (drawn.length > MANY) return drawDensity(scene, drawn);
-  for (const i of drawn) if (!isLit(scene, i)) drawArrow(scene, i);
-  for (const i of drawn) if (isLit(scene, i)) drawArrow(scene, i);
-  const named = new Set(), first = drawn.map(i => [worth(scene, i), i]);
+  for (const i of drawn) if (!isHighlighted(scene, i)) drawArrow(scene, i);
+  for (const i of drawn) if (isHighlighted(scene, i)) drawArrow(scene, i);
+  const named = new Set(), first = drawn.map(i => [labelPriority(scene, i), i]);
   first.sort((a, b) => b[0] - a[0] || a[1] - b[1]);
   scene.named = () => {
     g.font = PLAIN;
     for (const [, i] of first.slice(0, NAMED))
-      if (!scene.story.size || isLit(scene, i)) nameArrow(scene, i, named);
+      if (!scene.story.size || isHighlighted(scene, i)) labelArrow(scene, i, named);
   };
 }
 
-/* ---- all of it ---- */
+/* ---- the whole picture ---- */
 
 function drawNames(scene) {
   const {g, ink, size, run} = scene;
@@ -558,22 +561,22 @@ function drawNames(scene) {
   g.textAlign = 'left';
   g.font = PLAIN;
   g.fillStyle = ink.faint;
-  const by = run.facts.origin === undefined ? 'scenario' : 'faults'; // real ones have no scenario
+  const by = run.facts.origin === undefined ? 'scenario' : 'faults'; // A real incident has no scenario.
   if (run.facts.faults.length && !size.narrow) g.fillText(by, 2, BARS + 2 * ROW + 15);
   g.fillStyle = ink.ink;
   run.facts.nodes.forEach(({name}, i) => {
     g.font = nameFont(size.narrow);
     let shown = name;
     while (widthOf(g, shown) > size.left - 6) shown = `\u2026${shown.slice(2)}`;
-    g.fillText(shown, 2, laneOf(scene, i + 1) + 5);
-    scene.hits.push({box: [0, laneOf(scene, i + 1) - 9, size.left, laneOf(scene, i + 1) + 9], say: name, node: i + 1});
+    g.fillText(shown, 2, laneY(scene, i + 1) + 5);
+    scene.hits.push({box: [0, laneY(scene, i + 1) - 9, size.left, laneY(scene, i + 1) + 9], say: name, node: i + 1});
   });
   drawPartitionNames(scene);
 }
 
-/* What was chosen and what led to it. Messages are lit as arrows, but one that breaks a rule may
- * have none. */
-function drawStory(scene) {
+/* Circles the selected record and its causes. Messages are highlighted as arrows instead, except those that break a
+ * safety rule, which may have no arrow. */
+function circleCauses(scene) {
   const {g, ink, run, story} = scene, {records, kinds} = run;
   g.strokeStyle = ink.link;
   g.lineWidth = 2.5;
@@ -581,12 +584,12 @@ function drawStory(scene) {
     const message = [kinds.sent, kinds.delivered, kinds.lost].includes(records.kind[i]);
     if ((message && !(records.flags[i] & EVIDENCE)) || !records.node[i] || records.at[i] < scene.from || records.at[i] > scene.to) continue;
     g.beginPath();
-    g.arc(xOf(scene, records.at[i]), laneOf(scene, records.node[i]), 9, 0, 7);
+    g.arc(xOf(scene, records.at[i]), laneY(scene, records.node[i]), 9, 0, 7);
     g.stroke();
   }
 }
 
-function drawBroken(scene) {
+function drawViolation(scene) {
   const {g, ink, run, size} = scene, {broken} = run.facts;
   if (!broken || broken.at < scene.from || broken.at > scene.to) return;
   const x = xOf(scene, broken.at), words = `broken: ${broken.rule}`;
@@ -594,7 +597,7 @@ function drawBroken(scene) {
   g.fillRect(x - 1, BARS, 2.5, size.height);
   g.font = BOLD;
   const half = widthOf(g, words) / 2 + 8;
-  label(scene, words, x - half > size.left ? x - half : x + half, size.height - 14, 'no');
+  drawLabel(scene, words, x - half > size.left ? x - half : x + half, size.height - 14, 'no');
 }
 
 function draw(scene) {
@@ -604,7 +607,7 @@ function draw(scene) {
   scene.named = null;
   scene.from = timeAt(scene, size.left);
   scene.to = timeAt(scene, size.width);
-  const arrows = seenArrows(scene, scene.run.arrows.drawn);
+  const arrows = visibleArrows(scene, scene.run.arrows.drawn);
   scene.lines = arrows.length > MANY ? [] : arrows.map(i => arrowEnds(scene, i));
   g.fillStyle = ink.paper;
   g.fillRect(0, 0, size.width, size.height);
@@ -615,14 +618,14 @@ function draw(scene) {
   drawLanes(scene);
   drawWrites(scene);
   drawCommands(scene);
-  drawLogged(scene);
+  drawLogLines(scene);
   drawWaits(scene);
-  drawLeads(scene);
+  drawLeaderCounts(scene);
   drawPartitions(scene);
   drawMessages(scene, arrows);
   drawMarks(scene);
   if (scene.named) scene.named();
-  drawStory(scene);
-  drawBroken(scene);
+  circleCauses(scene);
+  drawViolation(scene);
   drawNames(scene);
 }

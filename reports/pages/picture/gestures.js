@@ -1,6 +1,7 @@
-/* Moving through the run: by pointer, wheel, fingers and keys. The wheel alone scrolls the page. */
+/* Pans and zooms the view by pointer, wheel and touch, and draws the overview of the whole run. page.js installs the
+ * listeners. The wheel without a modifier key still scrolls the page. */
 
-function bounded(scene, from, to) {
+function clampView(scene, from, to) {
   const end = scene.scale.place(scene.run.facts.end);
   const span = Math.min(end * 1.04, Math.max(to - from, 20));
   const least = -end * .02, start = Math.max(least, Math.min(from, end * 1.02 - span));
@@ -16,11 +17,11 @@ function redraw(scene) {
   });
 }
 
-/* Glides there, so that a person sees in which direction it went. */
-function move(scene, from, to, glides = true) {
-  const target = bounded(scene, from, to), start = scene.view, began = performance.now();
+/* Moves the view to the given range. It animates by default, so that the user sees the direction of the move. */
+function moveView(scene, from, to, glides = true) {
+  const target = clampView(scene, from, to), start = scene.view, began = performance.now();
   cancelAnimationFrame(scene.gliding);
-  if (!glides || wantsNoMotion()) {
+  if (!glides || prefersReducedMotion()) {
     scene.view = target;
     return redraw(scene);
   }
@@ -37,26 +38,26 @@ function move(scene, from, to, glides = true) {
 function zoom(scene, factor, x = scene.size.left + scene.size.span / 2, glides = true) {
   const {view, size} = scene;
   const place = view.from + (x - size.left) / size.span * (view.to - view.from);
-  move(scene, place - (place - view.from) * factor, place + (view.to - place) * factor, glides);
+  moveView(scene, place - (place - view.from) * factor, place + (view.to - place) * factor, glides);
 }
 
 function pan(scene, part, glides = true) {
   const {from, to} = scene.view, way = (to - from) * part;
-  move(scene, from + way, to + way, glides);
+  moveView(scene, from + way, to + way, glides);
 }
 
-/* Shows these times, with a margin. */
-function showTimes(scene, from, to, glides) {
+/* Moves the view to show this time range with a margin on each side. */
+function showTimeRange(scene, from, to, glides) {
   const a = scene.scale.place(from), b = scene.scale.place(to), margin = Math.max((b - a) * .06, 10);
-  move(scene, a - margin, b + margin, glides);
+  moveView(scene, a - margin, b + margin, glides);
 }
 
 function centre(scene, time, glides) {
   const half = (scene.view.to - scene.view.from) / 2, place = scene.scale.place(time);
-  move(scene, place - half, place + half, glides);
+  moveView(scene, place - half, place + half, glides);
 }
 
-/* ---- what the pointer is at ---- */
+/* ---- hit testing ---- */
 
 function distance(hit, x, y) {
   if (hit.box) {
@@ -105,7 +106,8 @@ function drag(scene, before, after) {
   return zoom(scene, was / is, (after[0] + after[1]) / 2, false);
 }
 
-/* `does`: click(hit, x), hover(hit, x, y). */
+/* Handles dragging, pinching and clicking on the canvas. `does` has the callbacks click(hit, x) and hover(hit, x,
+ * y). */
 function listenToPointer(scene, canvas, does) {
   const fingers = new Map();
   let moved = 0;
@@ -137,8 +139,8 @@ function listenToPointer(scene, canvas, does) {
 
 /* ---- the whole run below the picture ---- */
 
-/* The whole run does not change while the view moves, so it is drawn once for a size and colours. */
-function wholeRun(scene) {
+/* Returns a canvas with the overview of the whole run. It is cached until the width or the colours change. */
+function overviewImage(scene) {
   const {overview, run, ink, size} = scene, {facts} = run, key = `${overview.width} ${ink.paper}`;
   if (scene.wholeRun?.key === key) return scene.wholeRun.canvas;
   const canvas = overview.cloneNode(), g = canvas.getContext('2d');
@@ -163,7 +165,7 @@ function wholeRun(scene) {
 function drawOverview(scene) {
   const {overview, run, ink, size} = scene, {facts} = run, g = overview.getContext('2d');
   const x = time => time / facts.end * size.width;
-  g.drawImage(wholeRun(scene), 0, 0, size.width, 46);
+  g.drawImage(overviewImage(scene), 0, 0, size.width, 46);
   const a = x(Math.max(0, scene.from)), b = x(Math.min(facts.end, scene.to));
   g.fillStyle = ink.link;
   g.globalAlpha = .2;
@@ -182,5 +184,5 @@ function listenToOverview(scene) {
   };
   scene.overview.addEventListener('pointerdown', go);
   scene.overview.addEventListener('pointermove', go);
-  scene.overview.addEventListener('pointerup', () => nameInstant(scene));
+  scene.overview.addEventListener('pointerup', () => putCursorInUrl(scene));
 }

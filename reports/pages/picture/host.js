@@ -4,17 +4,17 @@
 const HOST_PREFIX = 'raftsim-playground:';
 const hosted = window !== parent && window.name.startsWith(HOST_PREFIX);
 
-function tellHost(message) {
+function postToHost(message) {
   if (hosted) parent.postMessage(message, '*');
 }
 
-/* Makes the URL link to this place. A frame has no URL of its own. */
-function namePlace(place) {
+/* Puts this place into the URL's fragment, except in the playground, whose frame has no URL of its own. */
+function setUrlFragment(place) {
   if (!hosted) history.replaceState(null, '', `#${place}`);
 }
 
 function reportView({cursor, view, scale, playing, routine}) {
-  tellHost({view: {cursor, from: scale.time(view.from), to: scale.time(view.to), playing: Boolean(playing),
+  postToHost({view: {cursor, from: scale.time(view.from), to: scale.time(view.to), playing: Boolean(playing),
     shortened: scale.shortened, routine, speed: $('speed').value}});
 }
 
@@ -23,22 +23,22 @@ function restoreView(scene, {cursor, from, to, playing, shortened, routine, spee
   $('routine').checked = scene.routine = routine;
   $('speed').value = speed;
   showInstant(scene, Math.min(cursor, scene.run.facts.end), false);
-  move(scene, scene.scale.place(from), scene.scale.place(to), false);
+  moveView(scene, scene.scale.place(from), scene.scale.place(to), false);
   if (playing) play(scene);
 }
 
-function joinHost(scene) {
+function connectToHost(scene) {
   if (!hosted) return;
   const {view, plays} = JSON.parse(window.name.slice(HOST_PREFIX.length));
   if (view) restoreView(scene, view);
-  else if (plays && !scene.run.facts.broken && !wantsNoMotion()) play(scene);
+  else if (plays && !scene.run.facts.broken && !prefersReducedMotion()) play(scene);
   draw(scene);
   const height = () => Math.ceil(document.documentElement.getBoundingClientRect().height);
-  new ResizeObserver(() => tellHost({height: height()})).observe(document.body);
+  new ResizeObserver(() => postToHost({height: height()})).observe(document.body);
   addEventListener('keydown', event => {
-    if (event.key === 'z' && (event.ctrlKey || event.metaKey) && !event.target.matches('input')) tellHost({undo: true});
+    if (event.key === 'z' && (event.ctrlKey || event.metaKey) && !event.target.matches('input')) postToHost({undo: true});
   });
   addEventListener('message', ({source, data}) => source === parent && data.focus && scene.canvas.focus({preventScroll: true}));
   reportView(scene);
-  tellHost({ready: true, height: height()});
+  postToHost({ready: true, height: height()});
 }

@@ -1,12 +1,13 @@
-/* The cluster at one instant, from the data alone. What a page does not know is undefined. */
+/* Computes the state of the cluster at one instant (clusterAt) and the events that the player steps through
+ * (findEvents). Values that the page's data does not contain are undefined. */
 
 const PROCESSES = ['not started', 'down', 'blocked', 'runs'], LEFT_OUT = 16;
 
-/* The last of [[at, ..], ..] up to that time. */
-const latestOf = (list, time) => list[firstThat(list, item => item[0] > time) - 1];
+/* Returns the last item at or before `time` from a sorted list of [time, ...] items. */
+const lastAtOrBefore = (list, time) => list[firstIndexWhere(list, item => item[0] > time) - 1];
 
 function simulatedNode({facts, states}, node, time) {
-  const track = states[node], i = firstThat(track.at, at => at > time) - 1;
+  const track = states[node], i = firstIndexWhere(track.at, at => at > time) - 1;
   const process = PROCESSES[i < 0 ? 0 : track.status[i] & 3];
   if (process === 'not started' || process === 'down') return {process};
   const state = {process, role: facts.roles[track.role[i]], term: track.term[i], vote: track.vote[i],
@@ -20,20 +21,21 @@ function simulatedNode({facts, states}, node, time) {
 const LOGGED_ROLES = {FOLLOWER: 'follower', ISOLATED: 'follower', PRECANDIDATE: 'precandidate',
   CANDIDATE: 'candidate', LEADER: 'leader', CUT_LEADER: 'leader'};
 
-/* Logs tell roles, terms and some votes. */
+/* Returns a node's state as reconstructed from real logs, which show only roles, terms and some votes. */
 function loggedNode({facts, records, votes}, node, time) {
-  const {lane, terms} = facts.nodes[node - 1], [, number, stoodIn] = latestOf(lane, time) ?? [], look = facts.looks[number];
-  const role = LOGGED_ROLES[look], voted = votes[node][firstThat(votes[node], i => records.at[i] > time) - 1];
+  const {lane, terms} = facts.nodes[node - 1], [, number, stoodIn] = lastAtOrBefore(lane, time) ?? [], look = facts.looks[number];
+  const role = LOGGED_ROLES[look], voted = votes[node][firstIndexWhere(votes[node], i => records.at[i] > time) - 1];
   if (!role) return {process: {DOWN: 'down', HELD: 'blocked'}[look] ?? 'unknown'};
-  const stands = role === 'candidate' || role === 'leader', term = stands ? stoodIn : latestOf(terms, time)?.[1];
+  const stands = role === 'candidate' || role === 'leader', term = stands ? stoodIn : lastAtOrBefore(terms, time)?.[1];
   const vote = stands ? node : records.term[voted] === term ? records.peer[voted] : undefined;
   return {process: 'runs', role, term: term || undefined, vote};
 }
 
-/* [{sent, part}]: how much of its way each has made. One that is held up for good stays half way. */
+/* Returns the messages in flight as [{sent, part}], where `part` is the fraction of the way travelled. A message that
+ * never arrives stays halfway. */
 function messagesAt({records, kinds, flights}, time) {
   const found = flights.endless.filter(sent => records.at[sent] <= time).map(sent => ({sent, part: .5}));
-  for (let sent = firstThat(records.at, at => at >= time - flights.longest); records.at[sent] <= time; sent++) {
+  for (let sent = firstIndexWhere(records.at, at => at >= time - flights.longest); records.at[sent] <= time; sent++) {
     const end = flights.end[sent];
     if (records.kind[sent] !== kinds.sent || end < 0 || records.at[end] <= time) continue;
     const part = (time - records.at[sent]) / (records.at[end] - records.at[sent]);
@@ -47,30 +49,32 @@ function clusterAt(run, time) {
   return {
     time,
     nodes: facts.nodes.map(({leads, broker}, i) =>
-      ({...nodeAt(run, i + 1, time), leads: broker ? latestOf(leads, time)?.[1] ?? 0 : undefined})),
+      ({...nodeAt(run, i + 1, time), leads: broker ? lastAtOrBefore(leads, time)?.[1] ?? 0 : undefined})),
     messages: messagesAt(run, time),
-    cuts: run.cuts.flatMap((changes, from) => latestOf(changes, time)?.slice(2).map(to => [from, to]) ?? []),
+    cuts: run.cuts.flatMap((changes, from) => lastAtOrBefore(changes, time)?.slice(2).map(to => [from, to]) ?? []),
     faults: facts.faults.filter(({at, end}) => at <= time && (end ?? Infinity) > time),
-    partitions: latestOf(facts.troubled ?? [], time)?.[1].split('\n') ?? [],
+    partitions: lastAtOrBefore(facts.troubled ?? [], time)?.[1].split('\n') ?? [],
   };
 }
 
 /* ---- events ---- */
 
-/* The records that a step stops at, the most telling first. */
-const TELLING = ['crashed', 'became_leader', 'campaign', 'stepped_down', 'started', 'paused', 'resumed',
+/* The player stops at these kinds of record. The most significant kind comes first. */
+const EVENT_KINDS = ['crashed', 'became_leader', 'campaign', 'stepped_down', 'started', 'paused', 'resumed',
   'action_begin', 'serving', 'voted', 'refused', 'broker_fenced', 'broker_unfenced', 'members', 'follows',
   'became_follower', 'term', 'action_end', 'partition_led', 'partition_changed', 'disk_hung', 'transferring',
   'transfer_aborted', 'snapshot_sent', 'snapshot_restored', 'disconnected', 'connected', 'delivered', 'lost'];
 
-/* Of each instant at which something happened: [at, the most telling records of it ..]. */
+/* Returns [time, ...records] for each instant at which something happened, keeping only its most significant
+ * records. */
 function findEvents({records, kinds}) {
   const ranks = new Uint8Array(256), events = [];
   let best = 0;
-  TELLING.forEach((name, i) => ranks[kinds[name]] = TELLING.length - i);
+  EVENT_KINDS.forEach((name, i) => ranks[kinds[name]] = EVENT_KINDS.length - i);
   for (let i = 0; i < records.count; i++) {
-    const kind = records.kind[i], outcome = kind === kinds.serving && !records.node[i]; // "no leader works" hides its cause
-    const rank = records.flags[i] & EVIDENCE ? TELLING.length + 1 : outcome ? 1 : ranks[kind];
+    /* Rank "no leader works" last, or it would hide its cause. */
+    const kind = records.kind[i], outcome = kind === kinds.serving && !records.node[i];
+    const rank = records.flags[i] & EVIDENCE ? EVENT_KINDS.length + 1 : outcome ? 1 : ranks[kind];
     const routine = (kind === kinds.delivered || kind === kinds.lost) && !(records.flags[records.cause[i]] & ARROW);
     if (!rank || (routine && !(records.flags[i] & EVIDENCE))) continue;
     const event = events.at(-1), same = event?.[0] === records.at[i];

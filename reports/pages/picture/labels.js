@@ -1,10 +1,10 @@
-/* Words on the canvas. A label is drawn only where it hides no other label, and where no arrow runs
- * through it: `scene.taken` has the boxes, `scene.lines` the arrows. */
+/* Places text labels on the canvas for drawing.js. A label is drawn only where it covers no other label and no arrow
+ * crosses it. `scene.taken` holds the occupied boxes and `scene.lines` the arrows. */
 
 const FONT = 'system-ui, "Segoe UI", Roboto, "DejaVu Sans", Helvetica, Arial, sans-serif';
 const PLAIN = `11px ${FONT}`, BOLD = `600 12px ${FONT}`;
 
-/* Every frame asks for the same widths again, and measuring is slow. */
+/* Text widths are cached, because measuring is slow and every frame needs the same ones. */
 const widths = new Map();
 function widthOf(g, words) {
   const key = g.font + words;
@@ -12,19 +12,19 @@ function widthOf(g, words) {
   return widths.get(key);
 }
 
-const fitting = (g, words, width) => width < 6 ? undefined : words.find(word => widthOf(g, word) <= width);
+const firstFittingText = (g, words, width) => width < 6 ? undefined : words.find(word => widthOf(g, word) <= width);
 
-/* Where a line runs between two heights: [least x, greatest x], or null. */
-function passage([x1, y1, x2, y2], top, bottom) {
+/* Returns the x range [left, right] that a line covers between `top` and `bottom`, or null if it does not get there. */
+function lineExtent([x1, y1, x2, y2], top, bottom) {
   const from = Math.max(top, Math.min(y1, y2)), to = Math.min(bottom, Math.max(y1, y2));
   if (from > to) return null;
   const [a, b] = y1 === y2 ? [x1, x2] : [from, to].map(y => x1 + (x2 - x1) * (y - y1) / (y2 - y1));
   return [Math.min(a, b), Math.max(a, b)];
 }
 
-/* The stretches of [from, to] in which no arrow runs between two heights, from left to right. */
-function clearStretches(scene, [from, top, to, bottom]) {
-  const passages = scene.lines.map(line => passage(line, top, bottom)).filter(Boolean), clear = [];
+/* Returns the x ranges of the box that no arrow crosses, from left to right. */
+function freeRanges(scene, [from, top, to, bottom]) {
+  const passages = scene.lines.map(line => lineExtent(line, top, bottom)).filter(Boolean), clear = [];
   for (const [a, b] of passages.sort((one, other) => one[0] - other[0])) {
     if (a > from && from < to) clear.push([from, Math.min(a, to)]);
     from = Math.max(from, b);
@@ -35,14 +35,14 @@ function clearStretches(scene, [from, top, to, bottom]) {
 function isFree(scene, box) {
   const meets = other => box[0] < other[2] && other[0] < box[2] && box[1] < other[3] && other[1] < box[3];
   const crosses = line => {
-    const at = passage(line, box[1], box[3]);
+    const at = lineExtent(line, box[1], box[3]);
     return at && at[0] < box[2] && at[1] > box[0];
   };
   return box[0] >= scene.size.left && box[2] <= scene.size.width && !scene.taken.some(meets) && !scene.lines.some(crosses);
 }
 
-/* Draws the words if their place is free, and returns their box then; `x` is their middle. */
-function label(scene, words, x, y, colour) {
+/* Draws a label centred on `x` and returns its box, or returns null if that place is occupied. */
+function drawLabel(scene, words, x, y, colour) {
   const {g} = scene, half = widthOf(g, words) / 2 + 4, box = [x - half, y - 10, x + half, y + 4];
   if (!isFree(scene, box)) return null;
   scene.taken.push(box);
@@ -56,11 +56,11 @@ function label(scene, words, x, y, colour) {
   return box;
 }
 
-/* The same, beginning at `from` or as little to the right of it as the arrows allow, up to `to`. */
-function labelFrom(scene, words, [from, to], y, colour) {
+/* Draws a label that starts at the leftmost free position between `from` and `to`. Returns its box, or null. */
+function drawLabelInRange(scene, words, [from, to], y, colour) {
   const width = widthOf(scene.g, words) + 9;
-  for (const [a, b] of clearStretches(scene, [from, y - 10, to + width, y + 4])) {
-    const box = b - a >= width && label(scene, words, a + width / 2, y, colour);
+  for (const [a, b] of freeRanges(scene, [from, y - 10, to + width, y + 4])) {
+    const box = b - a >= width && drawLabel(scene, words, a + width / 2, y, colour);
     if (box) return box;
   }
   return null;

@@ -1,17 +1,17 @@
-/* Above the lanes, a row for each partition: who led it, and which replicas were in sync. */
+/* Draws a row for each Kafka partition above the lanes, with its leader and in-sync replicas. drawing.js calls it. */
 
 const PARTITION = 21;
 const partitionRows = scene => scene.run.facts.partitions?.rows ?? [];
 const rowTop = (scene, i) => scene.size.rowsTop + i * PARTITION;
 
-function drawAgreed(scene, row, y) {
+function drawLeaderAndIsr(scene, row, y) {
   const {g, ink, run} = scene, {changes} = row, name = node => run.facts.nodes[node - 1].name;
-  const first = firstThat(changes, change => change[0] > scene.from) - 1;
+  const first = firstIndexWhere(changes, change => change[0] > scene.from) - 1;
   for (let k = Math.max(0, first); k < changes.length && changes[k][0] <= scene.to; k++) {
     const [from, leader, ...inSync] = changes[k];
     const over = row.without.find(([begin, end]) => begin <= from && (end ?? run.facts.end) > from);
-    const next = changes[k + 1]?.[0] ?? run.facts.end; // without a leader is drawn over it
-    const at = stretch(scene, Math.min(next, over ? over[1] ?? run.facts.end : from), next);
+    const next = changes[k + 1]?.[0] ?? run.facts.end; // Leaderless periods are drawn over this.
+    const at = visibleRange(scene, Math.min(next, over ? over[1] ?? run.facts.end : from), next);
     if (!at || at[1] - at[0] < .3) continue;
     const names = inSync.map(name).join(' '), who = leader ? `${name(leader)} leads` : 'no leader';
     const words = [`${who}, in sync: ${names || 'none'}`, `${who}, ${inSync.length} in sync`, who];
@@ -19,18 +19,18 @@ function drawAgreed(scene, row, y) {
     g.fillRect(at[0], y, Math.max(1, at[1] - at[0] - 1), PARTITION - 4);
     g.fillStyle = ink[leader ? 'on-cut' : 'ink'];
     const lost = row.without.find(([begin]) => begin > from);
-    const text = fitting(g, words, Math.min(at[1], lost ? xOf(scene, lost[0]) : at[1]) - at[0] - 10);
+    const text = firstFittingText(g, words, Math.min(at[1], lost ? xOf(scene, lost[0]) : at[1]) - at[0] - 10);
     if (text) g.fillText(text, at[0] + 6, y + 12.5);
     scene.hits.push({box: [at[0], y, at[1], y + PARTITION - 4], weak: true,
-      say: `${row.name}: ${words[0]}, from ${clock(from)}`});
+      say: `${row.name}: ${words[0]}, from ${formatClock(from)}`});
   }
 }
 
-/* Agreed on or not: no broker led it then. */
-function drawWithout(scene, row, y) {
+/* Draws the periods in which no broker acted as the partition's leader, even if the metadata named one. */
+function drawLeaderlessPeriods(scene, row, y) {
   const {g, ink, run} = scene, {facts} = run;
   for (const [from, end] of row.without) {
-    const at = stretch(scene, from, end ?? facts.end), long = lasting((end ?? facts.end) - from);
+    const at = visibleRange(scene, from, end ?? facts.end), long = formatDuration((end ?? facts.end) - from);
     if (!at) continue;
     const width = Math.max(2, at[1] - at[0]);
     g.fillStyle = ink.paper;
@@ -41,7 +41,7 @@ function drawWithout(scene, row, y) {
     g.lineWidth = 1.5;
     g.strokeRect(at[0] + .75, y + .75, Math.max(.5, width - 1.5), PARTITION - 5.5);
     g.fillStyle = ink.no;
-    const text = fitting(g, [`no leader for ${long}`, 'no leader', long], width - 10);
+    const text = firstFittingText(g, [`no leader for ${long}`, 'no leader', long], width - 10);
     if (text) g.fillText(text, at[0] + 6, y + 12.5);
     const outage = facts.outages.findIndex(item => item.partitions && item.at === from);
     scene.hits.push({box: [at[0], y, at[0] + width, y + PARTITION - 4],
@@ -49,14 +49,14 @@ function drawWithout(scene, row, y) {
   }
 }
 
-/* A bar at the foot of the row: its producers' longest wait for an acknowledgement. */
+/* Draws the producers' longest wait for an acknowledgement as a bar at the bottom of the row. */
 function drawStall(scene, {name, stall}, y) {
-  const at = stall && stretch(scene, ...stall);
+  const at = stall && visibleRange(scene, ...stall);
   if (!at) return;
   scene.g.fillStyle = scene.ink.candidate;
   scene.g.fillRect(at[0], y + PARTITION - 5, Math.max(2, at[1] - at[0]), 3);
   scene.hits.push({box: [at[0], y + PARTITION - 6, at[1], y + PARTITION],
-    say: `${name}: producers wait ${lasting(stall[1] - stall[0])} for an acknowledgement`});
+    say: `${name}: producers wait ${formatDuration(stall[1] - stall[0])} for an acknowledgement`});
 }
 
 function drawPartitions(scene) {
@@ -64,13 +64,13 @@ function drawPartitions(scene) {
   g.font = PLAIN;
   g.textAlign = 'left';
   partitionRows(scene).forEach((row, i) => {
-    drawAgreed(scene, row, rowTop(scene, i));
-    drawWithout(scene, row, rowTop(scene, i));
+    drawLeaderAndIsr(scene, row, rowTop(scene, i));
+    drawLeaderlessPeriods(scene, row, rowTop(scene, i));
     drawStall(scene, row, rowTop(scene, i));
   });
 }
 
-/* The end of a long name tells more: it has the partition's number. */
+/* Draws the row names. A long name is cut at the start, because its end has the partition number. */
 function drawPartitionNames(scene) {
   const {g, ink, size} = scene;
   g.font = PLAIN;
@@ -83,18 +83,18 @@ function drawPartitionNames(scene) {
   });
 }
 
-/* In the brokers' lanes: how many partitions each leads. */
-function drawLeads(scene) {
+/* Labels each broker's lane with the number of partitions that it leads. */
+function drawLeaderCounts(scene) {
   const {g, run} = scene;
   g.font = PLAIN;
   run.facts.nodes.forEach(({leads}, n) => {
-    for (let k = Math.max(0, firstThat(leads, item => item[0] > scene.from) - 1);
+    for (let k = Math.max(0, firstIndexWhere(leads, item => item[0] > scene.from) - 1);
       k < leads.length && leads[k][0] <= scene.to; k++) {
-      const [from, count] = leads[k], at = stretch(scene, from, leads[k + 1]?.[0] ?? run.facts.end);
+      const [from, count] = leads[k], at = visibleRange(scene, from, leads[k + 1]?.[0] ?? run.facts.end);
       const many = `${count || 'no'} partition${count > 1 ? 's' : ''}`;
-      const words = at && fitting(g, [`leads ${many}`, many], at[1] - at[0] - 8);
-      const y = laneOf(scene, n + 1) + Math.min(scene.size.lane / 2 - 8, 27);
-      if (words) labelFrom(scene, words, [at[0] + 2, at[1] - widthOf(g, words) - 8], y, 'faint');
+      const words = at && firstFittingText(g, [`leads ${many}`, many], at[1] - at[0] - 8);
+      const y = laneY(scene, n + 1) + Math.min(scene.size.lane / 2 - 8, 27);
+      if (words) drawLabelInRange(scene, words, [at[0] + 2, at[1] - widthOf(g, words) - 8], y, 'faint');
     }
   });
 }

@@ -1,11 +1,10 @@
-/* The cursor: it plays, pauses and steps from event to event. It moves evenly through the scale that
- * shortens quiet time, so a message's way takes about as long as a whole election timeout. */
+/* Plays, pauses and steps the cursor; page.js calls listenToPlayer. Playback moves evenly along the compressed time
+ * axis, so a message in flight takes about as long to play as a whole election timeout. */
 
-/* At speed 1: how long the usual delay of a message takes, and how long an event stays if the reader
- * wants no motion. */
+/* At speed 1, a typical message delay plays in DELAY_MS. With reduced motion, each event is shown for STILL_MS. */
 const DELAY_MS = 450, STILL_MS = 1000;
 
-const wantsNoMotion = () => matchMedia('(prefers-reduced-motion: reduce)').matches;
+const prefersReducedMotion = () => matchMedia('(prefers-reduced-motion: reduce)').matches;
 
 function placeCursor(scene) {
   const x = xOf(scene, scene.cursor), {style} = $('cursor');
@@ -14,41 +13,42 @@ function placeCursor(scene) {
   reportView(scene);
 }
 
-function tellEvent({run, events, cursor}) {
-  const [at, ...records] = latestOf(events, cursor) ?? [];
+function showCurrentEvent({run, events, cursor}) {
+  const [at, ...records] = lastAtOrBefore(events, cursor) ?? [];
   const MOST = 2, all = [...new Set(records.map(i => run.facts.sentences[run.records.sentence[i]]))];
   const words = all.slice(0, MOST).join('; ').replace(/^(the|no|an?) /, word => word[0].toUpperCase() + word.slice(1)) +
     (all.length > MOST ? `; and ${all.length - MOST} more` : '');
   setText($('now'), words ? `${words}${words.endsWith('.') ? '' : '.'}` : 'Nothing has happened yet.');
-  setText($('ago'), words && cursor > at ? `${lasting(cursor - at)} ago` : '');
-  setText($('clock'), clock(cursor));
+  setText($('ago'), words && cursor > at ? `${formatDuration(cursor - at)} ago` : '');
+  setText($('clock'), formatClock(cursor));
 }
 
-/* `blur`: the time that a frame skips. Messages that live no longer would only flicker. */
+/* Moves the cursor and updates all that depends on it. `blur` is the simulated time that one frame skips; if it exceeds
+ * a typical message delay, messages are hidden because they would only flicker. */
 function setCursor(scene, time, blur = 0) {
   scene.cursor = Math.round(Math.max(0, Math.min(time, scene.run.facts.end)));
   const cluster = clusterAt(scene.run, scene.cursor);
   if (blur > scene.scale.usual) cluster.messages = [];
-  pick(scene);
+  pickFaultTarget(scene);
   showCluster(scene, cluster);
-  tellEvent(scene);
+  showCurrentEvent(scene);
   placeCursor(scene);
 }
 
-/* Turns the page of lanes when the cursor leaves it. */
-function follow(scene) {
+/* Scrolls the view by a page when the cursor leaves it. */
+function keepCursorInView(scene) {
   const {view} = scene, span = view.to - view.from, place = scene.scale.place(scene.cursor);
-  if (place < view.from) move(scene, place - span * .8, place + span * .2, false);
-  else if (place > view.to - span * .02) move(scene, place - span * .1, place + span * .9, false);
+  if (place < view.from) moveView(scene, place - span * .8, place + span * .2, false);
+  else if (place > view.to - span * .02) moveView(scene, place - span * .1, place + span * .9, false);
 }
 
-function nameInstant(scene) {
-  namePlace(`at=${exactTime(scene.cursor)}`);
+function putCursorInUrl(scene) {
+  setUrlFragment(`at=${formatExactTime(scene.cursor)}`);
 }
 
-/* The time of the next event, or with -1 of the one before; there may be none. */
+/* Returns the time of the next event (`way` is 1) or the previous one (-1), or undefined if there is none. */
 function eventTime({events, cursor}, way) {
-  return events[way > 0 ? firstThat(events, ([at]) => at > cursor) : firstThat(events, ([at]) => at >= cursor) - 1]?.[0];
+  return events[way > 0 ? firstIndexWhere(events, ([at]) => at > cursor) : firstIndexWhere(events, ([at]) => at >= cursor) - 1]?.[0];
 }
 
 function showPlaying(scene) {
@@ -62,18 +62,18 @@ function pause(scene) {
   scene.playing = 0;
   showPlaying(scene);
   setCursor(scene, scene.cursor);
-  nameInstant(scene);
+  putCursorInUrl(scene);
 }
 
 function seek(scene, time) {
   pause(scene);
   setCursor(scene, time);
-  nameInstant(scene);
+  putCursorInUrl(scene);
 }
 
 function step(scene, way) {
   seek(scene, eventTime(scene, way) ?? (way > 0 ? scene.run.facts.end : 0));
-  follow(scene);
+  keepCursorInView(scene);
 }
 
 function play(scene) {
@@ -84,14 +84,14 @@ function play(scene) {
     const passed = Math.max(0, Math.min(now - before, 100)) * $('speed').value, from = time;
     before = now;
     waited += passed;
-    if (!wantsNoMotion()) {
+    if (!prefersReducedMotion()) {
       time = scale.unpaced(scale.paced(time) + passed / DELAY_MS * scale.usual);
       setCursor(scene, time, time - from);
     } else if (waited >= STILL_MS) {
       waited = 0;
       setCursor(scene, time = eventTime(scene, 1) ?? facts.end);
     }
-    follow(scene);
+    keepCursorInView(scene);
     scene.playing = requestAnimationFrame(frame);
     if (time >= facts.end) pause(scene);
   };
@@ -104,7 +104,7 @@ function changeSpeed(way) {
   speed.selectedIndex = Math.max(0, Math.min(speed.length - 1, speed.selectedIndex + way));
 }
 
-/* Returns what its keys do. */
+/* Connects the player's buttons and the cursor's handle. Returns a map from keys to player actions. */
 function listenToPlayer(scene) {
   const toggle = () => (scene.playing ? pause : play)(scene), back = () => step(scene, -1), forth = () => step(scene, 1);
   $('play').onclick = toggle;
@@ -117,6 +117,6 @@ function listenToPlayer(scene) {
     pause(scene);
     setCursor(scene, timeAt(scene, Math.max(scene.size.left, Math.min(x, scene.size.width))));
   };
-  $('grip').onpointerup = () => nameInstant(scene);
+  $('grip').onpointerup = () => putCursorInUrl(scene);
   return {' ': toggle, k: toggle, ',': back, '.': forth, '<': () => changeSpeed(-1), '>': () => changeSpeed(1)};
 }

@@ -1,19 +1,20 @@
-/* The cluster at the cursor as a ring of nodes: their terms and timers, links, zones and messages. */
+/* Draws the cluster at the cursor as an SVG ring of nodes with terms, timers, links, zones and messages. cluster.js
+ * calls makeRing and showRing. */
 
 const RING = {x: 180, y: 146, radius: 96, unnamedRadius: 132}, ZONE_GAP = .4, LINKED_MOST = 9, NAMED_MOST = 20;
 
-function shape(tag, attributes = {}, parent = undefined) {
+function svgElement(tag, attributes = {}, parent = undefined) {
   const item = document.createElementNS('http://www.w3.org/2000/svg', tag);
   for (const [name, value] of Object.entries(attributes)) item.setAttribute(name, value);
   parent?.append(item);
   return item;
 }
 
-const onRing = (angle, radius) => [RING.x + radius * Math.sin(angle), RING.y - radius * Math.cos(angle)];
-const between = ([x1, y1], [x2, y2], part) => [x1 + (x2 - x1) * part, y1 + (y2 - y1) * part];
-const shortened = (name, most) => name.length > most ? `\u2026${name.slice(1 - most)}` : name;
+const pointOnRing = (angle, radius) => [RING.x + radius * Math.sin(angle), RING.y - radius * Math.cos(angle)];
+const pointBetween = ([x1, y1], [x2, y2], part) => [x1 + (x2 - x1) * part, y1 + (y2 - y1) * part];
+const truncateName = (name, most) => name.length > most ? `\u2026${name.slice(1 - most)}` : name;
 
-/* The angle of each node, and that between neighbours. Those of a zone are neighbours; zones are further apart. */
+/* Returns each node's angle and the angle between neighbours. Nodes are grouped by zone, with a gap between zones. */
 function anglesOf(nodes) {
   const zones = [...new Set(nodes.map(({zone}) => zone))];
   const order = nodes.toSorted((a, b) => zones.indexOf(a.zone) - zones.indexOf(b.zone));
@@ -24,71 +25,71 @@ function anglesOf(nodes) {
 function addZones(ring, nodes, angles) {
   for (const zone of new Set(nodes.map(node => node.zone).filter(Boolean))) {
     const own = angles.filter((_, i) => nodes[i].zone === zone), from = Math.min(...own), to = Math.max(...own) + 1e-3;
-    const {radius} = ring, d = `M${onRing(from, radius)} A${radius},${radius} 0 ${to - from > Math.PI ? 1 : 0} 1 ${onRing(to, radius)}`;
-    shape('title', {}, shape('path', {d, class: 'zone', 'stroke-width': 2.75 * ring.size}, ring.svg)).textContent = `zone ${zone}`;
+    const {radius} = ring, d = `M${pointOnRing(from, radius)} A${radius},${radius} 0 ${to - from > Math.PI ? 1 : 0} 1 ${pointOnRing(to, radius)}`;
+    svgElement('title', {}, svgElement('path', {d, class: 'zone', 'stroke-width': 2.75 * ring.size}, ring.svg)).textContent = `zone ${zone}`;
   }
 }
 
 function addLinks(ring, nodes, pick) {
   for (let from = 1; from <= nodes.length && nodes.length <= LINKED_MOST; from++)
     for (let to = from + 1; to <= nodes.length; to++) {
-      const d = `M${ring.places[from]} L${ring.places[to]}`, link = shape('g', {class: 'wire'}, ring.svg);
-      shape('path', {d, class: 'grip'}, link);
-      shape('path', {d}, link);
-      shape('title', {}, link).textContent = `the link between ${nodes[from - 1].name} and ${nodes[to - 1].name}`;
+      const d = `M${ring.places[from]} L${ring.places[to]}`, link = svgElement('g', {class: 'wire'}, ring.svg);
+      svgElement('path', {d, class: 'grip'}, link);
+      svgElement('path', {d}, link);
+      svgElement('title', {}, link).textContent = `the link between ${nodes[from - 1].name} and ${nodes[to - 1].name}`;
       link.onclick = () => pick(from, to);
     }
 }
 
 function addNode(ring, {name, zone}, node, angle) {
   const [x, y] = ring.places[node], {size} = ring;
-  const group = shape('g', {transform: `translate(${x} ${y})`}, ring.svg);
-  shape('title', {}, group).textContent = name;
-  shape('circle', {r: size, class: 'body'}, group);
-  const timer = shape('circle', {r: size * 7 / 6, 'stroke-width': size / 5, class: 'timer', pathLength: 1, transform: 'rotate(-90)'}, group);
-  const term = shape('text', {class: 'term', 'font-size': Math.min(15, size * 1.1)}, group);
+  const group = svgElement('g', {transform: `translate(${x} ${y})`}, ring.svg);
+  svgElement('title', {}, group).textContent = name;
+  svgElement('circle', {r: size, class: 'body'}, group);
+  const timer = svgElement('circle', {r: size * 7 / 6, 'stroke-width': size / 5, class: 'timer', pathLength: 1, transform: 'rotate(-90)'}, group);
+  const term = svgElement('text', {class: 'term', 'font-size': Math.min(15, size * 1.1)}, group);
   if (ring.places.length - 1 > NAMED_MOST) return {group, timer, term};
   const side = Math.abs(Math.sin(angle)) < .3 ? 0 : Math.sign(Math.sin(angle));
-  const [nameX, nameY] = onRing(angle, ring.radius + size + (side ? 14 : 17)), most = side ? 7 : 10;
-  const words = shape('text', {x: nameX, y: nameY - (zone && side ? 6 + 6 * Math.cos(angle) : 0), class: 'name', 'text-anchor': ['end', 'middle', 'start'][side + 1]}, ring.svg);
-  words.textContent = shortened(name, most);
-  if (zone) shape('tspan', side ? {x: nameX, dy: 13} : {dx: 4}, words).textContent = shortened(zone, most + 1);
+  const [nameX, nameY] = pointOnRing(angle, ring.radius + size + (side ? 14 : 17)), most = side ? 7 : 10;
+  const words = svgElement('text', {x: nameX, y: nameY - (zone && side ? 6 + 6 * Math.cos(angle) : 0), class: 'name', 'text-anchor': ['end', 'middle', 'start'][side + 1]}, ring.svg);
+  words.textContent = truncateName(name, most);
+  if (zone) svgElement('tspan', side ? {x: nameX, dy: 13} : {dx: 4}, words).textContent = truncateName(zone, most + 1);
   return {group, timer, term};
 }
 
-/* `pick(node)` and `pick(from, to)` are told of clicks. */
+/* Builds the ring. A click on a node calls `pick(node)`, and a click on a link calls `pick(from, to)`. */
 function makeRing(svg, {nodes}, pick) {
   const {angles, apart} = anglesOf(nodes), radius = nodes.length > NAMED_MOST ? RING.unnamedRadius : RING.radius;
   const size = Math.min(21, apart * radius * .36);
-  const ring = {svg, size, radius, places: [null, ...angles.map(angle => onRing(angle, radius))]};
+  const ring = {svg, size, radius, places: [null, ...angles.map(angle => pointOnRing(angle, radius))]};
   addZones(ring, nodes, angles);
   addLinks(ring, nodes, pick);
-  ring.cuts = shape('path', {class: 'cuts'}, svg);
-  ring.picked = shape('path', {class: 'picked'}, svg);
+  ring.cuts = svgElement('path', {class: 'cuts'}, svg);
+  ring.picked = svgElement('path', {class: 'picked'}, svg);
   ring.nodes = nodes.map((node, i) => addNode(ring, node, i + 1, angles[i]));
   ring.nodes.forEach(({group}, i) => group.onclick = () => pick(i + 1));
   const lowest = Math.max(...ring.places.slice(1).map(([, y]) => y), RING.y);
   svg.setAttribute('viewBox', `0 0 ${2 * RING.x} ${lowest + size + 32}`);
-  ring.messages = shape('g', {class: 'messages'}, svg);
+  ring.messages = svgElement('g', {class: 'messages'}, svg);
   return ring;
 }
 
-/* From the rim of the sender to that of the receiver, a little to the right of the link. */
-function messagePlace(ring, from, to, part) {
+/* Returns the position of a message that has travelled `part` of its way, slightly to the right of the link. */
+function messagePosition(ring, from, to, part) {
   const a = ring.places[from], b = ring.places[to], length = Math.hypot(b[0] - a[0], b[1] - a[1]) || 1;
-  const rim = Math.min(.5, ring.size / length), [x, y] = between(a, b, rim + part * (1 - 2 * rim));
+  const rim = Math.min(.5, ring.size / length), [x, y] = pointBetween(a, b, rim + part * (1 - 2 * rim));
   return [x - 4 * (b[1] - a[1]) / length, y + 4 * (b[0] - a[0]) / length];
 }
 
 function showMessages(ring, run, messages) {
   const MOST = 200, {records} = run;
   ring.messages.replaceChildren(...messages.slice(-MOST).map(({sent, part}) => {
-    const [cx, cy] = messagePlace(ring, records.node[sent], records.peer[sent], part), arrow = records.flags[sent] & ARROW;
-    return shape('circle', {cx, cy, r: arrow ? 5.5 : 3, class: arrow ? messageColour(run, sent) : 'quiet'});
+    const [cx, cy] = messagePosition(ring, records.node[sent], records.peer[sent], part), arrow = records.flags[sent] & ARROW;
+    return svgElement('circle', {cx, cy, r: arrow ? 5.5 : 3, class: arrow ? messageColour(run, sent) : 'quiet'});
   }));
 }
 
-/* A link that is cut in one direction is marked on its sender's half. */
+/* Updates the ring to the given cluster state. A link cut in one direction is marked only on the sender's half. */
 function showRing(ring, run, cluster) {
   cluster.nodes.forEach(({process, role, term, timer}, i) => {
     const parts = ring.nodes[i], left = timer ? (timer.due - cluster.time) / (timer.due - timer.since) : 0;
@@ -97,12 +98,12 @@ function showRing(ring, run, cluster) {
     parts.term.textContent = term ?? {down: '\u00d7', unknown: '?'}[process] ?? '';
   });
   ring.cuts.setAttribute('d', cluster.cuts.map(([from, to]) =>
-    `M${ring.places[from]} L${between(ring.places[from], ring.places[to], .5)}`).join(' '));
+    `M${ring.places[from]} L${pointBetween(ring.places[from], ring.places[to], .5)}`).join(' '));
   showMessages(ring, run, cluster.messages);
 }
 
-/* Marks a node, a link, or nothing. */
-function markRing(ring, from, to) {
+/* Highlights the node `from`, or its link to `to` if that is given. Without either, it clears the highlight. */
+function highlightInRing(ring, from, to) {
   const [x, y] = ring.places[from] ?? [], r = ring.size * 1.4;
   ring.picked.setAttribute('d', to ? `M${ring.places[from]} L${ring.places[to]}`
     : from ? `M${x - r},${y} a${r},${r} 0 1 0 ${2 * r},0 a${r},${r} 0 1 0 ${-2 * r},0` : '');

@@ -24,7 +24,7 @@ class SvgContext {
   /* Many drawing programs do not read colours of the form #rrggbbaa. */
   #add(tag, attributes) {
     const [, fill, alpha] = /^(#\w{6})(\w\w)$/.exec(attributes.fill) ?? [];
-    return shape(tag, {...attributes, ...fill && {fill, 'fill-opacity': (parseInt(alpha, 16) / 255).toFixed(2)}}, this.svg);
+    return svgElement(tag, {...attributes, ...fill && {fill, 'fill-opacity': (parseInt(alpha, 16) / 255).toFixed(2)}}, this.svg);
   }
 
   #text(words, x, y, paint) {
@@ -54,8 +54,8 @@ class SvgContext {
 
 function pictureAsSvg(scene, title) {
   const {width, height} = scene.size;
-  const svg = shape('svg', {width, height, viewBox: `0 0 ${width} ${height}`, 'font-family': FONT});
-  shape('title', {}, svg).textContent = title;
+  const svg = svgElement('svg', {width, height, viewBox: `0 0 ${width} ${height}`, 'font-family': FONT});
+  svgElement('title', {}, svg).textContent = title;
   draw({...scene, g: new SvgContext(svg, scene.g)});
   return new Blob([new XMLSerializer().serializeToString(svg)], {type: 'image/svg+xml'});
 }

@@ -1,11 +1,11 @@
-/* Where a time lies in the picture. Quiet time is drawn shorter: a gap between two marked instants
- * is drawn in full up to the usual delay of a message, and grows with its logarithm beyond. */
+/* Maps times to positions on the axis; page.js calls makeScale. Quiet time is compressed: a gap between two events is
+ * drawn to scale up to a typical message delay, and grows logarithmically beyond that. */
 
 function interpolate(from, to, x) {
   const last = from.length - 1;
   if (x <= from[0]) return to[0] + (x - from[0]);
   if (x >= from[last]) return to[last] + (x - from[last]);
-  const b = firstThat(from, value => value > x), a = b - 1;
+  const b = firstIndexWhere(from, value => value > x), a = b - 1;
   return to[a] + (x - from[a]) * (to[b] - to[a]) / (from[b] - from[a]);
 }
 
@@ -19,7 +19,7 @@ function drawnTimes(run, marks) {
   return Float64Array.from(times).sort();
 }
 
-function usualDelay(run) {
+function typicalMessageDelay(run) {
   const {facts, kinds, records, arrows} = run, delays = [];
   for (const i of arrows.drawn)
     if (records.kind[i] === kinds.delivered) delays.push(records.at[i] - records.at[records.cause[i]]);
@@ -27,9 +27,9 @@ function usualDelay(run) {
   return 1.5 * (delays[delays.length >> 1] || facts.end / 100) || 1;
 }
 
-/* `gaps`: the stretches that are drawn much shorter than they were. */
+/* Returns the conversions between times and axis positions. Its `gaps` lists the strongly compressed periods. */
 function makeScale(run, marks) {
-  const usual = usualDelay(run), times = [0], places = [0], gaps = [];
+  const usual = typicalMessageDelay(run), times = [0], places = [0], gaps = [];
   for (const time of drawnTimes(run, marks)) {
     const last = times.length - 1, gap = time - times[last];
     if (gap <= 0) continue;

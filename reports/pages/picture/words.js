@@ -1,41 +1,41 @@
-/* Words of the picture, each as a list from the longest to the shortest: the first that fits is
- * drawn. Sentences about records come with the data. */
+/* Formats times and builds the picture's labels. Most labels are lists of alternatives from longest to shortest, of
+ * which the first that fits is drawn. The sentences about records come with the page's data. */
 
-function lasting(us) {
+function formatDuration(us) {
   const [unit, name] = us >= 18e9 ? [3.6e9, 'h'] : us >= 999.5e6 ? [60e6, 'min'] : us >= 999.5e3 ? [1e6, 's'] : [1e3, 'ms'];
   const size = us / unit;
   return `${+size.toFixed(size < 10 ? 2 : size < 100 ? 1 : 0)} ${name}`;
 }
 
-/* As a scenario or an address takes it: "2.090123s". */
-const exactTime = us => `${(us / 1e6).toFixed(6).replace(/\.?0+$/, '')}s`;
+/* Formats a time as scenarios and URLs accept it, such as "2.090123s". */
+const formatExactTime = us => `${(us / 1e6).toFixed(6).replace(/\.?0+$/, '')}s`;
 
-/* When the page begins by the wall clock, in milliseconds since 1970: a whole second. Null: times
- * are counted from 0. */
+/* This is the wall-clock time at which a real incident begins, in ms since 1970 and always a whole second. It is null
+ * for a simulated run, whose times count from 0. */
 let origin = null;
 
 /* Kafka calls a term an epoch. */
 let TERM = 'term';
 
-/* "02:13:25.402" */
+/* Formats a time as a UTC time of day, such as "02:13:25.402". */
 function timeOfDay(us, decimals) {
   const second = new Date(origin + Math.floor(us / 1e6) * 1e3).toISOString().slice(11, 19);
   const rest = String(Math.floor(us % 1e6)).padStart(6, '0').slice(0, decimals);
   return decimals ? `${second}.${rest}` : second;
 }
 
-const clock = us => origin === null ? `${(us / 1e6).toFixed(4)} s` : timeOfDay(us, 3);
+const formatClock = us => origin === null ? `${(us / 1e6).toFixed(4)} s` : timeOfDay(us, 3);
 
-/* A label of the axis. Between whole seconds the hour and the minute are left out. */
-function axisWords(us, decimals) {
+/* Formats an axis label. A time of day with decimals omits the hour and the minute. */
+function axisLabel(us, decimals) {
   if (origin === null) return `${(us / 1e6).toFixed(decimals)} s`;
   return decimals ? timeOfDay(us, decimals).slice(5) : timeOfDay(us, 0);
 }
 
-/* Of what a campaign died, as a property of its candidate. */
+/* These phrases reword why a campaign failed so that they describe the candidate. */
 const FAILURES = {'log older': 'its log lacks entries', 'priority lower': 'its priority is lower'};
 
-function campaignWords({facts}, campaign) {
+function campaignLabels({facts}, campaign) {
   const {node, prevote, term, votes, needs, won, failure} = campaign, MANY = 5;
   const others = votes.filter(voter => voter !== node).map(voter => facts.nodes[voter - 1].name);
   const from = !others.length ? 'only its own'
@@ -47,7 +47,7 @@ function campaignWords({facts}, campaign) {
     ...wins ? [`wins ${TERM} ${term}`] : end ? [`${votes.length} of ${needs}${end}`] : [], count, ...wins ? ['wins'] : [], `${votes.length} of ${needs}`, `${votes.length}/${needs}`];
 }
 
-function bandWords(run, look, term, campaign) {
+function bandLabels(run, look, term, campaign) {
   const controller = run.facts.partitions?.controller;
   switch (look) {
   case 'LEADER':
@@ -56,7 +56,7 @@ function bandWords(run, look, term, campaign) {
     return [`believes that it leads ${TERM} ${term}, but no majority follows`,
       `still believes that it leads ${TERM} ${term}`, 'believes that it leads', 'leads?'];
   case 'CANDIDATE':
-  case 'PRECANDIDATE': return campaign ? campaignWords(run, campaign) : [];
+  case 'PRECANDIDATE': return campaign ? campaignLabels(run, campaign) : [];
   case 'HELD': return ['blocked'];
   case 'ABSENT': return ['unknown: not in the logs', 'unknown'];
   case 'ISOLATED': return origin === null ? [] : ['has no leader'];
@@ -65,21 +65,21 @@ function bandWords(run, look, term, campaign) {
   }
 }
 
-/* A refusal, as the voter would say it. */
+/* These phrases give the reason for refusing a vote, from the voter's point of view. */
 const REFUSALS = {
   'log older': 'your log lacks entries', 'voted already': 'I voted already', 'knows a leader': 'I have a leader',
   'leader lease': 'my leader is alive', priority: 'your priority is lower', 'term older': 'your term is over',
 };
 
-/* Did the arrival make its node follow the sender? */
+/* Returns whether this delivered message made the receiver follow the sender. */
 function makesFollow({records, kinds}, arrival) {
   for (let i = arrival + 1; i < records.count && records.cause[i] === arrival; i++)
     if (records.kind[i] === kinds.follows) return true;
   return false;
 }
 
-/* What arrived, as its sender would say it. */
-function saidWords(run, arrival) {
+/* Returns the labels for a delivered message, worded from the sender's point of view. */
+function messageLabels(run, arrival) {
   const {facts, messages, records} = run, sent = records.cause[arrival];
   const message = records.message[sent], no = records.flags[sent] & REJECT;
   const why = facts.words[records.word[sent]];
@@ -100,7 +100,8 @@ function saidWords(run, arrival) {
   }
 }
 
-/* "outage 2 of 3". The start-up is no outage, and those of partitions are counted apart. */
+/* Returns a name such as "outage 2 of 3". Each kind of outage is numbered separately, and the startup is not
+ * counted. */
 function outageName({outages, partitions}, i) {
   const kindOf = outage => outage.stall ? "producers' stall" : outage.partitions ? 'partition outage'
     : partitions?.controller ? 'controller outage' : 'outage';
@@ -108,10 +109,10 @@ function outageName({outages, partitions}, i) {
   return outages[i].startup ? 'start-up' : `${kindOf(outages[i])} ${alike.indexOf(outages[i]) + 1} of ${alike.length}`;
 }
 
-function outageWords(run, outage) {
-  if (origin !== null && outage.end === null) // a member whose log is missing may lead
+function outageLabels(run, outage) {
+  if (origin !== null && outage.end === null) // A member whose log is missing may be the leader.
     return [`${outage.cause}; no leader is logged after it`, 'no leader is logged'];
-  const long = (outage.partitions > 1 ? 'up to ' : '') + lasting((outage.end ?? run.facts.end) - outage.at);
+  const long = (outage.partitions > 1 ? 'up to ' : '') + formatDuration((outage.end ?? run.facts.end) - outage.at);
   const {partitions} = outage, many = partitions > 1 ? `${partitions} partitions` : 'a partition';
   if (outage.stall) return [`producers wait ${long}: ${outage.cause}`, `producers wait ${long}`, long];
   const what = partitions ? `${many} without a leader for ${long}` : `${long} without a working leader`;

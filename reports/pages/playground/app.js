@@ -15,13 +15,13 @@ const TAB_COMMANDS = {
   sweep: {words: ['sweep', '--curves', 'curves.json'], keep: 'curves.json'},
 };
 
-const say = message => { $('message').textContent = message; };
+const showMessage = message => { $('message').textContent = message; };
 
 class Playground {
   #tab = 'election';
-  #sourceOf = {}; // by tab: the scenario whose result the tab shows
-  #restart = true; // the next picture belongs to another scenario or seed
-  #loadedAt = 0; // the step of the editor's history that loaded this scenario
+  #sourceOf = {}; // This maps each tab to the scenario text whose result it shows.
+  #restart = true; // This is true if the next picture belongs to another scenario or seed.
+  #loadedAt = 0; // This is the step in the editor's history that loaded the scenario.
   #typing = 0;
   #fragment = '';
 
@@ -56,8 +56,8 @@ class Playground {
     if (hash && hash === this.#fragment) return;
     this.resetPicker(link ? '' : 'split-vote');
     this.#load(link ? link.scenario : scenarios.find(({name}) => name === 'split-vote').text);
-    if (link === null) say('This link is damaged or too large, so the page shows the split vote instead.');
-    else if (link && link.version !== version) say(`This link is from raftsim ${link.version}. This page has ${version}, so its run may differ.`);
+    if (link === null) showMessage('This link is damaged or too large, so the page shows the split vote instead.');
+    else if (link && link.version !== version) showMessage(`This link is from raftsim ${link.version}. This page has ${version}, so its run may differ.`);
   }
 
   #load(text) {
@@ -75,29 +75,29 @@ class Playground {
     this.chart.forget();
   }
 
-  /* "until" would end the run, and with it the picture, before the fault is over. */
+  /* Adds a fault to the timeline. It also removes "until" if that would end the run before the fault is over. */
   #addFault({fault, endless, cutShort}) {
     const {text} = this.editor;
-    if (this.#sourceOf.election !== text) return say('This picture is of an earlier edit, so the fault was not added.');
+    if (this.#sourceOf.election !== text) return showMessage('This picture is of an earlier edit, so the fault was not added.');
     const until = cutShort ? removeKey(text, 'until') : [];
     this.editor.change([...addToTimeline(text, fault), ...until]);
-    return say(`Added "${fault.do}" at ${fault.at}${endless ? ' with no end' : ''}${until.length ? ', and removed "until" so that the run goes on' : ''}.`);
+    return showMessage(`Added "${fault.do}" at ${fault.at}${endless ? ' with no end' : ''}${until.length ? ', and removed "until" so that the run goes on' : ''}.`);
   }
 
   #showSeed(seed) {
-    if (this.#sourceOf.sweep !== this.editor.text) return say('This sweep is of an earlier edit. Run it again first.');
+    if (this.#sourceOf.sweep !== this.editor.text) return showMessage('This sweep is of an earlier edit. Run it again first.');
     this.#restart = true;
     this.editor.change(setKey(this.editor.text, 'seed', seed));
     this.#setResult('sweep', this.editor.text); // a sweep does not use the scenario's own seed
     this.#openTab('election');
     $('show-election').focus();
-    return say(`Set the scenario's seed to ${seed}.`);
+    return showMessage(`Set the scenario's seed to ${seed}.`);
   }
 
   #undo() {
     if (!this.editor.steps) return;
     this.editor.undo();
-    say('Undid the last change.');
+    showMessage('Undid the last change.');
   }
 
   #changed(typed) {
@@ -107,7 +107,7 @@ class Playground {
       this.resetPicker('');
       this.#startAfresh();
     }
-    say('');
+    showMessage('');
     $('undo').ariaDisabled = !this.editor.steps;
     this.#markStale();
     clearTimeout(this.#typing);
@@ -124,7 +124,7 @@ class Playground {
     this.#markStale();
     const {result, failure} = await running;
     const refused = result?.status === STATUS_REFUSED, empty = result && !(command.keep ? result.file : result.out);
-    if (failure || (empty && !refused)) say(failure ?? result.err.trim());
+    if (failure || (empty && !refused)) showMessage(failure ?? result.err.trim());
     if (refused || (result && kind === 'plot')) this.#showErrors(refused ? result.err : '');
     this.#markStale();
     return empty || refused ? null : result ?? null;
@@ -194,17 +194,17 @@ class Playground {
     const link = await this.#updateLink(), local = location.protocol === 'file:' ? ' It opens this file, so others need their own copy of the page.' : '';
     try {
       await navigator.clipboard.writeText(link);
-      say(`Copied the link.${local}`);
+      showMessage(`Copied the link.${local}`);
     } catch {
       history.replaceState(null, '', link);
-      say(`Copy the link from the address bar.${local}`);
+      showMessage(`Copy the link from the address bar.${local}`);
     }
   }
 
   #download() {
     const {text} = this.editor, name = `${String(valueAt(text, 'name') ?? '').replace(/[^\w.-]+/g, '-').replace(/^[.-]+/, '').slice(0, 80) || 'scenario'}.json`;
     download(name, text);
-    say(`Saved ${name}. To check it in CI, run: raftsim test ${name}`);
+    showMessage(`Saved ${name}. To check it in CI, run: raftsim test ${name}`);
   }
 }
 
@@ -214,4 +214,4 @@ async function main() {
     unpack($('catalogue').textContent).then(async blob => JSON.parse(await blob.text()))]);
   await new Playground(module, catalogue).openLink();
 }
-main().catch(error => say(`raftsim cannot start in this browser: ${error.message}`));
+main().catch(error => showMessage(`raftsim cannot start in this browser: ${error.message}`));

@@ -28,7 +28,7 @@ function npmLicence(name) {
   return file ? read(`${folder}/${file}`) : `Licence: ${JSON.parse(read(`${folder}/package.json`)).license}`;
 }
 
-/* Packages with the same licence text share one copy of it. */
+/* Returns the licences of everything in the page. Packages with the same licence text share one copy of it. */
 function licences(packages) {
   const runtime = readdirSync('/usr/share/doc').find(name => /^libclang-rt-\d+-dev-wasm32$/.test(name));
   const owners = new Map();
@@ -40,8 +40,8 @@ function licences(packages) {
   return [...owners].map(([text, names]) => `==== ${names.join(', ')} ====\n\n${text.trim()}\n`).join('\n');
 }
 
-/* A frame inherits the page's policy, so that must also allow the picture's script and style. */
-function policy(module, scenario, script, style) {
+/* Returns the Content Security Policy. Frames inherit it, so it must also allow the picture's script and style. */
+function contentPolicy(module, scenario, script, style) {
   const picture = runCommand(module, {words: ['plot', '--out', '.'], scenario, keep: '.html'}).file;
   const [, pictureStyle, pictureScript] = /style-src ('[^']+'); script-src ('[^']+')/.exec(picture);
   const hash = text => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
@@ -55,7 +55,7 @@ for (const {module: library, name} of WebAssembly.Module.imports(module))
 const catalogue = makeCatalogue(program, top);
 const worker = bundle('worker.js'), app = bundle('app.js', {WORKER_SOURCE: JSON.stringify(worker.text)}), style = bundle('page.css');
 const parts = {
-  policy: policy(module, catalogue.scenarios[0].text, app.text, style.text),
+  policy: contentPolicy(module, catalogue.scenarios[0].text, app.text, style.text),
   style: style.text,
   script: app.text,
   version: catalogue.version,

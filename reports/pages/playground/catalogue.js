@@ -1,4 +1,5 @@
-/* Asks the native raftsim, at build time, for what the menus and the completion offer. */
+/* Collects the scenarios, presets and schema for the menus and the editor from the native raftsim. build.js calls
+ * it. */
 import {spawnSync} from 'node:child_process';
 import {readFileSync} from 'node:fs';
 import {dirname} from 'node:path';
@@ -7,8 +8,8 @@ import {removeAction, removeKey} from './edits.js';
 
 const apply = (text, changes) => ChangeSet.of(changes, text.length).apply(Text.of(text.split('\n'))).toString();
 
-/* A starter's "$schema" is a path on this machine. Its "heal" only shortens the run, and would
- * also end the faults that a user adds. */
+/* Removes two parts of a starter scenario: "$schema", which is a path on this machine, and the "heal" action, which
+ * only shortens the run and would also end the faults that a user adds. */
 function adaptStarter(text) {
   const portable = apply(text, removeKey(text, '$schema'));
   return apply(portable, removeAction(portable, 'heal'));
@@ -16,16 +17,16 @@ function adaptStarter(text) {
 
 export function makeCatalogue(program, top) {
   const raftsim = (...words) => spawnSync(program, words, {cwd: top, encoding: 'utf8', maxBuffer: 1 << 26}).stdout;
-  const ask = (...words) => JSON.parse(raftsim(...words, '--format', 'json'));
+  const runJson = (...words) => JSON.parse(raftsim(...words, '--format', 'json'));
   /* `new` prints nothing for a fault that does not apply to the system. */
-  const faultsOf = preset => ask('test', '--preset', preset, '--runs', '1').rows
+  const faultsOf = preset => runJson('test', '--preset', preset, '--runs', '1').rows
     .map(({keys, title}) => ({name: keys.fault, title, text: raftsim('new', '--preset', preset, '--fault', keys.fault)}))
     .filter(({text}) => text).map(fault => ({...fault, text: adaptStarter(fault.text)}));
   return {
     version: raftsim('--version').trim().split(' ')[1],
     schema: JSON.parse(raftsim('schema')),
-    scenarios: ask('list', 'scenarios').map(({name, help, file}) =>
+    scenarios: runJson('list', 'scenarios').map(({name, help, file}) =>
       ({name, help, folder: dirname(file), text: readFileSync(`${top}/${file}`, 'utf8')})),
-    systems: ask('list', 'presets').map(({name, help}) => ({name, help, faults: faultsOf(name)})),
+    systems: runJson('list', 'presets').map(({name, help}) => ({name, help, faults: faultsOf(name)})),
   };
 }

@@ -8,7 +8,7 @@ const missingLibraries = new Proxy({}, {
   get: (_, name) => () => { throw new Error(`${name} is not available in a browser`); },
 });
 
-/* The shim reports no rights for a folder, so access() would call it read-only. */
+/* The WASI shim reports no rights for a folder, so access() would find it read-only. This class reports all rights. */
 class WritableFolder extends PreopenDirectory {
   fd_fdstat_get() {
     const answer = super.fd_fdstat_get();
@@ -27,7 +27,7 @@ function terminal(onText) {
 export function runCommand(module, {words, scenario, keep, columns = 80}, onProgress = () => {}) {
   const folder = new WritableFolder('.', new Map([[SCENARIO_FILE, new File(new TextEncoder().encode(scenario))]]));
   const result = {out: '', err: ''};
-  /* raftsim replaces its last line on stderr by "\rWORDS\x1b[K": with progress, or with nothing. */
+  /* raftsim overwrites its progress line on stderr with "\rTEXT\x1b[K". Report TEXT and remove it from the output. */
   const onError = text => {
     result.err = (result.err + text).replace(/[^\n\r]*\r(.*?)\x1b\[K/g, (_, progress) => {
       if (progress) onProgress(progress.trim());

@@ -1,4 +1,4 @@
-/* Helpers that put text into the page. Nothing here parses HTML, because scenarios come from strangers. */
+/* Provides helpers that put text into the page. None of them parses HTML, because scenarios may be untrusted. */
 
 export const $ = id => document.getElementById(id);
 

@@ -1,4 +1,4 @@
-/* The scenario editor: CodeMirror, with completion from the JSON Schema and raftsim's own errors. */
+/* Implements the scenario editor with CodeMirror. It completes from the JSON Schema and marks raftsim's errors. */
 import {snippet} from '@codemirror/autocomplete';
 import {isolateHistory, undo, undoDepth} from '@codemirror/commands';
 import {json, jsonLanguage} from '@codemirror/lang-json';
@@ -31,7 +31,7 @@ const theme = [
   ])),
 ];
 
-/* The language service writes snippets as VS Code does: "$1" for CodeMirror's "${1}". */
+/* Converts a snippet from VS Code's syntax ("$1"), which the language service uses, to CodeMirror's ("${1}"). */
 const toTemplate = text => text.replace(/\$(\d+)/g, '${$1}').replace(/\\([$\\])/g, '$1');
 
 function completeFrom(schema) {
@@ -79,7 +79,7 @@ export class Editor {
   }
 
   get text() { return this.view.state.doc.toString(); }
-  /* The number of changes that can be undone. */
+  /* Returns the number of changes that can be undone. */
   get steps() { return undoDepth(this.view.state); }
   undo() { undo(this.view); }
 
@@ -89,7 +89,7 @@ export class Editor {
     this.view.dispatch({changes, annotations, selection: {anchor: at}, scrollIntoView: true});
   }
 
-  /* The first text cannot be undone. */
+  /* Replaces the whole text. Loading the very first text is not recorded as a step that can be undone. */
   replace(text) {
     const {length} = this.view.state.doc;
     this.change([{from: 0, to: length, insert: text}], length || this.steps ? undefined : Transaction.addToHistory.of(false));

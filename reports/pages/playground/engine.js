@@ -2,7 +2,7 @@
 
 export class Engine {
   #worker = null;
-  #finish = null; // ends the running command; null if there is none
+  #finish = null; // This function ends the running command. It is null while no command runs.
 
   constructor(module, workerSource) {
     this.module = module;

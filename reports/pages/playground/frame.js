@@ -1,5 +1,5 @@
-/* Shows the page that `raftsim plot` wrote, in a sandbox and under that page's own content policy.
- * ../picture/host.js is the other side. */
+/* Shows the page that `raftsim plot` wrote in a sandboxed frame, under that page's own content policy. It exchanges
+ * messages with ../picture/host.js inside the frame. */
 import {element} from './dom.js';
 
 export class PictureFrame {
@@ -7,7 +7,7 @@ export class PictureFrame {
   #loading = null;
   #view = null;
 
-  /* `on` has the functions fault(message), undo() and shown(). */
+  /* `on` holds the callbacks fault(message), undo() and shown(). */
   constructor(parent, on) {
     this.parent = parent;
     addEventListener('message', ({source, data}) => {

@@ -8,7 +8,7 @@ const toBase64 = bytes => btoa(Array.from(bytes, byte => String.fromCharCode(byt
 export async function unpack(base64, limit = Infinity) {
   const packed = atob(base64), bytes = new Uint8Array(packed.length), chunks = [];
   for (let i = 0; i < packed.length; i++) bytes[i] = packed.charCodeAt(i);
-  /* Small pieces keep a link that expands a thousandfold from being unpacked whole. */
+  /* Feed the decompressor small pieces, so that a link that expands a thousandfold is stopped early. */
   const PIECE = 16384, pieces = new ReadableStream({
     start(stream) {
       for (let at = 0; at < bytes.length; at += PIECE) stream.enqueue(bytes.subarray(at, at + PIECE));

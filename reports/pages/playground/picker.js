@@ -1,4 +1,4 @@
-/* The menus that choose a shipped scenario, or a system and a fault. */
+/* Fills the menus that choose a shipped scenario, or a system and a fault. app.js calls fillPicker. */
 import {$, element} from './dom.js';
 
 /* `onPick` receives the scenario's text. Returns a function that sets the menus to a shipped scenario's name, or to none. */

@@ -1,22 +1,22 @@
-/* What the pages with gnuplot's charts do in a browser. Each can also be read without it. */
+/* Makes the charts and tables of report pages interactive. The pages can also be read without this script. */
 'use strict';
 
-/* The scatter of a report's runs: the pointer or the arrow keys choose a run, and a click or Enter
- * opens its picture or copies the command that draws it. gnuplot has drawn the dots. */
+/* In the scatter plot of runs, the pointer or the arrow keys select a run. A click or Enter then opens its picture, or
+ * copies the command that draws it. gnuplot has already drawn the dots. */
 for (const box of document.querySelectorAll('.scatter')) {
   const figure = box.querySelector('figure'), cursor = box.querySelector('.cursor');
   const status = box.querySelector('[role=status]'), command = box.querySelector('code');
   const {panels, x, y, log, runs: rows} = JSON.parse(box.dataset.chart);
   const pages = new Map([...box.querySelectorAll('a')].map(link => [link.textContent.split(' ')[1], link]));
-  const share = (value, [from, to]) => (value - from) / (to - from);
+  const fractionOfRange = (value, [from, to]) => (value - from) / (to - from);
   const scale = log ? Math.log : value => value;
   /* Seeds are strings: they may be too large for a number. The longest run comes first. */
-  const runs = rows.map(([seed, ms]) => ({seed, ms, x: share(Number(seed), x),
-    y: share(scale(Math.max(ms, y[0])), y.map(scale))})).sort((a, b) => b.ms - a.ms);
+  const runs = rows.map(([seed, ms]) => ({seed, ms, x: fractionOfRange(Number(seed), x),
+    y: fractionOfRange(scale(Math.max(ms, y[0])), y.map(scale))})).sort((a, b) => b.ms - a.ms);
   let chosen = 0;
 
-  /* The panel of the layout that is shown, in the pixels of the window. */
-  function panel() {
+  /* Returns a function that maps a run to its window coordinates in the chart layout that is currently visible. */
+  function runToPixels() {
     const layouts = [...figure.querySelectorAll('svg')];
     const shown = layouts.findIndex(svg => svg.getBoundingClientRect().width > 0);
     const {left, bottom, width} = layouts[shown].getBoundingClientRect();
@@ -24,9 +24,10 @@ for (const box of document.querySelectorAll('.scatter')) {
     return run => [left + margin + run.x * across, bottom - foot - run.y * up];
   }
 
-  /* A run with a picture wins among those under the pointer, or a crowd would hide it. */
-  function nearest({clientX, clientY}) {
-    const place = panel();
+  /* Returns the index of the run nearest the pointer. Runs with a picture are favoured, so that dense dots do not hide
+   * them. */
+  function nearestRun({clientX, clientY}) {
+    const place = runToPixels();
     let best = 0, least = Infinity;
     runs.forEach((run, index) => {
       const [left, top] = place(run);
@@ -36,9 +37,9 @@ for (const box of document.querySelectorAll('.scatter')) {
     return best;
   }
 
-  function choose(index) {
+  function selectRun(index) {
     chosen = Math.max(0, Math.min(runs.length - 1, index));
-    const run = runs[chosen], [left, top] = panel()(run), origin = box.getBoundingClientRect();
+    const run = runs[chosen], [left, top] = runToPixels()(run), origin = box.getBoundingClientRect();
     const time = run.ms < 999.5 ? `${+run.ms.toPrecision(3)} ms` : `${+(run.ms / 1000).toPrecision(3)} s`;
     cursor.hidden = false;
     cursor.style.left = `${left - origin.left}px`;
@@ -48,7 +49,7 @@ for (const box of document.querySelectorAll('.scatter')) {
       (pages.has(run.seed) ? 'open its picture.' : 'copy this command.');
   }
 
-  async function act() {
+  async function openOrCopyRun() {
     const {seed} = runs[chosen];
     if (pages.has(seed)) return pages.get(seed).click();
     try {
@@ -62,36 +63,36 @@ for (const box of document.querySelectorAll('.scatter')) {
 
   figure.tabIndex = 0;
   for (const svg of figure.querySelectorAll('svg')) {
-    svg.addEventListener('pointermove', event => choose(nearest(event)));
-    svg.addEventListener('click', event => { choose(nearest(event)); act(); });
+    svg.addEventListener('pointermove', event => selectRun(nearestRun(event)));
+    svg.addEventListener('click', event => { selectRun(nearestRun(event)); openOrCopyRun(); });
   }
-  figure.addEventListener('focus', () => choose(chosen));
-  addEventListener('resize', () => cursor.hidden || choose(chosen));
+  figure.addEventListener('focus', () => selectRun(chosen));
+  addEventListener('resize', () => cursor.hidden || selectRun(chosen));
   figure.addEventListener('keydown', event => {
     const step = Math.ceil(runs.length / 20);
     const move = {ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1, PageDown: step, PageUp: -step,
       Home: -runs.length, End: runs.length}[event.key];
     if (event.altKey || event.ctrlKey || event.metaKey) return;
-    if (move) choose(chosen + move);
-    else if (event.key === 'Enter' || event.key === ' ') act();
+    if (move) selectRun(chosen + move);
+    else if (event.key === 'Enter' || event.key === ' ') openOrCopyRun();
     else return;
     event.preventDefault();
   });
 }
 
-/* Curves: the point nearest the pointer is marked and named. Each layout's <metadata> says where
- * its panel is, and the first also has the points (sim/show/gnuplot/values.c). */
+/* On a curve, mark and label the point nearest the pointer. Each SVG's <metadata> gives the position of its plot area,
+ * and that of the first SVG also lists the points (see sim/show/gnuplot/values.c). */
 for (const figure of document.querySelectorAll('figure:not(.scatter *)')) {
-  const lines = svg => svg.querySelector('metadata')?.textContent.split('\n') ?? [];
-  const points = lines(figure.querySelector('svg')).slice(1).map(line => /^(\S+) (\S+) (.*)/.exec(line).slice(1));
+  const metadataLines = svg => svg.querySelector('metadata')?.textContent.split('\n') ?? [];
+  const points = metadataLines(figure.querySelector('svg')).slice(1).map(line => /^(\S+) (\S+) (.*)/.exec(line).slice(1));
   if (!points.length) continue;
   const [cursor, tip] = ['cursor', 'tip'].map(className =>
     figure.appendChild(Object.assign(document.createElement('div'), {className, hidden: true})));
   tip.setAttribute('role', 'tooltip');
 
-  function show({currentTarget: svg, clientX, clientY}) {
+  function showNearestPoint({currentTarget: svg, clientX, clientY}) {
     const {left, bottom, width} = svg.getBoundingClientRect(), origin = figure.getBoundingClientRect();
-    const [margin, across, foot, up] = lines(svg)[0].split(' ').map(size => size * width / svg.viewBox.baseVal.width);
+    const [margin, across, foot, up] = metadataLines(svg)[0].split(' ').map(size => size * width / svg.viewBox.baseVal.width);
     const distance = ([x, y]) => Math.hypot(x - clientX, y - clientY);
     const [x, y, words] = points.map(([x, y, words]) => [left + margin + x * across, bottom - foot - y * up, words])
       .reduce((best, point) => distance(point) < distance(best) ? point : best);
@@ -105,19 +106,20 @@ for (const figure of document.querySelectorAll('figure:not(.scatter *)')) {
   }
 
   for (const svg of figure.querySelectorAll('svg')) {
-    svg.addEventListener('pointermove', show);
-    svg.addEventListener('pointerdown', show);
+    svg.addEventListener('pointermove', showNearestPoint);
+    svg.addEventListener('pointerdown', showNearestPoint);
     svg.addEventListener('pointerleave', ({pointerType}) => { cursor.hidden = tip.hidden = pointerType !== 'touch'; });
   }
 }
 
-/* Tables of results: a click on a column sorts by it, and a long table gets a filter. */
+/* Make result tables sortable by a click on a column heading, and give long tables a filter. */
 for (const box of document.querySelectorAll('.results')) {
   const body = box.querySelector('tbody'), rows = [...body.rows], heads = [...box.querySelectorAll('thead th')];
   const words = new Intl.Collator('en', {numeric: true}), UNITS = {days: 86400e3, h: 3600e3, min: 60e3, s: 1000, ms: 1, us: 0.001, '%': 0.01};
 
-  /* A number, words, or null for an empty cell. Verdicts sort by their colour first. */
-  function key(cell) {
+  /* Returns a cell's sort key: a number, a string, or null if the cell is empty. Verdicts sort by their colour
+   * first. */
+  function sortKey(cell) {
     const text = cell.firstChild?.textContent ?? '', light = ['missed', 'warned', 'held'].indexOf(cell.className);
     const [, number, unit] = /^(?:>=)?([\d.,]+) ?(days|h|min|s|ms|us|%)?$/.exec(text) ?? [];
     if (light >= 0) return `${light} ${text}`;
@@ -132,7 +134,7 @@ for (const box of document.querySelectorAll('.results')) {
       const way = head.getAttribute('aria-sort') === 'ascending' ? -1 : 1;
       for (const other of heads) other.removeAttribute('aria-sort');
       head.setAttribute('aria-sort', way > 0 ? 'ascending' : 'descending');
-      body.append(...rows.map(row => [key(row.cells[column]), row]).sort(([a], [b]) =>
+      body.append(...rows.map(row => [sortKey(row.cells[column]), row]).sort(([a], [b]) =>
         (a === null) - (b === null) || way * (typeof a === 'number' && typeof b === 'number' ? a - b : words.compare(a, b)))
         .map(([, row]) => row));
     });
