@@ -20,7 +20,7 @@ const struct harm *harm_at(enum harm_id id)
     return harms[id];
 }
 
-static enum harm_id find_word(const char *name, size_t size)
+static enum harm_id find_by_name(const char *name, size_t size)
 {
     enum harm_id id = 0;
     while (id < HARM_COUNT &&
@@ -39,7 +39,7 @@ const char *harm_predicate(enum harm_id id, const struct scenario *failed)
 
 enum harm_id harm_find(const char *name)
 {
-    return find_word(name, strlen(name));
+    return find_by_name(name, strlen(name));
 }
 
 struct harm_view harm_view_of(const struct cluster_state *cluster, const struct measures *measures)
@@ -75,7 +75,7 @@ bool harm_lists(const char *list, const char *metric)
     return false;
 }
 
-static uint32_t from_there_to_long_outage(enum harm_id id)
+static uint32_t harms_from_id_to_long_outage(enum harm_id id)
 {
     return id < HARM_long_outage ? HARM_BIT(long_outage) - (1U << id) : 0;
 }
@@ -87,7 +87,7 @@ uint32_t harms_outweighed(uint32_t set, const struct harm_sign *signs)
     for (enum harm_id id = 0; id < HARM_long_outage; id++)
         if (harms_have(set, id) && signs[id].cost_ns &&
             signs[id].cost_ns < signs[HARM_long_outage].cost_ns)
-            return from_there_to_long_outage(id);
+            return harms_from_id_to_long_outage(id);
     return 0;
 }
 
@@ -123,7 +123,7 @@ uint32_t harms_read(const char *names)
     uint32_t set = 0;
     while (*names) {
         size_t size = strcspn(names, " ");
-        enum harm_id id = find_word(names, size);
+        enum harm_id id = find_by_name(names, size);
         set |= id < HARM_COUNT ? 1U << id : 0;
         names += size + strspn(names + size, " ");
     }
@@ -133,7 +133,7 @@ uint32_t harms_read(const char *names)
 uint32_t harms_read_outweighed(const char *names)
 {
     const char *outage = *names ? strstr(names, harm_long_outage.name) : NULL;
-    return outage ? from_there_to_long_outage(harms_first_in_table(harms_read(outage))) : 0;
+    return outage ? harms_from_id_to_long_outage(harms_first_in_table(harms_read(outage))) : 0;
 }
 
 static uint64_t failover_ns(const struct scenario *scenario, uint64_t timeout_ns, bool of_partition)
@@ -154,7 +154,7 @@ uint64_t scenario_failover_ns(const struct scenario *scenario)
                        scenario->layout.partition_count > 0);
 }
 
-const char *harm_office(const struct harm_view *view)
+const char *harm_leader_noun(const struct harm_view *view)
 {
     const struct elector_rules *elector = view->cluster->scenario->elector;
     return elector && elector->controller ? "controller" : "leader";
@@ -179,10 +179,10 @@ void harm_leaderless_text(const struct harm_view *view, struct text *text)
     if (without_ns == 0)
         return;
     if (without_ns == all_ns)
-        text_add(text, "there was no working %s for the entire %s", harm_office(view),
+        text_add(text, "there was no working %s for the entire %s", harm_leader_noun(view),
                  short_span(all_ns).text);
     else
-        text_add(text, "there was no working %s for %s%s of %s", harm_office(view),
+        text_add(text, "there was no working %s for %s%s of %s", harm_leader_noun(view),
                  episodes[count - 1].outcome == OUTCOME_OPEN ? "at least " : "",
                  short_span(without_ns).text, short_span(all_ns).text);
 }

@@ -1,5 +1,5 @@
-/* The metrics of those harms that no other family measures: what their rows find when the run ends.
- * They have no value in a window. */
+/* Metrics for the harms that no other metric family measures. Each value is what the harm's row
+ * finds at the end of the run, so these metrics have no value in a window. */
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/measure/metric.h"
 
@@ -31,7 +31,8 @@ static const struct metric metrics[] = {
                 UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
 };
 
-/* As their harms need it: an expectation about these is not checked without it. */
+/* These metrics need the logs, as their harms do. Without logs, expectations on them are
+ * skipped. */
 static const uint32_t row_needs[ROWS] = {[DATA] = KNOWS_LOGS, [FOLLOWERS] = KNOWS_LOGS};
 
 static struct value value(const void *state, const struct measures *measures, uint32_t row,

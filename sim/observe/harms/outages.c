@@ -5,10 +5,10 @@
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
-/* Short outages are a harm together if they take a third of the run, and more than so many ordinary
- * failovers could. */
+/* Short outages add up to a harm if they take over a third of the run, and longer than this many
+ * ordinary failovers. */
 enum { MANY_OUTAGES = 3 };
-/* A client's own timeout excuses a wait only up to what clients use by default. */
+/* A client's timeout excuses a wait only up to the default timeout of real clients. */
 #define CLIENT_TIMEOUT_MAX_NS (10 * NS_PER_S)
 #define PRODUCER_TIMEOUT_MAX_NS (30 * NS_PER_S)
 
@@ -32,13 +32,13 @@ struct interval outage_of_episode(const struct harm_view *view, uint32_t positio
     measures_episodes(view->measures, &episodes);
     struct interval outage = {episodes[position].begin_ns,
                               min_u64(episodes[position].end_ns, view->cluster->now_ns)};
-    /* The search is needed only for a start that seems long. */
+    /* Search for the quorum's start time only if the cold start looks too long. */
     if (position == 0 && outage.to_ns - outage.from_ns > harm_failover_ns(view, false))
         outage.from_ns = min_u64(quorum_start_ns(view->cluster->scenario), outage.to_ns);
     return outage;
 }
 
-bool outages_are_many(const struct harm_view *view)
+bool short_outages_add_up(const struct harm_view *view)
 {
     const struct episode *episodes;
     uint32_t count = measures_episodes(view->measures, &episodes);
@@ -71,8 +71,8 @@ const struct client_plan *flow_consumer(const struct scenario *scenario, struct 
     }
 }
 
-/* The longest timeout of the clients that send the flow's requests and wait for answers. */
-static uint64_t timeout_ns(const struct scenario *scenario, struct flow_id id)
+/* Returns the longest timeout among the flow's clients that wait for replies. */
+static uint64_t flow_timeout_ns(const struct scenario *scenario, struct flow_id id)
 {
     if (flow_consumer(scenario, id))
         return flow_consumer(scenario, id)->timeout_ns;
@@ -90,18 +90,18 @@ static uint64_t timeout_ns(const struct scenario *scenario, struct flow_id id)
     return longest_ns;
 }
 
-/* After a failover a client waits for its next request. */
+/* Returns the failover time plus, for a client, the interval until it sends its next request. */
 static uint64_t limit_without_timeout_ns(const struct harm_view *view, struct flow_id id)
 {
     const struct scenario *scenario = view->cluster->scenario;
     uint64_t failover_ns = harm_failover_ns(view, view->cluster->brokers);
-    return max_u64(failover_ns, service_usual_ns(view->cluster)) +
+    return max_u64(failover_ns, healthy_request_limit_ns(view->cluster)) +
            (!flow_is_of_client(id) ? 0 : flow_pause_ns(&scenario->clients[id.number - 1], id.kind));
 }
 
 uint64_t flow_limit_ns(const struct harm_view *view, struct flow_id id)
 {
-    return limit_without_timeout_ns(view, id) + timeout_ns(view->cluster->scenario, id);
+    return limit_without_timeout_ns(view, id) + flow_timeout_ns(view->cluster->scenario, id);
 }
 
 static uint64_t overlap_ns(struct interval during, uint64_t from_ns, uint64_t to_ns)
@@ -112,8 +112,10 @@ static uint64_t overlap_ns(struct interval during, uint64_t from_ns, uint64_t to
 
 #define ALL_PARTITIONS UINT32_MAX
 
-/* Adds up the outages of the leader and of one or all partitions, until they fill that time. */
-static uint64_t outages_ns(const struct harm_view *view, struct interval during, uint32_t partition)
+/* Returns how much of `during` is covered by outages of the leader and of one or all partitions. It
+ * may stop counting once the sum reaches the interval's length. */
+static uint64_t outage_overlap_ns(const struct harm_view *view, struct interval during,
+                                  uint32_t partition)
 {
     const struct episode *episodes;
     const struct partition_gap *gaps;
@@ -127,10 +129,10 @@ static uint64_t outages_ns(const struct harm_view *view, struct interval during,
     return total_ns;
 }
 
-/* Did a node stop, or a leader fail, in that time? */
-static bool node_fell_silent(const struct harm_view *view, struct interval during)
+/* Returns true if a node crashed or paused, or there was an outage, during the interval. */
+static bool node_failed_during(const struct harm_view *view, struct interval during)
 {
-    if (outages_ns(view, during, ALL_PARTITIONS))
+    if (outage_overlap_ns(view, during, ALL_PARTITIONS))
         return true;
     const struct fault_query query = {.during = timespan(during.from_ns, during.to_ns),
                                       .causes = CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE)};
@@ -140,30 +142,31 @@ static bool node_fell_silent(const struct harm_view *view, struct interval durin
     return false;
 }
 
-/* A client that has asked a silent node also waits for its timeout. The silence may have begun
- * before the client's request. */
+/* A client that sent a request to an unresponsive node must also wait for its own timeout. The node
+ * may have failed before the request was sent. */
 uint64_t wait_limit_ns(const struct harm_view *view, const struct service_wait *wait)
 {
     uint64_t limit_ns = limit_without_timeout_ns(view, wait->flow);
     struct interval during = {wait->from_ns - min_u64(wait->from_ns, limit_ns), wait->to_ns};
-    bool excused = wait_length_ns(wait) > limit_ns && node_fell_silent(view, during);
+    bool excused = wait_length_ns(wait) > limit_ns && node_failed_during(view, during);
     return excused ? flow_limit_ns(view, wait->flow) : limit_ns;
 }
 
-uint64_t wait_failover_ns(const struct harm_view *view, const struct service_wait *wait)
+uint64_t wait_explained_ns(const struct harm_view *view, const struct service_wait *wait)
 {
     const struct interval during = {wait->from_ns, wait->to_ns};
-    if (!node_fell_silent(view, during))
+    if (!node_failed_during(view, during))
         return 0;
     /* A consumer's wait is for one partition, so the failovers of others do not excuse it. */
     uint32_t partition = wait->flow.kind == FLOW_CONSUMER
                              ? flow_partition(measures_service(view->measures), wait->flow)
                              : ALL_PARTITIONS;
-    return outages_ns(view, during, partition) + timeout_ns(view->cluster->scenario, wait->flow);
+    return outage_overlap_ns(view, during, partition) +
+           flow_timeout_ns(view->cluster->scenario, wait->flow);
 }
 
-/* Did it ask in vain for longer than an ordinary failover, after the last beginning or end of a
- * fault and the time that connections need to recover? */
+/* Returns true if the client's requests kept failing for longer than an ordinary failover. The time
+ * counts from the last start or end of a fault, plus the time that connections need to recover. */
 static bool kept_failing(const struct harm_view *view, const struct client_flow *client)
 {
     const struct cluster_state *cluster = view->cluster;

@@ -4,7 +4,7 @@
 
 #include "sim/base/interval.h"
 
-/* A series holds the latest outages for as long as they take more than a tenth of the time. */
+/* A run of recent outages. The series continues while they take more than a tenth of the time. */
 struct outage_series {
     uint64_t from_ns, total_ns;
     uint64_t limit_ns; /* the highest limit of a single outage */

@@ -13,7 +13,7 @@ static struct harm_sign find(const struct harm_view *view)
                               .limit_ns = LONG_WAIT_NS};
 }
 
-static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
     text_add(text, "the state machine of %s stalled for %s",
              node_name(view->cluster, sign->subject), short_span(sign->length_ns).text);
@@ -32,5 +32,5 @@ const struct harm harm_apply_stalled = {
     .counts_in = "apply.stall_ms",
     .admitted_by = {.high = "apply.stall_ms"},
     .find = find,
-    .text = say,
+    .text = describe,
 };

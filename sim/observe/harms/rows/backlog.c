@@ -7,17 +7,18 @@ static bool is_long(const struct harm_view *view, const struct backlog *backlog)
            max_u64(harm_failover_ns(view, view->cluster->brokers), LONG_WAIT_NS);
 }
 
-/* A backlog of writes also delays consumers, so it is named first. */
-static const struct backlog *backlog_of(const struct harm_view *view)
+/* Returns the backlog to report. A backlog of writes takes priority, as it also delays
+ * consumers. */
+static const struct backlog *backlog_to_report(const struct harm_view *view)
 {
     const struct service *service = measures_service(view->measures);
     return is_long(view, &service->backlog) ? &service->backlog : &service->consumer_backlog;
 }
 
-/* The length is the latency of the slowest success. */
+/* The reported length is the latency of the slowest successful request. */
 static struct harm_sign find(const struct harm_view *view)
 {
-    const struct backlog *backlog = backlog_of(view);
+    const struct backlog *backlog = backlog_to_report(view);
     if (!is_long(view, backlog))
         return (struct harm_sign){0};
     return (struct harm_sign){.count = backlog->stretch.count,
@@ -26,9 +27,9 @@ static struct harm_sign find(const struct harm_view *view)
                               .limit_ns = LONG_WAIT_NS};
 }
 
-static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
-    const struct backlog *backlog = backlog_of(view);
+    const struct backlog *backlog = backlog_to_report(view);
     if (backlog->flow.kind == FLOW_CONSUMER) {
         uint32_t partition = flow_partition(measures_service(view->measures), backlog->flow);
         flow_text(view->cluster->scenario, backlog->flow, text);
@@ -61,5 +62,5 @@ const struct harm harm_backlog = {
     .counts_in = LATENCIES,
     .admitted_by = {.high = LATENCIES},
     .find = find,
-    .text = say,
+    .text = describe,
 };

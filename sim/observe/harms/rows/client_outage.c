@@ -1,4 +1,4 @@
-/* Long waits of clients and partitions that have ended, and series of shorter ones. */
+/* Detects long waits of clients and partitions that have ended, and series of shorter waits. */
 #include <stdlib.h>
 
 #include "sim/observe/harms/outages.h"
@@ -6,18 +6,19 @@
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
-/* The time in which a partition could not acknowledge is judged like a flow, beside its records. */
-enum { FLOW_ABILITY = FLOW_KINDS, JUDGED_KINDS };
+/* The periods in which a partition could not acknowledge writes are checked as an extra kind of
+ * flow, separately from the waits of its records. */
+enum { FLOW_PARTITION_GAPS = FLOW_KINDS, JUDGED_KINDS };
 
 struct search {
     const struct harm_view *view;
-    struct intervals leaderless;                  /* the outages that are the harm long-outage */
-    bool leader_has_many;                         /* so are the leader's short ones together */
-    struct outage_series (*series)[JUDGED_KINDS]; /* [client or partition] */
+    struct intervals leaderless; /* outages already reported as the harm long-outage */
+    bool leader_has_many;        /* the leader's short outages add up to long-outage too */
+    struct outage_series (*series)[JUDGED_KINDS]; /* indexed by client or partition */
     struct harm_sign worst;
 };
 
-static int earlier(const void *a, const void *b)
+static int compare_start_times(const void *a, const void *b)
 {
     return compare_numbers(&((const struct interval *)a)->from_ns,
                            &((const struct interval *)b)->from_ns);
@@ -31,7 +32,7 @@ static void add_if_long(struct intervals *all, struct interval outage, uint64_t 
     all->items[all->count++] = outage;
 }
 
-/* Of the leader and of all partitions, without overlaps. */
+/* Returns the long outages of the leader and of all partitions, sorted and with overlaps merged. */
 static struct intervals long_outages(const struct harm_view *view)
 {
     const struct episode *episodes;
@@ -46,7 +47,7 @@ static struct intervals long_outages(const struct harm_view *view)
                 &all,
                 (struct interval){gaps[i].from_ns, min_u64(gaps[i].to_ns, view->cluster->now_ns)},
                 harm_failover_ns(view, true));
-    stable_sort(all.items, all.count, sizeof *all.items, earlier);
+    stable_sort(all.items, all.count, sizeof *all.items, compare_start_times);
     for (size_t i = 0; i < all.count; i++)
         if (kept && all.items[i].from_ns <= all.items[kept - 1].to_ns)
             all.items[kept - 1].to_ns = max_u64(all.items[kept - 1].to_ns, all.items[i].to_ns);
@@ -56,33 +57,35 @@ static struct intervals long_outages(const struct harm_view *view)
     return all;
 }
 
-static void note(struct search *search, struct harm_sign sign)
+static void keep_longest(struct search *search, struct harm_sign sign)
 {
     if (sign.length_ns > search->worst.length_ns)
         search->worst = sign;
 }
 
-/* `sign` names the flow and its limit. Waits must come in the order of time. */
-static void judge(struct search *search, struct outage_series *series, struct interval wait,
-                  struct harm_sign sign)
+/* Checks one wait, alone and as part of a series. `sign` gives the flow and its limit. Waits must
+ * be passed in time order. */
+static void check_wait(struct search *search, struct outage_series *series, struct interval wait,
+                       struct harm_sign sign)
 {
-    uint64_t told_ns = intervals_sum(&search->leaderless, wait.from_ns, wait.to_ns);
+    uint64_t reported_ns = intervals_sum(&search->leaderless, wait.from_ns, wait.to_ns);
     sign.count = 1;
     sign.length_ns = wait.to_ns - wait.from_ns;
-    if (sign.length_ns - told_ns > sign.limit_ns) {
-        note(search, sign);
+    if (sign.length_ns - reported_ns > sign.limit_ns) {
+        keep_longest(search, sign);
         return;
     }
-    if (told_ns || search->leader_has_many || !outage_series_add(series, wait, sign.limit_ns))
+    if (reported_ns || search->leader_has_many || !outage_series_add(series, wait, sign.limit_ns))
         return;
     sign.limit_ns = series->limit_ns;
     sign.count = series->count;
     sign.length_ns = series->total_ns;
-    note(search, sign);
+    keep_longest(search, sign);
 }
 
-/* A wait that has not ended adds to a series. By itself it is for clients-unserved to judge. */
-static void judge_waits(struct search *search, const struct service *service)
+/* A wait that is still open counts toward a series. If it is too long by itself, the harm
+ * clients-unserved reports it instead. */
+static void check_flow_waits(struct search *search, const struct service *service)
 {
     const struct harm_view *view = search->view;
     for (const struct service_wait *wait = service->waits;
@@ -92,28 +95,29 @@ static void judge_waits(struct search *search, const struct service *service)
         uint64_t limit_ns = wait_limit_ns(view, wait);
         if (lasts && wait_length_ns(wait) > limit_ns)
             limit_ns = flow_limit_ns(view, wait->flow);
-        if (wait_length_ns(wait) < service_usual_ns(view->cluster) ||
+        if (wait_length_ns(wait) < healthy_request_limit_ns(view->cluster) ||
             (lasts && wait_length_ns(wait) > limit_ns))
             continue;
-        judge(search, &search->series[wait->flow.number][wait->flow.kind],
-              (struct interval){wait->from_ns, wait->to_ns},
-              (struct harm_sign){.subject = flow_subject(wait->flow), .limit_ns = limit_ns});
+        check_wait(search, &search->series[wait->flow.number][wait->flow.kind],
+                   (struct interval){wait->from_ns, wait->to_ns},
+                   (struct harm_sign){.subject = flow_subject(wait->flow), .limit_ns = limit_ns});
     }
 }
 
-/* A partition needs no producer: its gaps show when it could not have served one. */
-static void judge_gaps(struct search *search, const struct partition_gap *gaps, size_t count)
+/* Checks the periods in which a partition could not acknowledge writes, even without a producer. */
+static void check_partition_gaps(struct search *search, const struct partition_gap *gaps,
+                                 size_t count)
 {
     for (const struct partition_gap *gap = gaps; gap < gaps + count; gap++)
         if (gap->to_ns != NS_MAX && !gap->continued && gap->to_ns - gap->since_ns >= LONG_WAIT_NS)
-            judge(search, &search->series[gap->partition][FLOW_ABILITY],
-                  (struct interval){gap->since_ns, gap->to_ns},
-                  (struct harm_sign){
-                      .subject = flow_subject((struct flow_id){gap->partition, FLOW_PARTITION}),
-                      .limit_ns = harm_failover_ns(search->view, true)});
+            check_wait(search, &search->series[gap->partition][FLOW_PARTITION_GAPS],
+                       (struct interval){gap->since_ns, gap->to_ns},
+                       (struct harm_sign){.subject = flow_subject(
+                                              (struct flow_id){gap->partition, FLOW_PARTITION}),
+                                          .limit_ns = harm_failover_ns(search->view, true)});
 }
 
-static void judge_coordinators(struct search *search, const struct service *service)
+static void check_coordinator_waits(struct search *search, const struct service *service)
 {
     const struct scenario *scenario = service->cluster->scenario;
     for (struct flow_id id = {1, FLOW_COMMANDS}; id.number <= scenario->client_count; id.number++) {
@@ -123,13 +127,14 @@ static void judge_coordinators(struct search *search, const struct service *serv
         struct harm_sign sign = {.subject = flow_subject(id),
                                  .limit_ns = flow_limit_ns(search->view, id)};
         struct outage_series alone = {0}, repeated = {0};
-        judge(search, &alone, wait->longest, sign);
+        check_wait(search, &alone, wait->longest, sign);
         for (size_t i = 0; i < wait->answered.count; i++)
-            judge(search, &repeated, wait->answered.items[i], sign);
+            check_wait(search, &repeated, wait->answered.items[i], sign);
     }
 }
 
-/* The count is 1 for one long outage. Otherwise the length is that of so many together. */
+/* Returns the worst case: one long outage (count 1), or a series with its count and total
+ * length. */
 static struct harm_sign find(const struct harm_view *view)
 {
     const struct service *service = measures_service(view->measures);
@@ -137,17 +142,17 @@ static struct harm_sign find(const struct harm_view *view)
     size_t gap_count = measures_partition_gaps(view->measures, &gaps);
     if (!gap_count && !service->wait_count && !service->coordinators)
         return (struct harm_sign){0};
-    struct search search = {view, long_outages(view), outages_are_many(view), NULL, {0}};
-    search.series = allocate(flow_numbers(service), sizeof *search.series);
-    judge_waits(&search, service);
-    judge_gaps(&search, gaps, gap_count);
-    judge_coordinators(&search, service);
+    struct search search = {view, long_outages(view), short_outages_add_up(view), NULL, {0}};
+    search.series = allocate(flow_number_limit(service), sizeof *search.series);
+    check_flow_waits(&search, service);
+    check_partition_gaps(&search, gaps, gap_count);
+    check_coordinator_waits(&search, service);
     free(search.series);
     intervals_close(&search.leaderless);
     return search.worst;
 }
 
-static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
     static const char *const verbs[FLOW_KINDS] = {[FLOW_COMMANDS] = "was not served",
                                                   [FLOW_READS] = "could not read",
@@ -179,5 +184,5 @@ const struct harm harm_client_outage = {
     .counts_in = CLIENT_WAITS,
     .admitted_by = {.high = CLIENT_WAITS},
     .find = find,
-    .text = say,
+    .text = describe,
 };

@@ -1,4 +1,4 @@
-/* Waits of clients and partitions that have not ended. client-outage has those that have. */
+/* Detects waits of clients and partitions that are still open. client-outage covers ended ones. */
 #include "sim/observe/harms/outages.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
@@ -8,12 +8,12 @@
 
 struct search {
     struct harm_sign sign;
-    uint64_t due_ns; /* when the first of the waits becomes a harm */
+    uint64_t due_ns; /* the earliest time at which any wait becomes a harm */
     uint64_t now_ns;
 };
 
-static void note_wait(struct search *search, struct flow_id flow, uint64_t since_ns,
-                      uint64_t limit_ns)
+static void add_open_wait(struct search *search, struct flow_id flow, uint64_t since_ns,
+                          uint64_t limit_ns)
 {
     search->due_ns = min_u64(search->due_ns, since_ns + limit_ns);
     if (search->sign.subject && search->now_ns - since_ns <= search->sign.length_ns)
@@ -22,28 +22,30 @@ static void note_wait(struct search *search, struct flow_id flow, uint64_t since
     search->sign.subject = flow_subject(flow);
 }
 
-/* A leader that waits for followers could not acknowledge a record, whether or not one comes. */
-static void find_partitions(const struct harm_view *view, struct search *search)
+/* A partition whose leader waits for followers counts as waiting, even if no record was sent to
+ * it. */
+static void find_waiting_partitions(const struct harm_view *view, struct search *search)
 {
     const struct service *service = measures_service(view->measures);
     const struct partition_gap *gaps;
     for (struct flow_id id = {0, FLOW_PARTITION};
          id.number < view->cluster->scenario->layout.partition_count; id.number++)
         if (service->partitions[id.number].flow.pending)
-            note_wait(search, id, service->partitions[id.number].flow.since_ns,
-                      flow_limit_ns(view, id));
+            add_open_wait(search, id, service->partitions[id.number].flow.since_ns,
+                          flow_limit_ns(view, id));
     for (size_t i = 0, count = measures_partition_gaps(view->measures, &gaps); i < count; i++)
         if (gaps[i].waits && gaps[i].to_ns == NS_MAX) {
             search->sign.ordinary_ns =
-                min_u64(search->sign.ordinary_ns, 1); /* no request in flight */
-            note_wait(search, (struct flow_id){gaps[i].partition, FLOW_PARTITION}, gaps[i].since_ns,
-                      harm_failover_ns(view, true));
+                /* The wait cannot be just a request in flight. */
+                min_u64(search->sign.ordinary_ns, 1);
+            add_open_wait(search, (struct flow_id){gaps[i].partition, FLOW_PARTITION},
+                          gaps[i].since_ns, harm_failover_ns(view, true));
         }
 }
 
 /* An offsets partition counts even if no group of the scenario uses it, because a real cluster has
  * other groups. */
-static void find_consumers(const struct harm_view *view, struct search *search)
+static void find_waiting_consumers(const struct harm_view *view, struct search *search)
 {
     const struct service *service = measures_service(view->measures);
     const struct metadata_topic *offsets = view->cluster->scenario->offsets;
@@ -51,7 +53,7 @@ static void find_consumers(const struct harm_view *view, struct search *search)
         uint64_t since_ns = consumer_waits_since_ns(service, id.number);
         if (since_ns == NS_MAX)
             continue;
-        note_wait(search, id, since_ns, flow_limit_ns(view, id));
+        add_open_wait(search, id, since_ns, flow_limit_ns(view, id));
         if (!client_was_served(service, service->consumers[id.number].client))
             search->sign.ordinary_ns = 0;
     }
@@ -59,18 +61,19 @@ static void find_consumers(const struct harm_view *view, struct search *search)
          id.number++) {
         uint64_t since_ns = service->coordinators[id.number - 1].since_ns;
         if (since_ns != NS_MAX && !flow_has_stopped(view->cluster, id))
-            note_wait(search, id, since_ns, flow_limit_ns(view, id));
+            add_open_wait(search, id, since_ns, flow_limit_ns(view, id));
     }
     search->sign.count += stopped_groups(service).count;
     for (uint32_t i = offsets->first; i < offsets->first + offsets->count; i++) {
         uint64_t since_ns = coordinator_down_since_ns(view->measures, i);
         if (since_ns != NS_MAX)
-            note_wait(search, (struct flow_id){i, FLOW_PARTITION}, since_ns,
-                      harm_failover_ns(view, true));
+            add_open_wait(search, (struct flow_id){i, FLOW_PARTITION}, since_ns,
+                          harm_failover_ns(view, true));
     }
 }
 
-/* The length is that of the longest wait, and the limit its length when any wait becomes a harm. */
+/* Reports the longest wait. `limit_ns` is the length that it will have reached when the first of
+ * all waits becomes a harm. */
 static struct harm_sign find(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
@@ -85,27 +88,30 @@ static struct harm_sign find(const struct harm_view *view)
             uint64_t since_ns = flow_waits_since_ns(view, id);
             if (since_ns == NS_MAX)
                 continue;
-            note_wait(&search, id, since_ns, flow_limit_ns(view, id));
+            add_open_wait(&search, id, since_ns, flow_limit_ns(view, id));
             waits_long |= cluster->now_ns - since_ns >= in_flight_ns;
             if (!client_was_served(measures_service(view->measures), number))
-                search.sign.ordinary_ns = 0; /* nothing shows yet that its requests ever succeed */
+                /* No request of this client has succeeded yet, so even a short wait is
+                 * suspicious. */
+                search.sign.ordinary_ns = 0;
         }
         search.sign.count += waits_long;
     }
-    find_partitions(view, &search);
+    find_waiting_partitions(view, &search);
     if (cluster->scenario->consumer_count)
-        find_consumers(view, &search);
+        find_waiting_consumers(view, &search);
     if (!search.sign.subject)
         return search.sign;
     search.sign.count = max_u64(search.sign.count, 1);
     search.sign.limit_ns = search.due_ns - (cluster->now_ns - search.sign.length_ns);
-    /* A wait that has not reached its limit says less about the run than a longer outage. */
+    /* A wait that is still within its limit ranks below a longer outage. */
     if (search.sign.length_ns <= search.sign.limit_ns)
         search.sign.cost_ns = max_u64(search.sign.length_ns, 1);
     return search.sign;
 }
 
-static void say_consumer(const struct service *service, struct flow_id id, struct text *text)
+static void describe_consumer_wait(const struct service *service, struct flow_id id,
+                                   struct text *text)
 {
     const struct scenario *scenario = service->cluster->scenario;
     const struct consumer_flow *flow = &service->consumers[id.number];
@@ -123,14 +129,14 @@ static void say_consumer(const struct service *service, struct flow_id id, struc
 }
 
 /* Names the worst effect that missing coordinators have on the scenario's own groups. */
-static void say_offsets(const struct harm_view *view, const struct harm_sign *sign,
-                        struct text *text)
+static void describe_coordinator_wait(const struct harm_view *view, const struct harm_sign *sign,
+                                      struct text *text)
 {
     const struct scenario *scenario = view->cluster->scenario;
     const struct service *service = measures_service(view->measures);
     const struct stopped_groups stopped = stopped_groups(service);
     if (stopped.count) {
-        say_consumer(service, stopped.longest.flow, text);
+        describe_consumer_wait(service, stopped.longest.flow, text);
         return;
     }
     for (uint32_t i = 0; i < scenario->client_count; i++) {
@@ -153,19 +159,19 @@ static void say_offsets(const struct harm_view *view, const struct harm_sign *si
              short_span(sign->length_ns).text);
 }
 
-static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
     const struct scenario *scenario = view->cluster->scenario;
     const struct service *service = measures_service(view->measures);
     struct short_text length = short_span(sign->length_ns);
     struct flow_id flow = flow_of_subject(sign->subject);
     if (flow.kind == FLOW_CONSUMER) {
-        say_consumer(service, flow, text);
+        describe_consumer_wait(service, flow, text);
         return;
     }
     if (flow_consumer(scenario, flow) ||
         (flow.kind == FLOW_PARTITION && is_offsets_partition(scenario, flow.number))) {
-        say_offsets(view, sign, text);
+        describe_coordinator_wait(view, sign, text);
         return;
     }
     flow_text(scenario, flow, text);
@@ -204,5 +210,5 @@ const struct harm harm_clients_unserved = {
     .admitted_by = {.zero = "command.acked produce.acked read.count entries.applied",
                     .high = "clients.unserved consume.stopped_groups " CLIENT_WAITS},
     .find = find,
-    .text = say,
+    .text = describe,
 };

@@ -3,9 +3,9 @@
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/measure/partition_log.h"
 
-/* Nodes that are down, and that nothing in the scenario brings back. Before its duration is over,
- * a heal may still come. */
-static struct raft_set gone_for_good(const struct cluster_state *cluster)
+/* Returns the nodes that are down and that the scenario never restarts. The set is empty until the
+ * duration is over, because a heal may still come. */
+static struct raft_set permanently_down_nodes(const struct cluster_state *cluster)
 {
     const struct scenario *scenario = cluster->scenario;
     struct raft_set gone = {{0}};
@@ -23,8 +23,9 @@ static struct raft_set gone_for_good(const struct cluster_state *cluster)
     return gone;
 }
 
-/* Adds the nodes that have lost their disks. Returns how many they are. */
-static uint32_t add_erased(const struct cluster_state *cluster, struct raft_set *gone)
+/* Adds the nodes that have lost their disks to `gone`, and returns their number. */
+static uint32_t add_nodes_with_lost_disks(const struct cluster_state *cluster,
+                                          struct raft_set *gone)
 {
     uint32_t count = 0;
     for (uint32_t id = 1; id <= cluster->node_count; id++)
@@ -35,7 +36,7 @@ static uint32_t add_erased(const struct cluster_state *cluster, struct raft_set 
     return count;
 }
 
-/* Up to where the node's log is the committed one. */
+/* Returns the last index up to which the node's log matches the committed log. */
 static uint64_t committed_prefix(const struct cluster_state *cluster, uint32_t id)
 {
     uint64_t low = 0, high = chains_of(cluster)->committed_last;
@@ -49,7 +50,8 @@ static uint64_t committed_prefix(const struct cluster_state *cluster, uint32_t i
     return low;
 }
 
-/* Without clients, the log holds nothing that anybody was promised. */
+/* Counts the committed entries that only the `gone` nodes hold. Returns 0 if no client sent a
+ * command, because then the log holds no user data. */
 static uint64_t stranded_entries(const struct cluster_state *cluster, const struct raft_set *gone)
 {
     uint64_t last = chains_of(cluster)->committed_last, kept = 0;
@@ -61,8 +63,8 @@ static uint64_t stranded_entries(const struct cluster_state *cluster, const stru
     return last - kept;
 }
 
-/* Committed entries that the latest leader lacks. If the run went on after the loss, that leader
- * has the later commits, so the entries are not a suffix of the log. */
+/* Counts the committed entries that the latest leader lacks. If the run continued after the loss,
+ * that leader has the later commits, so the missing entries need not be a suffix of the log. */
 static uint64_t overwritten_entries(const struct cluster_state *cluster)
 {
     const struct chains *chains = chains_of(cluster);
@@ -77,37 +79,38 @@ static uint64_t overwritten_entries(const struct cluster_state *cluster)
     return count;
 }
 
-struct data {
-    uint64_t lost, stranded; /* records */
-    uint64_t entries;        /* of the Raft log, stranded */
-    uint64_t overwritten;    /* entries of the Raft log that a later leader lacks */
-    bool erased;             /* none of the nodes that are gone has a disk left */
+struct data_loss {
+    uint64_t lost, stranded; /* records that are lost, or exist only on failed nodes */
+    uint64_t entries;        /* Raft entries that exist only on failed nodes */
+    uint64_t overwritten;    /* Raft entries that a later leader lacks */
+    bool erased;             /* all permanently failed nodes have lost their disks */
 };
 
-static struct data data_of(const struct harm_view *view)
+static struct data_loss count_data_loss(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
-    struct raft_set gone = gone_for_good(cluster);
-    uint32_t erased = add_erased(cluster, &gone);
+    struct raft_set gone = permanently_down_nodes(cluster);
+    uint32_t erased = add_nodes_with_lost_disks(cluster, &gone);
     bool any_gone = raft_set_next(&gone, 0) != 0;
-    struct data data = {.entries = any_gone ? stranded_entries(cluster, &gone) : 0,
-                        .erased = erased && raft_set_count(&gone) == erased};
+    struct data_loss data = {.entries = any_gone ? stranded_entries(cluster, &gone) : 0,
+                             .erased = erased && raft_set_count(&gone) == erased};
     if (stream_find_loss(cluster->stream))
         data.overwritten = overwritten_entries(cluster);
     if (data.overwritten)
-        data.entries = 0; /* they are among the overwritten ones */
+        data.entries = 0; /* avoid counting them twice */
     if (!cluster->brokers || !cluster_knows(cluster, KNOWS_REPLICAS))
         return data;
     const struct partition_logs *logs = measures_state(view->measures, &family_produce);
     data.lost = logs->tally.now[COUNT_LOST];
     for (uint32_t id = 0; erased && (id = raft_set_next(&gone, id));)
-        if (cluster->nodes[id]->running) /* its replicas are as the promises know them */
+        /* A running node's replicas already reflect the loss of its disk. */
+        if (cluster->nodes[id]->running)
             raft_set_remove(&gone, id);
     data.stranded = raft_set_next(&gone, 0) ? partition_logs_stranded(logs, cluster, &gone) : 0;
     return data;
 }
 
-static uint64_t total_of(struct data data)
+static uint64_t total_loss(struct data_loss data)
 {
     return data.lost + data.stranded + data.entries + data.overwritten;
 }
@@ -119,14 +122,14 @@ static struct harm_sign find(const struct harm_view *view)
     bool proven = stream_find_loss(view->cluster->stream) != NULL;
     if (!proven && !view->cluster->brokers && !view->cluster->commands)
         return (struct harm_sign){0};
-    return (struct harm_sign){.count = max_u64(total_of(data_of(view)), proven)};
+    return (struct harm_sign){.count = max_u64(total_loss(count_data_loss(view)), proven)};
 }
 
-static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
-    struct data data = data_of(view);
+    struct data_loss data = count_data_loss(view);
     (void)sign;
-    if (!total_of(data))
+    if (!total_loss(data))
         text_add(text, "at least one write was lost");
     if (data.overwritten)
         text_add(text, "%s committed entr%s lost%s", short_count(data.overwritten).text,
@@ -160,10 +163,10 @@ const struct harm harm_data_lost = {
             "are on permanently failed nodes or lost disks",
     .metric = "data.lost",
     .kind = HARM_EVENT,
-    .needs = KNOWS_LOGS, /* no driver has topics and these, but lacks KNOWS_REPLICAS */
+    .needs = KNOWS_LOGS, /* every driver with topics and logs also has KNOWS_REPLICAS */
     .implies = HARM_BIT(not_survived),
     .counts_in = "data.lost produce.lost",
     .admitted_by = {.word = "safety=broken:", .high = "data.lost produce.lost"},
     .find = find,
-    .text = say,
+    .text = describe,
 };

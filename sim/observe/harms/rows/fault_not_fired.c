@@ -1,6 +1,6 @@
-/* An item tests nothing if it never began, or had nothing to act on. For messages, that is decided
- * from the scenario, so that a fault which missed by chance is no harm. For writes and operators'
- * requests, it is decided from what happened in the run. */
+/* Detects scenario items that tested nothing, because they never began or had nothing to act on.
+ * Message faults are judged from the scenario, so that one which missed by chance is not a harm.
+ * Disk faults and operator requests are judged from what happened in the run. */
 #include "sim/cluster/faults.h"
 #include "sim/cluster/sets.h"
 #include "sim/observe/harms/harm.h"
@@ -19,8 +19,9 @@ static bool has_target(const struct targets *targets, enum target_kind kind)
     return targets && targets->count == 1 && targets->items[0].kind == kind;
 }
 
-/* All nodes that these targets can turn out to mean. */
-static struct raft_set possible(const struct evidence *run, const struct targets *targets)
+/* Returns all nodes that the targets could resolve to. */
+static struct raft_set possible_target_nodes(const struct evidence *run,
+                                             const struct targets *targets)
 {
     struct raft_set nodes = {0};
     bool named = targets_are_named(targets);
@@ -31,14 +32,15 @@ static struct raft_set possible(const struct evidence *run, const struct targets
     return nodes;
 }
 
-static const char *why_no_turn(const struct evidence *run, const struct item *item, uint32_t index)
+static const char *why_never_started(const struct evidence *run, const struct item *item,
+                                     uint32_t index)
 {
     const struct scenario *scenario = run->cluster->scenario;
     uint64_t first_ns = item->from_ns + distribution_min(&item->every);
     if (first_ns >= item->until_ns ||
         (scenario->duration_given && first_ns > scenario->duration_ns))
         return "its \"every\" is longer than its time window";
-    /* These targets come and go with elections, also in a calm cluster. */
+    /* These targets exist only at times that depend on elections, even in a healthy cluster. */
     if (has_target(item->subject, TARGET_PARTITION_LEADER) ||
         (has_target(item->subject, TARGET_CANDIDATE) && run->outcomes->campaign_ns > item->from_ns))
         return NULL;
@@ -48,8 +50,9 @@ static const char *why_no_turn(const struct evidence *run, const struct item *it
                           : "it never found a target";
 }
 
-/* A fault that is alone in its scenario, and causes no election, keeps the roles that it was aimed
- * at: a follower sends no appends, and a leader no replies to them. */
+/* Returns the message kinds that cannot use the fault's links. If the fault is the scenario's only
+ * item and causes no election, the roles stay fixed: a follower sends no appends, and a leader
+ * sends no append replies. */
 static uint64_t kinds_ruled_out(const struct evidence *run, const struct item *item,
                                 const struct deed *first)
 {
@@ -69,15 +72,17 @@ static uint64_t kinds_ruled_out(const struct evidence *run, const struct item *i
     return kinds;
 }
 
-static const char *why_no_message(const struct evidence *run, const struct item *item,
-                                  const struct deed *first)
+static const char *why_no_message_affected(const struct evidence *run, const struct item *item,
+                                           const struct deed *first)
 {
     const uint64_t *given = item_param(item, "kinds", FIELD_KINDS);
     bool all = !given || !*given;
     uint64_t kinds = all ? UINT64_MAX : *given & ~kinds_ruled_out(run, item, first);
-    const struct raft_set from = possible(run, item_param(item, "from", FIELD_TARGETS));
-    const struct raft_set to = possible(run, item_param(item, "to", FIELD_TARGETS));
-    bool back = first->both || (all && run->cluster->tcp); /* TCP acknowledges on the way back */
+    const struct raft_set from =
+        possible_target_nodes(run, item_param(item, "from", FIELD_TARGETS));
+    const struct raft_set to = possible_target_nodes(run, item_param(item, "to", FIELD_TARGETS));
+    /* TCP acknowledgements use the reverse link. */
+    bool back = first->both || (all && run->cluster->tcp);
     for (uint32_t a = raft_set_next(&from, 0); a; a = raft_set_next(&from, a))
         for (uint32_t b = raft_set_next(&to, 0); b; b = raft_set_next(&to, b))
             if (a != b && (traffic_on_link(&run->traffic, a, b) & kinds ||
@@ -90,9 +95,10 @@ static const char *why_no_message(const struct evidence *run, const struct item 
     return "no messages of those kinds use those links";
 }
 
-/* Had the timeline already crashed the node by name, for all the time that the deed could matter?
- */
-static bool was_down(const struct cluster_state *cluster, const struct deed *deed, uint32_t node)
+/* Returns true if the timeline had already crashed the node by name, and the node stayed down for
+ * as long as the deed could have had an effect. */
+static bool was_already_down(const struct cluster_state *cluster, const struct deed *deed,
+                             uint32_t node)
 {
     const struct fault_query query = {.node = node, .effects = EFFECT(KEEPS_DOWN)};
     bool lingers = !deed->action->ends_by || action_does(deed->action, EFFECT(CHANGES_CLOCK));
@@ -106,10 +112,10 @@ static bool was_down(const struct cluster_state *cluster, const struct deed *dee
     return false;
 }
 
-static const char *why_no_node(const struct evidence *run, const struct item *item,
-                               const struct deed *first)
+static const char *why_no_node_affected(const struct evidence *run, const struct item *item,
+                                        const struct deed *first)
 {
-    /* These also act on the disk, the links or the membership of a node that is down. */
+    /* These effects work even on a node that is down: they change its disk, links or membership. */
     uint64_t without_process = EFFECT(ERASES_DISK) | EFFECT(PARTITIONS) | EFFECT(CHANGES_ADDRESS) |
                                EFFECTS_ON_MEMBERS | EFFECT(TRANSFERS) | EFFECT(STOPS_PRODUCERS);
     const bool *power = item_param(item, "power", FIELD_BOOL);
@@ -121,7 +127,7 @@ static const char *why_no_node(const struct evidence *run, const struct item *it
     if (action_does(item->action, EFFECT(SILENCES_BROKER)))
         set_keep(&nodes, &run->cluster->scenario->brokers);
     for (uint32_t id = raft_set_next(&nodes, 0); id; id = raft_set_next(&nodes, id))
-        if (item->chaos || !was_down(run->cluster, first, id))
+        if (item->chaos || !was_already_down(run->cluster, first, id))
             return NULL;
     return set_empty(&nodes) ? "its nodes never run the affected process"
                              : "its nodes were already down";
@@ -145,7 +151,7 @@ static bool has_reader(const struct scenario *scenario)
     return false;
 }
 
-/* With chaos, another seed may give the item work, unless nothing in the scenario can cause any. */
+/* Returns true if random faults could give the item something to act on with another seed. */
 static bool missed_by_chance(const struct evidence *run, const struct item *item)
 {
     const struct scenario *scenario = run->cluster->scenario;
@@ -158,30 +164,32 @@ static bool missed_by_chance(const struct evidence *run, const struct item *item
     return random && (scenario->client_count || run->traffic.effects & ~passive);
 }
 
-static const char *why_no_work(const struct evidence *run, const struct item *item, uint32_t index)
+static const char *why_nothing_to_act_on(const struct evidence *run, const struct item *item,
+                                         uint32_t index)
 {
     bool clients = run->cluster->scenario->client_count > 0;
-    if (item_met_work(run->outcomes, run->cluster, index) || missed_by_chance(run, item))
+    if (item_had_work(run->outcomes, run->cluster, index) || missed_by_chance(run, item))
         return NULL;
     if (action_does(item->action, EFFECT(ADDS_MEMBER)))
         return "its node was already a member in that role";
     if (action_does(item->action, EFFECT(REMOVES_MEMBER)))
         return "its node was not a member";
-    if (action_does(item->action, EFFECT(STALLS_APPLY))) /* it also holds up reads, or is a harm */
+    /* A stall also has an effect if it delays reads or is a harm itself. */
+    if (action_does(item->action, EFFECT(STALLS_APPLY)))
         return has_reader(run->cluster->scenario) || harm_look(HARM_apply_stalled, run->view).count
                    ? NULL
                    : "there was nothing to apply while it lasted";
     if (!clients)
         return "it met no disk write (add a client that writes)";
-    /* Under load, it is chance whether a crash interrupts a write. */
+    /* Under load, whether a crash interrupts a write is a matter of chance. */
     return action_does(item->action, EFFECT(DAMAGES_PENDING))
                ? NULL
                : "its nodes wrote nothing to disk while it lasted";
 }
 
-/* Did another item with one of these effects act, or can it act on another seed? Choosing the first
- * leader only prepares a test. */
-static bool another_acts(const struct evidence *run, uint32_t index, uint64_t effects)
+/* Returns true if another item with one of these effects changed something, or could with another
+ * seed. An item that only chooses the first leader does not count. */
+static bool another_item_has_effect(const struct evidence *run, uint32_t index, uint64_t effects)
 {
     for (uint32_t i = 0; i < run->cluster->scenario->item_count; i++) {
         const struct item *item = &run->cluster->scenario->items[i];
@@ -198,14 +206,15 @@ static bool another_acts(const struct evidence *run, uint32_t index, uint64_t ef
     return false;
 }
 
-/* Some steps are precautions, such as a transfer before a restart, so they need no effect if the
- * run tests something else. Faults move leaders, but only reassignments move replicas. */
+/* Returns why the item changed nothing, or NULL if that is no problem. Some steps are precautions,
+ * such as a transfer before a restart, and need no effect if the run tests something else. Only
+ * another reassignment excuses a reassignment, because faults do not move replicas. */
 static const char *why_no_change(const struct evidence *run, const struct item *item,
                                  uint32_t index)
 {
     bool reassigns = action_does(item->action, EFFECT(REASSIGNS));
     uint64_t tests = reassigns ? EFFECT(REASSIGNS) : ~(EFFECT(HEALS) | EFFECT(PROPOSES));
-    if (run->outcomes->items[index].changed || another_acts(run, index, tests))
+    if (run->outcomes->items[index].changed || another_item_has_effect(run, index, tests))
         return NULL;
     if (action_does(item->action, EFFECT(TRANSFERS) | EFFECTS_ON_TIMER))
         return item->chaos && !has_target(item->subject, TARGET_LEADER)
@@ -228,14 +237,15 @@ static bool has_turns_left(const struct cluster_state *cluster, uint32_t index)
     return left > 0;
 }
 
-/* Why the item could hit nothing. NULL: it could; "": it is of the timeline, and never began. */
-static const char *why_idle(const struct evidence *run, uint32_t index)
+/* Returns why the item had no effect, "" for a timeline item that never began, or NULL if the item
+ * is fine. */
+static const char *why_no_effect(const struct evidence *run, uint32_t index)
 {
     const struct item *item = &run->cluster->scenario->items[index];
     if (item->optional || action_does(item->action, EFFECT(HEALS)))
         return NULL;
     if (!run->outcomes->items[index].began)
-        return item->chaos ? why_no_turn(run, item, index) : "";
+        return item->chaos ? why_never_started(run, item, index) : "";
     if (has_turns_left(run->cluster, index))
         return "the run ended before their turn";
     const struct deed *first =
@@ -251,23 +261,25 @@ static const char *why_idle(const struct evidence *run, uint32_t index)
         return "no client produces to its partitions";
     if (action_does(item->action, EFFECT(TRANSFERS)) && has_target(item->subject, TARGET_LEADER))
         return "its target is already the leader";
-    const char *why = item_param(item, "from", FIELD_TARGETS) ? why_no_message(run, item, first)
-                                                              : why_no_node(run, item, first);
-    bool switched_off = item->for_given && fault_end_ns(first) == first->began_ns; /* "for": "0s" */
+    const char *why = item_param(item, "from", FIELD_TARGETS)
+                          ? why_no_message_affected(run, item, first)
+                          : why_no_node_affected(run, item, first);
+    /* The scenario disables the item with "for": "0s". */
+    bool switched_off = item->for_given && fault_end_ns(first) == first->began_ns;
     if (why || switched_off)
         return why;
-    why = why_no_work(run, item, index);
+    why = why_nothing_to_act_on(run, item, index);
     return why ? why : why_no_change(run, item, index);
 }
 
-static struct evidence evidence_of(const struct harm_view *view)
+static struct evidence gather_evidence(const struct harm_view *view)
 {
     return (struct evidence){view->cluster, measures_state(view->measures, &family_items),
                              traffic_of(view->cluster->scenario), view};
 }
 
-/* A run that a broken rule, a limit or a missed target stopped has said why the rest did not
- * happen. */
+/* Finds nothing if a broken rule, an event limit or a missing target stopped the run: that already
+ * explains why later items did not fire. */
 static struct harm_sign find(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
@@ -275,18 +287,18 @@ static struct harm_sign find(const struct harm_view *view)
     if (cluster->missed_item || cluster->popped >= cluster->event_limit ||
         (cluster->stream->judge.broken && cluster->stream->stopped))
         return sign;
-    const struct evidence run = evidence_of(view);
+    const struct evidence run = gather_evidence(view);
     for (uint32_t i = 0; i < cluster->scenario->item_count; i++)
-        if (why_idle(&run, i) && sign.count++ == 0)
+        if (why_no_effect(&run, i) && sign.count++ == 0)
             sign.subject = i;
     return sign;
 }
 
-static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
     const struct item *item = &view->cluster->scenario->items[sign->subject];
-    const struct evidence run = evidence_of(view);
-    const char *why = why_idle(&run, sign->subject);
+    const struct evidence run = gather_evidence(view);
+    const char *why = why_no_effect(&run, sign->subject);
     text_add(text, "the %s in %s %s", item->action->name, item->place.path,
              *why ? "had no effect" : "never fired");
     if (!*why && item->when.given)
@@ -312,5 +324,5 @@ const struct harm harm_fault_not_fired = {
     .counts_in = "timeline.not_fired",
     .admitted_by = {.high = "timeline.not_fired"},
     .find = find,
-    .text = say,
+    .text = describe,
 };

@@ -9,8 +9,8 @@ static bool is_cut_off(const struct cluster_state *cluster, uint32_t id)
     return leader && !link_up(cluster, leader, id) && !link_up(cluster, id, leader);
 }
 
-/* The oldest catch-up by snapshots that has not ended and could; NULL: there is none. */
-static const struct catch_up *open_catch_up(const struct harm_view *view)
+/* Returns the oldest unfinished snapshot catch-up of a follower that is not cut off, or NULL. */
+static const struct catch_up *find_open_catch_up(const struct harm_view *view)
 {
     const struct catch_ups *all = measures_catch_ups(view->measures);
     for (size_t i = 0; i < all->count; i++)
@@ -19,12 +19,13 @@ static const struct catch_up *open_catch_up(const struct harm_view *view)
     return NULL;
 }
 
-/* A follower that needs snapshots is behind however briefly it has been. A lag counts from the last
- * fault, which may have ended its cause; but one that was already long then is always followed. */
+/* A follower that needs a snapshot counts as behind immediately. Any other lag is measured from the
+ * last start or end of a fault, which may have removed its cause. A lag that was already long at
+ * that point is never dismissed as ordinary. */
 static struct harm_sign find_lag(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
-    const struct catch_up *catch_up = open_catch_up(view);
+    const struct catch_up *catch_up = find_open_catch_up(view);
     struct lag lag = followers_lag(view->measures, cluster);
     if (catch_up)
         return (struct harm_sign){.count = max_u64(lag.count, 1),
@@ -45,7 +46,7 @@ static struct harm_sign find_lag(const struct harm_view *view)
                               .limit_ns = harm_failover_ns(view, false)};
 }
 
-/* Skipped entries are never applied, so no time measures them. */
+/* Skipped entries are never applied, so that case gets no cost in time. */
 static struct harm_sign find(const struct harm_view *view)
 {
     struct harm_sign sign = find_lag(view);
@@ -53,10 +54,10 @@ static struct harm_sign find(const struct harm_view *view)
     return sign;
 }
 
-static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
-    if (open_catch_up(view)) {
-        catch_up_text(view->cluster, open_catch_up(view), text);
+    if (find_open_catch_up(view)) {
+        catch_up_text(view->cluster, find_open_catch_up(view), text);
         return;
     }
     if (sign->stuck) {
@@ -85,10 +86,10 @@ const struct harm harm_followers_behind = {
             "election timeout late",
     .metric = "followers.behind",
     .kind = HARM_STATE,
-    .needs_for_all = KNOWS_LOGS, /* without them, only a snapshot that is not restored shows */
+    .needs_for_all = KNOWS_LOGS, /* without logs, only an unrestored snapshot is detected */
     .counts_in = "followers.lag_ms snapshots.catch_up_ms snapshots.delivery_ms",
     .admitted_by = {.zero = "entries.applied",
                     .high = "followers.* entries.discarded snapshots.behind snapshots.catch_up_ms"},
     .find = find,
-    .text = say,
+    .text = describe,
 };

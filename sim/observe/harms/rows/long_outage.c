@@ -2,7 +2,7 @@
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
-static void find_of_leader(const struct harm_view *view, struct harm_sign *sign)
+static void find_leader_outages(const struct harm_view *view, struct harm_sign *sign)
 {
     const struct episode *episodes;
     uint32_t count = measures_episodes(view->measures, &episodes);
@@ -15,18 +15,19 @@ static void find_of_leader(const struct harm_view *view, struct harm_sign *sign)
         sign->cost_ns += length_ns;
         sign->length_ns = max_u64(sign->length_ns, length_ns);
     }
-    if (sign->count || !outages_are_many(view))
+    if (sign->count || !short_outages_add_up(view))
         return;
     uint64_t all_ns = harm_leaderless_ns(view);
     *sign = (struct harm_sign){.count = count, .length_ns = all_ns, .cost_ns = all_ns};
 }
 
-/* The subject is 1 + the partition, if a partition had the longest outage. */
+/* `subject` is 1 + the partition's number if a partition had the longest outage, and 0
+ * otherwise. */
 static struct harm_sign find(const struct harm_view *view)
 {
     struct harm_sign sign = {0};
     const struct partition_gap *gaps;
-    find_of_leader(view, &sign);
+    find_leader_outages(view, &sign);
     size_t count = view->cluster->brokers ? measures_partition_gaps(view->measures, &gaps) : 0;
     for (size_t i = 0; i < count; i++) {
         uint64_t length_ns = min_u64(gaps[i].to_ns, view->cluster->now_ns) - gaps[i].from_ns;
@@ -43,7 +44,7 @@ static struct harm_sign find(const struct harm_view *view)
     return sign;
 }
 
-static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
     if (!sign->subject)
         harm_leaderless_text(view, text);
@@ -68,5 +69,5 @@ const struct harm harm_long_outage = {
                     .high = OUTAGE_TIMES,
                     .limit = CLIENT_WAITS},
     .find = find,
-    .text = say,
+    .text = describe,
 };

@@ -21,18 +21,18 @@ static struct harm_sign find(const struct harm_view *view)
                               .stuck = !has_quorum(view->cluster)};
 }
 
-static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
     uint64_t all_ns = view->cluster->now_ns;
     if (sign->length_ns == all_ns) {
         harm_leaderless_text(view, text);
     } else if (sign->length_ns == 0) {
-        text_add(text, "there was no working %s at the end", harm_office(view));
+        text_add(text, "there was no working %s at the end", harm_leader_noun(view));
     } else if (harm_leaderless_ns(view) > sign->length_ns + sign->limit_ns) {
-        harm_leaderless_text(view, text); /* earlier outages are news too */
+        harm_leaderless_text(view, text); /* report the earlier outages too */
         text_add(text, ", including the last %s", short_span(sign->length_ns).text);
     } else {
-        text_add(text, "there was no working %s for the last %s of %s", harm_office(view),
+        text_add(text, "there was no working %s for the last %s of %s", harm_leader_noun(view),
                  short_span(sign->length_ns).text, short_span(all_ns).text);
     }
 }
@@ -55,5 +55,5 @@ const struct harm harm_no_leader = {
          .low = "availability",
          .high = "outage.open_ms outage.total_ms outage.longest_ms leaderless_ms commit_gap_ms"},
     .find = find,
-    .text = say,
+    .text = describe,
 };

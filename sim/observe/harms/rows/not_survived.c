@@ -1,20 +1,21 @@
-/* Outages in which the cluster waited for a fault to end instead of failing over. The limits are
- * constants, so that a longer timeout cannot hide such an outage. */
+/* Detects outages in which the cluster waited for a fault to end instead of failing over. The
+ * limits are constants, so that a longer timeout cannot hide such an outage. */
 #include "sim/cluster/sets.h"
 #include "sim/observe/harms/outages.h"
 #include "sim/observe/measure/partition_episode.h"
 #include "sim/observe/measure/stuck_leader.h"
 
-/* A shorter time in which no failover is possible is a blip. */
-#define IMPOSSIBLE_MAX_NS (2 * NS_PER_S)
+/* The longest tolerated time in which no failover is possible. */
+#define NO_FAILOVER_MAX_NS (2 * NS_PER_S)
 
-/* A sign's subject is its reason plus REASONS times its node or flow. */
+/* The sign's `subject` is encoded as reason + REASONS * (node or flow). */
 enum reason { NO_QUORUM, LEADER_STUCK, TOO_FEW_REPLICAS, FLOW_STUCK, REASONS };
 
-static void note(struct harm_sign *sign, enum reason reason, uint32_t who, uint64_t length_ns)
+static void keep_longest_over_limit(struct harm_sign *sign, enum reason reason, uint32_t who,
+                                    uint64_t length_ns)
 {
     uint64_t limit_ns =
-        reason == NO_QUORUM || reason == TOO_FEW_REPLICAS ? IMPOSSIBLE_MAX_NS : STALL_MAX_NS;
+        reason == NO_QUORUM || reason == TOO_FEW_REPLICAS ? NO_FAILOVER_MAX_NS : STALL_MAX_NS;
     if (length_ns > limit_ns && length_ns > sign->length_ns)
         *sign = (struct harm_sign){.count = 1,
                                    .length_ns = length_ns,
@@ -22,9 +23,10 @@ static void note(struct harm_sign *sign, enum reason reason, uint32_t who, uint6
                                    .limit_ns = limit_ns};
 }
 
-/* For how much of the outage did a fault last that ended during it? `item`: as in a fault_query. */
-static uint64_t outlasted_ns(const struct cluster_state *cluster, struct interval outage,
-                             uint32_t item)
+/* Returns the longest overlap of the outage with a fault that ended before the outage did. `item`
+ * selects faults as in struct fault_query. */
+static uint64_t ended_fault_overlap_ns(const struct cluster_state *cluster, struct interval outage,
+                                       uint32_t item)
 {
     const struct fault_query query = {.during = timespan(outage.from_ns, outage.to_ns),
                                       .item = item};
@@ -36,9 +38,10 @@ static uint64_t outlasted_ns(const struct cluster_state *cluster, struct interva
     return longest_ns;
 }
 
-/* Was `peer` down at the start of `rest`, or kept from `id` by a fault that ended within it? */
-static bool is_hindered(const struct cluster_state *cluster, uint32_t id, uint32_t peer,
-                        struct interval rest)
+/* Returns true if `peer` was down at the start of `rest`, or was then impaired or cut off from `id`
+ * by a fault that ended within `rest`. */
+static bool is_peer_impaired(const struct cluster_state *cluster, uint32_t id, uint32_t peer,
+                             struct interval rest)
 {
     const struct fault_query of_node = {.during = timespan_at(rest.from_ns), .node = peer};
     const struct fault_query of_link = {
@@ -55,12 +58,12 @@ static bool is_hindered(const struct cluster_state *cluster, uint32_t id, uint32
     return false;
 }
 
-static bool spares_quorum(const struct cluster_state *cluster, struct interval rest)
+static bool has_unaffected_quorum(const struct cluster_state *cluster, struct interval rest)
 {
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
         struct raft_set spared = {{0}};
         for (uint32_t peer = 1; is_voter(cluster, id) && peer <= cluster->node_count; peer++)
-            if (!is_hindered(cluster, id, peer, rest))
+            if (!is_peer_impaired(cluster, id, peer, rest))
                 raft_set_add(&spared, peer);
         if (raft_set_has(&spared, id) && members_quorum(&cluster->members, &spared))
             return true;
@@ -68,31 +71,34 @@ static bool spares_quorum(const struct cluster_state *cluster, struct interval r
     return false;
 }
 
-/* Voters that are up and connected may still be useless: their disks hang, or their messages are
- * held. That shows when the outage's fault spared no quorum, and the outage ended only after it. */
-static uint64_t quorum_hindered_ns(const struct cluster_state *cluster, struct interval outage,
+/* Returns how long a fault disabled the quorum, or 0. Voters that are up and connected may still be
+ * unusable, because their disks hang or their messages are held. That is assumed if the fault left
+ * no quorum unaffected and the outage ended only after the fault. */
+static uint64_t quorum_impaired_ns(const struct cluster_state *cluster, struct interval outage,
                                    uint32_t item)
 {
-    const struct interval rest = {outage.from_ns + IMPOSSIBLE_MAX_NS, outage.to_ns};
-    uint64_t length_ns = item ? outlasted_ns(cluster, outage, item) : 0;
+    const struct interval rest = {outage.from_ns + NO_FAILOVER_MAX_NS, outage.to_ns};
+    uint64_t length_ns = item ? ended_fault_overlap_ns(cluster, outage, item) : 0;
     /* Another fault, too, may have kept the remaining voters from electing a leader. */
-    uint64_t any_ns = item ? outlasted_ns(cluster, outage, 0) : 0;
+    uint64_t any_ns = item ? ended_fault_overlap_ns(cluster, outage, 0) : 0;
     if (any_ns > STALL_MAX_NS)
         length_ns = any_ns;
-    /* Links that lose some packets still allow a failover, so that is only a stall. */
+    /* Links that lose only some packets still allow a failover, so the longer stall limit
+     * applies. */
     if (item && length_ns <= STALL_MAX_NS &&
         action_does(cluster->scenario->items[item - 1].action, EFFECT(LOSES_PACKETS)))
         return 0;
-    if (length_ns <= IMPOSSIBLE_MAX_NS || spares_quorum(cluster, rest))
+    if (length_ns <= NO_FAILOVER_MAX_NS || has_unaffected_quorum(cluster, rest))
         return 0;
-    /* Short faults that overlap for a moment do not take the quorum away for that long. */
-    return length_ns <= STALL_MAX_NS && spares_quorum(cluster, outage) ? 0 : length_ns;
+    /* Short faults that overlap only briefly do not remove the quorum for the whole time. */
+    return length_ns <= STALL_MAX_NS && has_unaffected_quorum(cluster, outage) ? 0 : length_ns;
 }
 
-/* Returns how long a stuck leader stayed in office: until it resumed, or until another fault took
- * it down. Followers of a leader that is down or cut off are only waiting for their timeouts. */
-static uint64_t stuck_ns(const struct cluster_state *cluster, const struct episode *episode,
-                         struct interval outage)
+/* Returns how long a stuck node remained the leader: until it resumed, or until another fault took
+ * it down. A leader that is down or cut off is not stuck: its followers just await their
+ * timeouts. */
+static uint64_t leader_stuck_ns(const struct cluster_state *cluster, const struct episode *episode,
+                                struct interval outage)
 {
     if (episode->outcome == OUTCOME_RESUMED && episode->cause != CAUSE_UNPLANNED)
         return outage.to_ns - outage.from_ns;
@@ -106,72 +112,78 @@ static uint64_t stuck_ns(const struct cluster_state *cluster, const struct episo
     return deed && deed->began_ns > outage.from_ns ? deed->began_ns - outage.from_ns : 0;
 }
 
-static void find_of_leader(const struct harm_view *view, struct harm_sign *sign)
+static void find_leader_outages(const struct harm_view *view, struct harm_sign *sign)
 {
     const struct cluster_state *cluster = view->cluster;
     const struct episode *episodes;
     for (uint32_t i = measures_episodes(view->measures, &episodes); i-- > 0;) {
         const struct episode *episode = &episodes[i];
         struct interval outage = {episode->begin_ns, min_u64(episode->end_ns, cluster->now_ns)};
-        if (outage.to_ns - outage.from_ns <= IMPOSSIBLE_MAX_NS)
+        if (outage.to_ns - outage.from_ns <= NO_FAILOVER_MAX_NS)
             continue;
         uint64_t without_ns = stopwatch_ns(&episode->no_quorum, outage.to_ns);
         const struct fault_query so_far = {.during = timespan_until(outage.to_ns), .lasting = true};
         bool has_fault = episode->item || fault_find(cluster, so_far);
-        if (i == 0) /* nodes that have yet to start are no fault */
+        if (i == 0) /* The time before a quorum has started is not caused by a fault. */
             without_ns -=
                 has_fault ? min_u64(without_ns, quorum_start_ns(cluster->scenario)) : without_ns;
-        /* Timeouts decide whether a slow write counts as a lost node, so that is only a stall. */
-        if (without_ns <= (has_fault ? IMPOSSIBLE_MAX_NS : STALL_MAX_NS))
-            without_ns = quorum_hindered_ns(cluster, outage, episode->item);
-        if (without_ns > IMPOSSIBLE_MAX_NS)
-            note(sign, NO_QUORUM, 0, without_ns);
+        /* Whether a slow write counts as a lost node depends on the timeouts. So without a fault,
+         * the longer stall limit applies. */
+        if (without_ns <= (has_fault ? NO_FAILOVER_MAX_NS : STALL_MAX_NS))
+            without_ns = quorum_impaired_ns(cluster, outage, episode->item);
+        if (without_ns > NO_FAILOVER_MAX_NS)
+            keep_longest_over_limit(sign, NO_QUORUM, 0, without_ns);
         else
-            note(sign, LEADER_STUCK, episode->lost, stuck_ns(cluster, episode, outage));
+            keep_longest_over_limit(sign, LEADER_STUCK, episode->lost,
+                                    leader_stuck_ns(cluster, episode, outage));
     }
 }
 
-static void find_of_partitions(const struct harm_view *view, const struct family *family,
-                               struct harm_sign *sign)
+static void find_partition_outages(const struct harm_view *view, const struct family *family,
+                                   struct harm_sign *sign)
 {
     const struct partition_episodes *all = measures_state(view->measures, family);
     const struct partition_gap *gaps = all->gaps;
     for (size_t i = 0; i < all->gap_count; i++) {
         uint32_t flow = flow_subject((struct flow_id){gaps[i].partition, FLOW_PARTITION});
         uint64_t to_ns = min_u64(gaps[i].to_ns, view->cluster->now_ns);
-        note(sign, TOO_FEW_REPLICAS, flow, stopwatch_ns(&gaps[i].too_few, to_ns));
-        if (gaps[i].ended_with_fault && !all->of_offsets) /* consumers show their own stalls */
-            note(sign, FLOW_STUCK, flow, to_ns - gaps[i].from_ns);
+        keep_longest_over_limit(sign, TOO_FEW_REPLICAS, flow,
+                                stopwatch_ns(&gaps[i].too_few, to_ns));
+        /* Stalls of the offsets topic are reported through the consumers. */
+        if (gaps[i].ended_with_fault && !all->of_offsets)
+            keep_longest_over_limit(sign, FLOW_STUCK, flow, to_ns - gaps[i].from_ns);
     }
 }
 
-/* Waits during which every leader seemed to work, such as behind a stalled state machine. */
-static void find_of_clients(const struct harm_view *view, struct harm_sign *sign)
+/* Finds waits during which every leader seemed to work, such as behind a stalled state machine. */
+static void find_client_stalls(const struct harm_view *view, struct harm_sign *sign)
 {
     const struct service *service = measures_service(view->measures);
     for (size_t i = 0; i < service->wait_count; i++) {
         const struct service_wait *wait = &service->waits[i];
         struct interval during = {wait->from_ns, wait->to_ns};
         if (wait_length_ns(wait) > STALL_MAX_NS &&
-            outlasted_ns(view->cluster, during, 0) > STALL_MAX_NS + wait_failover_ns(view, wait))
-            note(sign, FLOW_STUCK, flow_subject(wait->flow), wait_length_ns(wait));
+            ended_fault_overlap_ns(view->cluster, during, 0) >
+                STALL_MAX_NS + wait_explained_ns(view, wait))
+            keep_longest_over_limit(sign, FLOW_STUCK, flow_subject(wait->flow),
+                                    wait_length_ns(wait));
     }
 }
 
 static struct harm_sign find(const struct harm_view *view)
 {
     struct harm_sign sign = {0};
-    find_of_leader(view, &sign);
+    find_leader_outages(view, &sign);
     if (view->cluster->brokers)
-        find_of_partitions(view, &family_partitions, &sign);
+        find_partition_outages(view, &family_partitions, &sign);
     if (view->cluster->scenario->consumer_count)
-        find_of_partitions(view, &family_consume, &sign);
+        find_partition_outages(view, &family_consume, &sign);
     if (view->cluster->scenario->client_count)
-        find_of_clients(view, &sign);
+        find_client_stalls(view, &sign);
     return sign;
 }
 
-static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
     enum reason reason = sign->subject % REASONS;
     uint32_t who = sign->subject / REASONS;
@@ -180,7 +192,7 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
         text_add(text, "it had no working quorum");
     } else if (reason == LEADER_STUCK) {
         text_add(text, "%s stayed %s although it was stuck", node_name(view->cluster, who),
-                 harm_office(view));
+                 harm_leader_noun(view));
     } else if (reason == TOO_FEW_REPLICAS &&
                is_offsets_partition(view->cluster->scenario, flow_of_subject(who).number)) {
         text_add(text, "part of the offsets topic had too few replicas, so any group stored there "
@@ -209,5 +221,5 @@ const struct harm harm_not_survived = {
                     .high = OUTAGE_TIMES " " CLIENT_WAITS
                                          " partition.under_min_isr_ms partition.offline_ms"},
     .find = find,
-    .text = say,
+    .text = describe,
 };

@@ -2,8 +2,8 @@
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
-/* Since when the partition has had no leader that works; NS_MAX: it has one. A leader that only
- * waits for followers is one: what that costs shows in its clients. */
+/* Returns when the partition lost its working leader, or NS_MAX if it has one. A leader that only
+ * waits for followers counts as working here; the client harms cover that case. */
 static uint64_t down_since_ns(const struct partition_episodes *all, uint32_t partition)
 {
     const struct partition_state *state = &all->states[partition];
@@ -32,7 +32,7 @@ static struct harm_sign find(const struct harm_view *view)
     return sign;
 }
 
-static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
     const struct scenario *scenario = view->cluster->scenario;
     struct short_text name = partition_name(scenario, sign->subject);
@@ -63,5 +63,5 @@ const struct harm harm_partitions_down = {
                     .high = "partition.leaderless partition.unavailable_ms "
                             "partition.longest_outage_ms partition.offline_ms"},
     .find = find,
-    .text = say,
+    .text = describe,
 };

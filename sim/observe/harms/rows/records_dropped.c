@@ -10,7 +10,7 @@ static struct harm_sign find(const struct harm_view *view)
     return sign;
 }
 
-static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
     text_add(text, "%s gave up on %s",
              view->cluster->scenario->client_count - view->cluster->scenario->consumer_count == 1
@@ -29,5 +29,5 @@ const struct harm harm_records_dropped = {
     .counts_in = "produce.unknown",
     .admitted_by = {.high = "produce.unknown"},
     .find = find,
-    .text = say,
+    .text = describe,
 };

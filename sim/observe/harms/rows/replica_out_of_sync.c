@@ -1,16 +1,16 @@
-/* Running brokers that stay out of an ISR. followers-behind covers the members of a Raft group. */
+/* Detects running brokers that stay out of an ISR. followers-behind covers Raft members. */
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
-/* A restarted broker usually rejoins within the first time, and has failed to after the second. */
+/* A restarted broker usually rejoins within REJOIN_USUAL_NS. After REJOIN_MAX_NS it is a harm. */
 #define REJOIN_USUAL_NS (3 * NS_PER_S)
 #define REJOIN_MAX_NS (60 * NS_PER_S)
 
-/* Since when the broker could have rejoined. NS_MAX: it is down or isolated, which is the fault
- * itself, or it has a fault that will end soon. */
-static uint64_t could_rejoin_ns(const struct cluster_state *cluster, uint32_t id,
-                                const struct partition_state *state)
+/* Returns the time from which the broker could have rejoined the ISR. Returns NS_MAX if it is down
+ * or isolated, or has a fault that will end soon. */
+static uint64_t can_rejoin_since_ns(const struct cluster_state *cluster, uint32_t id,
+                                    const struct partition_state *state)
 {
     const struct fault_query query = {.node = id, .from = state->leader, .to = id, .both = true};
     uint32_t controller = health_of(cluster)->serving;
@@ -26,7 +26,8 @@ static uint64_t could_rejoin_ns(const struct cluster_state *cluster, uint32_t id
     return since_ns > cluster->now_ns ? NS_MAX : since_ns;
 }
 
-/* Counts replicas. The subject is the place in the layout of the one that has been out longest. */
+/* Counts the replicas that are out of sync. `subject` is the layout position of the one that has
+ * been out longest. */
 static struct harm_sign find(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
@@ -42,7 +43,7 @@ static struct harm_sign find(const struct harm_view *view)
         for (uint32_t out = state->replicas & ~(uint32_t)state->isr; out; out &= out - 1) {
             uint32_t position = (uint32_t)__builtin_ctz(out);
             uint64_t since_ns =
-                could_rejoin_ns(cluster, metadata_replica(layout, i, position), state);
+                can_rejoin_since_ns(cluster, metadata_replica(layout, i, position), state);
             if (since_ns == NS_MAX ||
                 (sign.count++ && cluster->now_ns - since_ns <= sign.length_ns))
                 continue;
@@ -53,7 +54,7 @@ static struct harm_sign find(const struct harm_view *view)
     return sign;
 }
 
-static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
     const struct scenario *scenario = view->cluster->scenario;
     const struct metadata_layout *layout = &scenario->layout;
@@ -77,5 +78,5 @@ const struct harm harm_replica_out_of_sync = {
     .shares_metric = true,
     .admitted_by = {.zero = "partition.isr_expands", .high = "partition.under_replicated_ms"},
     .find = find,
-    .text = say,
+    .text = describe,
 };

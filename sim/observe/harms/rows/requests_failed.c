@@ -1,6 +1,6 @@
 #include "sim/observe/harms/outages.h"
 
-/* The count is of all failed requests of the client whose failures went on longest. */
+/* Finds the client whose failures went on longest, and counts all of its failed requests. */
 static struct harm_sign find(const struct harm_view *view)
 {
     const struct service *service = measures_service(view->measures);
@@ -13,13 +13,13 @@ static struct harm_sign find(const struct harm_view *view)
                 sign = (struct harm_sign){.count = client->failed,
                                           .length_ns = length_ns,
                                           .subject = flow_subject(id),
-                                          .limit_count = FAILING_LEAST};
+                                          .limit_count = FAILURE_BURSTS_MIN};
         }
     }
     return sign;
 }
 
-static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
     const struct scenario *scenario = view->cluster->scenario;
     struct flow_id id = flow_of_subject(sign->subject);
@@ -49,5 +49,5 @@ const struct harm harm_requests_failed = {
     .counts_in = FAILURES_COUNTED,
     .admitted_by = {.high = FAILURES_COUNTED},
     .find = find,
-    .text = say,
+    .text = describe,
 };

@@ -8,7 +8,7 @@ static struct harm_sign find(const struct harm_view *view)
     return (struct harm_sign){.count = stream->judge.broken ? 1 + stream->damage_count : 0};
 }
 
-static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
     const char *rule = view->cluster->stream->judge.rule;
     if (strcmp(rule, LIBRARY_FAILED) == 0)
@@ -29,5 +29,5 @@ const struct harm harm_safety = {
     .kind = HARM_EVENT,
     .admitted_by = {.word = "safety=broken:"},
     .find = find,
-    .text = say,
+    .text = describe,
 };

@@ -2,13 +2,13 @@
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/metrics/items.h"
 
-/* These run until they are done, or until their "for" is over. */
+/* These operator requests are retried until they succeed or their "for" time is over. */
 #define REPEATED_REQUESTS (EFFECTS_ON_MEMBERS | EFFECT(REASSIGNS))
 #define LEAST_EXTRA_NS (60 * NS_PER_S)
 
-/* A check such as "members.changed": "== 0", or "== 1" beside two changes, says that a step is to
- * be refused. The check then judges the steps of that kind. */
-static bool is_counted(const struct scenario *scenario, const struct action *action)
+/* Returns true if the scenario expects an exact count of such steps. A check such as
+ * "members.changed": "== 0" means that a step should be refused, so it replaces this harm. */
+static bool has_exact_count_check(const struct scenario *scenario, const struct action *action)
 {
     static const struct {
         uint64_t effects;
@@ -35,14 +35,15 @@ static bool is_unfinished(const struct harm_view *view, const struct deed *deed)
     if (item->optional || item->chaos)
         return false;
     if (!action_does(deed->action, REPEATED_REQUESTS))
-        return all->items[deed->item].unfinished > 0 && !is_counted(scenario, deed->action);
+        return all->items[deed->item].unfinished > 0 &&
+               !has_exact_count_check(scenario, deed->action);
     return (deed->running || fault_end_ns(deed) == all->items[deed->item].deadline_ns) &&
-           !is_counted(scenario, deed->action);
+           !has_exact_count_check(scenario, deed->action);
 }
 
-/* How long the step may take. Copying a log may take as long as writing it did, so a request that
- * is still repeated gets the length of the run again. 0: the step has failed for good. */
-static uint64_t limit_ns(const struct harm_view *view, const struct deed *deed)
+/* Returns how long the step may take, or 0 if it has already failed. Copying a log may take as long
+ * as writing it did, so a request that is still being retried gets the run's length again. */
+static uint64_t step_limit_ns(const struct harm_view *view, const struct deed *deed)
 {
     uint64_t now_ns = view->cluster->now_ns;
     uint64_t failover_ns = harm_failover_ns(view, view->cluster->brokers != NULL);
@@ -53,7 +54,7 @@ static uint64_t limit_ns(const struct harm_view *view, const struct deed *deed)
     return now_ns - deed->began_ns + max_u64(max_u64(now_ns, LEAST_EXTRA_NS), 3 * failover_ns);
 }
 
-/* The subject is the first step that has failed, or else the first that is under way. */
+/* Reports the first step that has failed or, if none has, the first that is still in progress. */
 static struct harm_sign find(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
@@ -64,16 +65,17 @@ static struct harm_sign find(const struct harm_view *view)
                                            EFFECT(SHUTS_DOWN)) ||
             !is_unfinished(view, deed))
             continue;
-        uint64_t length_ns = cluster->now_ns - deed->began_ns, limit = limit_ns(view, deed);
+        uint64_t length_ns = cluster->now_ns - deed->began_ns, limit = step_limit_ns(view, deed);
         if (sign.count++ == 0 || (length_ns > limit && sign.length_ns <= sign.limit_ns))
             sign = (struct harm_sign){
                 .count = sign.count, .length_ns = length_ns, .subject = i, .limit_ns = limit};
     }
-    sign.ordinary_ns = 1; /* a later step does not continue an earlier one */
+    /* A nonzero value keeps the sequel from mistaking a later step for this one. */
+    sign.ordinary_ns = 1;
     return sign;
 }
 
-static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
     const struct deed *deed = &view->cluster->deeds[sign->subject];
     text_add(text, "the %s at %s ", deed->action->name, short_at(deed->began_ns).text);
@@ -99,5 +101,5 @@ const struct harm harm_step_unfinished = {
     .kind = HARM_STATE,
     .admitted_by = {.high = "steps.unfinished transfers.aborted"},
     .find = find,
-    .text = say,
+    .text = describe,
 };

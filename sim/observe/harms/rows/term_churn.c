@@ -1,35 +1,36 @@
 #include "sim/observe/harms/harm.h"
 #include "sim/scenario/epochs.h"
 
-/* Ten split votes in a row are all but impossible; a node that campaigns in vain begins a term with
- * each timeout. */
+/* The limit is 10 terms within 30 election timeouts. Ten split votes in a row are practically
+ * impossible, whereas a node that campaigns in vain begins a term at every timeout. */
 enum { TERMS_LIMIT = 10, WITHIN_TIMEOUTS = 30 };
 
-/* An operator would look into a cluster that loses its leader so often without a reason. */
+/* An operator would investigate a cluster that has this many unplanned elections in an hour. */
 enum { UNPLANNED_LIMIT = 4 };
 #define UNPLANNED_WITHIN_NS (3600 * NS_PER_S)
 
-/* The start, and each fault that takes the leader away, needs one term. */
-static bool was_needed(const struct term_begun *terms, uint32_t at, const struct episode *episodes)
+/* Returns true for the first term after startup, or after a fault that removed the leader. */
+static bool is_necessary_term(const struct term_begun *terms, uint32_t at,
+                              const struct episode *episodes)
 {
     uint32_t episode = terms[at].episode;
     return episode != UINT32_MAX && !is_unplanned(&episodes[episode]) &&
            (at == 0 || terms[at - 1].episode != episode);
 }
 
-/* The count is of all terms that were not needed, once some stretch has too many of them. */
-static struct harm_sign find_terms(const struct harm_view *view)
+/* Counts all unnecessary terms, provided that too many of them fell within a short period. */
+static struct harm_sign find_excess_terms(const struct harm_view *view)
 {
     const struct term_begun *terms;
     const struct episode *episodes;
     uint32_t count = measures_terms(view->measures, &terms), needless = 0;
-    uint64_t recent_ns[TERMS_LIMIT]; /* when the latest of them began, a ring */
+    uint64_t recent_ns[TERMS_LIMIT]; /* ring buffer of the latest unnecessary terms' start times */
     bool churns = false;
     if (count < TERMS_LIMIT)
         return (struct harm_sign){0};
     measures_episodes(view->measures, &episodes);
     for (uint32_t i = 0; i < count; i++) {
-        if (was_needed(terms, i, episodes))
+        if (is_necessary_term(terms, i, episodes))
             continue;
         recent_ns[needless++ % TERMS_LIMIT] = terms[i].at_ns;
         churns |= needless >= TERMS_LIMIT &&
@@ -39,8 +40,9 @@ static struct harm_sign find_terms(const struct harm_view *view)
     return (struct harm_sign){.count = churns ? needless : 0, .limit_count = TERMS_LIMIT};
 }
 
-/* The same for unplanned elections. The subject is 1. */
-static struct harm_sign find_unplanned(const struct harm_view *view)
+/* Counts all unplanned elections, provided that too many fell within an hour. Sets `subject` to
+ * 1. */
+static struct harm_sign find_unplanned_elections(const struct harm_view *view)
 {
     const struct episode *episodes;
     uint32_t count = measures_episodes(view->measures, &episodes), unplanned = 0;
@@ -60,11 +62,11 @@ static struct harm_sign find_unplanned(const struct harm_view *view)
 
 static struct harm_sign find(const struct harm_view *view)
 {
-    struct harm_sign sign = find_terms(view);
-    return sign.count ? sign : find_unplanned(view);
+    struct harm_sign sign = find_excess_terms(view);
+    return sign.count ? sign : find_unplanned_elections(view);
 }
 
-static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
     const struct term_begun *terms;
     uint32_t count = measures_terms(view->measures, &terms), failed = 0;
@@ -94,5 +96,5 @@ const struct harm harm_term_churn = {
     .admitted_by = {.high = "terms.* term.last campaigns split_votes leaders.count "
                             "leaders.disrupted elections.unplanned"},
     .find = find,
-    .text = say,
+    .text = describe,
 };

@@ -8,7 +8,7 @@ static struct harm_sign find(const struct harm_view *view)
     return (struct harm_sign){.count = wrong ? scenario->layout.topic_count : 0};
 }
 
-static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
     const char *preset = view->cluster->scenario->preset;
     (void)sign;
@@ -24,5 +24,5 @@ const struct harm harm_wrong_model = {
     .metric = "topics.wrong_model",
     .kind = HARM_EVENT,
     .find = find,
-    .text = say,
+    .text = describe,
 };
