@@ -1,5 +1,6 @@
-/* Judges a library's own state machine. The position is counted here, from the snapshot at each
- * start, because a node that skips entries often has a wrong counter too. */
+/* Checks that a library's state machine applies each entry once and in order. This rule tracks the
+ * applied index itself, from the snapshot at each start, because a node that skips entries often
+ * has a wrong counter too. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -7,10 +8,10 @@
 
 struct machine {
     bool reported;     /* the library calls `apply` */
-    bool every_entry;  /* it has reported an empty entry, so it does not report only commands */
-    uint64_t started;  /* index of the snapshot that it started from */
-    uint64_t applied;  /* it has dealt with all entries up to here */
-    uint64_t snapshot; /* it may jump to this index: that of the last snapshot from a leader */
+    bool every_entry;  /* the library also reports empty entries, not only commands */
+    uint64_t started;  /* index of the snapshot that the node started from */
+    uint64_t applied;  /* all entries up to this index are accounted for */
+    uint64_t snapshot; /* index of the last snapshot from a leader; the node may jump to it */
 };
 
 struct machines {
@@ -23,15 +24,15 @@ static void open(void *state, const struct cluster_state *cluster)
     memset(machines->of, 0, (cluster->node_count + 1) * sizeof *machines->of);
 }
 
-/* 0: the entry is no command. */
+/* Returns the entry's command id, or 0 if the entry is not a command. */
 static uint64_t command_of(struct raft_entry entry)
 {
     return entry.id < RAFT_OWN ? entry.id : 0;
 }
 
-/* The node has moved on, and will not apply the entries up to `to`. */
-static void pass_over(struct machine *machine, const struct cluster_state *cluster,
-                      const struct record *record, uint64_t to)
+/* Advances the applied index to `to`, and reports a violation if that skips a required entry. */
+static void skip_entries_to(struct machine *machine, const struct cluster_state *cluster,
+                            const struct record *record, uint64_t to)
 {
     const struct node_state *node = cluster->nodes[record->node];
     if (to >= machine->snapshot)
@@ -68,7 +69,7 @@ static void on_apply(struct machine *machine, const struct cluster_state *cluste
                       "%s repeated entry %" PRIu64
                       ": its state machine was already at index %" PRIu64,
                       name, index, machine->applied);
-    pass_over(machine, cluster, record, index - 1);
+    skip_entries_to(machine, cluster, record, index - 1);
     struct raft_entry entry = node_entry(node, index);
     if (record->value != command_of(entry))
         cluster_break(cluster, rule, record->node, 0,
@@ -95,7 +96,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
                       " without a restart",
                       node_name(cluster, record->node), record->value, record->index);
     } else if (machine->reported) {
-        pass_over(machine, cluster, record, record->index);
+        skip_entries_to(machine, cluster, record, record->index);
     }
 }
 

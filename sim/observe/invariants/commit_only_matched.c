@@ -1,21 +1,20 @@
-/* A follower that commits beyond what it has compared with its leader's log is right by luck, until
- * it has other entries there. This rule finds the lucky case, and state-machine-safety the other.
- *
- * Only a commit in the step that receives an append is judged, when the reply to that append says
- * how far it matched. A heartbeat or a vote may prove a commit by fields that raftsim does not see,
- * and a library may report one late. */
+/* Checks that a follower commits only entries that it has matched against its leader's log.
+ * Committing more is harmless while the logs happen to agree. This rule finds that case, and
+ * state-machine-safety finds the harmful one. A commit is checked only in the step that receives an
+ * append, once the reply shows how far the logs matched. Other commits are skipped: a heartbeat or
+ * vote may justify them by fields that raftsim cannot see, and a library may report them late. */
 #include <string.h>
 
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/judge/observer.h"
 
 struct follower {
-    uint64_t term;       /* the highest that it was seen in */
-    uint64_t matched;    /* in that term, it has compared its log at most up to here */
-    uint64_t unanswered; /* appends of that term */
-    uint64_t event;      /* in which it received the only one of them; else 0 */
-    uint64_t commit; /* what it committed in that event, if the next reply must cover it; else 0 */
-    uint32_t leader; /* sent that append */
+    uint64_t term;       /* the highest term that the follower was seen in */
+    uint64_t matched;    /* upper bound on the index that it has matched in that term */
+    uint64_t unanswered; /* number of unanswered appends in that term */
+    uint64_t event;      /* the event that delivered the only unanswered append, or 0 */
+    uint64_t commit;     /* index committed in that event, which the next reply must cover, or 0 */
+    uint32_t leader;     /* the sender of the latest request */
 };
 
 struct followers {
@@ -39,8 +38,9 @@ static void on_request(struct follower *follower, const struct cluster_state *cl
     follower->leader = record->peer;
 }
 
-/* An entry of the leader's term proves the whole log before it. What was committed in an earlier
- * term, the follower may know from an earlier leader. */
+/* Remembers a commit that the next reply must justify. Two cases need no check: an entry of the
+ * leader's term proves that the log before it matches, and a commit from an earlier term may have
+ * been learned from an earlier leader. */
 static void on_commit(struct follower *follower, const struct cluster_state *cluster,
                       const struct record *record)
 {

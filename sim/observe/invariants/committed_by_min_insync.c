@@ -1,7 +1,7 @@
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/judge/promise.h"
 
-/* Brokers that lost their disk or page cache: what they held before counts. */
+/* The brokers that lost their disk or page cache. They still count as holding the records. */
 struct losses {
     struct raft_set brokers;
 };
@@ -26,7 +26,7 @@ static uint32_t count_holders(const struct losses *losses, const struct cluster_
     return count;
 }
 
-/* Chronik reads min_insync_replicas and never enforces it. */
+/* Chronik is not checked, because it reads min_insync_replicas but never enforces it. */
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct losses *losses = state;

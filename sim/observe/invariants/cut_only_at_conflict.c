@@ -1,11 +1,11 @@
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/judge/observer.h"
 
-/* The step's write is not issued yet, so the disk still shows the entry that was removed. One that
- * was not durable yet is not judged: no acknowledgement of it can have left. Not inlined, so that a
- * log that grows pays for none of this. */
-__attribute__((noinline)) static void on_shorter(const struct cluster_state *cluster,
-                                                 const struct record *record)
+/* Checks a truncation. The step's write has not been issued yet, so the disk still holds the
+ * removed entry. An entry that was not durable is skipped, because it cannot have been
+ * acknowledged. The function is not inlined, to keep the common case of a growing log fast. */
+__attribute__((noinline)) static void check_truncation(const struct cluster_state *cluster,
+                                                       const struct record *record)
 {
     const struct node_state *node = cluster->nodes[record->node];
     const struct node_state *leader = cluster->nodes[node->view->lead];
@@ -23,12 +23,12 @@ __attribute__((noinline)) static void on_shorter(const struct cluster_state *clu
                       (unsigned long long)node->term);
 }
 
-/* Only the result counts: a library may write the same entries again. */
+/* Only a log that ends up shorter is checked, because a library may rewrite the same entries. */
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     (void)state;
     if (record->value < chains_of(cluster)->logs[record->node].last_before)
-        on_shorter(cluster, record);
+        check_truncation(cluster, record);
 }
 
 const struct invariant invariant_cut_only_at_conflict = {

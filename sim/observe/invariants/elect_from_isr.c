@@ -1,7 +1,7 @@
 #include "sim/observe/judge/contract.h"
 
-/* Returns NULL if the leader may come from outside the ISR. */
-static const char *objection(const struct proposed_change *change)
+/* Returns why an unclean election is forbidden, or NULL if it is allowed. */
+static const char *why_unclean_forbidden(const struct proposed_change *change)
 {
     const struct controller_view *view = change->view;
     if (change->before->isr & view_healthy_replicas(view, change->partition))
@@ -19,18 +19,20 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     bool is_unclean = change.before->assigned && !(change.leader & change.before->isr);
     bool stays = change.after->leader == change.before->leader &&
                  change.leader & view_healthy_replicas(change.view, change.partition);
-    if (!change.leader || stays) /* isr-as-requested judges the ISR of a leader that stays */
+    /* If the leader is unchanged, the rule isr-as-requested checks the ISR. */
+    if (!change.leader || stays)
         return;
     if (!(change.leader & change.after->isr))
         cluster_break(cluster, invariant_elect_from_isr.name, record->node, record->peer,
                       "%s leads %s, but is missing from the new ISR",
                       contract_broker(cluster, record->peer).text,
                       contract_partition(cluster, change.partition).text);
-    else if (is_unclean && objection(&change))
+    else if (is_unclean && why_unclean_forbidden(&change))
         cluster_break(cluster, invariant_elect_from_isr.name, record->node, record->peer,
                       "%s was elected for %s from outside the ISR, although %s",
                       contract_broker(cluster, record->peer).text,
-                      contract_partition(cluster, change.partition).text, objection(&change));
+                      contract_partition(cluster, change.partition).text,
+                      why_unclean_forbidden(&change));
 }
 
 const struct invariant invariant_elect_from_isr = {

@@ -1,7 +1,7 @@
 #include "sim/observe/judge/contract.h"
 
 /* Returns the replicas of which one must be elected, or 0 if the partition has a leader. */
-static uint16_t candidates_of(const struct controller_view *view, uint32_t partition)
+static uint16_t electable_replicas(const struct controller_view *view, uint32_t partition)
 {
     const struct metadata_partition *is = &view->intended.partitions[partition];
     if (is->leader)
@@ -19,18 +19,18 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     const struct controller_view *view = view_of(cluster, record);
     for (uint32_t i = 0; i < view->applied->layout->partition_count; i++) {
         const struct metadata_partition *is = &view->intended.partitions[i];
-        uint16_t candidates = candidates_of(view, i);
-        const struct duty *duty = duty_overdue(state, cluster, record,
-                                               (struct demand){i, candidates != 0, .starts = true});
-        if (duty)
-            duty_break(cluster, &invariant_elect_on_time, duty,
-                       "%s %s, although its replica %s is unfenced%s",
-                       contract_partition(cluster, i).text,
-                       is->assigned ? "got no leader" : "was not created",
-                       contract_replica(cluster, i, candidates).text,
-                       !is->assigned          ? ""
-                       : candidates & is->isr ? " and in the ISR"
-                                              : " and the topic allows unclean elections");
+        uint16_t candidates = electable_replicas(view, i);
+        const struct deadline *deadline = deadline_overdue(
+            state, cluster, record, (struct deadline_update){i, candidates != 0, .starts = true});
+        if (deadline)
+            deadline_report_missed(
+                cluster, &invariant_elect_on_time, deadline,
+                "%s %s, although its replica %s is unfenced%s", contract_partition(cluster, i).text,
+                is->assigned ? "got no leader" : "was not created",
+                contract_replica(cluster, i, candidates).text,
+                !is->assigned          ? ""
+                : candidates & is->isr ? " and in the ISR"
+                                       : " and the topic allows unclean elections");
     }
 }
 
@@ -40,7 +40,7 @@ const struct invariant invariant_elect_on_time = {
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_ANSWERED),
     .observe = observe,
-    .state_size = sizeof(struct duties),
-    .open = duties_open,
-    .close = duties_close,
+    .state_size = sizeof(struct deadlines),
+    .open = deadlines_open,
+    .close = deadlines_close,
 };

@@ -4,8 +4,9 @@
 #include "sim/observe/judge/observer.h"
 
 struct electorate {
-    struct map votes;   /* (node, term) -> candidate; a candidate's own once it is durable */
-    struct map awaited; /* (leader, term): elected with its own vote, which is not durable yet */
+    struct map votes; /* (node, term) -> candidate; a vote for itself counts once durable */
+    /* (leader, term) pairs that depend on the leader's own vote, which was not yet durable. */
+    struct map awaited;
 };
 
 static void open(void *state, const struct cluster_state *cluster)
@@ -23,8 +24,9 @@ static bool has_voted(const struct electorate *electorate, uint32_t id, uint64_t
     return vote && *vote == candidate;
 }
 
-/* The configuration that a candidate must use: in the paper the latest in its log, in the libraries
- * the latest that it knows to be committed. A library of the user's own says which of them. */
+/* Returns the configuration by which a candidate must count votes. The paper uses the latest one in
+ * the log, and the modelled libraries the latest committed one. A user's library reports which one
+ * it uses. */
 static const struct raft_members *members_to_count(const struct cluster_state *cluster, uint32_t id)
 {
     const struct node_state *node = cluster->nodes[id];
@@ -33,7 +35,8 @@ static const struct raft_members *members_to_count(const struct cluster_state *c
     return members_at(cluster, id, latest ? node->view->last : node->view->commit);
 }
 
-/* A candidate may win before its own vote is durable, as long as it tells no other node. */
+/* A candidate may win before its own vote is durable, as long as no other node learns of the
+ * win. */
 static void on_election(struct electorate *electorate, const struct cluster_state *cluster,
                         const struct record *record)
 {

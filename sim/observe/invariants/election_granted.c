@@ -1,8 +1,8 @@
 #include "sim/observe/judge/contract.h"
 
-/* A partition with a leader can have only a preferred election, and one without only an unclean
- * one. */
-static bool is_possible(const struct controller_view *view, uint32_t partition)
+/* Returns true if a requested election could succeed. A partition with a leader can have only a
+ * preferred election, and one without a leader only an unclean election. */
+static bool is_election_possible(const struct controller_view *view, uint32_t partition)
 {
     const struct metadata_partition *is = &view->intended.partitions[partition];
     if (!is->leader)
@@ -11,7 +11,7 @@ static bool is_possible(const struct controller_view *view, uint32_t partition)
            is->isr & metadata_at(0) && view_healthy_replicas(view, partition) & metadata_at(0);
 }
 
-/* A request lapses if the partition's leader or ISR changes, or is about to. */
+/* A request expires if the partition's leader or ISR changes, or is about to change. */
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     const struct controller_view *view = view_of(cluster, record);
@@ -22,15 +22,16 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         bool asks = input->kind == ELECTOR_ELECT && input->partition == i &&
                     (is->leader ? input->prefers : input->unclean) &&
                     is->leader == applied->leader && is->isr == applied->isr;
-        const struct duty *duty = duty_overdue(
-            state, cluster, record,
-            (struct demand){i, is_possible(view, i), asks, (uint32_t)is->leader << 16U | is->isr});
-        if (duty)
-            duty_break(cluster, &invariant_election_granted, duty,
-                       "an operator requested %s election for %s, but %s was not elected",
-                       is->leader ? "a preferred" : "an unclean",
-                       contract_partition(cluster, i).text,
-                       contract_replica(cluster, i, view_healthy_replicas(view, i)).text);
+        const struct deadline *deadline =
+            deadline_overdue(state, cluster, record,
+                             (struct deadline_update){i, is_election_possible(view, i), asks,
+                                                      (uint32_t)is->leader << 16U | is->isr});
+        if (deadline)
+            deadline_report_missed(
+                cluster, &invariant_election_granted, deadline,
+                "an operator requested %s election for %s, but %s was not elected",
+                is->leader ? "a preferred" : "an unclean", contract_partition(cluster, i).text,
+                contract_replica(cluster, i, view_healthy_replicas(view, i)).text);
     }
 }
 
@@ -40,7 +41,7 @@ const struct invariant invariant_election_granted = {
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_ANSWERED),
     .observe = observe,
-    .state_size = sizeof(struct duties),
-    .open = duties_open,
-    .close = duties_close,
+    .state_size = sizeof(struct deadlines),
+    .open = deadlines_open,
+    .close = deadlines_close,
 };

@@ -1,6 +1,7 @@
 #include "sim/observe/judge/contract.h"
 
-/* Only a heartbeat shows that a broker stops, so only a heartbeat opens that duty. */
+/* The controller learns that a broker is stopping only from a heartbeat, so that deadline starts at
+ * a heartbeat. */
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     const struct controller_view *view = view_of(cluster, record);
@@ -8,20 +9,21 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         struct view_session session = view_session_of(view, id);
         uint64_t silence_ns = view_shortest_silence_ns(view, id);
         bool expired = silence_ns > view->options->timeout_ns;
-        const struct duty *duty = duty_overdue(
+        const struct deadline *deadline = deadline_overdue(
             state, cluster, record,
-            (struct demand){id, view_is_unfenced(view, id) && (expired || session.stops),
-                            .starts = expired || contract_hears(cluster, id)});
-        if (duty && expired)
-            duty_break(cluster, &invariant_fence_on_time, duty,
-                       "%s was not fenced, although its registered incarnation sent no heartbeat "
-                       "for %s and the timeout is %s",
-                       contract_broker(cluster, id).text, short_span(silence_ns).text,
-                       short_duration(view->options->timeout_ns).text);
-        else if (duty && contract_hears(cluster, id))
-            duty_break(cluster, &invariant_fence_on_time, duty,
-                       "%s was not fenced, although its heartbeats have \"stops\" set",
-                       contract_broker(cluster, id).text);
+            (struct deadline_update){id, view_is_unfenced(view, id) && (expired || session.stops),
+                                     .starts = expired || contract_is_heartbeat_from(cluster, id)});
+        if (deadline && expired)
+            deadline_report_missed(
+                cluster, &invariant_fence_on_time, deadline,
+                "%s was not fenced, although its registered incarnation sent no heartbeat "
+                "for %s and the timeout is %s",
+                contract_broker(cluster, id).text, short_span(silence_ns).text,
+                short_duration(view->options->timeout_ns).text);
+        else if (deadline && contract_is_heartbeat_from(cluster, id))
+            deadline_report_missed(cluster, &invariant_fence_on_time, deadline,
+                                   "%s was not fenced, although its heartbeats have \"stops\" set",
+                                   contract_broker(cluster, id).text);
     }
 }
 
@@ -31,7 +33,7 @@ const struct invariant invariant_fence_on_time = {
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_ANSWERED),
     .observe = observe,
-    .state_size = sizeof(struct duties),
-    .open = duties_open,
-    .close = duties_close,
+    .state_size = sizeof(struct deadlines),
+    .open = deadlines_open,
+    .close = deadlines_close,
 };

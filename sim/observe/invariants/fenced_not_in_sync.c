@@ -2,7 +2,7 @@
 #include "sim/observe/judge/promise.h"
 
 struct fences {
-    bool fresh; /* a broker is being fenced: judge all partitions once the entry is applied */
+    bool fresh; /* a broker is being fenced; check all partitions once the entry is applied */
 };
 
 static void open(void *state, const struct cluster_state *cluster)
@@ -11,9 +11,11 @@ static void open(void *state, const struct cluster_state *cluster)
     *(struct fences *)state = (struct fences){false};
 }
 
-/* The last replica in sync stays in the ISR when it is fenced, without leading: nobody else may
- * lead later (without eligible leader replicas, KIP-966). */
-static void judge(const struct cluster_state *cluster, uint32_t node, uint32_t partition)
+/* Checks one partition's ISR. The last in-sync replica stays in the ISR when it is fenced, but does
+ * not lead, because no other replica may lead later (ignoring KIP-966's eligible leader
+ * replicas). */
+static void check_partition_isr(const struct cluster_state *cluster, uint32_t node,
+                                uint32_t partition)
 {
     const struct metadata *metadata = &brokers_of(cluster)->items[node].metadata;
     const struct metadata_partition *is = &metadata->partitions[partition];
@@ -35,14 +37,16 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 {
     struct fences *fences = state;
     if (record->kind == RECORD_PARTITION_CHANGED) {
-        judge(cluster, record->node, (uint32_t)record->index);
+        check_partition_isr(cluster, record->node, (uint32_t)record->index);
     } else if (record->kind == RECORD_BROKER_FENCED) {
         fences->fresh = true;
     } else if (fences->fresh) {
         const struct metadata_layout *layout = &cluster->scenario->layout;
         for (uint32_t i = 0; i < layout->partition_count; i++)
-            if (!metadata_topic(layout, i)->unclean) /* its election is the next command */
-                judge(cluster, record->node, i);
+            /* With unclean elections, the next command elects the new leader, so skip those
+             * topics. */
+            if (!metadata_topic(layout, i)->unclean)
+                check_partition_isr(cluster, record->node, i);
         fences->fresh = false;
     }
 }

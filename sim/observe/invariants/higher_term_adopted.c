@@ -1,10 +1,11 @@
 #include "sim/observe/judge/health.h"
 #include "sim/observe/judge/observer.h"
 
-/* A node that is a quorum by itself may step down and be elected again within one step. Not
- * inlined, so that the other records do not pay for the set. */
-__attribute__((noinline)) static void on_leading_on(const struct cluster_state *cluster,
-                                                    const struct record *record)
+/* Checks a leader that is still leader after its term rose. That is legal only if it is a quorum by
+ * itself, and so can step down and win again in one step. Not inlined, to keep other records
+ * fast. */
+__attribute__((noinline)) static void check_leader_in_new_term(const struct cluster_state *cluster,
+                                                               const struct record *record)
 {
     struct raft_set itself = {{0}};
     raft_set_add(&itself, record->node);
@@ -15,15 +16,16 @@ __attribute__((noinline)) static void on_leading_on(const struct cluster_state *
                       (unsigned long long)record->term);
 }
 
-/* A node may ignore a message of a higher term, as it does within a lease or from a stranger, so
- * only what it acts on is judged. In term 0 a library may write the entries that it begins with. */
+/* A node may ignore a message of a higher term, for example within a lease or from a non-member, so
+ * only accepted entries and term changes are checked. In term 0 a library may write its bootstrap
+ * entries. */
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     (void)state;
     const struct node_state *node = cluster->nodes[record->node];
     if (record->kind == RECORD_TERM) {
         if (node->role == RAFT_LEADER && node->view->role == RAFT_LEADER)
-            on_leading_on(cluster, record);
+            check_leader_in_new_term(cluster, record);
     } else if (record->term > node->term && node->term > 0) {
         cluster_break(cluster, invariant_higher_term_adopted.name, record->node, 0,
                       "%s took entry %llu of term %llu into its log, and stayed in term %llu",

@@ -1,6 +1,6 @@
 #include "sim/observe/judge/contract.h"
 
-/* Does a request of the leader in the previous partition epoch account for these replicas? */
+/* Returns true if the leader requested these ISR changes in the previous partition epoch. */
 static bool is_requested(const struct proposed_change *change, uint16_t added, uint16_t removed)
 {
     const struct view_isr_request *requests = change->view->partitions[change->partition].requests;
@@ -34,7 +34,8 @@ static void check_members(const struct cluster_state *cluster, const struct reco
     uint16_t before = change->before->isr;
     uint16_t after = change->after->isr;
     uint16_t added =
-        after & (uint16_t) ~(before | change->leader); /* elect-from-isr judges the leader */
+        /* The rule elect-from-isr checks the leader. */
+        after & (uint16_t) ~(before | change->leader);
     uint16_t removed =
         before & (uint16_t)~after & view_healthy_replicas(change->view, change->partition);
     if ((added || removed) && !is_requested(change, added, removed))

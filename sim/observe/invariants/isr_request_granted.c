@@ -1,6 +1,6 @@
 #include "sim/observe/judge/contract.h"
 
-static bool is_due(const struct controller_view *view, uint32_t partition)
+static bool is_isr_change_due(const struct controller_view *view, uint32_t partition)
 {
     const struct metadata_partition *is = &view->intended.partitions[partition];
     const struct view_isr_request *latest = view->partitions[partition].requests;
@@ -9,7 +9,8 @@ static bool is_due(const struct controller_view *view, uint32_t partition)
            !(latest->isr & ~view_healthy_replicas(view, partition));
 }
 
-/* A change that keeps the ISR makes the request stale, so no deadline would ever pass. */
+/* Rejects a change that keeps the old ISR. It makes the request stale, so the deadline check would
+ * never catch it. */
 static void check_change(const struct cluster_state *cluster, const struct record *record)
 {
     const struct proposed_change change = proposed_change_of(cluster, record);
@@ -38,19 +39,21 @@ static void check_deadlines(void *state, const struct cluster_state *cluster,
     for (uint32_t i = 0; i < view->applied->layout->partition_count; i++) {
         const struct metadata_partition *is = &view->intended.partitions[i];
         bool asks = input->kind == ELECTOR_ALTER_ISR && input->partition == i;
-        const struct duty *duty = duty_overdue(
-            state, cluster, record, (struct demand){i, is_due(view, i), asks, is->partition_epoch});
-        if (duty && asks)
-            duty_break(cluster, &invariant_isr_request_granted, duty,
-                       "the leader of %s requests to %s its ISR of %u (min_insync is %u), but no "
-                       "change in partition epoch "
-                       "%u was proposed",
-                       contract_partition(cluster, i).text,
-                       input->isr == is->isr   ? "confirm"
-                       : input->isr & ~is->isr ? "expand"
-                                               : "shrink",
-                       metadata_count(is->isr),
-                       metadata_topic(view->applied->layout, i)->min_insync, is->partition_epoch);
+        const struct deadline *deadline = deadline_overdue(
+            state, cluster, record,
+            (struct deadline_update){i, is_isr_change_due(view, i), asks, is->partition_epoch});
+        if (deadline && asks)
+            deadline_report_missed(
+                cluster, &invariant_isr_request_granted, deadline,
+                "the leader of %s requests to %s its ISR of %u (min_insync is %u), but no "
+                "change in partition epoch "
+                "%u was proposed",
+                contract_partition(cluster, i).text,
+                input->isr == is->isr   ? "confirm"
+                : input->isr & ~is->isr ? "expand"
+                                        : "shrink",
+                metadata_count(is->isr), metadata_topic(view->applied->layout, i)->min_insync,
+                is->partition_epoch);
     }
 }
 
@@ -68,7 +71,7 @@ const struct invariant invariant_isr_request_granted = {
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_ANSWERED, RECORD_ELECTOR_CHANGE),
     .observe = observe,
-    .state_size = sizeof(struct duties),
-    .open = duties_open,
-    .close = duties_close,
+    .state_size = sizeof(struct deadlines),
+    .open = deadlines_open,
+    .close = deadlines_close,
 };

@@ -3,12 +3,12 @@
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/judge/observer.h"
 
-static bool are_same(const struct raft_members *a, const struct raft_members *b)
+static bool members_equal(const struct raft_members *a, const struct raft_members *b)
 {
     return memcmp(a, b, offsetof(struct raft_members, learners_next)) == 0;
 }
 
-static const char *part_of(const struct raft_members *members, uint32_t id)
+static const char *member_role_name(const struct raft_members *members, uint32_t id)
 {
     bool votes = raft_set_has(&members->voters, id), voted = raft_set_has(&members->outgoing, id);
     if (voted)
@@ -18,40 +18,43 @@ static const char *part_of(const struct raft_members *members, uint32_t id)
     return raft_set_has(&members->learners, id) ? "a learner" : "no member";
 }
 
-/* The first node on which they disagree. */
-static uint32_t disputed(const struct cluster_state *cluster, const struct raft_members *a,
-                         const struct raft_members *b)
+/* Returns the first node that has different roles in the two configurations. */
+static uint32_t first_differing_node(const struct cluster_state *cluster,
+                                     const struct raft_members *a, const struct raft_members *b)
 {
     uint32_t id = 1;
-    while (id < cluster->node_count && strcmp(part_of(a, id), part_of(b, id)) == 0)
+    while (id < cluster->node_count &&
+           strcmp(member_role_name(a, id), member_role_name(b, id)) == 0)
         id++;
     return id;
 }
 
-/* Judged at elections too: a node that keeps a configuration whose entry was cut off its log emits
- * no `members` record. But a step records its election before its log, so an election is not judged
- * if the same step has changed the log. */
-static void judge_members(const struct cluster_state *cluster, const struct record *record)
+/* Checks that the node's configuration matches its log. This also runs at elections, because a node
+ * that keeps the configuration of a truncated entry emits no `members` record. A step records its
+ * election before its log changes, so the check is skipped if the same step changed the log. */
+static void check_members_match_log(const struct cluster_state *cluster,
+                                    const struct record *record)
 {
     const struct node_state *node = cluster->nodes[record->node];
     const struct raft_view *view = node->view;
     const struct raft_members *logged = members_at(cluster, record->node, view->configured);
-    if (host_has(node, HOST_NO_VOTERS) || are_same(view->members, logged))
+    if (host_has(node, HOST_NO_VOTERS) || members_equal(view->members, logged))
         return;
     if (record->kind != RECORD_MEMBERS && view->changed_from)
         return;
-    uint32_t id = disputed(cluster, view->members, logged);
+    uint32_t id = first_differing_node(cluster, view->members, logged);
     cluster_break(cluster, invariant_members_as_logged.name, record->node, 0,
                   "%s uses a configuration in which %s is %s; by the changes in its log up to "
                   "index %llu, it is %s",
                   node_name(cluster, record->node), node_name(cluster, id),
-                  part_of(view->members, id), (unsigned long long)view->configured,
-                  part_of(logged, id));
+                  member_role_name(view->members, id), (unsigned long long)view->configured,
+                  member_role_name(logged, id));
 }
 
-/* Where a change counts once it is applied, a candidate with an unapplied one would count votes by
- * the old configuration. A user's library does not show when it applies. */
-static void judge_campaign(const struct cluster_state *cluster, const struct record *record)
+/* Checks that a candidate has applied all committed membership changes. If changes take effect when
+ * applied, it would otherwise count votes by the old configuration. A user's library is not
+ * checked, because it does not report when it applies them. */
+static void check_campaign(const struct cluster_state *cluster, const struct record *record)
 {
     const struct node_state *node = cluster->nodes[record->node];
     const struct log_chain *log = &chains_of(cluster)->logs[record->node];
@@ -66,11 +69,11 @@ static void judge_campaign(const struct cluster_state *cluster, const struct rec
                 node_name(cluster, record->node), (unsigned long long)log->changes[i].index);
 }
 
-static void judge_voter(const struct cluster_state *cluster, const struct record *record)
+static void report_wrong_voter(const struct cluster_state *cluster, const struct record *record)
 {
     const char *name = node_name(cluster, record->node), *peer = node_name(cluster, record->peer);
     const char *counts = record->value ? "counts" : "does not count";
-    const char *part = part_of(cluster->nodes[record->node]->view->members, record->peer);
+    const char *part = member_role_name(cluster->nodes[record->node]->view->members, record->peer);
     if (record->index)
         cluster_break(cluster, invariant_members_as_logged.name, record->node, 0,
                       "%s %s %s as a voter, but after the membership change at index %llu, which "
@@ -86,11 +89,11 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 {
     (void)state;
     if (record->kind == RECORD_CAMPAIGN)
-        judge_campaign(cluster, record);
+        check_campaign(cluster, record);
     else if (record->kind == RECORD_WRONG_VOTER)
-        judge_voter(cluster, record);
+        report_wrong_voter(cluster, record);
     else
-        judge_members(cluster, record);
+        check_members_match_log(cluster, record);
 }
 
 const struct invariant invariant_members_as_logged = {

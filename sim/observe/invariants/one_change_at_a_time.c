@@ -16,10 +16,12 @@ static bool may_have_committed_in_term(const struct cluster_state *cluster, uint
     return false;
 }
 
-/* Another node may hold an uncommitted change of an earlier leader, which only a commit in the new
- * term rules out (raft-dev, 2015: "bug in single-server membership changes"). That matters where a
- * change of one voter counts as soon as it is appended. */
-static void judge_first_change(const struct cluster_state *cluster, const struct record *record)
+/* Checks that a leader commits an entry of its own term before it changes the voters. Until then,
+ * another node may hold an earlier leader's uncommitted change (raft-dev, 2015: "bug in
+ * single-server membership changes"). This matters if a single-voter change takes effect when
+ * appended. */
+static void check_first_change_in_term(const struct cluster_state *cluster,
+                                       const struct record *record)
 {
     const struct node_state *node = cluster->nodes[record->node];
     uint64_t index = node->view->configured;
@@ -37,7 +39,8 @@ static void judge_first_change(const struct cluster_state *cluster, const struct
                   (unsigned long long)index);
 }
 
-/* A new leader may find several uncommitted changes in its log; only what it appends is judged. */
+/* A new leader may inherit several uncommitted changes, so only those that it appends are
+ * checked. */
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     (void)state;
@@ -54,7 +57,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
                           (unsigned long long)log->changes[i].index,
                           (unsigned long long)log->changes[i - 1].index);
     if (log->change_count > 0 && node->backend.build)
-        judge_first_change(cluster, record);
+        check_first_change_in_term(cluster, record);
 }
 
 const struct invariant invariant_one_change_at_a_time = {

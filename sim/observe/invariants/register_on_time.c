@@ -3,7 +3,7 @@
 #include "sim/observe/judge/contract.h"
 
 /* Like Kafka, an elector may refuse a new incarnation until the old one's session has expired. */
-static bool is_due(const struct controller_view *view, uint32_t broker)
+static bool is_registration_due(const struct controller_view *view, uint32_t broker)
 {
     const struct metadata_broker *known = &view->intended.brokers[broker];
     uint64_t heard_ns = max_u64(view_session_of(view, broker).heard_ns, view->sessions_ns);
@@ -17,13 +17,15 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 {
     const struct controller_view *view = view_of(cluster, record);
     for (uint32_t id = 1; id <= view->applied->layout->broker_count; id++) {
-        bool hears = contract_hears(cluster, id);
-        const struct duty *duty = duty_overdue(
-            state, cluster, record, (struct demand){id, is_due(view, id), .starts = hears});
-        if (duty && hears)
-            duty_break(cluster, &invariant_register_on_time, duty,
-                       "%s sends heartbeats with incarnation %" PRIu64 ", but was not registered",
-                       contract_broker(cluster, id).text, view->brokers[id].newest);
+        bool is_heartbeat = contract_is_heartbeat_from(cluster, id);
+        const struct deadline *deadline = deadline_overdue(
+            state, cluster, record,
+            (struct deadline_update){id, is_registration_due(view, id), .starts = is_heartbeat});
+        if (deadline && is_heartbeat)
+            deadline_report_missed(cluster, &invariant_register_on_time, deadline,
+                                   "%s sends heartbeats with incarnation %" PRIu64
+                                   ", but was not registered",
+                                   contract_broker(cluster, id).text, view->brokers[id].newest);
     }
 }
 
@@ -33,7 +35,7 @@ const struct invariant invariant_register_on_time = {
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_ANSWERED),
     .observe = observe,
-    .state_size = sizeof(struct duties),
-    .open = duties_open,
-    .close = duties_close,
+    .state_size = sizeof(struct deadlines),
+    .open = deadlines_open,
+    .close = deadlines_close,
 };

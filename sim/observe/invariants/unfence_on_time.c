@@ -2,7 +2,7 @@
 
 #include "sim/observe/judge/contract.h"
 
-static bool is_due(const struct controller_view *view, uint32_t broker)
+static bool is_unfence_due(const struct controller_view *view, uint32_t broker)
 {
     const struct metadata_broker *registered = &view->applied->brokers[broker];
     const struct elector_input *heartbeat = &view->brokers[broker].heartbeat;
@@ -16,13 +16,15 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 {
     const struct controller_view *view = view_of(cluster, record);
     for (uint32_t id = 1; id <= view->applied->layout->broker_count; id++) {
-        bool hears = contract_hears(cluster, id);
-        const struct duty *duty = duty_overdue(
-            state, cluster, record, (struct demand){id, is_due(view, id), .starts = hears});
-        if (duty && hears)
-            duty_break(cluster, &invariant_unfence_on_time, duty,
-                       "%s is alive and has applied its epoch %" PRIu64 ", but was not unfenced",
-                       contract_broker(cluster, id).text, view->applied->brokers[id].epoch);
+        bool is_heartbeat = contract_is_heartbeat_from(cluster, id);
+        const struct deadline *deadline = deadline_overdue(
+            state, cluster, record,
+            (struct deadline_update){id, is_unfence_due(view, id), .starts = is_heartbeat});
+        if (deadline && is_heartbeat)
+            deadline_report_missed(
+                cluster, &invariant_unfence_on_time, deadline,
+                "%s is alive and has applied its epoch %" PRIu64 ", but was not unfenced",
+                contract_broker(cluster, id).text, view->applied->brokers[id].epoch);
     }
 }
 
@@ -32,7 +34,7 @@ const struct invariant invariant_unfence_on_time = {
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_ANSWERED),
     .observe = observe,
-    .state_size = sizeof(struct duties),
-    .open = duties_open,
-    .close = duties_close,
+    .state_size = sizeof(struct deadlines),
+    .open = deadlines_open,
+    .close = deadlines_close,
 };

@@ -1,24 +1,24 @@
 #include "sim/observe/judge/observer.h"
 
 struct voter {
-    uint64_t term; /* of its last durable write that had a vote */
-    uint32_t vote; /* in that write; 0: there was none */
-    bool shows;    /* its state has shown a vote: a library may leave that field 0 */
+    uint64_t term;      /* term of the last durable write that contained a vote */
+    uint32_t vote;      /* the vote in that write, or 0 if there was none */
+    bool reports_votes; /* the node has ever reported a vote; some libraries never do */
 };
 
 struct voters {
     struct voter of[RAFT_NODES_MAX + 1];
 };
 
-/* A node starts from what its disk holds: a vote that the disk lost is not the node's mistake. Not
- * inlined, nor is the next, so that each write pays only for a few comparisons. */
+/* Checks that a starting node has the vote on its disk. A vote that the disk lost is not the node's
+ * mistake. This function and the next are not inlined, to keep the check of each write cheap. */
 __attribute__((noinline)) static void
 on_start(struct voter *voter, const struct cluster_state *cluster, const struct record *record)
 {
     const struct node_state *node = cluster->nodes[record->node];
     *voter = (struct voter){.term = node->disk.durable.term,
                             .vote = node->disk.durable.vote,
-                            .shows = voter->shows && record->detail != START_FIRST};
+                            .reports_votes = voter->reports_votes && record->detail != START_FIRST};
     if (voter->vote && !node->view->vote && record->term == voter->term)
         cluster_break(cluster, invariant_vote_never_back.name, record->node, 0,
                       "%s started in term %llu without a vote; its disk holds one for %s",
@@ -30,7 +30,7 @@ __attribute__((noinline)) static void on_no_vote(const struct voter *voter,
                                                  const struct cluster_state *cluster,
                                                  const struct record *record)
 {
-    if (record->kind == RECORD_VOTED && voter->shows)
+    if (record->kind == RECORD_VOTED && voter->reports_votes)
         cluster_break(cluster, invariant_vote_never_back.name, record->node, 0,
                       "%s had voted in term %llu, and now has no vote in that term",
                       node_name(cluster, record->node), (unsigned long long)record->term);
@@ -41,8 +41,8 @@ __attribute__((noinline)) static void on_no_vote(const struct voter *voter,
                       node_name(cluster, voter->vote));
 }
 
-/* A vote that changes to another candidate is left to one-vote-per-term: some libraries store the
- * leader that they follow as their vote. */
+/* A vote that changes to another candidate is checked by one-vote-per-term instead, because some
+ * libraries store the leader that they follow as their vote. */
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct voter *voter = &((struct voters *)state)->of[record->node];
@@ -51,7 +51,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     } else if (!record->peer) {
         on_no_vote(voter, cluster, record);
     } else if (record->kind == RECORD_VOTED) {
-        voter->shows = true;
+        voter->reports_votes = true;
     } else {
         voter->term = record->term;
         voter->vote = record->peer;

@@ -7,7 +7,7 @@ struct log_end {
     uint64_t term, index;
 };
 
-/* A node's campaign in the highest term, and its log then. */
+/* A node's campaign in its highest term, and the end of its log at that time. */
 struct candidacy {
     uint64_t term;
     struct log_end log;
@@ -23,7 +23,7 @@ static void open(void *state, const struct cluster_state *cluster)
     memset(candidacies->of, 0, (cluster->node_count + 1) * sizeof *candidacies->of);
 }
 
-static struct log_end end_of(const struct node_state *node)
+static struct log_end log_end_of(const struct node_state *node)
 {
     uint64_t last = node->view->last;
     return (struct log_end){node->backend.entry(node->raft, last).term, last};
@@ -38,23 +38,24 @@ static bool is_older(struct log_end a, struct log_end b)
  * campaign may arrive, so the newer log counts. */
 static void on_campaign(struct candidacy *candidacy, const struct node_state *node, uint64_t term)
 {
-    struct log_end log = end_of(node);
+    struct log_end log = log_end_of(node);
     if (term > candidacy->term || (term == candidacy->term && is_older(candidacy->log, log)))
         *candidacy = (struct candidacy){term, log};
 }
 
-/* The rule compares the logs themselves, so it also finds a candidate that overstates its own. It
- * allows for libraries that compare only the durable part of the voter's log, that write the
- * candidate's entries late, or that store the leader as their vote. */
+/* Checks a vote against the actual logs, which also catches a candidate that overstates its log.
+ * The check tolerates libraries that compare only the durable part of the voter's log, write the
+ * candidate's entries late, or store the leader as their vote. */
 static void on_vote(const struct candidacy *candidacy, const struct cluster_state *cluster,
                     const struct record *record)
 {
     const struct node_state *voter = cluster->nodes[record->node];
-    struct log_end own = end_of(voter);
+    struct log_end own = log_end_of(voter);
     if (!is_older(candidacy->log, own) || voter->view->lead == record->peer)
         return;
     struct log_end stored = {log_last_term(&voter->disk.log), voter->disk.log.last};
-    if (!is_older(candidacy->log, stored) || !is_older(end_of(cluster->nodes[record->peer]), own))
+    if (!is_older(candidacy->log, stored) ||
+        !is_older(log_end_of(cluster->nodes[record->peer]), own))
         return;
     cluster_break(cluster, invariant_vote_up_to_date.name, record->node, record->peer,
                   "%s voted in term %llu for %s, whose log ended with entry %llu of term %llu; its "
