@@ -36,7 +36,7 @@ struct contract_name contract_replica(const struct cluster_state *cluster, uint3
     return contract_broker(cluster, metadata_first(&cluster->scenario->layout, partition, 0, set));
 }
 
-bool contract_hears(const struct cluster_state *cluster, uint32_t broker)
+bool contract_is_heartbeat_from(const struct cluster_state *cluster, uint32_t broker)
 {
     const struct elector_input *input = own_elector_of(cluster)->input;
     return input->kind == ELECTOR_HEARTBEAT && input->broker == broker;
@@ -52,42 +52,44 @@ bool contract_wants_to_join(const struct controller_view *view, uint32_t broker)
 
 /* ---- commands that are due ---- */
 
-void duties_close(void *state)
+void deadlines_close(void *state)
 {
-    struct duties *duties = state;
-    for (size_t i = 0; i < duties->count; i++)
-        free(duties->items[i].first);
-    free(duties->items);
+    struct deadlines *deadlines = state;
+    for (size_t i = 0; i < deadlines->count; i++)
+        free(deadlines->items[i].first);
+    free(deadlines->items);
 }
 
-void duties_open(void *state, const struct cluster_state *cluster)
+void deadlines_open(void *state, const struct cluster_state *cluster)
 {
-    struct duties *duties = state;
+    struct deadlines *deadlines = state;
     const struct metadata_layout *layout = &cluster->scenario->layout;
-    duties_close(duties);
-    duties->per_node = max_u64(layout->partition_count, layout->broker_count + 1);
-    duties->count = (cluster->scenario->node_count + 1) * duties->per_node;
-    duties->items = allocate(duties->count, sizeof *duties->items);
+    deadlines_close(deadlines);
+    deadlines->per_node = max_u64(layout->partition_count, layout->broker_count + 1);
+    deadlines->count = (cluster->scenario->node_count + 1) * deadlines->per_node;
+    deadlines->items = allocate(deadlines->count, sizeof *deadlines->items);
 }
 
-const struct duty *duty_overdue(void *state, const struct cluster_state *cluster,
-                                const struct record *record, struct demand demand)
+const struct deadline *deadline_overdue(void *state, const struct cluster_state *cluster,
+                                        const struct record *record, struct deadline_update update)
 {
-    const struct duties *duties = state;
+    const struct deadlines *deadlines = state;
     const struct controller_view *view = view_of(cluster, record);
-    struct duty *duty = &duties->items[record->node * duties->per_node + demand.item];
-    duty->is_open &= demand.is_due && duty->round == view->round && duty->stamp == demand.stamp;
-    if (!duty->is_open && demand.is_due && demand.starts) {
-        *duty = (struct duty){true, view->round, demand.stamp, view->idle_ns,
-                              duty->first ? duty->first : allocate(1, sizeof *duty->first)};
-        *duty->first = exchange_describe(cluster, &own_elector_of(cluster)->source);
+    struct deadline *deadline = &deadlines->items[record->node * deadlines->per_node + update.item];
+    deadline->is_open &=
+        update.is_due && deadline->round == view->round && deadline->stamp == update.stamp;
+    if (!deadline->is_open && update.is_due && update.starts) {
+        *deadline = (struct deadline){true, view->round, update.stamp, view->idle_ns,
+                                      deadline->first ? deadline->first
+                                                      : allocate(1, sizeof *deadline->first)};
+        *deadline->first = exchange_describe(cluster, &own_elector_of(cluster)->source);
     }
-    bool is_late = duty->is_open && view->idle_ns - duty->idle_ns > view_grace_ns(view);
-    return is_late && view_is_idle(view) && view->wake_ns > view->now_ns ? duty : NULL;
+    bool is_late = deadline->is_open && view->idle_ns - deadline->idle_ns > view_grace_ns(view);
+    return is_late && view_is_idle(view) && view->wake_ns > view->now_ns ? deadline : NULL;
 }
 
-void duty_break(const struct cluster_state *cluster, const struct invariant *rule,
-                const struct duty *duty, const char *what, ...)
+void deadline_report_missed(const struct cluster_state *cluster, const struct invariant *rule,
+                            const struct deadline *deadline, const char *what, ...)
 {
     struct text words = {0};
     va_list arguments;
@@ -95,12 +97,12 @@ void duty_break(const struct cluster_state *cluster, const struct invariant *rul
     text_add_list(&words, what, arguments);
     va_end(arguments);
     bool was_broken = cluster->stream->judge.broken;
-    if (own_elector_of(cluster)->views[duty->first->node].was_dropped)
+    if (own_elector_of(cluster)->views[deadline->first->node].was_dropped)
         text_add(&words, " (this controller has had a \"dropped\" call)");
-    cluster_break(cluster, rule->name, duty->first->node, 0,
+    cluster_break(cluster, rule->name, deadline->first->node, 0,
                   "%s; that was due %s ago, at this call", text_of(&words),
-                  short_span(cluster->now_ns - duty->first->at_ns).text);
+                  short_span(cluster->now_ns - deadline->first->at_ns).text);
     if (!was_broken && cluster->stream->judge.broken)
-        cluster->stream->blamed = *duty->first;
+        cluster->stream->blamed = *deadline->first;
     text_close(&words);
 }

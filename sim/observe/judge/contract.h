@@ -1,7 +1,7 @@
-/* What the rules of the contract for users' electors share. docs/own-elector.md states the rules.
- *
- * A rule on a command sees it before the view has it. A rule on a change sees the view after the
- * change. A rule on a deadline sees the view after each answer of the active controller. */
+/* Helpers for the rules that check a user's elector against the contract in docs/own-elector.md. A
+ * rule on a command runs before the controller view includes the command. A rule on a partition
+ * change runs after the view includes it. A deadline rule runs after each answer of the active
+ * controller. */
 #ifndef SIM_OBSERVE_JUDGE_CONTRACT_H
 #define SIM_OBSERVE_JUDGE_CONTRACT_H
 
@@ -33,53 +33,56 @@ struct proposed_change {
 struct proposed_change proposed_change_of(const struct cluster_state *cluster,
                                           const struct record *record);
 
-/* Return "b2 (broker 2)" and "orders/0 (partition 3)": the protocol has only the numbers. */
+/* These return names such as "b2 (broker 2)" and "orders/0 (partition 3)". They include the number
+ * because the elector protocol uses only numbers. */
 struct contract_name {
     char text[100];
 };
 struct contract_name contract_broker(const struct cluster_state *cluster, uint32_t broker);
 struct contract_name contract_partition(const struct cluster_state *cluster, uint32_t partition);
-/* The same for the first replica in a set that is not empty. */
+/* Returns the name of the first replica in `set`, which must not be empty. */
 struct contract_name contract_replica(const struct cluster_state *cluster, uint32_t partition,
                                       uint16_t set);
 
 /* ---- commands that are due ---- */
 
-struct duty {
+/* The deadline for a command that the elector must propose. */
+struct deadline {
     bool is_open;
     uint32_t round, stamp;
-    uint64_t idle_ns;            /* of the view, when the command became due */
-    struct exchange_text *first; /* the call with which it did; NULL until then */
+    uint64_t idle_ns;            /* the view's idle time when the command became due */
+    struct exchange_text *first; /* the call that made the command due; NULL before the first */
 };
 
-/* The state of a rule on a deadline: a duty for each node, and each broker or partition. */
-struct duties {
-    struct duty *items;
+/* The state of a deadline rule: one deadline per node and per broker or partition. */
+struct deadlines {
+    struct deadline *items;
     size_t count, per_node;
 };
-void duties_open(void *state, const struct cluster_state *cluster);
-void duties_close(void *state);
+void deadlines_open(void *state, const struct cluster_state *cluster);
+void deadlines_close(void *state);
 
-struct demand {
+/* What one call to the elector means for a deadline. */
+struct deadline_update {
     uint32_t item;  /* the broker or partition */
-    bool is_due;    /* now */
-    bool starts;    /* this call may open the duty */
-    uint32_t stamp; /* another value ends the duty */
+    bool is_due;    /* the command is due now */
+    bool starts;    /* this call may start the deadline */
+    uint32_t stamp; /* the deadline is cancelled when this value changes */
 };
-/* Updates a duty of the record's node. Returns it if the command has been due for longer than the
- * grace period and the elector is idle; otherwise NULL. */
-const struct duty *duty_overdue(void *state, const struct cluster_state *cluster,
-                                const struct record *record, struct demand demand);
-/* Breaks the rule with these words and the measured delay, and blames the call with which the duty
- * began. */
-__attribute__((format(printf, 4, 5))) void duty_break(const struct cluster_state *cluster,
-                                                      const struct invariant *rule,
-                                                      const struct duty *duty, const char *what,
-                                                      ...);
+/* Updates one deadline of the record's node. Returns it if the command has been due for longer than
+ * the grace period and the elector is idle. Otherwise returns NULL. */
+const struct deadline *deadline_overdue(void *state, const struct cluster_state *cluster,
+                                        const struct record *record, struct deadline_update update);
+/* Reports a violation with this message and the delay, and blames the call that started the
+ * deadline. */
+__attribute__((format(printf, 4, 5))) void
+deadline_report_missed(const struct cluster_state *cluster, const struct invariant *rule,
+                       const struct deadline *deadline, const char *what, ...);
 
-/* Is the current call a heartbeat of this broker? */
-bool contract_hears(const struct cluster_state *cluster, uint32_t broker);
-/* Is the broker's latest heartbeat recent, from its newest incarnation, and without `stops`? */
+/* Returns true if the current call to the elector is a heartbeat of this broker. */
+bool contract_is_heartbeat_from(const struct cluster_state *cluster, uint32_t broker);
+/* Returns true if the broker's latest heartbeat is recent, comes from its newest incarnation, and
+ * does not have `stops` set. */
 bool contract_wants_to_join(const struct controller_view *view, uint32_t broker);
 
 #endif

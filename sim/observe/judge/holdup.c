@@ -6,8 +6,8 @@
 #include "raft/raft.h"
 #include "sim/base/quantity.h"
 
-/* TCP's least retransmission timeout, which doubles with each loss. A record names only the worst
- * stall of a message, so a far longer wait had other reasons too. */
+/* TCP's minimum retransmission timeout, which doubles with each loss. A record names only the worst
+ * stall of a message, so a wait far beyond the retransmissions had other causes too. */
 #define FIRST_RETRY_NS (200 * NS_PER_MS)
 
 struct short_text message_noun(uint8_t kind)

@@ -1,13 +1,13 @@
-/* Words for a message that a connection held up. */
+/* Builds the text that explains why a message was delayed on its connection. */
 #ifndef SIM_OBSERVE_JUDGE_HOLDUP_H
 #define SIM_OBSERVE_JUDGE_HOLDUP_H
 
 #include "sim/base/text.h"
 #include "sim/record.h"
 
-/* Of an enum raft_message_kind: "vote request", "heartbeat reply". */
+/* Returns the name of an enum raft_message_kind for use in a sentence, such as "vote request". */
 struct short_text message_noun(uint8_t kind);
-/* The reason of a RECORD_STALLED, to follow "waited 1.5 s": " because a TCP packet was lost". */
+/* Appends the reason for a RECORD_STALLED, such as " because a TCP packet was lost". */
 void stall_reason_text(const struct record *stall, struct text *text);
 
 #endif

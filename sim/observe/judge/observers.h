@@ -1,13 +1,13 @@
-/* What the observers of one run derive from its records, and share. */
+/* The state that the observers of one run derive from its records and share with each other. */
 #ifndef SIM_OBSERVE_JUDGE_OBSERVERS_H
 #define SIM_OBSERVE_JUDGE_OBSERVERS_H
 
 #include "sim/cluster/stream.h"
 
 struct observers {
-    struct health *health;   /* health.h: who serves, who reaches whom */
-    struct chains *chains;   /* chain.h: what the logs hold, by hash */
-    struct witness *witness; /* witness.h: what clients were answered */
+    struct health *health;   /* health.h: the working leader, and which nodes are connected */
+    struct chains *chains;   /* chain.h: hashes of the logs' contents */
+    struct witness *witness; /* witness.h: the replies that clients received */
 };
 
 #endif

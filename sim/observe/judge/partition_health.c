@@ -6,7 +6,7 @@
 #include "sim/cluster/faults.h"
 #include "sim/cluster/sets.h"
 
-static bool linked(const struct cluster_state *cluster, uint32_t a, uint32_t b)
+static bool linked_both_ways(const struct cluster_state *cluster, uint32_t a, uint32_t b)
 {
     return link_up(cluster, a, b) && link_up(cluster, b, a);
 }
@@ -20,8 +20,8 @@ bool broker_runs(const struct cluster_state *cluster, uint32_t id)
 }
 
 /* Kafka's leader waits for the whole ISR, Chronik's for a number of followers. */
-static bool has_enough(const struct cluster_state *cluster, const struct replica_group *group,
-                       uint16_t present)
+static bool has_enough_replicas(const struct cluster_state *cluster,
+                                const struct replica_group *group, uint16_t present)
 {
     if (cluster->scenario->elector->epochs)
         return !(group->isr & ~present) && metadata_count(group->isr) >= group->min_insync;
@@ -45,12 +45,12 @@ enum leader_state leader_state(const struct partition_health *health,
         if (!broker_runs(cluster, id))
             continue;
         running |= metadata_at(position);
-        if (linked(cluster, id, group->leader))
+        if (linked_both_ways(cluster, id, group->leader))
             reached |= metadata_at(position);
         if (!raft_set_has(&health->hung, id))
             present |= reached & metadata_at(position);
     }
-    if (has_enough(cluster, group, present))
+    if (has_enough_replicas(cluster, group, present))
         return LEADER_WORKS;
     return reached == own && running != own ? LEADER_FAILED : LEADER_WAITS;
 }
@@ -70,7 +70,7 @@ bool partition_can_fail_over(const struct partition_health *health,
     for (uint32_t leader = 0; leader < count; leader++) {
         uint32_t reached = 0;
         for (uint32_t i = 0; i < count; i++)
-            reached += i == leader || linked(cluster, usable[leader], usable[i]);
+            reached += i == leader || linked_both_ways(cluster, usable[leader], usable[i]);
         if (reached >= least)
             return true;
     }
@@ -79,9 +79,10 @@ bool partition_can_fail_over(const struct partition_health *health,
 
 /* ---- silence ---- */
 
-/* A fault may be much older than the silence that it causes, as the loss of packets or a flapping
- * link is: then the silence counts. Links that were down from the first missed heartbeat on date it
- * exactly, also across a change of the controller, which begins all sessions anew. */
+/* Estimates when the silence began. A fault such as packet loss or a flapping link may be much
+ * older than the silence, so the start is limited by the session timeout. If the links have been
+ * down since the first missed heartbeat, that gives the exact time, even across a controller
+ * change, which restarts all sessions. */
 struct silence_cause partition_silence(const struct partition_health *health,
                                        const struct cluster_state *cluster, uint32_t broker,
                                        uint32_t elector)
@@ -112,11 +113,11 @@ struct silence_cause partition_silence(const struct partition_health *health,
 
 /* ---- records ---- */
 
-static void review_separations(struct partition_health *health, const struct cluster_state *cluster)
+static void update_separations(struct partition_health *health, const struct cluster_state *cluster)
 {
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
         struct separation *apart = &health->separations[id];
-        bool reaches = health->controller && linked(cluster, id, health->controller);
+        bool reaches = health->controller && linked_both_ways(cluster, id, health->controller);
         if (reaches && apart->to_ns == NS_MAX)
             apart->to_ns = cluster->now_ns;
         else if (!reaches && apart->to_ns != NS_MAX)
@@ -124,9 +125,11 @@ static void review_separations(struct partition_health *health, const struct clu
     }
 }
 
-/* An action is announced before it takes effect, and a heal may end a part of another. */
-static bool review_disks(struct partition_health *health, const struct cluster_state *cluster,
-                         const struct deed *deed)
+/* Updates the set of brokers with hung disks, and returns false if the deed cannot affect it. The
+ * set is kept here because an action's record precedes its effect, and a heal may end only part of
+ * a fault. */
+static bool update_hung_disks(struct partition_health *health, const struct cluster_state *cluster,
+                              const struct deed *deed)
 {
     struct raft_set stalled = {{0}};
     if (action_does(deed->action, EFFECT(HEALS))) {
@@ -149,18 +152,18 @@ bool partition_health_observe(struct partition_health *health, const struct clus
 {
     if (record->kind == RECORD_ACTION_BEGIN || record->kind == RECORD_ACTION_END)
         return cluster->scenario->elector->epochs &&
-               review_disks(health, cluster, &cluster->deeds[record->value]);
+               update_hung_disks(health, cluster, &cluster->deeds[record->value]);
     if (record->kind == RECORD_EFFECTIVE) {
         health->controller = record->node;
-        review_separations(health, cluster);
+        update_separations(health, cluster);
         return false;
     }
     if (record->kind == RECORD_LINKS)
-        review_separations(health, cluster);
+        update_separations(health, cluster);
     return true;
 }
 
-static bool waits_for_all(const struct scenario *scenario, uint32_t topic)
+static bool topic_uses_acks_all(const struct scenario *scenario, uint32_t topic)
 {
     bool produced = false;
     for (uint32_t i = 0; i < scenario->client_count; i++) {
@@ -184,7 +187,7 @@ void partition_health_open(struct partition_health *health, const struct cluster
     for (uint32_t id = 0; id <= cluster->node_count; id++)
         health->separations[id] = (struct separation){0, NS_MAX};
     for (uint32_t topic = 0; topic < topics; topic++)
-        health->acks_all[topic] = waits_for_all(cluster->scenario, topic);
+        health->acks_all[topic] = topic_uses_acks_all(cluster->scenario, topic);
     health->controller = RAFT_NONE;
     health->hung = (struct raft_set){{0}};
 }

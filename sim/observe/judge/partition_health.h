@@ -1,30 +1,31 @@
-/* Whether the leader of a partition can acknowledge, and which fault cost it its leadership: judged
- * by links, processes and disks, which a live run shows too. Definitions: docs/measures.md. */
+/* Decides whether a partition's leader can acknowledge writes, and which fault cost it the
+ * leadership. It uses only the state of links, processes and disks, so it also works in live runs.
+ * docs/measures.md has the definitions. */
 #ifndef SIM_OBSERVE_JUDGE_PARTITION_HEALTH_H
 #define SIM_OBSERVE_JUDGE_PARTITION_HEALTH_H
 
 #include "sim/cluster/stream.h"
 
-/* The latest time in which a broker could exchange messages with no active controller. */
+/* The latest period in which a broker had no two-way link to an active controller. */
 struct separation {
-    uint64_t from_ns, to_ns; /* to_ns: NS_MAX while it lasts */
+    uint64_t from_ns, to_ns; /* to_ns is NS_MAX while the period lasts */
 };
 
-/* {0} is empty. */
+/* The state behind these checks. Zero-initialize it before the first partition_health_open. */
 struct partition_health {
-    struct separation *separations; /* [broker] */
-    bool *acks_all; /* [topic]: a producer waits for all replicas, or the topic has no producer */
+    struct separation *separations; /* indexed by broker */
+    bool *acks_all; /* per topic: true if a producer uses acks=all, or there is no producer */
     size_t separation_room, topic_room;
-    uint32_t controller;  /* the effective Raft leader; 0: none */
+    uint32_t controller;  /* the effective Raft leader, or 0 */
     struct raft_set hung; /* brokers whose data disk hangs */
 };
 
 /* A partition's leader, and the replicas that it depends on. */
 struct replica_group {
     uint32_t partition;
-    uint16_t leader;        /* a broker */
-    uint16_t replicas, isr; /* a bit for each position */
-    uint16_t min_insync;    /* how many must be in the ISR */
+    uint16_t leader;        /* the leader's broker id */
+    uint16_t replicas, isr; /* bit masks, with one bit per replica position */
+    uint16_t min_insync;    /* the minimum size of the ISR */
 };
 
 #define PARTITION_HEALTH_RECORDS                                                                   \
@@ -32,39 +33,40 @@ struct replica_group {
         RECORD_ACTION_BEGIN, RECORD_ACTION_END
 
 void partition_health_open(struct partition_health *health, const struct cluster_state *cluster);
-/* Takes one of PARTITION_HEALTH_RECORDS. True: leader_state may now answer otherwise. */
+/* Handles one of PARTITION_HEALTH_RECORDS. Returns true if leader_state may have changed. */
 bool partition_health_observe(struct partition_health *health, const struct cluster_state *cluster,
                               const struct record *record);
 void partition_health_close(struct partition_health *health);
 
-/* Does its process run? A hung write to the metadata log blocks the Raft loop alone. */
+/* Returns true if the broker's process is running. A hung write to the metadata log blocks only the
+ * Raft loop, not the broker. */
 bool broker_runs(const struct cluster_state *cluster, uint32_t id);
 
-/* Could the leader store a record now, and acknowledge it as the topic's producers ask? */
+/* Whether a leader can store a record now, and acknowledge it as the topic's producers require. */
 enum leader_state {
     LEADER_WORKS,
-    LEADER_WAITS, /* no: it waits for a follower, or too few replicas are in sync */
-    LEADER_FAILED /* no, by a fault of its own: its disk hangs, or it is cut off from its followers
-                   */
+    LEADER_WAITS, /* it waits for a follower, or too few replicas are in sync */
+    LEADER_FAILED /* its own disk hangs, or it is cut off from its followers */
 };
 
-/* Of a leader that runs. */
+/* Returns the state of the group's leader, which must be running. */
 enum leader_state leader_state(const struct partition_health *health,
                                const struct cluster_state *cluster,
                                const struct replica_group *group);
 
-/* Could some replica lead and acknowledge records, once the failed ones have left the ISR? */
+/* Returns true if some replica could lead and acknowledge records once the failed replicas have
+ * left the ISR. */
 bool partition_can_fail_over(const struct partition_health *health,
                              const struct cluster_state *cluster,
                              const struct replica_group *group);
 
-/* Why an elector has not heard from a broker that runs. */
+/* The reason why an elector has not heard from a running broker. */
 struct silence_cause {
-    uint64_t since_ns; /* since when a fault has kept it silent; now, if none has */
-    bool cut;          /* a fault cut their links, if only for a while */
+    uint64_t since_ns; /* when a fault silenced the broker; the current time if none did */
+    bool cut;          /* a fault cut the links between them, at least temporarily */
 };
 
-/* The elector gives the broker up now, after a timeout without a sign of life. */
+/* Returns why the broker was silent. Call it when the elector times the broker out. */
 struct silence_cause partition_silence(const struct partition_health *health,
                                        const struct cluster_state *cluster, uint32_t broker,
                                        uint32_t elector);

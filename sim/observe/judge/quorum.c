@@ -13,7 +13,8 @@ struct raft_set quorum_holders(const struct cluster_state *cluster, uint32_t nod
     return holders;
 }
 
-/* One step may commit a change, apply it, commit more by the new members, and apply the next. */
+/* Returns true if the holders are a quorum of a configuration that the node replaced in this step.
+ * One step may commit a change, apply it, commit more under the new members, and apply the next. */
 static bool is_quorum_in_step(const struct cluster_state *cluster, uint32_t node,
                               const struct raft_set *holders)
 {
@@ -36,10 +37,10 @@ bool quorum_holds(const struct cluster_state *cluster, uint32_t node, uint64_t i
             chain_at(cluster, node, log->replicated) == log->replicated_chain);
 }
 
-/* A library may hand out in parts what it has committed at once. So its leader may still report
- * entries that the old members hold now. */
-static void note_replicated(struct log_chain *log, const struct cluster_state *cluster,
-                            uint32_t node)
+/* Remembers the last entry that a quorum of the old members holds. A library may commit entries at
+ * once but report them in parts, so the leader may still report these after the change. */
+static void save_replicated_index(struct log_chain *log, const struct cluster_state *cluster,
+                                  uint32_t node)
 {
     for (uint64_t index = log->last; index > log->commit; index--) {
         struct raft_set holders = quorum_holders(cluster, node, index);
@@ -57,7 +58,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     struct log_chain *log = &chains->logs[record->node];
     const struct node_state *node = cluster->nodes[record->node];
     if (record->kind == RECORD_MEMBERS && node->backend.build && node->role == RAFT_LEADER)
-        note_replicated(log, cluster, record->node);
+        save_replicated_index(log, cluster, record->node);
     log->configured = node->view->configured;
 }
 

@@ -1,18 +1,18 @@
-/* Is an entry of a node's log on the disks of a quorum? The node may have counted the copies before
- * it changed its members, and report the commit afterwards. */
+/* Checks whether an entry of a node's log is on the disks of a quorum. It allows for a node that
+ * counts the copies before a membership change and reports the commit after it. */
 #ifndef SIM_OBSERVE_JUDGE_QUORUM_H
 #define SIM_OBSERVE_JUDGE_QUORUM_H
 
 #include "sim/observe/judge/observers.h"
 
-/* The nodes whose disks hold the entry at this index of the node's log. */
+/* Returns the nodes whose disks hold the entry at this index of the node's log. */
 struct raft_set quorum_holders(const struct cluster_state *cluster, uint32_t node, uint64_t index);
 
-/* True if they are a quorum of members that the node has used during its last step, or if they were
- * one of its earlier members when it gave those up. */
+/* Returns true if the entry's holders form a quorum of a configuration that the node used in its
+ * last step, or formed one of an earlier configuration when the node left it. */
 bool quorum_holds(const struct cluster_state *cluster, uint32_t node, uint64_t index);
 
-/* Subscribes; after chains_open and before the invariants. */
+/* Subscribes to the records. Call it after chains_open and before the invariants subscribe. */
 void quorum_open(const struct cluster_state *cluster);
 
 #endif

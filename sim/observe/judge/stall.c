@@ -1,11 +1,12 @@
 #include "sim/observe/judge/stall.h"
 
-/* Clients feel a second without a commit, however long the election timeout is. */
-#define FELT_NS NS_PER_S
-/* A lost heartbeat is answered only with the next one, though a command would commit at once. */
+/* Clients notice a second without a commit, however long the election timeout is. */
+#define NOTICEABLE_STALL_NS NS_PER_S
+/* Allow several heartbeats without a reply. After a lost heartbeat the reply comes only with the
+ * next one, although a command would commit at once. */
 enum { ROUNDS_UNANSWERED = 3 };
 
-static uint64_t timeout_of(const struct scenario *scenario, uint32_t id)
+static uint64_t node_timeout_ns(const struct scenario *scenario, uint32_t id)
 {
     const struct raft_options *options = &scenario->nodes[id].options;
     return raft_longest_timeout(options) * timer_unit_ns(options);
@@ -15,7 +16,7 @@ uint64_t longest_timeout_ns(const struct scenario *scenario)
 {
     uint64_t longest_ns = 0;
     for (uint32_t id = 1; id <= scenario->node_count; id++)
-        longest_ns = max_u64(longest_ns, timeout_of(scenario, id));
+        longest_ns = max_u64(longest_ns, node_timeout_ns(scenario, id));
     return longest_ns;
 }
 
@@ -26,7 +27,7 @@ static uint64_t median_timeout_ns(const struct scenario *scenario, uint64_t long
         uint32_t shorter = 0;
         next_ns = 0;
         for (uint32_t id = 1; id <= scenario->node_count; id++) {
-            uint64_t timeout_ns = timeout_of(scenario, id);
+            uint64_t timeout_ns = node_timeout_ns(scenario, id);
             if (timeout_ns >= median_ns || !members_vote(&scenario->members, id))
                 continue;
             shorter++;
@@ -42,8 +43,8 @@ uint64_t typical_timeout_ns(const struct scenario *scenario)
     return median_timeout_ns(scenario, longest_timeout_ns(scenario));
 }
 
-/* Twice what a commit takes over the slowest link, with that quantile of each delay: a message, a
- * write and a step each for the leader and a follower. */
+/* Returns twice the time of a commit over the slowest link, using the given quantile of each delay.
+ * A commit takes a message, a write and a step on both the leader and a follower. */
 static uint64_t commit_wait_ns(const struct scenario *scenario,
                                uint64_t (*quantile)(const struct distribution *distribution))
 {
@@ -60,8 +61,8 @@ static uint64_t usual_wait_ns(const struct scenario *scenario)
     return commit_wait_ns(scenario, distribution_median);
 }
 
-/* The patience is the shortest election timeout, as for a disk write, on top of the usual wait. It
- * never exceeds the longest election timeout. */
+/* Returns the usual wait plus the shortest election timeout, which is also the limit for a disk
+ * write. The result never exceeds the longest election timeout. */
 static uint64_t tolerated_pause_ns(const struct cluster_state *cluster,
                                    const struct scenario *scenario, uint64_t longest_ns)
 {
@@ -80,11 +81,11 @@ void stall_open(struct stall_watch *stall, const struct cluster_state *cluster)
         stall->tolerated_pause_ns = min_u64(
             stall->tolerated_pause_ns, tolerated_pause_ns(cluster, cluster->yardstick,
                                                           longest_timeout_ns(cluster->yardstick)));
-    /* A slow cluster is not a stalled one: FELT_NS yields to what the scenario's own delays can
+    /* A slow cluster is not a stalled one. Raise the limit to what the scenario's own delays can
      * cause, at their maximum or, if they are unbounded, at their 0.9999 quantile. */
     uint64_t slowest_ns = commit_wait_ns(cluster->scenario, distribution_high);
-    stall->commit_patience_ns =
-        min_u64(stall->tolerated_pause_ns, max_u64(FELT_NS + stall->usual_ns, slowest_ns));
+    stall->commit_limit_ns = min_u64(stall->tolerated_pause_ns,
+                                     max_u64(NOTICEABLE_STALL_NS + stall->usual_ns, slowest_ns));
 }
 
 void stall_follow(struct stall_watch *stall, const struct cluster_state *cluster, uint32_t leader)
@@ -95,7 +96,7 @@ void stall_follow(struct stall_watch *stall, const struct cluster_state *cluster
     stall->heartbeat_ns = node->options.heartbeat * timer_unit_ns(&node->options);
     uint64_t rounds_ns =
         min_u64(stall_rounds_ns(stall, ROUNDS_UNANSWERED), stall->tolerated_pause_ns);
-    stall->answer_patience_ns = max_u64(stall->commit_patience_ns, rounds_ns);
+    stall->reply_limit_ns = max_u64(stall->commit_limit_ns, rounds_ns);
     stall->appended_ns = cluster->now_ns;
     stall->noted_ns = NS_MAX;
     stall->deferred = 0;
@@ -111,11 +112,11 @@ bool stall_watches(const struct stall_watch *stall, const struct cluster_state *
     return id == stall->leader && cluster->nodes[id]->view->term == stall->term;
 }
 
-/* Since when the leader has been behind with its own work; NS_MAX: it is not. Commands and
- * heartbeats that queue in a busy node leave no record, so its backlog stands for their wait.
- * Silence alone is no stall: a leader with a slow clock would still commit at once. */
-static uint64_t behind_since_ns(const struct stall_watch *stall,
-                                const struct cluster_state *cluster)
+/* Returns since when the leader has had a backlog of work, or NS_MAX. Commands and heartbeats that
+ * queue in a busy node leave no record, so the backlog represents their wait. Sending nothing is
+ * not a stall by itself: a leader with a slow clock would still commit at once. */
+static uint64_t backlog_since_ns(const struct stall_watch *stall,
+                                 const struct cluster_state *cluster)
 {
     const struct node_state *node = cluster->nodes[stall->leader];
     uint64_t now_ns = cluster->now_ns,
@@ -133,7 +134,7 @@ static uint64_t behind_since_ns(const struct stall_watch *stall,
 
 void stall_note_backlog(struct stall_watch *stall, const struct cluster_state *cluster)
 {
-    stall->behind_ns = stall->leader ? behind_since_ns(stall, cluster) : NS_MAX;
+    stall->behind_ns = stall->leader ? backlog_since_ns(stall, cluster) : NS_MAX;
     stall->noted_ns = cluster->now_ns;
 }
 
@@ -141,7 +142,7 @@ void stall_appended(struct stall_watch *stall, const struct cluster_state *clust
 {
     stall->appended_ns = cluster->now_ns;
     if (stall->waiting_ns == NS_MAX)
-        stall->waiting_ns = min_u64(behind_since_ns(stall, cluster), cluster->now_ns);
+        stall->waiting_ns = min_u64(backlog_since_ns(stall, cluster), cluster->now_ns);
 }
 
 void stall_committed(struct stall_watch *stall, const struct cluster_state *cluster, uint64_t index)
@@ -152,15 +153,16 @@ void stall_committed(struct stall_watch *stall, const struct cluster_state *clus
     stall->waiting_ns = view->last > index ? cluster->now_ns : NS_MAX;
 }
 
-/* Since when half of the voters, or more, have owed an answer. */
-static uint64_t half_silent_ns(const struct cluster_state *cluster, const struct raft_set *voters)
+/* Returns since when at least half of the voters have had an unanswered request, or NS_MAX. */
+static uint64_t half_unanswered_since_ns(const struct cluster_state *cluster,
+                                         const struct raft_set *voters)
 {
     const uint64_t *asked_ns = cluster->stream->unanswered.since_ns;
     uint64_t since_ns = NS_MAX;
     for (uint32_t last = 1; last <= cluster->node_count; last++) {
         if (asked_ns[last] >= since_ns || !raft_set_has(voters, last))
             continue;
-        int lead = 0; /* of the silent voters over the others */
+        int lead = 0; /* silent voters minus the other voters */
         for (uint32_t id = 1; id <= cluster->node_count; id++)
             if (raft_set_has(voters, id))
                 lead += asked_ns[id] <= asked_ns[last] ? 1 : -1;
@@ -170,8 +172,9 @@ static uint64_t half_silent_ns(const struct cluster_state *cluster, const struct
     return since_ns;
 }
 
-/* A user's library need not label its replies. Then only its commits can be judged. */
-static bool labels_answers(const struct cluster_state *cluster)
+/* Returns true if replies can be recognized. A user's library need not label them, and then only
+ * its commits are checked. */
+static bool replies_are_labelled(const struct cluster_state *cluster)
 {
     const uint64_t *fates = cluster->stream->fates;
     return fates[RAFT_MSG_APPEND_REPLY * MESSAGE_RECORDS + RECORD_SENT] > 0 ||
@@ -181,20 +184,20 @@ static bool labels_answers(const struct cluster_state *cluster)
 uint64_t stall_unanswered_ns(const struct stall_watch *stall, const struct cluster_state *cluster,
                              const struct raft_members *members)
 {
-    if (!labels_answers(cluster))
+    if (!replies_are_labelled(cluster))
         return NS_MAX;
-    uint64_t since_ns = min_u64(half_silent_ns(cluster, &members->voters),
-                                half_silent_ns(cluster, &members->outgoing));
+    uint64_t since_ns = min_u64(half_unanswered_since_ns(cluster, &members->voters),
+                                half_unanswered_since_ns(cluster, &members->outgoing));
     return max_u64(since_ns, stall->committed_ns);
 }
 
 struct stall_wait stall_wait(const struct stall_watch *stall, const struct cluster_state *cluster,
                              const struct raft_members *members)
 {
-    uint64_t commit_ns = min_u64(stall->waiting_ns, behind_since_ns(stall, cluster));
+    uint64_t commit_ns = min_u64(stall->waiting_ns, backlog_since_ns(stall, cluster));
     uint64_t asked_ns = stall_unanswered_ns(stall, cluster, members);
     return (struct stall_wait){
         .since_ns = min_u64(commit_ns, asked_ns),
-        .limit_ns = min_u64(min_u64(commit_ns, cluster->now_ns) + stall->commit_patience_ns,
-                            min_u64(asked_ns, cluster->now_ns) + stall->answer_patience_ns)};
+        .limit_ns = min_u64(min_u64(commit_ns, cluster->now_ns) + stall->commit_limit_ns,
+                            min_u64(asked_ns, cluster->now_ns) + stall->reply_limit_ns)};
 }
