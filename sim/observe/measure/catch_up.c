@@ -31,13 +31,13 @@ static uint64_t committed_since(const struct cluster_state *cluster, uint64_t in
     return max_u64(highest_commit(cluster), index) - index;
 }
 
-static struct catch_up *open_of(const struct catch_ups *all, uint32_t node)
+static struct catch_up *open_catch_up_of(const struct catch_ups *all, uint32_t node)
 {
     return all->open[node] ? &all->items[all->open[node] - 1] : NULL;
 }
 
-static void end_shipment(struct catch_ups *all, const struct cluster_state *cluster,
-                         const struct catch_up *one)
+static void end_snapshot_transfer(struct catch_ups *all, const struct cluster_state *cluster,
+                                  const struct catch_up *one)
 {
     struct shipment *shipment = &all->shipments[one->shipment];
     if (shipment->end_ns != NS_MAX)
@@ -46,10 +46,10 @@ static void end_shipment(struct catch_ups *all, const struct cluster_state *clus
     shipment->written = committed_since(cluster, one->sent_commit);
 }
 
-static void end(struct catch_ups *all, const struct cluster_state *cluster, struct catch_up *one,
-                enum catch_up_end how)
+static void end_catch_up(struct catch_ups *all, const struct cluster_state *cluster,
+                         struct catch_up *one, enum catch_up_end how)
 {
-    end_shipment(all, cluster, one);
+    end_snapshot_transfer(all, cluster, one);
     one->end = how;
     one->end_ns = cluster->now_ns;
     all->open[one->node] = 0;
@@ -61,47 +61,48 @@ static void begin_round(const struct cluster_state *cluster, struct catch_up *on
     one->round_index = highest_commit(cluster);
 }
 
-/* A snapshot alone, however quick, does not show that the follower can follow the log. */
-static void progress(struct catch_ups *all, const struct cluster_state *cluster,
-                     struct catch_up *one, uint64_t applied, bool by_log)
+/* Ends the round if the follower has applied enough. A round that a snapshot completed does not
+ * count as quick, because it does not show that the follower can keep up with the log. */
+static void advance_round(struct catch_ups *all, const struct cluster_state *cluster,
+                          struct catch_up *one, uint64_t applied, bool by_log)
 {
     if (applied < one->round_index)
         return;
     bool quick = by_log && cluster->now_ns - one->round_ns <= cluster->shortest_timeout_ns;
     begin_round(cluster, one);
     if (quick || applied >= one->round_index)
-        end(all, cluster, one, CATCH_UP_DONE);
+        end_catch_up(all, cluster, one, CATCH_UP_DONE);
 }
 
-static void restored(struct catch_ups *all, const struct cluster_state *cluster,
-                     struct catch_up *one, uint64_t index)
+static void on_snapshot_restored(struct catch_ups *all, const struct cluster_state *cluster,
+                                 struct catch_up *one, uint64_t index)
 {
     one->restored_ns = min_u64(one->restored_ns, cluster->now_ns);
     if (index >= all->shipments[one->shipment].index) {
         all->shipments[one->shipment].restored = true;
-        end_shipment(all, cluster, one);
+        end_snapshot_transfer(all, cluster, one);
     }
     if (cluster_knows(cluster, KNOWS_LOGS))
-        progress(all, cluster, one, index, false);
+        advance_round(all, cluster, one, index, false);
     else
-        end(all, cluster, one, CATCH_UP_DONE);
+        end_catch_up(all, cluster, one, CATCH_UP_DONE);
 }
 
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct catch_ups *all = state;
     struct catch_up *one =
-        open_of(all, record->kind == RECORD_SNAPSHOT_FAILED ? record->peer : record->node);
+        open_catch_up_of(all, record->kind == RECORD_SNAPSHOT_FAILED ? record->peer : record->node);
     if (!one)
         return;
     if (record->kind == RECORD_APPLIED)
-        progress(all, cluster, one, record->index, true);
+        advance_round(all, cluster, one, record->index, true);
     else if (record->kind == RECORD_SNAPSHOT_RESTORED)
-        restored(all, cluster, one, record->index);
+        on_snapshot_restored(all, cluster, one, record->index);
     else if (record->kind == RECORD_CRASHED)
-        end(all, cluster, one, CATCH_UP_NODE_GONE);
+        end_catch_up(all, cluster, one, CATCH_UP_NODE_GONE);
     else if (record->node == all->shipments[one->shipment].from)
-        end_shipment(all, cluster, one);
+        end_snapshot_transfer(all, cluster, one);
 }
 
 static void subscribe(struct catch_ups *all, const struct cluster_state *cluster)
@@ -115,8 +116,8 @@ static void subscribe(struct catch_ups *all, const struct cluster_state *cluster
         (struct subscription){.observe = observe, .state = all});
 }
 
-static struct catch_up *begin(struct catch_ups *all, const struct cluster_state *cluster,
-                              uint32_t node)
+static struct catch_up *begin_catch_up(struct catch_ups *all, const struct cluster_state *cluster,
+                                       uint32_t node)
 {
     all->items = make_room(all->items, &all->room, all->count + 1, sizeof *all->items);
     struct catch_up *one = &all->items[all->count++];
@@ -135,17 +136,17 @@ void catch_ups_observe_sent(void *state, const struct cluster_state *cluster,
         return;
     if (all->count == 0)
         subscribe(all, cluster);
-    struct catch_up *one = open_of(all, record->peer);
+    struct catch_up *one = open_catch_up_of(all, record->peer);
     if (one) {
         struct shipment *last = &all->shipments[one->shipment];
         uint64_t first = cluster->nodes[record->node]->view->first;
-        end_shipment(all, cluster, one);
+        end_snapshot_transfer(all, cluster, one);
         if (last->restored && first > last->index + 1) {
             last->outdated_by = first;
             one->outdated++;
         }
     } else {
-        one = begin(all, cluster, record->peer);
+        one = begin_catch_up(all, cluster, record->peer);
     }
     one->sent++;
     one->sent_commit = highest_commit(cluster);
@@ -160,10 +161,11 @@ void catch_ups_observe_sent(void *state, const struct cluster_state *cluster,
                                                       .end_ns = NS_MAX};
 }
 
-/* A leader may send a snapshot to a follower that has applied all of it, while the reply that says
- * so is on its way. In an idle cluster no later record ends that catch-up. */
-static bool was_needless(const struct catch_ups *all, const struct cluster_state *cluster,
-                         const struct catch_up *one)
+/* Returns true if the follower had already applied the whole snapshot. A leader may send one while
+ * the follower's reply is in flight. In an idle cluster, no later record would end that
+ * catch-up. */
+static bool snapshot_was_needless(const struct catch_ups *all, const struct cluster_state *cluster,
+                                  const struct catch_up *one)
 {
     return cluster_knows(cluster, KNOWS_LOGS) && one->lag == 0 &&
            cluster->nodes[one->node]->applied >= all->shipments[one->shipment].index;
@@ -172,15 +174,15 @@ static bool was_needless(const struct catch_ups *all, const struct cluster_state
 void catch_ups_finish(struct catch_ups *all, const struct cluster_state *cluster)
 {
     for (uint32_t id = 1; all->count && id <= cluster->node_count; id++) {
-        struct catch_up *one = open_of(all, id);
+        struct catch_up *one = open_catch_up_of(all, id);
         if (!one)
             continue;
         one->end_ns = cluster->now_ns;
         one->lag = committed_since(cluster, cluster->nodes[id]->applied);
         if (!members_have(&cluster->members, id))
-            end(all, cluster, one, CATCH_UP_NODE_GONE);
-        else if (was_needless(all, cluster, one)) {
-            end(all, cluster, one, CATCH_UP_DONE);
+            end_catch_up(all, cluster, one, CATCH_UP_NODE_GONE);
+        else if (snapshot_was_needless(all, cluster, one)) {
+            end_catch_up(all, cluster, one, CATCH_UP_DONE);
             one->end_ns = all->shipments[one->shipment].end_ns =
                 all->shipments[one->shipment].sent_ns;
         }

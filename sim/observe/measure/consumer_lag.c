@@ -29,7 +29,7 @@ static size_t position_after(const struct consumer_lag *lag, uint32_t number)
     return low;
 }
 
-static struct unread_record *find(const struct consumer_lag *lag, uint32_t number)
+static struct unread_record *find_record(const struct consumer_lag *lag, uint32_t number)
 {
     size_t after = position_after(lag, number);
     return after > lag->first && lag->items[after - 1].number == number ? &lag->items[after - 1]
@@ -40,18 +40,19 @@ void lag_store(struct consumer_lag *lag, uint32_t number, uint64_t offset)
 {
     lag->highest_stored = (uint32_t)max_u64(lag->highest_stored, number);
     /* A record that was received may be stored again, and may then be the last of a batch. */
-    if (!find(lag, number)) {
+    if (!find_record(lag, number)) {
         lag_add(lag, UINT32_MAX, NS_MAX);
         size_t at = position_after(lag, number);
         memmove(lag->items + at + 1, lag->items + at, (lag->end - 1 - at) * sizeof *lag->items);
         lag->items[at] = (struct unread_record){.produced_ns = NS_MAX, .number = number};
     }
-    struct unread_record *record = find(lag, number);
+    struct unread_record *record = find_record(lag, number);
     record->end = offset + 1;
     record->reach = lag->highest_stored;
 }
 
-/* The logs of a live cluster are hidden, so there an acknowledgement is the evidence. */
+/* A live cluster's logs are not visible, so there a record counts as stored once it is
+ * acknowledged. */
 static bool is_stored(const struct consumer_lag *lag, const struct cluster_state *cluster,
                       const struct unread_record *record)
 {
@@ -67,7 +68,7 @@ static bool is_stored(const struct consumer_lag *lag, const struct cluster_state
 
 uint64_t lag_receive(struct consumer_lag *lag, const struct cluster_state *cluster, uint32_t number)
 {
-    const struct unread_record *found = find(lag, number);
+    const struct unread_record *found = find_record(lag, number);
     if (!found)
         return NS_MAX;
     const struct unread_record last = *found;

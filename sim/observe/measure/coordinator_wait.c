@@ -2,9 +2,9 @@
 
 #include "sim/cluster/stream.h"
 
-/* A coordinator that cannot write still answers heartbeats between the commits that time out.
- * Waits that follow each other so closely are one outage. */
-static void add_answered(struct intervals *all, struct interval wait)
+/* Adds a wait, merging it with the previous one if they are less than a second apart. A coordinator
+ * that cannot write still answers heartbeats between failed commits, but that is one outage. */
+static void add_answered_wait(struct intervals *all, struct interval wait)
 {
     if (all->count && wait.from_ns - all->items[all->count - 1].to_ns < NS_PER_S)
         wait.from_ns = all->items[--all->count].from_ns;
@@ -30,7 +30,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         wait->since_ns = min_u64(wait->since_ns, cluster->now_ns);
     } else if (record->kind == RECORD_DELIVERED && wait->found && !record->reject) {
         if (wait->since_ns != NS_MAX && cluster->now_ns - wait->since_ns >= NS_PER_S)
-            add_answered(&wait->answered, (struct interval){wait->since_ns, cluster->now_ns});
+            add_answered_wait(&wait->answered, (struct interval){wait->since_ns, cluster->now_ns});
         coordinator_wait_end(wait, cluster->now_ns);
     }
 }

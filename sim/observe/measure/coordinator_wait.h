@@ -1,5 +1,5 @@
-/* How long a consumer gets no answer from its group's coordinator. The consumer may go on reading
- * meanwhile, but it cannot commit, and so this wait is kept apart from the waits for records. */
+/* Measures how long a consumer gets no reply from its group's coordinator. Meanwhile it may still
+ * read but cannot commit offsets, so this wait is separate from the waits for records. */
 #ifndef SIM_OBSERVE_MEASURE_COORDINATOR_WAIT_H
 #define SIM_OBSERVE_MEASURE_COORDINATOR_WAIT_H
 
@@ -7,14 +7,14 @@
 #include "sim/cluster/state.h"
 
 struct coordinator_wait {
-    uint64_t since_ns;         /* NS_MAX: the consumer is not waiting */
-    struct interval longest;   /* among the waits that have ended */
+    uint64_t since_ns;         /* when the current wait began, or NS_MAX */
+    struct interval longest;   /* the longest wait that has ended */
     struct intervals answered; /* the waits of a second or more that a reply ended */
-    bool found;                /* replies come from the coordinator, and not from a lookup */
+    bool found; /* the coordinator is known, so replies come from it and not from a lookup */
 };
 
-/* Returns an entry for each client, which follows the run. The caller frees the array,
- * and closes each `answered`. */
+/* Returns an array with one entry per client, which is updated as the run proceeds. The caller
+ * closes each `answered` and frees the array. */
 struct coordinator_wait *coordinator_waits_open(const struct cluster_state *cluster);
 void coordinator_wait_end(struct coordinator_wait *wait, uint64_t at_ns);
 

@@ -34,8 +34,9 @@ bool partition_outage_is_late(const struct partition_outage *outage)
            outage->length_ns < outage->to_ns - outage->from_ns;
 }
 
-/* Waits begin with a record each, so those that mostly overlap are one. */
-static bool is_same(const struct partition_outage *a, const struct partition_outage *b)
+/* Returns true if the two are the same outage. Each partition's wait begins with its own record, so
+ * waits count as the same if they mostly overlap. */
+static bool is_same_outage(const struct partition_outage *a, const struct partition_outage *b)
 {
     if (!a->episode != !b->episode || a->open != b->open)
         return false;
@@ -50,12 +51,12 @@ static bool is_worse(const struct partition_outage *a, const struct partition_ou
     return open_first && a->open != b->open ? a->open : a->length_ns > b->length_ns;
 }
 
-/* Merges it with an equal outage, or inserts it in order. */
-static uint32_t add(struct partition_outage *outages, uint32_t count, struct partition_outage one,
-                    bool open_first)
+/* Merges `one` with a matching outage, or inserts it in order. Returns the new count. */
+static uint32_t merge_or_insert(struct partition_outage *outages, uint32_t count,
+                                struct partition_outage one, bool open_first)
 {
     uint32_t at = 0;
-    while (at < count && !is_same(&outages[at], &one))
+    while (at < count && !is_same_outage(&outages[at], &one))
         at++;
     if (at < count) {
         one.alike = outages[at].alike + 1;
@@ -74,8 +75,8 @@ static uint32_t add(struct partition_outage *outages, uint32_t count, struct par
     return count;
 }
 
-static struct partition_outage of_episode(const struct measures *measures,
-                                          const struct partition_episode *episode)
+static struct partition_outage outage_from_episode(const struct measures *measures,
+                                                   const struct partition_episode *episode)
 {
     bool open = episode->outcome == PARTITION_OPEN;
     uint64_t stopped_ns = episode->lost ? episode->stopped_ns : episode->begin_ns;
@@ -88,7 +89,7 @@ static struct partition_outage of_episode(const struct measures *measures,
                                      .episode = episode};
 }
 
-static struct partition_outage of_stall(struct stall stall, uint32_t partition)
+static struct partition_outage outage_from_stall(struct stall stall, uint32_t partition)
 {
     return (struct partition_outage){.from_ns = stall.from_ns,
                                      .to_ns = stall.to_ns,
@@ -103,8 +104,8 @@ static bool is_outage(const struct partition_episode *episode)
            (episode->cause != PARTITION_LOST_START || episode->outcome == PARTITION_OPEN);
 }
 
-/* A producer that waits for a lost broker sends nothing to other partitions either. So the loss of
- * the leader goes before the waits that it caused. */
+/* Moves each leader loss ahead of the waits that it caused. A producer that waits for a lost broker
+ * sends nothing to other partitions either. */
 static void put_losses_first(struct partition_outage *outages, uint32_t count)
 {
     for (uint32_t i = 1; i < count; i++)
@@ -118,8 +119,10 @@ static void put_losses_first(struct partition_outage *outages, uint32_t count)
         }
 }
 
-/* The leader stopped serving long before it was blocked, and it was not replaced: one wait. */
-static bool is_part_of(const struct partition_outage *loss, const struct partition_outage *wait)
+/* Returns true if the loss is only part of a longer wait: the leader stopped serving long before
+ * the episode began, and it was not replaced. */
+static bool is_part_of_wait(const struct partition_outage *loss,
+                            const struct partition_outage *wait)
 {
     return loss->episode->outcome == PARTITION_RESUMED &&
            loss->from_ns > wait->from_ns + LONG_WAIT_NS &&
@@ -130,16 +133,17 @@ static bool is_part_of(const struct partition_outage *loss, const struct partiti
 struct losses {
     const struct measures *measures;
     const struct partition_episode *episodes;
-    uint32_t *latest;  /* [partition] */
-    uint32_t *earlier; /* [episode] */
+    uint32_t *latest;  /* per partition: the link to its latest episode */
+    uint32_t *earlier; /* per episode: the link to the previous one */
 };
 
-/* Is the wait long, although the partition had a leader for most of it? */
+/* Returns true if the wait is long although the partition had a leader for most of it. */
 static bool is_stall(const struct losses *losses, const struct partition_outage *wait)
 {
     uint64_t leaderless_ns = 0;
     for (uint32_t link = losses->latest[wait->partition]; link; link = losses->earlier[link - 1]) {
-        struct partition_outage loss = of_episode(losses->measures, &losses->episodes[link - 1]);
+        struct partition_outage loss =
+            outage_from_episode(losses->measures, &losses->episodes[link - 1]);
         leaderless_ns += overlap_ns(&loss, wait);
     }
     return wait->length_ns >= LONG_WAIT_NS && 2 * leaderless_ns < wait->length_ns;
@@ -153,8 +157,8 @@ static int longest_first(const void *a, const void *b)
     return (one->partition > other->partition) - (one->partition < other->partition);
 }
 
-/* The longest are added first, so that each stall is compared with the one that stands for it. In
- * any other order, a chain of overlapping stalls would merge into one. */
+/* Adds the stalls longest first, so that each is compared with the longest of its group. In any
+ * other order, a chain of overlapping stalls would merge into one. */
 static uint32_t add_stalls(const struct losses *losses, struct partition_outage *outages,
                            uint32_t count, bool open_first)
 {
@@ -165,14 +169,14 @@ static uint32_t add_stalls(const struct losses *losses, struct partition_outage 
         const struct service_wait *wait = &service->waits[i];
         if (wait->flow.kind != FLOW_PARTITION || wait->first)
             continue;
-        struct partition_outage one =
-            of_stall((struct stall){wait->from_ns, wait->to_ns, wait->open}, wait->flow.number);
+        struct partition_outage one = outage_from_stall(
+            (struct stall){wait->from_ns, wait->to_ns, wait->open}, wait->flow.number);
         if (is_stall(losses, &one))
             stalls[stall_count++] = one;
     }
     stable_sort(stalls, stall_count, sizeof *stalls, longest_first);
     for (size_t i = 0; i < stall_count; i++)
-        count = add(outages, count, stalls[i], open_first);
+        count = merge_or_insert(outages, count, stalls[i], open_first);
     free(stalls);
     return count;
 }
@@ -187,15 +191,15 @@ uint32_t measures_partition_outages(const struct measures *measures, bool open_f
         allocate(service->cluster->scenario->layout.partition_count + 1U, sizeof *losses.latest);
     losses.earlier = allocate(episode_count + 1U, sizeof *losses.earlier);
     for (uint32_t i = 0; i < episode_count; i++) {
-        struct partition_outage loss = of_episode(measures, &losses.episodes[i]);
+        struct partition_outage loss = outage_from_episode(measures, &losses.episodes[i]);
         struct partition_outage wait =
-            of_stall(partition_longest_wait(measures, loss.partition), loss.partition);
-        if (is_part_of(&loss, &wait))
+            outage_from_stall(partition_longest_wait(measures, loss.partition), loss.partition);
+        if (is_part_of_wait(&loss, &wait))
             continue;
         losses.earlier[i] = losses.latest[loss.partition];
         losses.latest[loss.partition] = i + 1;
         if (is_outage(loss.episode))
-            count = add(outages, count, loss, open_first);
+            count = merge_or_insert(outages, count, loss, open_first);
     }
     count = add_stalls(&losses, outages, count, open_first);
     free(losses.latest);

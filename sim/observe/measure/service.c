@@ -6,10 +6,11 @@
 #include "sim/cluster/brokers/state.h"
 #include "sim/observe/judge/witness.h"
 
-/* A failing stretch lasts while more than one of its requests in so many has failed. */
+/* A period of failures lasts while more than 1 in this many requests fails. */
 enum { FAILING_ONE_IN = 20 };
-/* A slow stretch lasts while most recent successes are slow. It saves up only a little credit, so
- * that the slow ones after a failover do not prolong it. Fewer slow successes may be chance. */
+/* A slow period lasts while most recent successes are slow. Its credit is capped, so that a burst
+ * of slow requests after a failover does not prolong it. Fewer than BACKLOG_LEAST slow requests may
+ * be chance. */
 enum { SLOW_CREDIT_MAX = 4, BACKLOG_LEAST = 3 };
 
 /* A new group waits 3 s for more members (group.initial.rebalance.delay.ms). Finding the
@@ -96,7 +97,7 @@ static void keep_longest(uint64_t *longest_ns, uint64_t from_ns, uint64_t to_ns)
         *longest_ns = to_ns - from_ns;
 }
 
-static void measure_wait(struct service *service, enum flow_kind kind, struct interval wait)
+static void update_longest_waits(struct service *service, enum flow_kind kind, struct interval wait)
 {
     const struct scenario *scenario = service->cluster->scenario;
     keep_longest(&service->longest_ns[0][kind], wait.from_ns, wait.to_ns);
@@ -106,7 +107,7 @@ static void measure_wait(struct service *service, enum flow_kind kind, struct in
                      min_u64(wait.to_ns, scenario->windows[i].to_ns));
 }
 
-static void list_wait(struct service *service, struct service_wait wait)
+static void record_wait(struct service *service, struct service_wait wait)
 {
     struct interval *later = &service->later[wait.flow.kind];
     if (!wait.first && wait_length_ns(&wait) > later->to_ns - later->from_ns) {
@@ -121,7 +122,7 @@ static void list_wait(struct service *service, struct service_wait wait)
     service->waits[service->wait_count++] = wait;
 }
 
-static void extend(struct stretch *stretch, uint64_t at_ns)
+static void extend_stretch(struct stretch *stretch, uint64_t at_ns)
 {
     stretch->from_ns = stretch->count++ ? min_u64(stretch->from_ns, at_ns) : at_ns;
     stretch->to_ns = max_u64(stretch->to_ns, at_ns);
@@ -132,13 +133,15 @@ static bool is_longer(const struct stretch *a, const struct stretch *b)
     return a->to_ns - a->from_ns > b->to_ns - b->from_ns;
 }
 
-/* After a failover the slow successes arrive together; behind a backlog they keep coming. */
-static void note_latency(struct service *service, struct slow_stretch *slow, struct flow_id id,
-                         uint64_t took_ns)
+/* Updates the backlog with one success. After a failover, slow successes arrive all at once; with a
+ * backlog they keep coming. */
+static void update_backlog(struct service *service, struct slow_stretch *slow, struct flow_id id,
+                           uint64_t took_ns)
 {
-    bool consumes = id.kind == FLOW_CONSUMER; /* its records take a write and then a fetch */
+    /* A consumed record needs both a write and a fetch, so it may take twice as long. */
+    bool consumes = id.kind == FLOW_CONSUMER;
     if (took_ns <= LONG_WAIT_NS ||
-        took_ns <= (consumes ? 2 : 1) * service_usual_ns(service->cluster)) {
+        took_ns <= (consumes ? 2 : 1) * healthy_request_limit_ns(service->cluster)) {
         slow->credit -= slow->credit > 0;
         return;
     }
@@ -146,7 +149,7 @@ static void note_latency(struct service *service, struct slow_stretch *slow, str
     if (!slow->credit)
         slow->stretch.count = 0;
     slow->credit += slow->credit < SLOW_CREDIT_MAX;
-    extend(&slow->stretch, service->cluster->now_ns);
+    extend_stretch(&slow->stretch, service->cluster->now_ns);
     if (slow->stretch.count >= BACKLOG_LEAST && is_longer(&slow->stretch, &backlog->stretch))
         *backlog = (struct backlog){slow->stretch, id, max_u64(backlog->slowest_ns, took_ns)};
 }
@@ -158,21 +161,21 @@ static struct client_flow *flow_of(struct service *service, struct flow_id id)
     return &service->clients[id.number - 1][id.kind];
 }
 
-static void client_sent(struct service *service, struct flow_id id)
+static void on_client_request(struct service *service, struct flow_id id)
 {
     struct client_flow *client = flow_of(service, id);
     client->asked_ns = service->cluster->now_ns;
     begin_request(service, &client->flow, id.kind, client->asked_ns);
 }
 
-static void client_served(struct service *service, struct flow_id id)
+static void on_client_success(struct service *service, struct flow_id id)
 {
     struct client_flow *client = flow_of(service, id);
     struct interval wait = {client->flow.since_ns, service->cluster->now_ns};
     if (wait.from_ns != NS_MAX) {
-        measure_wait(service, id.kind, wait);
-        list_wait(service, (struct service_wait){wait.from_ns, wait.to_ns, id,
-                                                 .first = !client->flow.served});
+        update_longest_waits(service, id.kind, wait);
+        record_wait(service, (struct service_wait){wait.from_ns, wait.to_ns, id,
+                                                   .first = !client->flow.served});
         if (!client->flow.served)
             client->first = wait;
     }
@@ -183,28 +186,29 @@ static void client_served(struct service *service, struct flow_id id)
     client->failing_credit -= client->failing_credit > 0;
 }
 
-static void client_timed(struct service *service, struct flow_id id, uint64_t sent_ns)
+static void record_client_latency(struct service *service, struct flow_id id, uint64_t sent_ns)
 {
     struct client_flow *client = flow_of(service, id);
     uint64_t took_ns = service->cluster->now_ns - sent_ns;
     if (sent_ns >= client->first.to_ns)
         service->slowest_ns = max_u64(service->slowest_ns, took_ns);
-    note_latency(service, &client->flow.slow, id, took_ns);
+    update_backlog(service, &client->flow.slow, id, took_ns);
 }
 
-static void client_answered(struct service *service, struct flow_id id, uint32_t sequence,
+static void on_client_reply(struct service *service, struct flow_id id, uint32_t sequence,
                             uint64_t sent_ns)
 {
     struct client_flow *client = flow_of(service, id);
     client->skipped |= sequence > client->next_sequence;
     client->next_sequence = (uint32_t)max_u64(client->next_sequence, sequence + 1u);
-    client_served(service, id);
-    client_timed(service, id, sent_ns);
+    on_client_success(service, id);
+    record_client_latency(service, id, sent_ns);
 }
 
-/* Refusals arrive at once and timeouts late, so the order of failures does not show which were
- * consecutive. The successes do: one failure counts for each hole between them. */
-static void client_failed(struct service *service, struct flow_id id, uint64_t sent_ns)
+/* Counts consecutive failures as one burst. Refusals arrive at once and timeouts late, so the order
+ * of failures does not show which were consecutive. Instead, one burst is counted per gap in the
+ * sequence numbers of the successes. */
+static void on_client_failure(struct service *service, struct flow_id id, uint64_t sent_ns)
 {
     struct client_flow *client = flow_of(service, id);
     client->flow.pending--;
@@ -212,20 +216,21 @@ static void client_failed(struct service *service, struct flow_id id, uint64_t s
     client->failed_ns = service->cluster->now_ns;
     if (!client->failing_credit) {
         client->failing = (struct stretch){0};
-        client->skipped = true; /* the first burst */
+        client->skipped = true; /* the first burst always counts */
     }
     client->failing_credit += FAILING_ONE_IN - 1;
     if (!client->skipped)
         return;
     client->skipped = false;
-    extend(&client->failing, sent_ns);
-    if (client->failing.count >= FAILING_LEAST &&
+    extend_stretch(&client->failing, sent_ns);
+    if (client->failing.count >= FAILURE_BURSTS_MIN &&
         is_longer(&client->failing, &client->worst_failing))
         client->worst_failing = client->failing;
 }
 
-/* client.outage_ms counts a last wait until the client would give up. The record ends the wait of a
- * client that has stopped when it last asked or was refused. */
+/* Records a client's open wait at the end of the run. client.outage_ms counts it until the client
+ * would give up. In the list of waits, a stopped client's wait ends at its last request or
+ * failure. */
 static void finish_client(struct service *service, struct flow_id id)
 {
     struct client_flow *client = flow_of(service, id);
@@ -235,11 +240,12 @@ static void finish_client(struct service *service, struct flow_id id)
         plan->kind == CLIENT_PRODUCES ? plan->give_up_ns : plan->timeout_ns;
     if (from_ns == NS_MAX)
         return;
-    measure_wait(service, id.kind,
-                 (struct interval){from_ns, min_u64(client->asked_ns + tolerated_pause_ns, to_ns)});
+    update_longest_waits(
+        service, id.kind,
+        (struct interval){from_ns, min_u64(client->asked_ns + tolerated_pause_ns, to_ns)});
     if (flow_has_stopped(service->cluster, id))
         to_ns = max_u64(client->asked_ns, client->failed_ns);
-    list_wait(service, (struct service_wait){from_ns, to_ns, id, true, !client->flow.served});
+    record_wait(service, (struct service_wait){from_ns, to_ns, id, true, !client->flow.served});
     if (!client->flow.served)
         client->first = (struct interval){from_ns, to_ns};
 }
@@ -247,26 +253,27 @@ static void finish_client(struct service *service, struct flow_id id)
 /* ---- a partition: it waits while it has records that are neither acknowledged nor given up ----
  */
 
-/* The wait that its first acknowledgement ends is that for its first leader: only the list has it.
- */
+/* Ends the partition's wait. The wait for its first acknowledgement is the wait for its first
+ * leader, so it is listed but left out of the longest waits. */
 static void end_partition_wait(struct service *service, uint32_t number, bool acked)
 {
     struct partition_flow *partition = &service->partitions[number];
     struct interval wait = {partition->flow.since_ns, service->cluster->now_ns};
     bool first = acked && !partition->flow.served;
-    list_wait(service, (struct service_wait){wait.from_ns,
-                                             wait.to_ns,
-                                             {number, FLOW_PARTITION},
-                                             .open = !acked && partition->flow.pending,
-                                             .first = first});
+    record_wait(service, (struct service_wait){wait.from_ns,
+                                               wait.to_ns,
+                                               {number, FLOW_PARTITION},
+                                               .open = !acked && partition->flow.pending,
+                                               .first = first});
     if (first)
         return;
-    measure_wait(service, FLOW_PARTITION, wait);
+    update_longest_waits(service, FLOW_PARTITION, wait);
     if (wait.to_ns - wait.from_ns > partition->longest.to_ns - partition->longest.from_ns)
         partition->longest = wait;
 }
 
-static void note_risk(struct service *service, const struct produced *produced, enum ack_risk risk)
+static void raise_ack_risk(struct service *service, const struct produced *produced,
+                           enum ack_risk risk)
 {
     struct client_flow *client = &service->clients[produced->client - 1][FLOW_COMMANDS];
     client->risk = risk > client->risk ? risk : client->risk;
@@ -278,22 +285,22 @@ static void on_acked(struct service *service, const struct produced *produced, u
     unsigned isr = metadata->partitions[produced->partition].isr;
     const struct scenario *scenario = service->cluster->scenario;
     if (scenario->topics[scenario->clients[produced->client - 1].topic].replication_factor == 1)
-        note_risk(service, produced, ACK_UNREPLICATED);
+        raise_ack_risk(service, produced, ACK_UNREPLICATED);
     else if (produced->acks == ACKS_LEADER)
-        note_risk(service, produced, ACK_BY_LEADER);
+        raise_ack_risk(service, produced, ACK_BY_LEADER);
     else if (isr && !(isr & (isr - 1)))
-        note_risk(service, produced, ACK_BY_LAST_REPLICA);
+        raise_ack_risk(service, produced, ACK_BY_LAST_REPLICA);
 }
 
 static void on_produced(struct service *service, const struct produced *produced)
 {
     if (produced->acks != ACKS_NONE || cluster_knows(service->cluster, KNOWS_REPLICAS))
-        client_sent(service, (struct flow_id){produced->client, FLOW_COMMANDS});
+        on_client_request(service, (struct flow_id){produced->client, FLOW_COMMANDS});
     if (produced->acks != ACKS_NONE)
         begin_request(service, &service->partitions[produced->partition].flow, FLOW_PARTITION,
                       produced->first_ns);
     else
-        note_risk(service, produced, ACK_NEVER);
+        raise_ack_risk(service, produced, ACK_NEVER);
 }
 
 /* A producer with acks=0 gets no answer: it is served when a leader stores a record. */
@@ -304,7 +311,7 @@ static void observe_stored(void *state, const struct cluster_state *cluster,
     const struct produced *produced =
         produced_at(cluster->brokers, replica_record_at(replica, record->value)->record);
     if (produced->acks == ACKS_NONE)
-        client_served(state, (struct flow_id){produced->client, FLOW_COMMANDS});
+        on_client_success(state, (struct flow_id){produced->client, FLOW_COMMANDS});
 }
 
 static void on_outcome(struct service *service, const struct produced *produced, bool acked)
@@ -319,33 +326,34 @@ static void on_outcome(struct service *service, const struct produced *produced,
         flow->since_ns = flow->pending ? now_ns : NS_MAX;
     }
     if (!acked) {
-        client_failed(service, client, produced->first_ns);
+        on_client_failure(service, client, produced->first_ns);
         return;
     }
     flow->served = true;
-    note_latency(service, &flow->slow, (struct flow_id){produced->partition, FLOW_PARTITION},
-                 now_ns - produced->first_ns);
-    client_answered(service, client, produced->sequence, produced->first_ns);
+    update_backlog(service, &flow->slow, (struct flow_id){produced->partition, FLOW_PARTITION},
+                   now_ns - produced->first_ns);
+    on_client_reply(service, client, produced->sequence, produced->first_ns);
 }
 
 /* ---- a consumer: it waits for each partition that has a record which it has not received ---- */
 
-/* A group's first join is no wait, unless it takes longer than usual. */
+/* Returns when the wait for a record began. The usual time for a group's first join does not
+ * count. */
 static uint64_t wait_start_ns(const struct consumer_flow *flow, uint64_t produced_ns)
 {
     return max_u64(produced_ns, flow->served ? flow->received_ns : flow->joined_ns);
 }
 
-/* A consumer can receive all the time and still fall behind. Records from before it joined are old
- * through no fault of the cluster. */
-static void note_age(struct service *service, uint32_t number, uint64_t produced_ns)
+/* Records the age of a consumed record, because a consumer can receive constantly and still fall
+ * behind. Records from before it joined are skipped: their age is not the cluster's fault. */
+static void record_consumed_age(struct service *service, uint32_t number, uint64_t produced_ns)
 {
     struct consumer_flow *flow = &service->consumers[number];
     uint64_t age_ns = service->cluster->now_ns - produced_ns;
     if (produced_ns < flow->joined_ns)
         return;
     service->slowest_ns = max_u64(service->slowest_ns, age_ns);
-    note_latency(service, &flow->slow, (struct flow_id){number, FLOW_CONSUMER}, age_ns);
+    update_backlog(service, &flow->slow, (struct flow_id){number, FLOW_CONSUMER}, age_ns);
 }
 
 static void on_consumed(struct service *service, uint32_t number, const struct record *record)
@@ -357,13 +365,14 @@ static void on_consumed(struct service *service, uint32_t number, const struct r
         wait_start_ns(flow, lag_receive(&flow->lag, cluster, (uint32_t)record->value)),
         cluster->now_ns};
     if (flow->served)
-        measure_wait(service, FLOW_CONSUMER, wait);
+        update_longest_waits(service, FLOW_CONSUMER, wait);
     if (wait.from_ns < wait.to_ns)
-        list_wait(service,
-                  (struct service_wait){
-                      wait.from_ns, wait.to_ns, {number, FLOW_CONSUMER}, .first = !flow->served});
+        record_wait(service,
+                    (struct service_wait){
+                        wait.from_ns, wait.to_ns, {number, FLOW_CONSUMER}, .first = !flow->served});
     if (wait.from_ns != NS_MAX)
-        note_age(service, number, produced_at(cluster->brokers, (uint32_t)record->value)->first_ns);
+        record_consumed_age(service, number,
+                            produced_at(cluster->brokers, (uint32_t)record->value)->first_ns);
     flow->received_ns = cluster->now_ns;
     flow->broker = record->node;
     flow->served = client->flow.served = service->any[FLOW_CONSUMER] = true;
@@ -428,8 +437,8 @@ static void open_consumers(struct service *service)
                       (struct subscription){.observe = observe_consumers, .state = service});
 }
 
-/* A record that is not stored yet counts too. Otherwise an outage that never ends would look
- * shorter than one that does. */
+/* Records a consumer's open wait at the end of the run. Records that are not stored yet count too,
+ * or an outage that never ends would look shorter than one that does. */
 static void finish_consumer(struct service *service, uint32_t number)
 {
     const struct cluster_state *cluster = service->cluster;
@@ -444,10 +453,10 @@ static void finish_consumer(struct service *service, uint32_t number)
     if (wait.from_ns >= wait.to_ns)
         return;
     service->any[FLOW_CONSUMER] = true;
-    measure_wait(service, FLOW_CONSUMER, wait);
+    update_longest_waits(service, FLOW_CONSUMER, wait);
     bool open = wait.to_ns == cluster->now_ns || consumer_waits_since_ns(service, number) != NS_MAX;
-    list_wait(service, (struct service_wait){
-                           wait.from_ns, wait.to_ns, {number, FLOW_CONSUMER}, .open = open});
+    record_wait(service, (struct service_wait){
+                             wait.from_ns, wait.to_ns, {number, FLOW_CONSUMER}, .open = open});
 }
 
 static void close_consumers(struct service *service)
@@ -469,9 +478,9 @@ static void on_answered(struct service *service, const struct call *call, bool o
     struct flow_id id = {call->client, call->kind};
     uint64_t sent_ns = call_sent_ns(service->cluster, call);
     if (ok)
-        client_answered(service, id, call->sequence, sent_ns);
+        on_client_reply(service, id, call->sequence, sent_ns);
     else
-        client_failed(service, id, sent_ns);
+        on_client_failure(service, id, sent_ns);
 }
 
 static void on_proposed(struct service *service, uint32_t number, uint64_t command)
@@ -480,7 +489,7 @@ static void on_proposed(struct service *service, uint32_t number, uint64_t comma
     *(uint32_t *)packed_reach(&service->owners, &owner_type, command - 1) = number;
     if (!number)
         return;
-    client_sent(service, id);
+    on_client_request(service, id);
     struct client_flow *client = flow_of(service, id);
     if (!client->timed_command) {
         client->timed_command = command;
@@ -501,11 +510,12 @@ static void on_committed(struct service *service, const struct record *record)
             FLOW_COMMANDS};
         if (!id.number)
             continue;
-        client_served(service, id);
+        on_client_success(service, id);
         struct client_flow *client = flow_of(service, id);
         if (command == client->timed_command)
-            client_timed(service, id, client->timed_ns);
-        if (command >= client->timed_command) /* else that one was lost */
+            record_client_latency(service, id, client->timed_ns);
+        /* A later command means that the timed one was lost. */
+        if (command >= client->timed_command)
             client->timed_command = 0;
     }
 }
@@ -521,8 +531,8 @@ void service_observe(void *state, const struct cluster_state *cluster, const str
         else
             on_proposed(service, (uint32_t)record->index, record->value);
     } else if (record->kind == RECORD_CALLED) {
-        if (record->index) /* 0: the timeline's own command */
-            client_sent(service, (struct flow_id){(uint32_t)record->index, record->detail});
+        if (record->index) /* client 0 is a command from the timeline */
+            on_client_request(service, (struct flow_id){(uint32_t)record->index, record->detail});
     } else if (record->kind == RECORD_ANSWERED) {
         if (witness_call(cluster, record)->client)
             on_answered(service, witness_call(cluster, record), record->detail == CALL_OK);
@@ -537,8 +547,8 @@ void service_observe(void *state, const struct cluster_state *cluster, const str
     }
 }
 
-/* A record can be stuck while its partition serves other producers, and its producer is served by
- * other partitions. Neither flow then shows the wait. */
+/* Measures the age of the oldest pending record. A record can be stuck while its partition serves
+ * other producers and its producer is served by other partitions, so that neither flow waits. */
 static void measure_pending_records(struct service *service, uint64_t pending)
 {
     const struct cluster_state *cluster = service->cluster;
@@ -552,7 +562,7 @@ static void measure_pending_records(struct service *service, uint64_t pending)
     }
 }
 
-static int ends_earlier(const void *a, const void *b)
+static int compare_end_times(const void *a, const void *b)
 {
     return compare_numbers(&((const struct service_wait *)a)->to_ns,
                            &((const struct service_wait *)b)->to_ns);
@@ -573,20 +583,21 @@ void service_finish(void *state, const struct cluster_state *cluster)
     }
     for (uint32_t number = 0; number < service->consumer_flows; number++)
         finish_consumer(service, number);
-    if (service->consumer_flows) /* a consumer's last wait ends when it stops */
-        stable_sort(service->waits, service->wait_count, sizeof *service->waits, ends_earlier);
+    /* A stopped consumer's last wait ends early, so sort the waits again. */
+    if (service->consumer_flows)
+        stable_sort(service->waits, service->wait_count, sizeof *service->waits, compare_end_times);
     if (pending && cluster->scenario->client_count - cluster->scenario->consumer_count > 1)
         measure_pending_records(service, pending);
 }
 
-/* ---- reading it ---- */
+/* ---- queries ---- */
 
 const struct service *measures_service(const struct measures *measures)
 {
     return measures_state(measures, &family_clients);
 }
 
-uint64_t service_usual_ns(const struct cluster_state *cluster)
+uint64_t healthy_request_limit_ns(const struct cluster_state *cluster)
 {
     return max_u64(LONG_WAIT_NS, 2 * health_of(cluster)->stall.usual_ns);
 }
@@ -610,7 +621,7 @@ uint64_t client_stops_ns(const struct client_plan *plan)
                    distribution_high(&plan->read.every) ? plan->read.until_ns : 0);
 }
 
-size_t flow_numbers(const struct service *service)
+size_t flow_number_limit(const struct service *service)
 {
     const struct scenario *scenario = service->cluster->scenario;
     return max_u64(max_u64(scenario->client_count + 1U, scenario->layout.partition_count),

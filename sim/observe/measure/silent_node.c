@@ -7,8 +7,9 @@
 #include "sim/cluster/faults.h"
 #include "sim/cluster/stream.h"
 
-/* In the order of an election, so that a cause is named before its effects. */
-enum duty {
+/* The actions that Raft requires of a node. They are in election order, so that a cause is reported
+ * before its effects. */
+enum required_action {
     PREVOTE,
     PREVOTE_REPLY,
     VOTE,
@@ -17,18 +18,20 @@ enum duty {
     APPEND_REPLY,
     BEAT_REPLY,
     TIMER,
-    DUTIES
+    REQUIRED_ACTIONS
 };
 
 #define BIT RAFT_MSG_BIT
-/* RAFTSIM_OTHER_MESSAGE, the last kind that a library has. It may stand for any other. */
+/* The bit of RAFTSIM_OTHER_MESSAGE, a library's last message kind. Such a message may be of any
+ * kind. */
 #define UNLABELLED BIT(PROPOSE)
 
 static const struct rule {
-    const char *did, *unit, *message; /* "n3 DID 9 UNITs and sent no MESSAGE" */
-    uint64_t done_by;                 /* one message of these kinds in the run clears the node */
-    uint64_t least;                   /* fewer occasions prove nothing */
-} rules[DUTIES] = {
+    /* These fill in the report "n3 DID 9 UNITs and sent no MESSAGE". */
+    const char *did, *unit, *message;
+    uint64_t done_by; /* sending any message of these kinds satisfies the rule */
+    uint64_t least;   /* the minimum number of occasions before a node is reported */
+} rules[REQUIRED_ACTIONS] = {
     [PREVOTE] = {"began", "pre-vote", "pre-vote request", BIT(PREVOTE) | BIT(VOTE), 1},
     /* A library may refuse a pre-vote by not answering. */
     [PREVOTE_REPLY] = {"was asked for", "pre-vote", "reply", BIT(PREVOTE_REPLY), 3},
@@ -40,68 +43,69 @@ static const struct rule {
     [TIMER] = {.done_by = BIT(PREVOTE) | BIT(VOTE) | RAFT_MSGS_OF_LEADER, .least = 1},
 };
 
-/* How many of its longest election timeouts a node may let pass without a campaign. */
+/* The number of its longest election timeouts that a node may let pass without campaigning. */
 enum { TIMEOUTS_MISSED = 3 };
 
-/* Waits are measured in idle time, which passes only while the node runs and has no write pending.
- * So no disk, pause or crash explains a wait. */
-struct watched {
+/* The state of one watched node. Waits are measured in idle time, which advances only while the
+ * node is running and has no write pending, so disks, pauses and crashes cannot cause them. */
+struct watched_node {
     bool runs, paused, campaigned;
-    bool hindered;            /* at some time its steps were slow, or its host had a fault */
+    bool hindered;            /* its steps were slow or its host had a fault at some point */
     uint64_t timeout_ns;      /* its longest election timeout */
-    uint64_t issued, durable; /* the numbers of its latest writes */
-    uint64_t idle_ns, at_ns;  /* its idle time up to that instant */
-    uint64_t started_ns;      /* its latest start */
-    uint64_t sent;            /* kinds of message, a bit each */
+    uint64_t issued, durable; /* sequence numbers of its latest issued and durable writes */
+    uint64_t idle_ns, at_ns;  /* total idle time as of at_ns */
+    uint64_t started_ns;      /* when the node last started */
+    uint64_t sent;            /* bit mask of the message kinds that it has sent */
     struct occasions {
         uint64_t count;
-        bool waits; /* since `from_ns` of idle time */
+        bool waits; /* a wait is open; it began at idle time `from_ns` */
         uint64_t from_ns, longest_ns;
-    } duties[DUTIES];
+    } actions[REQUIRED_ACTIONS];
 };
 
 struct silence_watch {
-    uint32_t count; /* 0: this run has no library */
-    struct watched *nodes;
+    uint32_t count; /* number of nodes, or 0 if this run has no library */
+    struct watched_node *nodes;
     size_t room;
     struct early_campaign {
-        uint32_t node; /* 0: there was none */
+        uint32_t node; /* 0 if no node campaigned early */
         uint64_t after_ns, election_min_ns;
-    } early; /* the first of the run */
+    } early; /* the first early campaign of the run */
 };
 
-static void pass_time(struct watched *node, uint64_t now_ns)
+static void advance_idle_time(struct watched_node *node, uint64_t now_ns)
 {
     if (node->runs && !node->paused && node->durable >= node->issued)
         node->idle_ns += now_ns - node->at_ns;
     node->at_ns = now_ns;
 }
 
-static void begin_wait(struct watched *node, enum duty duty)
+static void begin_wait(struct watched_node *node, enum required_action action)
 {
-    struct occasions *one = &node->duties[duty];
+    struct occasions *one = &node->actions[action];
     one->count++;
     one->from_ns = one->waits ? one->from_ns : node->idle_ns;
     one->waits = true;
 }
 
-static void end_wait(struct watched *node, enum duty duty)
+static void end_wait(struct watched_node *node, enum required_action action)
 {
-    struct occasions *one = &node->duties[duty];
+    struct occasions *one = &node->actions[action];
     if (one->waits)
         one->longest_ns = max_u64(one->longest_ns, node->idle_ns - one->from_ns);
     one->waits = false;
 }
 
-/* A node may delay its campaign once members change: its own view of them is not known. */
-static void restart_timer(struct watched *node, const struct node_state *state)
+/* Restarts the wait for a campaign. After a membership change the wait is not checked, because the
+ * node's own view of the members is unknown. */
+static void restart_timer(struct watched_node *node, const struct node_state *state)
 {
     end_wait(node, TIMER);
     if (node->runs && !state->view->configured && members_vote(state->view->members, state->id))
         begin_wait(node, TIMER);
 }
 
-static void on_delivery(struct watched *node, const struct node_state *state,
+static void on_delivery(struct watched_node *node, const struct node_state *state,
                         const struct record *record)
 {
     if (record->term < state->term)
@@ -121,11 +125,12 @@ static bool has_peers(const struct node_state *state)
     return raft_set_count(&state->view->members->voters) > 1;
 }
 
-/* Measured from the node's start, because a library need not reset its timer at any other time. */
-static void check_early(struct silence_watch *watch, const struct node_state *state,
-                        const struct record *record)
+/* Records a campaign that came before the election timeout. The time counts from the node's start,
+ * because a library need not reset its timer at any other point. */
+static void check_early_campaign(struct silence_watch *watch, const struct node_state *state,
+                                 const struct record *record)
 {
-    enum { FAST_PPM = 50000 }; /* within the 10 % that are tolerated below */
+    enum { FAST_PPM = 50000 }; /* a clock 5 % fast stays within the 10 % tolerance below */
     uint64_t least_ns = state->options.election_min * timer_unit_ns(&state->options);
     uint64_t after_ns = record->at_ns - watch->nodes[state->id].started_ns;
     if (!watch->early.node && state->backend.context && has_peers(state) &&
@@ -137,15 +142,15 @@ static void check_early(struct silence_watch *watch, const struct node_state *st
 static void observe(void *context, const struct cluster_state *cluster, const struct record *record)
 {
     struct silence_watch *watch = context;
-    if (!record->node || record->node > watch->count) /* a client */
+    if (!record->node || record->node > watch->count) /* ignore clients */
         return;
-    struct watched *node = &watch->nodes[record->node];
+    struct watched_node *node = &watch->nodes[record->node];
     const struct node_state *state = cluster->nodes[record->node];
-    pass_time(node, record->at_ns);
+    advance_idle_time(node, record->at_ns);
     node->hindered |= state->host.faults || state->overloaded_until_ns || state->step_until_ns;
     switch (record->kind) {
     case RECORD_SENT:
-    case RECORD_LOST: /* also those that the host or the transport never sent */
+    case RECORD_LOST: /* includes messages that the host or transport dropped */
         node->sent |= UINT64_C(1) << record->message;
         break;
     case RECORD_DELIVERED:
@@ -153,7 +158,7 @@ static void observe(void *context, const struct cluster_state *cluster, const st
         break;
     case RECORD_CAMPAIGN:
         node->campaigned = true;
-        check_early(watch, state, record);
+        check_early_campaign(watch, state, record);
         if (has_peers(state))
             begin_wait(node, record->prevote ? PREVOTE : VOTE);
         break;
@@ -165,7 +170,7 @@ static void observe(void *context, const struct cluster_state *cluster, const st
         if (record->peer && record->peer != record->node)
             begin_wait(node, VOTE_REPLY);
         break;
-    case RECORD_BECAME_FOLLOWER: /* it may drop what it had not sent yet */
+    case RECORD_BECAME_FOLLOWER: /* a node that steps down may drop unsent requests */
         end_wait(node, PREVOTE);
         end_wait(node, VOTE);
         end_wait(node, LEAD);
@@ -180,8 +185,8 @@ static void observe(void *context, const struct cluster_state *cluster, const st
         break;
     case RECORD_STARTED:
     case RECORD_CRASHED:
-        for (enum duty duty = 0; duty < DUTIES; duty++)
-            end_wait(node, duty);
+        for (enum required_action action = 0; action < REQUIRED_ACTIONS; action++)
+            end_wait(node, action);
         node->runs = record->kind == RECORD_STARTED;
         node->started_ns = record->at_ns;
         node->paused = state->held;
@@ -190,7 +195,7 @@ static void observe(void *context, const struct cluster_state *cluster, const st
                                                          timer_unit_ns(&state->options));
         restart_timer(node, state);
         break;
-    default: /* a new term, or other members */
+    default: /* RECORD_TERM or RECORD_MEMBERS */
         end_wait(node, VOTE_REPLY);
         restart_timer(node, state);
     }
@@ -235,37 +240,38 @@ static bool timers_were_changed(const struct cluster_state *cluster, uint32_t id
     return cluster->nodes[id]->clock.ppm < SLOW_PPM || fault_find(cluster, query);
 }
 
-/* How long the node neglected the duty, in idle time; 0 if that proves nothing. */
-static uint64_t neglected_ns(struct watched node, const struct cluster_state *cluster, uint32_t id,
-                             enum duty duty)
+/* Returns the longest idle time for which the node failed to perform the action, or 0 if that is no
+ * evidence of a bug. */
+static uint64_t overdue_ns(struct watched_node node, const struct cluster_state *cluster,
+                           uint32_t id, enum required_action action)
 {
     const struct node_state *state = cluster->nodes[id];
     uint64_t allowed_ns = cluster->shortest_timeout_ns / 2;
-    if (node.duties[duty].count < rules[duty].least ||
-        node.sent & (rules[duty].done_by | UNLABELLED) || node.hindered ||
-        (duty == TIMER && node.campaigned) || !state->backend.context)
+    if (node.actions[action].count < rules[action].least ||
+        node.sent & (rules[action].done_by | UNLABELLED) || node.hindered ||
+        (action == TIMER && node.campaigned) || !state->backend.context)
         return 0;
-    if (duty == TIMER)
+    if (action == TIMER)
         allowed_ns = node.timeout_ns * TIMEOUTS_MISSED * max_u64(1, state->host.restart_factor);
-    pass_time(&node, cluster->now_ns);
-    end_wait(&node, duty);
-    uint64_t waited_ns = node.duties[duty].longest_ns;
+    advance_idle_time(&node, cluster->now_ns);
+    end_wait(&node, action);
+    uint64_t waited_ns = node.actions[action].longest_ns;
     return waited_ns > allowed_ns && !timers_were_changed(cluster, id) ? waited_ns : 0;
 }
 
-static void describe(const struct watched *node, const struct cluster_state *cluster, uint32_t id,
-                     enum duty duty, struct text *text)
+static void describe(const struct watched_node *node, const struct cluster_state *cluster,
+                     uint32_t id, enum required_action action, struct text *text)
 {
-    const struct rule *rule = &rules[duty];
-    if (duty == TIMER)
+    const struct rule *rule = &rules[action];
+    if (action == TIMER)
         text_add(text,
                  "%s did not hear from a leader for %s but never campaigned, although its election "
                  "timeout is at most %s.",
-                 node_name(cluster, id), short_span(neglected_ns(*node, cluster, id, duty)).text,
+                 node_name(cluster, id), short_span(overdue_ns(*node, cluster, id, action)).text,
                  short_duration(node->timeout_ns).text);
     else
         text_add(text, "%s %s %s and sent no %s.", node_name(cluster, id), rule->did,
-                 short_counted(node->duties[duty].count, rule->unit).text,
+                 short_counted(node->actions[action].count, rule->unit).text,
                  node->sent & (UNLABELLED - 1) ? rule->message : "message");
 }
 
@@ -273,23 +279,24 @@ struct silent_node silent_node_find(const struct silence_watch *watch,
                                     const struct cluster_state *cluster)
 {
     struct silent_node silence = {.text = ""};
-    for (enum duty duty = 0; watch && duty < DUTIES && !*silence.text; duty++) {
+    for (enum required_action action = 0; watch && action < REQUIRED_ACTIONS && !*silence.text;
+         action++) {
         uint32_t worst = 0, count = 0;
         for (uint32_t id = 1; id <= watch->count; id++) {
-            if (!neglected_ns(watch->nodes[id], cluster, id, duty))
+            if (!overdue_ns(watch->nodes[id], cluster, id, action))
                 continue;
             if (!count++ ||
-                watch->nodes[id].duties[duty].count > watch->nodes[worst].duties[duty].count)
+                watch->nodes[id].actions[action].count > watch->nodes[worst].actions[action].count)
                 worst = id;
         }
         if (!count)
             continue;
         struct text text = {0};
-        describe(&watch->nodes[worst], cluster, worst, duty, &text);
+        describe(&watch->nodes[worst], cluster, worst, action, &text);
         if (count > 1)
             text_add(&text, " The same goes for %s.", short_counted(count - 1, "other node").text);
         snprintf(silence.text, sizeof silence.text, "%s Check that your code %s.", text_of(&text),
-                 duty == TIMER ? "runs its timers" : "sends these messages");
+                 action == TIMER ? "runs its timers" : "sends these messages");
         text_close(&text);
     }
     if (*silence.text || !watch || !watch->early.node ||

@@ -8,20 +8,22 @@
 
 struct silence_watch;
 
-/* "n3 campaigned 9 times and sent no message. ..."; empty if there is nothing to report. */
+/* A finding, such as "n3 campaigned 9 times and sent no message." The text is empty if there is
+ * nothing to report. */
 struct silent_node {
     char text[240];
     bool early; /* the text is about an early campaign, and no node was silent */
 };
 
-/* `*watch` is NULL, or that of the last run. It stays NULL until a run has a library. */
+/* Starts watching a run. `*watch` is NULL or the previous run's watch, which is reused. It is
+ * allocated only when a run uses a library. */
 void silent_node_open(struct silence_watch **watch, const struct cluster_state *cluster);
 void silent_node_free(struct silence_watch *watch);
 static inline bool node_was_silent(struct silent_node found)
 {
     return found.text[0] && !found.early;
 }
-/* Of the run so far. */
+/* Returns the finding for the run so far. */
 struct silent_node silent_node_find(const struct silence_watch *watch,
                                     const struct cluster_state *cluster);
 

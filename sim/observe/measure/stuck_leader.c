@@ -5,8 +5,8 @@
 /* A list of failovers for each partition, oldest first. A link is 1 + a position; 0 ends a list. */
 struct failovers {
     const struct partition_episode *items;
-    uint32_t *first; /* [partition] */
-    uint32_t *next;  /* [position] */
+    uint32_t *first; /* per partition: the link to its first failover */
+    uint32_t *next;  /* per failover: the link to the next one */
 };
 
 static struct failovers list_failovers(const struct partition_episodes *all)

@@ -1,11 +1,11 @@
-/* Times in which a partition's leader could not acknowledge writes and was not being replaced, for
- * example because its disk hung. No episode measures them. */
+/* Finds periods in which a partition's leader could not acknowledge writes and was not being
+ * replaced, for example because its disk hung. Episodes do not cover these periods. */
 #ifndef SIM_OBSERVE_MEASURE_STUCK_LEADER_H
 #define SIM_OBSERVE_MEASURE_STUCK_LEADER_H
 
 #include "sim/observe/measure/partition_episode.h"
 
-/* Where a failover is possible, riding out a shorter stall is what timeouts are for. */
+/* The longest stall that may pass without a failover. Timeouts exist to ride out shorter ones. */
 #define STALL_MAX_NS (5 * NS_PER_S)
 
 /* Returns the gaps in which the leader was stuck for more than STALL_MAX_NS outside any failover.
