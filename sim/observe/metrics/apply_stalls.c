@@ -1,5 +1,5 @@
-/* State machines that stall where clients need them. A follower that no client asks may stall
- * without harm: that is how operators defragment etcd. */
+/* Measures state machine stalls that affect clients. A stall on a follower without client requests
+ * is harmless: that is how operators defragment etcd. */
 #include <stdlib.h>
 
 #include "sim/cluster/calls.h"
@@ -17,21 +17,21 @@ static const struct metric metrics[] = {
                UNIT_MS, METRIC_RUN, WORSE_HIGHER},
 };
 
-struct need {
-    uint64_t since_ns; /* NS_MAX: the node does not stall, or no client needs it */
-    bool asked;        /* it holds a request, which waits until the stall ends */
+struct node_stall {
+    uint64_t since_ns; /* when the stall began to affect clients, or NS_MAX */
+    bool asked;        /* the node has a request that must wait until the stall ends */
 };
 
 struct stalls {
-    const struct scenario *scenario; /* NULL: it stalls no state machine */
-    struct need *needs;              /* [node] */
-    size_t need_room;
-    uint64_t *longest_ns; /* [0] of the run, [1 + window] */
+    const struct scenario *scenario; /* NULL if the scenario stalls no state machine */
+    struct node_stall *nodes;        /* indexed by node */
+    size_t node_room;
+    uint64_t *longest_ns; /* longest stall: [0] in the run, [1 + i] in window i */
     size_t longest_room;
     struct apply_stalls ended;
 };
 
-static void count(struct apply_stalls *all, uint32_t node, uint64_t from_ns, uint64_t to_ns)
+static void add_stall(struct apply_stalls *all, uint32_t node, uint64_t from_ns, uint64_t to_ns)
 {
     if (to_ns - from_ns > LONG_WAIT_NS) {
         all->long_count++;
@@ -46,13 +46,13 @@ static void count(struct apply_stalls *all, uint32_t node, uint64_t from_ns, uin
     }
 }
 
-static void end_need(struct stalls *stalls, uint32_t node, uint64_t now_ns)
+static void end_stall(struct stalls *stalls, uint32_t node, uint64_t now_ns)
 {
-    uint64_t since_ns = stalls->needs[node].since_ns;
-    stalls->needs[node] = (struct need){.since_ns = NS_MAX};
+    uint64_t since_ns = stalls->nodes[node].since_ns;
+    stalls->nodes[node] = (struct node_stall){.since_ns = NS_MAX};
     if (since_ns == NS_MAX)
         return;
-    count(&stalls->ended, node, since_ns, now_ns);
+    add_stall(&stalls->ended, node, since_ns, now_ns);
     stalls->longest_ns[0] = stalls->ended.length_ns;
     for (uint32_t i = 0; i < stalls->scenario->window_count; i++) {
         const struct window *window = &stalls->scenario->windows[i];
@@ -62,21 +62,21 @@ static void end_need(struct stalls *stalls, uint32_t node, uint64_t now_ns)
     }
 }
 
-static void review(struct stalls *stalls, const struct cluster_state *cluster, uint32_t node,
-                   bool asked)
+static void update_stall(struct stalls *stalls, const struct cluster_state *cluster, uint32_t node,
+                         bool asked)
 {
     const struct fault_query stall = {
         .running = true, .node = node, .effects = EFFECT(STALLS_APPLY)};
-    struct need *need = &stalls->needs[node];
-    need->asked |= asked;
-    if ((need->asked || health_of(cluster)->serving == node) && cluster->nodes[node]->running &&
-        fault_find(cluster, stall))
-        need->since_ns = min_u64(need->since_ns, cluster->now_ns);
+    struct node_stall *node_stall = &stalls->nodes[node];
+    node_stall->asked |= asked;
+    if ((node_stall->asked || health_of(cluster)->serving == node) &&
+        cluster->nodes[node]->running && fault_find(cluster, stall))
+        node_stall->since_ns = min_u64(node_stall->since_ns, cluster->now_ns);
     else
-        end_need(stalls, node, cluster->now_ns);
+        end_stall(stalls, node, cluster->now_ns);
 }
 
-/* A command counts once the node has taken it: a follower that refuses it holds nothing. */
+/* A command counts only once the node has accepted it, because a refused command does not wait. */
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     if (record->kind == RECORD_PROPOSED || record->kind == RECORD_CALLED) {
@@ -84,11 +84,11 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         bool asks =
             record->index && (record->kind == RECORD_PROPOSED || record->detail == CALL_READ);
         if (asks && cluster->nodes[node]->apply_stalls)
-            review(state, cluster, node, true);
+            update_stall(state, cluster, node, true);
         return;
     }
     for (uint32_t node = 1; node <= cluster->node_count; node++)
-        review(state, cluster, node, false);
+        update_stall(state, cluster, node, false);
 }
 
 static void open(void *state, const struct cluster_state *cluster)
@@ -98,12 +98,12 @@ static void open(void *state, const struct cluster_state *cluster)
     stalls->scenario = scenario->stalls_apply ? scenario : NULL;
     if (!stalls->scenario)
         return;
-    stalls->needs = make_room(stalls->needs, &stalls->need_room, cluster->node_count + 1U,
-                              sizeof *stalls->needs);
+    stalls->nodes = make_room(stalls->nodes, &stalls->node_room, cluster->node_count + 1U,
+                              sizeof *stalls->nodes);
     stalls->longest_ns = make_room(stalls->longest_ns, &stalls->longest_room,
                                    scenario->window_count + 1U, sizeof *stalls->longest_ns);
     for (uint32_t node = 0; node <= cluster->node_count; node++)
-        stalls->needs[node] = (struct need){.since_ns = NS_MAX};
+        stalls->nodes[node] = (struct node_stall){.since_ns = NS_MAX};
     for (uint32_t i = 0; i <= scenario->window_count; i++)
         stalls->longest_ns[i] = 0;
     stalls->ended = (struct apply_stalls){0};
@@ -117,7 +117,7 @@ static void finish(void *state, const struct cluster_state *cluster)
 {
     struct stalls *stalls = state;
     for (uint32_t node = 1; stalls->scenario && node <= cluster->node_count; node++)
-        end_need(stalls, node, cluster->now_ns);
+        end_stall(stalls, node, cluster->now_ns);
 }
 
 struct apply_stalls apply_stalls_of(const struct measures *measures,
@@ -126,8 +126,8 @@ struct apply_stalls apply_stalls_of(const struct measures *measures,
     const struct stalls *stalls = measures_state(measures, &family_apply_stalls);
     struct apply_stalls all = stalls->ended;
     for (uint32_t node = 1; node <= cluster->node_count; node++)
-        if (stalls->needs[node].since_ns != NS_MAX)
-            count(&all, node, stalls->needs[node].since_ns, cluster->now_ns);
+        if (stalls->nodes[node].since_ns != NS_MAX)
+            add_stall(&all, node, stalls->nodes[node].since_ns, cluster->now_ns);
     return all;
 }
 
@@ -143,7 +143,7 @@ static struct value value(const void *state, const struct measures *measures, ui
 static void close(void *state)
 {
     struct stalls *stalls = state;
-    free(stalls->needs);
+    free(stalls->nodes);
     free(stalls->longest_ns);
 }
 

@@ -1,4 +1,4 @@
-/* What clients got, by the record of service. */
+/* Metrics of client waits and failures, computed from the data in service.h. */
 #include <stdlib.h>
 
 #include "sim/observe/measure/partition_episode.h"
@@ -32,7 +32,7 @@ static const struct metric metrics[] = {
                  METRIC_RUN, WORSE_HIGHER},
 };
 
-/* When the first leader worked and, with topics, the partitions had theirs. */
+/* Returns when the cluster and all its partitions had their first working leaders. */
 static uint64_t cold_start_end_ns(const struct measures *measures)
 {
     const struct episode *episodes;
@@ -46,11 +46,12 @@ static uint64_t cold_start_end_ns(const struct measures *measures)
 }
 
 struct split_waits {
-    uint64_t start_end_ns, retry_ns; /* of the cold start; until a client has tried again */
-    uint64_t cold_ns, later_ns;      /* the longest of each part */
+    uint64_t start_end_ns, retry_ns; /* end of the cold start; time until a client retries */
+    uint64_t cold_ns, later_ns;      /* the longest waits during and after the cold start */
 };
 
-/* A first wait belongs to the cold start if the client's next try after it succeeded. */
+/* Splits a first wait at the end of the cold start. The whole wait belongs to the cold start if the
+ * client's next attempt after that succeeded. */
 static void split_first_wait(struct split_waits *split, struct interval wait, bool ended)
 {
     uint64_t cut_ns = max_u64(wait.from_ns, min_u64(split->start_end_ns, wait.to_ns));
@@ -86,7 +87,8 @@ static struct split_waits split_waits(const struct service *service,
     return split;
 }
 
-static uint64_t part_in(const struct period *period, uint64_t from_ns, uint64_t to_ns)
+static uint64_t overlap_with_period_ns(const struct period *period, uint64_t from_ns,
+                                       uint64_t to_ns)
 {
     from_ns = max_u64(from_ns, period->from_ns);
     return max_u64(min_u64(to_ns, period->to_ns), from_ns) - from_ns;
@@ -99,24 +101,25 @@ static uint64_t most_unserved_ns(const struct service *service, const struct mea
     size_t gap_count = measures_partition_gaps(measures, &gaps);
     if (!gap_count && !service->wait_count)
         return 0;
-    /* By client or partition: the sums of each kind of flow, and that of the gaps. */
-    uint64_t(*sums_ns)[FLOW_KINDS + 1] = allocate(flow_numbers(service), sizeof *sums_ns);
+    /* Per client or partition, sum the waits of each flow kind. The extra column sums the gaps. */
+    uint64_t(*sums_ns)[FLOW_KINDS + 1] = allocate(flow_number_limit(service), sizeof *sums_ns);
     uint64_t most_ns = 0;
     for (const struct service_wait *wait = service->waits;
          wait < service->waits + service->wait_count; wait++)
         most_ns = max_u64(most_ns, sums_ns[wait->flow.number][wait->flow.kind] +=
-                                   part_in(period, wait->from_ns, wait->to_ns));
+                                   overlap_with_period_ns(period, wait->from_ns, wait->to_ns));
     for (size_t i = 0; i < gap_count; i++) {
         uint64_t to_ns = min_u64(gaps[i].to_ns, measures_end_ns(measures));
         if (to_ns - gaps[i].since_ns >= LONG_WAIT_NS)
             most_ns = max_u64(most_ns, sums_ns[gaps[i].partition][FLOW_KINDS] +=
-                                       part_in(period, gaps[i].from_ns, to_ns));
+                                       overlap_with_period_ns(period, gaps[i].from_ns, to_ns));
     }
     free(sums_ns);
     return most_ns;
 }
 
-/* A client without answers never learns of a failure, so it has no share. */
+/* Returns the highest share of failed requests of any client. Clients that get no replies are
+ * skipped, because they never see a failure. */
 static struct value failed_share(const struct service *service)
 {
     struct value highest = {0};

@@ -1,5 +1,5 @@
-/* How long consumers waited. The family's state follows the leaders of the offsets topic, which
- * the figures of partitions leave out. */
+/* Metrics of consumer waits. The family's state tracks the leaders of the offsets topic, which the
+ * partition metrics exclude. */
 #include "sim/observe/measure/partition_episode.h"
 #include "sim/observe/measure/service.h"
 

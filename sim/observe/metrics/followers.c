@@ -1,5 +1,6 @@
-/* Do the followers catch up after the faults? Measured in rounds: a round ends when every member
- * that is connected to the leader has applied what any node had applied at the round's start. */
+/* Measures whether followers catch up after faults. It works in rounds: a round ends when every
+ * member that is connected to the leader has applied what any node had applied at the round's
+ * start. */
 #include "sim/observe/judge/health.h"
 #include "sim/observe/measure/metric.h"
 #include "sim/observe/metrics/waits.h"
@@ -14,18 +15,19 @@ static const struct metric metrics[] = {
 };
 
 struct followers {
-    struct tally tally;        /* the value at each mark: 1 + ns; 0: no leader since the fault */
-    struct raft_set connected; /* members that run and exchange messages with the leader */
-    struct raft_set waiting;   /* those of them that lack round_index */
-    uint32_t waiting_count;    /* 0: no round is open */
+    /* 1 + the lag in ns at each mark, or 0 if there was no leader since the fault. */
+    struct tally tally;
+    struct raft_set connected; /* running members with a two-way link to the leader */
+    struct raft_set waiting;   /* connected members that have not applied round_index */
+    uint32_t waiting_count;    /* 0 if no round is open */
     uint64_t round_index, round_ns;
-    uint64_t first_round_ns; /* when the first of the rounds began that faults have cut short */
-    uint64_t highest;        /* index that any node has applied */
-    uint64_t highest_ns;     /* when that last grew */
-    struct raft_set skipped; /* nodes whose running process threw committed entries away */
-    uint64_t skipped_ns;     /* when the first of them did */
-    uint64_t members_from;   /* of the members that `connected` was made from */
-    uint64_t longest_ns;     /* of the rounds that have ended since the last fault */
+    uint64_t first_round_ns; /* start of the first of the rounds that faults interrupted */
+    uint64_t highest;        /* the highest index that any node has applied */
+    uint64_t highest_ns;     /* when `highest` last grew */
+    struct raft_set skipped; /* nodes whose current process discarded committed entries */
+    uint64_t skipped_ns;     /* when the first of them discarded one */
+    uint64_t members_from;   /* cluster->members_from when `connected` was computed */
+    uint64_t longest_ns;     /* the longest completed round since the last fault */
     uint64_t fault_ns;       /* when a fault last began or ended */
     bool led;                /* there has been a leader since the last fault */
 };
@@ -56,9 +58,10 @@ static bool is_connected(const struct cluster_state *cluster, uint32_t id, uint3
            node_runs(cluster, id) && link_up(cluster, leader, id) && link_up(cluster, id, leader);
 }
 
-/* An open round goes on under a new leader: a follower that lags may be why the leader changed. */
-static void follow(struct followers *followers, const struct cluster_state *cluster,
-                   uint32_t leader)
+/* Updates the connected members for a new leader. An open round continues, because a lagging
+ * follower may be the reason why the leader changed. */
+static void update_connected(struct followers *followers, const struct cluster_state *cluster,
+                             uint32_t leader)
 {
     followers->led = followers->led || leader;
     followers->connected = (struct raft_set){{0}};
@@ -69,8 +72,8 @@ static void follow(struct followers *followers, const struct cluster_state *clus
         begin_round(followers, cluster);
 }
 
-/* A fault began or ended, or the members changed: all that was measured is forgotten. */
-static void restart(struct followers *followers, const struct cluster_state *cluster)
+/* Discards the measurements, because a fault began or ended or the membership changed. */
+static void restart_measurement(struct followers *followers, const struct cluster_state *cluster)
 {
     uint32_t leader = health_of(cluster)->effective;
     uint32_t lagging = raft_set_next(&followers->waiting, 0);
@@ -84,7 +87,7 @@ static void restart(struct followers *followers, const struct cluster_state *clu
     followers->waiting_count = 0;
     followers->longest_ns = 0;
     followers->led = false;
-    follow(followers, cluster, leader);
+    update_connected(followers, cluster, leader);
     if (lagging && raft_set_has(&followers->waiting, lagging))
         followers->first_round_ns = first_round_ns;
 }
@@ -107,8 +110,9 @@ static void on_applied(struct followers *followers, const struct cluster_state *
         begin_round(followers, cluster);
 }
 
-/* A new process applies its log again. */
-static void note_skipping(struct followers *followers, const struct record *record)
+/* Tracks the nodes that discarded entries. A crash clears a node, as it will apply its log
+ * again. */
+static void track_discarding_nodes(struct followers *followers, const struct record *record)
 {
     if (record->kind == RECORD_CRASHED) {
         raft_set_remove(&followers->skipped, record->node);
@@ -123,17 +127,17 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 {
     struct followers *followers = state;
     if (record->kind == RECORD_APPLY_DISCARDED || record->kind == RECORD_CRASHED)
-        note_skipping(followers, record);
+        track_discarding_nodes(followers, record);
     if (record->kind == RECORD_APPLY_DISCARDED)
         return;
     if (record->kind == RECORD_APPLIED)
         on_applied(followers, cluster, record);
     else if (record->kind == RECORD_EFFECTIVE && cluster->now_ns > followers->fault_ns)
-        follow(followers, cluster, record->node);
-    else /* also when the fault has just cost the leader its place */
-        restart(followers, cluster);
+        update_connected(followers, cluster, record->node);
+    else /* this includes a leader change at the instant of a fault */
+        restart_measurement(followers, cluster);
     if (followers->members_from != cluster->members_from)
-        restart(followers, cluster);
+        restart_measurement(followers, cluster);
 }
 
 struct lag followers_lag(const struct measures *measures, const struct cluster_state *cluster)

@@ -7,7 +7,7 @@
 #include "sim/cluster/faults.h"
 #include "sim/observe/judge/chain.h"
 
-/* A leader that is elected later than so many election timeouts owes nothing to a transfer. */
+/* An election more than this many election timeouts after a transfer is not credited to it. */
 enum { TRANSFER_TIMEOUTS = 3 };
 
 static void open(void *state, const struct cluster_state *cluster)
@@ -21,7 +21,8 @@ static void open(void *state, const struct cluster_state *cluster)
     all->campaign_ns = 0;
 }
 
-/* In a calm cluster, a missing target is not due to chance or to the moment. */
+/* Returns true if there is a leader and no temporary or random fault. A target that is missing then
+ * is not missing by chance or bad timing. */
 static bool is_calm(const struct cluster_state *cluster)
 {
     for (uint32_t i = cluster->deed_count; i-- > 0;) {
@@ -76,8 +77,9 @@ static void begin_election(struct item_outcomes *all, const struct cluster_state
     }
 }
 
-/* Changes whenever the node writes to its Raft log or to a partition, or fails to. */
-static uint64_t writes_of(const struct cluster_state *cluster, uint32_t id)
+/* Returns a counter that changes whenever the node writes, or fails to write, to its Raft log or to
+ * a partition. */
+static uint64_t write_counter(const struct cluster_state *cluster, uint32_t id)
 {
     uint64_t writes = cluster->nodes[id]->disk.writes + cluster->nodes[id]->disk.full_down;
     if (!cluster->brokers)
@@ -88,23 +90,24 @@ static uint64_t writes_of(const struct cluster_state *cluster, uint32_t id)
     return writes + broker->disk.writes;
 }
 
-/* A number that changes when the deed gets something to act on. A membership change that is
- * needed takes time or turns, and adding a member may also start its process. */
-static uint64_t work_of(const struct cluster_state *cluster, const struct deed *deed)
+/* Returns a counter that changes when the deed has something to act on. A real membership change
+ * takes time or retries, and adding a member may also start its process. */
+static uint64_t activity_counter(const struct cluster_state *cluster, const struct deed *deed)
 {
     if (action_does(deed->action, EFFECT(DAMAGES_PENDING)))
-        return 0; /* see_lost_write decides */
+        return 0; /* handled by on_write_lost */
     if (action_does(deed->action, EFFECT(STALLS_APPLY)))
         return chains_of(cluster)->committed_last;
     bool members = action_does(deed->action, EFFECTS_ON_MEMBERS);
     uint64_t work = members ? cluster->now_ns + deed->turns + cluster->members_from : 0;
     for (uint32_t id = 0; (id = raft_set_next(&deed->hit, id));)
-        work += members ? cluster->nodes[id]->incarnation : writes_of(cluster, id);
+        work += members ? cluster->nodes[id]->incarnation : write_counter(cluster, id);
     return work;
 }
 
-/* These two also act on a write that is already under way. */
-static bool catches_pending_write(const struct cluster_state *cluster, const struct deed *deed)
+/* Returns true if the deed hangs, or fakes the durability of, a write that is already in
+ * progress. */
+static bool affects_pending_write(const struct cluster_state *cluster, const struct deed *deed)
 {
     if (!action_does(deed->action, EFFECT(HANGS_WRITES) | EFFECT(FAKES_DURABILITY)))
         return false;
@@ -115,42 +118,42 @@ static bool catches_pending_write(const struct cluster_state *cluster, const str
     return false;
 }
 
-static void begin_work(struct item_outcome *outcome, const struct cluster_state *cluster,
-                       const struct deed *deed)
+static void start_activity_check(struct item_outcome *outcome, const struct cluster_state *cluster,
+                                 const struct deed *deed)
 {
     const uint64_t needs_work =
         EFFECTS_ON_NEW_WRITES | EFFECT(DAMAGES_PENDING) | EFFECT(STALLS_APPLY) | EFFECTS_ON_MEMBERS;
     if (!action_does(deed->action, needs_work) || !cluster_knows(cluster, KNOWS_ALL) ||
-        catches_pending_write(cluster, deed))
-        outcome->met_work = true;
-    if (!outcome->met_work)
-        outcome->work_before = work_of(cluster, deed);
+        affects_pending_write(cluster, deed))
+        outcome->had_work = true;
+    if (!outcome->had_work)
+        outcome->work_before = activity_counter(cluster, deed);
 }
 
-static bool has_met_work(const struct item_outcome *outcome, const struct cluster_state *cluster,
+static bool saw_activity(const struct item_outcome *outcome, const struct cluster_state *cluster,
                          const struct deed *deed)
 {
-    return outcome->met_work || work_of(cluster, deed) != outcome->work_before;
+    return outcome->had_work || activity_counter(cluster, deed) != outcome->work_before;
 }
 
-bool item_met_work(const struct item_outcomes *all, const struct cluster_state *cluster,
+bool item_had_work(const struct item_outcomes *all, const struct cluster_state *cluster,
                    uint32_t item)
 {
-    if (all->items[item].met_work)
+    if (all->items[item].had_work)
         return true;
     const struct deed *deed =
         fault_find(cluster, (struct fault_query){.item = item + 1, .running = true});
-    return deed && has_met_work(&all->items[item], cluster, deed);
+    return deed && saw_activity(&all->items[item], cluster, deed);
 }
 
-static void see_lost_write(struct item_outcomes *all, const struct cluster_state *cluster,
-                           uint32_t node)
+static void on_write_lost(struct item_outcomes *all, const struct cluster_state *cluster,
+                          uint32_t node)
 {
     const struct fault_query query = {.node = node, .effects = EFFECT(DAMAGES_PENDING)};
     if (!cluster->nodes[node]->disk.lose && !cluster->nodes[node]->disk.tear)
         return;
     for (const struct deed *deed = NULL; (deed = fault_next(cluster, &query, deed));)
-        all->items[deed->item].met_work = true;
+        all->items[deed->item].had_work = true;
 }
 
 /* The order of the replicas counts too, because it decides the preferred leader. */
@@ -179,25 +182,26 @@ static bool asks_for_change(const struct item_outcomes *all, const struct cluste
         return raft_set_count(&deed->hit) > 1 || !raft_set_has(&deed->hit, cluster_leader(cluster));
     if (action_does(deed->action, EFFECT(REASSIGNS)))
         return !cluster_knows(cluster, KNOWS_REPLICAS) || changes_replicas(cluster, deed);
-    if (deed->action->effects == EFFECT(BLOCKS_DIALS)) /* see_disconnect decides after startup. */
+    /* After startup, on_disconnect decides whether blocking connections had an effect. */
+    if (deed->action->effects == EFFECT(BLOCKS_DIALS))
         return all->led_ns == NS_MAX || !cluster_knows(cluster, KNOWS_ALL);
     return !deed->action->has_zero_size || !deed->action->has_zero_size(cluster->scenario, deed);
 }
 
-static void see_disconnect(struct item_outcomes *all, const struct scenario *scenario)
+static void on_disconnect(struct item_outcomes *all, const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++)
         if (action_does(scenario->items[i].action, EFFECT(BLOCKS_DIALS)))
             all->items[i].changed |= all->items[i].began;
 }
 
-static void begin(struct item_outcomes *all, const struct cluster_state *cluster,
-                  const struct deed *deed)
+static void on_action_begin(struct item_outcomes *all, const struct cluster_state *cluster,
+                            const struct deed *deed)
 {
     struct item_outcome *outcome = &all->items[deed->item];
     outcome->began = true;
     outcome->changed = outcome->changed || asks_for_change(all, cluster, deed);
-    begin_work(outcome, cluster, deed);
+    start_activity_check(outcome, cluster, deed);
     outcome->deadline_ns = fault_end_ns(deed);
     if (cluster->scenario->items[deed->item].chaos)
         return;
@@ -210,7 +214,8 @@ static void begin(struct item_outcomes *all, const struct cluster_state *cluster
     }
 }
 
-/* A transfer to "follower" or the like has done its job whichever other node leads. */
+/* Marks the transfers that this election completes. A transfer to a role such as "follower" is
+ * complete whichever node wins. */
 static void finish_transfers(struct item_outcomes *all, const struct cluster_state *cluster,
                              uint32_t leader)
 {
@@ -226,9 +231,10 @@ static void finish_transfers(struct item_outcomes *all, const struct cluster_sta
     }
 }
 
-/* A node that got SIGTERM exits when its time is up, even if it could not hand over. When several
- * nodes are stopped at once, no successor is expected. */
-static void see_exit(struct item_outcomes *all, const struct cluster_state *cluster, uint32_t node)
+/* Marks a shutdown as unfinished if the node exited without handing over leadership, which happens
+ * when its time after SIGTERM is up. If several nodes stop at once, no successor is expected. */
+static void on_node_exit(struct item_outcomes *all, const struct cluster_state *cluster,
+                         uint32_t node)
 {
     const struct broker *broker = cluster->brokers ? &brokers_of(cluster)->items[node] : NULL;
     bool failed = (broker && broker->stops && !broker->closes) ||
@@ -249,21 +255,21 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         all->led_ns = min_u64(all->led_ns, record->at_ns);
         finish_transfers(all, cluster, record->node);
     } else if (record->kind == RECORD_ACTION_BEGIN) {
-        begin(all, cluster, &cluster->deeds[record->value]);
+        on_action_begin(all, cluster, &cluster->deeds[record->value]);
     } else if (record->kind == RECORD_ACTION_END) {
         struct item_outcome *outcome = &all->items[record->index];
-        outcome->met_work = has_met_work(outcome, cluster, &cluster->deeds[record->value]);
+        outcome->had_work = saw_activity(outcome, cluster, &cluster->deeds[record->value]);
     } else if (record->kind == RECORD_DISCONNECTED) {
-        see_disconnect(all, cluster->scenario);
+        on_disconnect(all, cluster->scenario);
     } else if (record->kind == RECORD_WRITE_LOST) {
-        see_lost_write(all, cluster, record->node);
+        on_write_lost(all, cluster, record->node);
     } else if (record->kind == RECORD_ACTION_SKIPPED) {
         struct item_outcome *outcome = &all->items[record->index];
         if (!outcome->began && !outcome->missed_when_calm)
             outcome->missed_when_calm = is_calm(cluster);
     } else if (record->kind == RECORD_CRASHED) {
         if (record->detail == CRASH_PLAN && cluster_knows(cluster, KNOWS_EVENTS))
-            see_exit(all, cluster, record->node);
+            on_node_exit(all, cluster, record->node);
     } else if (all->elects && record->peer) {
         struct requested_leader *request = &all->partitions[record->index];
         if (!request->item || (request->broker && request->broker != record->peer))

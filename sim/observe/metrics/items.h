@@ -1,34 +1,35 @@
-/* What became of each item of the scenario, beyond the fact that it began. The family has no
- * metrics of its own: the harms fault-not-fired and step-unfinished read it. */
+/* Tracks what effect each scenario item had. This family has no metrics of its own; the harms
+ * fault-not-fired and step-unfinished read its state. */
 #ifndef SIM_OBSERVE_METRICS_ITEMS_H
 #define SIM_OBSERVE_METRICS_ITEMS_H
 
 #include "sim/observe/measure/metric.h"
 
 struct item_outcome {
-    /* Of a transfer, an election or a shutdown of the timeline: how many nodes or partitions are
-     * not as the operator asked. */
+    /* For a transfer, election or shutdown in the timeline: the number of nodes or partitions that
+     * have not reached the requested state. */
     uint32_t unfinished;
-    uint64_t deadline_ns; /* when its "for" is over; NS_MAX: it has none */
-    uint64_t work_before; /* what its nodes had done when it last began: see item_met_work */
-    bool began, met_work;
+    uint64_t deadline_ns; /* when the item's "for" time ends, or NS_MAX */
+    /* The nodes' activity counter when the item last began; see item_had_work. */
+    uint64_t work_before;
+    bool began, had_work;
     bool changed; /* The item asked for a state other than the current one at least once. */
-    /* It found no target although there was a leader and no temporary or random fault. */
+    /* The item found no target, although there was a leader and no temporary or random fault. */
     bool missed_when_calm;
 };
 
 struct requested_leader {
-    uint32_t item;   /* 1 + the item that waits for this partition; 0: none */
-    uint32_t broker; /* 0: any will do */
+    uint32_t item;   /* 1 + the index of the item that requested the election, or 0 */
+    uint32_t broker; /* the requested leader, or 0 for any */
 };
 
 struct item_outcomes {
     struct item_outcome *items;
-    struct requested_leader *partitions; /* only read if `elects` */
+    struct requested_leader *partitions; /* valid only if `elects` is set */
     size_t item_room, partition_room;
     bool elects;
-    uint64_t led_ns;      /* when the first leader was elected; NS_MAX: none was */
-    uint64_t campaign_ns; /* the latest campaign after that; 0: none */
+    uint64_t led_ns;      /* when the first leader was elected, or NS_MAX */
+    uint64_t campaign_ns; /* time of the latest campaign after that, or 0 */
 };
 
 /* Faults that do nothing until a node writes. */
@@ -37,9 +38,10 @@ struct item_outcomes {
 
 #define EFFECTS_ON_TIMER (EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT))
 
-/* Has the item, which began, had anything to act on? A disk fault needs a write, a stalled state
- * machine a commit, and a membership change something to change. True for all other actions. */
-bool item_met_work(const struct item_outcomes *all, const struct cluster_state *cluster,
+/* Returns true if the item, which must have begun, had something to act on. A disk fault needs a
+ * write, a state machine stall needs a commit, and a membership change needs something to change.
+ * All other actions return true. */
+bool item_had_work(const struct item_outcomes *all, const struct cluster_state *cluster,
                    uint32_t item);
 
 #endif

@@ -1,4 +1,5 @@
-/* The counts of partitions in the three results. partition.leader_changes is in partitions.c. */
+/* Metrics that count unconverged partition elections and re-elections. partition.leader_changes is
+ * in partitions.c. */
 #include "sim/observe/measure/partition_episode.h"
 
 enum row { NOT_CONVERGED, REELECTIONS, ROWS };

@@ -1,4 +1,4 @@
-/* How long clients waited until their records were acknowledged. */
+/* Metrics of how long producers waited for their records to be acknowledged. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -25,8 +25,8 @@ static const struct metric metrics[] = {
                  UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
 };
 
-/* From first sent to acknowledged or given up. [0] of the run, [1 + window] of the records that
- * were first sent in it. */
+/* The latencies from a record's first send until it is acknowledged or given up. Index 0 covers the
+ * run, and index 1 + i the records first sent in window i. */
 struct produce_waits {
     struct latencies *latencies;
     size_t room;
@@ -47,7 +47,7 @@ static void open(void *state, const struct cluster_state *cluster)
 static void add_latency(struct produce_waits *waits, const struct cluster_state *cluster,
                         uint64_t sent_ns)
 {
-    if (sent_ns >= cluster->end_ns) /* the last instant is outside the run, as of a window */
+    if (sent_ns >= cluster->end_ns) /* like a window, the run excludes its last instant */
         return;
     latencies_add(&waits->latencies[0], cluster->now_ns - sent_ns);
     for (uint32_t i = 0; i < cluster->scenario->window_count; i++) {
@@ -69,7 +69,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     add_latency(waits, cluster, produced->first_ns);
 }
 
-/* Records that still wait have waited until now. */
+/* Adds the latencies of the records that are still pending, counted up to now. */
 static void finish(void *state, const struct cluster_state *cluster)
 {
     uint64_t pending = ((struct produce_waits *)state)->pending;

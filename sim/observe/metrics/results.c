@@ -1,5 +1,5 @@
-/* The three results of one run. Each episode's own values are in episodes.c and partitions.c, and
- * the counts of terms in terms.c. */
+/* Metrics for a run's main results: convergence, elections and failover. The values per episode are
+ * in episodes.c and partitions.c, and the term counts in terms.c. */
 #include "sim/observe/measure/partition_episode.h"
 
 enum row {
@@ -36,11 +36,11 @@ static const struct metric metrics[] = {
                   UNIT_MS, METRIC_RUN, WORSE_HIGHER},
 };
 
-/* The longest of some times. It has no value if one of them has not ended. */
+/* The maximum of several durations. It is undefined if one of them has not ended. */
 struct longest {
     uint32_t count, unended;
     uint64_t ns;
-    bool of_start; /* the only time is the cold start's */
+    bool of_start; /* only the cold start was measured */
 };
 
 static void add_time(struct longest *longest, uint64_t begin_ns, uint64_t end_ns)
@@ -52,8 +52,8 @@ static void add_time(struct longest *longest, uint64_t begin_ns, uint64_t end_ns
         longest->ns = max_u64(longest->ns, end_ns - begin_ns);
 }
 
-static struct longest longest_of_raft(const struct measures *measures, enum row row,
-                                      const struct period *period)
+static struct longest longest_raft_episode(const struct measures *measures, enum row row,
+                                           const struct period *period)
 {
     const struct episode *episodes;
     uint32_t count = measures_completed_episodes(measures, &episodes);
@@ -73,8 +73,8 @@ static struct longest longest_of_raft(const struct measures *measures, enum row 
     return later;
 }
 
-static struct longest longest_of(const struct measures *measures, enum row row,
-                                 const struct period *period)
+static struct longest longest_episode(const struct measures *measures, enum row row,
+                                      const struct period *period)
 {
     const struct partition_episode *episodes;
     uint32_t count = row == COLD_START ? 0 : measures_completed_partitions(measures, &episodes);
@@ -88,7 +88,7 @@ static struct longest longest_of(const struct measures *measures, enum row row,
             add_time(&longest, one->begin_ns,
                      row == FAILOVER ? one->end_ns : partition_converged_ns(one));
     }
-    return longest.count ? longest : longest_of_raft(measures, row, period);
+    return longest.count ? longest : longest_raft_episode(measures, row, period);
 }
 
 static struct value count_elections(const struct measures *measures, enum row row,
@@ -124,15 +124,15 @@ static struct value value(const void *state, const struct measures *measures, ui
     if (row == FIRST_TERM_SHARE || row == LEADER_CHANGES)
         return count_elections(measures, row, period);
     if (row == NOT_CONVERGED)
-        return value_of(longest_of_raft(measures, row, period).unended);
-    struct longest longest = longest_of(measures, row, period);
+        return value_of(longest_raft_episode(measures, row, period).unended);
+    struct longest longest = longest_episode(measures, row, period);
     bool untimed = longest.of_start && !*start_is_timed;
     return longest.count && !longest.unended && !untimed ? value_ms(longest.ns) : (struct value){0};
 }
 
 static bool unended(const struct measures *measures, uint32_t row, const struct period *period)
 {
-    return metrics[row].unit == UNIT_MS && longest_of(measures, row, period).unended > 0;
+    return metrics[row].unit == UNIT_MS && longest_episode(measures, row, period).unended > 0;
 }
 
 static const uint32_t row_needs[ROWS] = {[COLD_START] = KNOWS_START};

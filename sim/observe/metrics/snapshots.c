@@ -42,7 +42,7 @@ static bool begins_in(const struct period *period, uint64_t at_ns)
     return period->window == 0 || period_has(period, at_ns);
 }
 
-static struct value count_shipments(const struct catch_ups *all, uint32_t row,
+static struct value count_snapshots(const struct catch_ups *all, uint32_t row,
                                     const struct period *period)
 {
     uint32_t count = 0;
@@ -63,7 +63,8 @@ static struct value count_behind(const struct catch_ups *all, const struct perio
     return value_of(count);
 }
 
-static struct value longest(const struct catch_ups *all, uint32_t row, const struct period *period)
+static struct value longest_catch_up(const struct catch_ups *all, uint32_t row,
+                                     const struct period *period)
 {
     uint64_t longest_ns = 0;
     for (size_t i = 0; i < all->count; i++) {
@@ -80,8 +81,8 @@ static struct value value(const void *state, const struct measures *measures, ui
 {
     (void)measures;
     if (row == SENT || row == OUTDATED)
-        return count_shipments(state, row, period);
-    return row == BEHIND ? count_behind(state, period) : longest(state, row, period);
+        return count_snapshots(state, row, period);
+    return row == BEHIND ? count_behind(state, period) : longest_catch_up(state, row, period);
 }
 
 static void close(void *state)

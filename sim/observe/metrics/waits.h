@@ -1,30 +1,31 @@
-/* Who is waiting now, as the families followers.c and apply_stalls.c have followed it. */
+/* Queries for lagging followers (followers.c) and stalled state machines (apply_stalls.c). */
 #ifndef SIM_OBSERVE_METRICS_WAITS_H
 #define SIM_OBSERVE_METRICS_WAITS_H
 
 #include "sim/observe/measure/service.h"
 
-/* Members that are connected to the leader and have not applied what they should have. */
+/* The members that are connected to the leader but have not applied all that they should have. */
 struct lag {
-    uint32_t count;     /* 0: none */
-    uint32_t node;      /* the first; 0: no node at all has applied what the leader has committed */
-    uint64_t since_ns;  /* at the earliest, when a fault last began or ended */
-    uint64_t before_ns; /* how long they had lagged by then */
-    bool skipped;       /* they threw entries away, and so never will */
+    uint32_t count;     /* the number of lagging members */
+    uint32_t node;      /* the first of them, or 0 if no node has applied the leader's commits */
+    uint64_t since_ns;  /* start of the lag, but not before the last start or end of a fault */
+    uint64_t before_ns; /* how long they had already lagged at since_ns */
+    bool skipped;       /* they discarded committed entries, and so will never apply them */
 };
 
 struct lag followers_lag(const struct measures *measures, const struct cluster_state *cluster);
 
-/* Times in which the state machine of a node stalled while the node led, or held a request. */
+/* A summary of the state machine stalls on nodes that were leader or had a pending request. */
 struct apply_stalls {
-    uint32_t long_count; /* of more than LONG_WAIT_NS */
-    uint32_t node;       /* of the longest */
+    uint32_t long_count; /* the number of stalls longer than LONG_WAIT_NS */
+    uint32_t node;       /* the node with the longest stall */
     uint64_t from_ns, length_ns;
-    uint64_t long_ns;     /* the long ones together; those of several nodes at once count once */
-    uint64_t long_end_ns; /* of the last long one */
+    uint64_t long_ns;     /* total time of the long stalls; overlaps count once */
+    uint64_t long_end_ns; /* when the last long stall ended */
 };
 
-/* Only for a scenario that has `stalls_apply`. One that lasts counts up to now. */
+/* Returns the stalls so far, counting open ones up to now. The scenario must have
+ * `stalls_apply`. */
 struct apply_stalls apply_stalls_of(const struct measures *measures,
                                     const struct cluster_state *cluster);
 
