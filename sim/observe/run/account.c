@@ -7,12 +7,12 @@
 
 /* ---- which harms the scenario expects ---- */
 
-static bool is_upper(const struct bound *bound)
+static bool is_upper_bound(const struct bound *bound)
 {
     return bound->op == BOUND_LE || bound->op == BOUND_LT;
 }
 
-static bool lists(const char *list, const struct expectation *expectation)
+static bool lists_metric_of(const char *list, const struct expectation *expectation)
 {
     return harm_lists(list, expectation->metric) || harm_lists(list, expectation->text);
 }
@@ -21,11 +21,12 @@ bool account_bounds(enum harm_id id, const struct expectation *expectation,
                     const struct bound *bound)
 {
     const struct harm *harm = harm_at(id);
-    return harm->kind == HARM_STATE && bound->time && is_upper(bound) &&
-           lists(harm->counts_in, expectation);
+    return harm->kind == HARM_STATE && bound->time && is_upper_bound(bound) &&
+           lists_metric_of(harm->counts_in, expectation);
 }
 
-/* A phase of an episode may have ended although the episode has not. */
+/* Returns true if more time could increase the metric. A phase may have ended although its episode
+ * has not. */
 static bool may_grow(const struct run *run, const struct expectation *expectation)
 {
     struct metric_ref ref;
@@ -53,19 +54,19 @@ uint64_t account_largest_bound_ns(const struct run *run, enum harm_id id)
     return largest_ms * NS_PER_MS < (double)NS_MAX ? (uint64_t)(largest_ms * NS_PER_MS) : NS_MAX;
 }
 
-/* Over the whole run, the harm's own metric has all of it. */
+/* Returns true if the expectation is on the harm's own metric, which covers all of the harm. */
 static bool is_own_metric(enum harm_id id, const struct expectation *expectation)
 {
     return strcmp(harm_at(id)->metric, expectation->text) == 0;
 }
 
-/* How much the harm adds to the metric of a finding. */
-static double share_of(const struct harm_sign *sign, const struct bound *bound)
+/* Returns how much the harm adds to the bounded metric: its length in ms, or its count. */
+static double harm_contribution(const struct harm_sign *sign, const struct bound *bound)
 {
     return bound->time ? (double)sign->length_ns / (double)NS_PER_MS : (double)sign->count;
 }
 
-static bool word_admits(const char *word, const struct expectation *expectation)
+static bool word_matches(const char *word, const struct expectation *expectation)
 {
     size_t key = strlen(expectation->metric);
     if (!word || strncmp(word, expectation->metric, key) != 0 || word[key] != '=')
@@ -74,10 +75,11 @@ static bool word_admits(const char *word, const struct expectation *expectation)
     return strncmp(value, expectation->word, strlen(value)) == 0;
 }
 
-/* A lower bound that a healthy cluster meets too, such as "leaders.count": ">= 1", asks for no
- * harm. Nor does a range ask for a state at the end: it says that the state ends. */
-static bool asks_for_more_than_usual(enum harm_id id, const struct harm_sign *sign,
-                                     const struct expectation_result *finding)
+/* Returns true if the lower bound really requires the harm. A bound that a healthy cluster meets
+ * too, such as "leaders.count": ">= 1", does not. Nor does a range require a state to persist at
+ * the end, because its upper bound says that the state ends. */
+static bool bound_exceeds_normal(enum harm_id id, const struct harm_sign *sign,
+                                 const struct expectation_result *finding)
 {
     const struct expectation *expectation = finding->expectation;
     bool is_share =
@@ -91,47 +93,48 @@ static bool asks_for_more_than_usual(enum harm_id id, const struct harm_sign *si
            (finding->bound->time ? value_ms(sign->limit_ns).number : (double)sign->limit_count);
 }
 
-/* Does the finding, which holds, demand the harm? */
-static bool demands(const struct run *run, enum harm_id id,
-                    const struct expectation_result *finding)
+/* Returns true if the finding, which was met, could be met only with the harm. */
+static bool finding_requires_harm(const struct run *run, enum harm_id id,
+                                  const struct expectation_result *finding)
 {
     const struct admissions *by = &harm_at(id)->admitted_by;
     const struct expectation *expectation = finding->expectation;
     const struct bound *bound = finding->bound;
     if (!bound)
-        return word_admits(by->word, expectation);
+        return word_matches(by->word, expectation);
     bool ends_earlier =
         expectation->window > 0 && run->scenario->windows[expectation->window - 1].to_ns <
                                        run->simulated_ns - run->account.signs[id].length_ns;
     if (harm_at(id)->kind == HARM_STATE && ends_earlier)
         return false;
     if (bound->op == BOUND_NULL)
-        return lists(by->null, expectation) && finding->unended;
-    if (lists(by->zero, expectation) && !bound_holds(bound, value_of(1)) &&
+        return lists_metric_of(by->null, expectation) && finding->unended;
+    if (lists_metric_of(by->zero, expectation) && !bound_holds(bound, value_of(1)) &&
         !(finding->got.number > 0))
         return true;
-    if (lists(by->low, expectation) && !bound_holds(bound, value_of(1)))
+    if (lists_metric_of(by->low, expectation) && !bound_holds(bound, value_of(1)))
         return true;
-    double without = finding->got.number - share_of(&run->account.signs[id], bound);
-    return lists(by->high, expectation) && !is_upper(bound) &&
+    double without = finding->got.number - harm_contribution(&run->account.signs[id], bound);
+    return lists_metric_of(by->high, expectation) && !is_upper_bound(bound) &&
            !bound_holds(bound, value_of(without > 0 ? without : 0)) &&
-           asks_for_more_than_usual(id, &run->account.signs[id], finding);
+           bound_exceeds_normal(id, &run->account.signs[id], finding);
 }
 
-/* Has the finding, which holds, seen all of the harm and found it small enough? Two metrics of one
- * outage differ a little, so a bound that covers the harm needs to have seen only most of it. */
-static bool tolerates(const struct run *run, enum harm_id id,
-                      const struct expectation_result *finding)
+/* Returns true if the finding, which was met, is an upper bound that measured the whole harm. Two
+ * metrics of one outage differ slightly, so if the bound exceeds the harm, half of it is enough. */
+static bool finding_tolerates_harm(const struct run *run, enum harm_id id,
+                                   const struct expectation_result *finding)
 {
     const double rounding_ms = 1e-3;
     struct harm_sign whole = run->account.signs[id];
     whole.length_ns += run->account.lasted_on_ns[id];
-    if (!finding->bound || !is_upper(finding->bound) || finding->at_least ||
+    if (!finding->bound || !is_upper_bound(finding->bound) || finding->at_least ||
         harms_have(run->account.open, id) ||
-        !(lists(harm_at(id)->counts_in, finding->expectation) ||
-          lists(harm_at(id)->admitted_by.limit, finding->expectation)))
+        !(lists_metric_of(harm_at(id)->counts_in, finding->expectation) ||
+          lists_metric_of(harm_at(id)->admitted_by.limit, finding->expectation)))
         return false;
-    double share = share_of(&whole, finding->bound), seen = finding->got.number + rounding_ms;
+    double share = harm_contribution(&whole, finding->bound),
+           seen = finding->got.number + rounding_ms;
     return (!finding->bound->time && is_own_metric(id, finding->expectation)) || seen >= share ||
            (finding->bound->number >= share && seen >= share / 2);
 }
@@ -141,20 +144,23 @@ static uint32_t named_harms(const struct scenario *scenario)
     uint32_t named = 0;
     for (uint32_t i = 0; i < scenario->expected_harms.count; i++)
         named |= harms_read(scenario->expected_harms.items[i].name);
-    if (harms_have(named, HARM_not_survived)) /* with shorter timeouts, the outage is also long */
+    /* With shorter timeouts, the same outage also counts as long. */
+    if (harms_have(named, HARM_not_survived))
         named |= HARM_BIT(long_outage) | HARM_BIT(client_outage);
     return named | (harms_implied(named) & OUTAGE_DETAILS);
 }
 
-/* Of these harms. What follows from an expected harm is expected too. */
-static uint32_t expected_of(const struct run *run, uint32_t harms)
+/* Returns the subset of `harms` that the scenario expects, including those that an expected harm
+ * implies. */
+static uint32_t expected_harms_among(const struct run *run, uint32_t harms)
 {
     uint32_t expected = harms & named_harms(run->scenario);
     for (uint32_t left = harms; left; left &= left - 1) {
         enum harm_id id = harms_first_in_table(left);
         for (uint32_t i = 0; i < run->finding_count; i++) {
             const struct expectation_result *finding = &run->findings[i];
-            if (finding->held && (demands(run, id, finding) || tolerates(run, id, finding)))
+            if (finding->held && (finding_requires_harm(run, id, finding) ||
+                                  finding_tolerates_harm(run, id, finding)))
                 expected |= 1U << id;
         }
     }
@@ -167,7 +173,7 @@ void account_open(struct run *run)
 {
     struct account *account = &run->account;
     const struct harm_view view = harm_view_of(run->cluster, run->measures);
-    /* A run that was stopped from outside its scenario has no end to be judged. */
+    /* A run that was stopped early, for example by a limit, has no final state to judge. */
     bool has_end =
         run->end == RUN_DURATION || run->end == RUN_UNTIL || run->end == RUN_NOTHING_LEFT;
     account->harms = account->open = account->expected = account->from_sequel = 0;
@@ -181,12 +187,12 @@ void account_open(struct run *run)
     }
     account->open_at_end = account->open;
     if (account->open)
-        account->expected = expected_of(run, account->harms | account->open);
+        account->expected = expected_harms_among(run, account->harms | account->open);
 }
 
-/* A state that lasted at the run's end is a harm if it is long. If it is not known how long it is,
- * only a run that its own "until" has ended gets the benefit of the doubt, and only if the cluster
- * could end it. */
+/* Returns true if a state that was open at the end of the run is a harm, which it is if it lasted
+ * too long. If its length is unknown it is a harm too, unless the scenario's "until" ended the run
+ * and the cluster could still recover. */
 static bool state_is_harm(const struct run *run, enum harm_id id)
 {
     const struct account *account = &run->account;
@@ -196,17 +202,18 @@ static bool state_is_harm(const struct run *run, enum harm_id id)
     return length_ns > sign->limit_ns || (in_doubt && length_ns >= sign->ordinary_ns);
 }
 
-/* Is it for this objective to judge the harm's time? Its metric must have seen most of that time,
- * unless a client could have waited through all of it within the limit. */
+/* Returns true if this objective replaces the harm's time limit. Its metric must have measured at
+ * least half of the harm's time, unless it limits client waits and the whole harm fits within
+ * it. */
 static bool objective_covers(const struct run *run, enum harm_id id,
                              const struct expectation *objective)
 {
     const struct account *account = &run->account;
-    bool on_waits = lists(CLIENT_WAITS, objective);
+    bool on_waits = lists_metric_of(CLIENT_WAITS, objective);
     uint64_t length_ns = account->signs[id].length_ns;
     struct metric_ref ref;
     const char *statistic;
-    if (objective->window || !(on_waits || lists(harm_at(id)->counts_in, objective)) ||
+    if (objective->window || !(on_waits || lists_metric_of(harm_at(id)->counts_in, objective)) ||
         !expectation_resolve(objective, &ref, &statistic))
         return false;
     const struct samples samples = measure_samples(run->measures, &ref, 0);
@@ -215,13 +222,15 @@ static bool objective_covers(const struct run *run, enum harm_id id,
     struct value whole = value_ms(length_ns + account->lasted_on_ns[id]);
     for (const struct bound *limit = objective->bounds;
          limit < objective->bounds + objective->bound_count; limit++)
-        if (limit->time && is_upper(limit) && (seen || (on_waits && bound_holds(limit, whole))))
+        if (limit->time && is_upper_bound(limit) &&
+            (seen || (on_waits && bound_holds(limit, whole))))
             return true;
     return false;
 }
 
-/* These harms only say that a wait exceeded a limit derived from the timeouts, provided that it
- * ended. The user's objective replaces that limit, whether or not it is met. */
+/* Removes the harms that an objective covers. Once the wait has ended, these harms only say that it
+ * exceeded a limit derived from the timeouts. The user's objective replaces that limit, whether or
+ * not it is met. */
 static void defer_to_objectives(struct run *run)
 {
     const uint32_t timed = HARM_BIT(no_leader) | HARM_BIT(partitions_down) |
@@ -244,10 +253,11 @@ void account_close(struct run *run)
         if (state_is_harm(run, harms_first_in_table(left)))
             account->harms |= 1U << harms_first_in_table(left);
     defer_to_objectives(run);
-    if (account->lasted_on_ns[HARM_clients_unserved]) /* the sequel has shown that it was long */
+    /* The sequel showed that the wait was long, so it is no longer ranked by time. */
+    if (account->lasted_on_ns[HARM_clients_unserved])
         account->signs[HARM_clients_unserved].cost_ns = 0;
     account->outweighed = account->harms ? harms_outweighed(account->harms, account->signs) : 0;
-    account->expected = account->harms ? expected_of(run, account->harms) : 0;
+    account->expected = account->harms ? expected_harms_among(run, account->harms) : 0;
 }
 
 uint32_t run_partition_outages(const struct run *run,
@@ -258,9 +268,10 @@ uint32_t run_partition_outages(const struct run *run,
         run->measures, harm == HARM_partitions_down || harm == HARM_clients_unserved, outages);
 }
 
-/* ---- in words ---- */
+/* ---- text ---- */
 
-/* The longest wait at the run's end may have ended in time, while another became the harm. */
+/* Describes another wait if the longest one at the run's end ended in time and that other one
+ * became the harm. Returns true if it added text. */
 static bool add_later_wait(const struct run *run, struct text *text)
 {
     const enum harm_id id = HARM_clients_unserved;
@@ -297,13 +308,14 @@ void account_harm_text(const struct run *run, enum harm_id id, struct text *text
                  short_span(account->lasted_on_ns[id]).text);
 }
 
-/* A limit on one kind of episode, or on a window, may have nothing to do with the harm. */
+/* Returns true for a time limit on the whole run that covers the harm. A limit on one kind of
+ * episode, or on a window, may be unrelated to the harm. */
 static bool limits_whole_run(const struct expectation *check, enum harm_id id)
 {
     struct metric_ref ref;
     const char *statistic = NULL;
-    return check->bound_count == 1 && is_upper(check->bounds) && check->bounds->time &&
-           !check->window && lists(harm_at(id)->counts_in, check) &&
+    return check->bound_count == 1 && is_upper_bound(check->bounds) && check->bounds->time &&
+           !check->window && lists_metric_of(harm_at(id)->counts_in, check) &&
            expectation_resolve(check, &ref, &statistic) && ref.metric->kind == METRIC_RUN;
 }
 
@@ -320,13 +332,13 @@ void account_limit_text(const struct scenario *scenario, enum harm_id id, struct
 
 uint32_t account_text(const struct run *run, struct text *text)
 {
-    uint32_t told = run->account.harms & ~harms_implied(run->account.harms);
+    uint32_t described = run->account.harms & ~harms_implied(run->account.harms);
     const char *gap = "";
-    for (uint32_t left = told; left; gap = "; ") {
+    for (uint32_t left = described; left; gap = "; ") {
         text_add(text, "%s", gap);
         account_harm_text(run, harms_take(&left, run->account.outweighed), text);
     }
-    return told;
+    return described;
 }
 
 uint32_t account_open_states(const struct account *account)

@@ -5,13 +5,13 @@
 #include "sim/observe/run/sequel.h"
 #include "sim/observe/run/steps.h"
 
-/* The episodes that began within the run. */
+/* The numbers of Raft and partition episodes that began before the run ended. */
 struct cut_off {
     uint32_t episodes, partitions;
-    uint32_t converged; /* the episodes of partitions before this one need no more time */
+    uint32_t converged; /* partition episodes below this index have converged */
 };
 
-static bool is_pending(struct cut_off *cut, const struct run *later)
+static bool has_unfinished_episode(struct cut_off *cut, const struct run *later)
 {
     if (measures_awaits_leader(later->measures, cut->episodes))
         return true;
@@ -23,10 +23,10 @@ static bool is_pending(struct cut_off *cut, const struct run *later)
     return false;
 }
 
-/* When to stop waiting: after the last fault has ended and the last episode has begun, a leader
- * gets as long as liveness allows, and anything else an ordinary failover. A run that `until`
+/* Returns when to stop waiting. After the last fault has ended and the last episode has begun,
+ * allow an ordinary failover, plus the liveness deadline if there is no leader. A run that `until`
  * stopped gets at least its duration, as it would without `until`. */
-static uint64_t limit_ns(const struct cut_off *cut, const struct run *later)
+static uint64_t completion_limit_ns(const struct cut_off *cut, const struct run *later)
 {
     const struct scenario *scenario = later->scenario;
     const struct harm_view view = harm_view_of(later->cluster, later->measures);
@@ -50,20 +50,23 @@ static uint64_t limit_ns(const struct cut_off *cut, const struct run *later)
 
 static bool needs_more_time(struct cut_off *cut, const struct run *later)
 {
-    return is_pending(cut, later) && later->cluster->now_ns < limit_ns(cut, later);
+    return has_unfinished_episode(cut, later) &&
+           later->cluster->now_ns < completion_limit_ns(cut, later);
 }
 
-/* Faults that begin meanwhile move the limit, so it is calculated again when it is reached. */
-static void run_on(struct cut_off *cut, struct run *later, uint64_t until_ns)
+/* Runs until the episodes have ended or the limit is reached. New faults move the limit, so it is
+ * recalculated whenever it is reached. */
+static void run_until_complete(struct cut_off *cut, struct run *later, uint64_t until_ns)
 {
-    while (run_step(later) && is_pending(cut, later))
+    while (run_step(later) && has_unfinished_episode(cut, later))
         if (later->cluster->now_ns >= until_ns &&
-            later->cluster->now_ns >= (until_ns = limit_ns(cut, later)))
+            later->cluster->now_ns >= (until_ns = completion_limit_ns(cut, later)))
             return;
 }
 
-/* The checks of a sweep read windows and harms from the run's observers afterwards. Topics close
- * their logs at the end, and a user's library must be rehearsed first (sim/backends/guard.h). */
+/* Returns true if the run itself can continue instead of being replayed. It cannot if a sweep reads
+ * its windows or harms later, if it has topics, whose logs close at the end, or if it uses a user's
+ * library, which needs a trial run first (sim/backends/guard.h). */
 static bool can_resume(const struct run *run)
 {
     const struct scenario *scenario = run->scenario;
@@ -86,9 +89,9 @@ static bool complete(struct run *run, bool in_place)
         return false;
     struct cut_off cut = {measures_episodes(run->measures, &episodes),
                           measures_partitions(run->measures, &partitions), 0};
-    if (!is_pending(&cut, run))
+    if (!has_unfinished_episode(&cut, run))
         return false;
-    uint64_t until_ns = limit_ns(&cut, run);
+    uint64_t until_ns = completion_limit_ns(&cut, run);
     if (until_ns <= run->simulated_ns)
         return false;
     measures_begin_completion(run->measures);
@@ -101,13 +104,13 @@ static bool complete(struct run *run, bool in_place)
         later = run->sequel;
     } else if (in_place && can_resume(run)) {
         run_resume(run, &options);
-        run_on(&cut, run, until_ns);
+        run_until_complete(&cut, run, until_ns);
         run->end = RUN_UNTIL;
     } else {
         later = run->replay = run->replay ? run->replay : run_new();
         run_prepare(later, run->scenario, run->seed, &options);
         if (!run->cluster->popped || run_events(later, run->cluster->popped - 1))
-            run_on(&cut, later, until_ns);
+            run_until_complete(&cut, later, until_ns);
         run_finish(later);
     }
     measures_complete(run->measures, later ? later->measures : NULL);

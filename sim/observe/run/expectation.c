@@ -42,7 +42,8 @@ bool miss_is_final(const struct expectation *expectation, const struct bound *bo
     if (ref.metric->kind != METRIC_RUN)
         return !statistic || strcmp(statistic, "max") == 0 || strcmp(statistic, "first") == 0 ||
                strcmp(statistic, "count") == 0;
-    for (enum harm_id id = 0; id < HARM_COUNT; id++) /* these may count a state at the run's end */
+    /* A harm's metric may count a state at the end of the run, and so may still decrease. */
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
         if (strcmp(harm_at(id)->metric, ref.metric->name) == 0)
             return false;
     return ref.metric->unit == UNIT_COUNT;
@@ -131,7 +132,8 @@ static bool check_units(const struct scenario *scenario, const struct expectatio
     return true;
 }
 
-/* "availability.p99 >= 99%" reads like "in 99 % of runs", but would judge only the best runs. */
+/* Returns true for an objective such as "availability.p99 >= 99%". It reads like "in 99 % of runs",
+ * but would judge only the best runs. */
 static bool limits_best_runs(const struct expectation *objective, const struct metric *metric,
                              const char *statistic)
 {
@@ -141,8 +143,8 @@ static bool limits_best_runs(const struct expectation *objective, const struct m
            (objective->bounds->op == BOUND_GE || objective->bounds->op == BOUND_GT);
 }
 
-/* The cause is checked on its own, because "failover[kill].total_ms" is nearer to many other
- * metrics than to the one with "crash". */
+/* Checks the cause separately to give a better suggestion: "failover[kill].total_ms" is closer in
+ * spelling to many other metrics than to the one with "crash". */
 static bool check_cause(const struct scenario *scenario, const struct expectation *expectation,
                         struct error *error)
 {
@@ -244,12 +246,13 @@ static bool check_rule(const struct scenario *scenario, const struct place *plac
                      suggest_hint(&nearest).text);
 }
 
-static bool check_word(const struct scenario *scenario, const struct expectation *expectation,
-                       struct error *error)
+static bool check_safety_value(const struct scenario *scenario,
+                               const struct expectation *expectation, struct error *error)
 {
     const char *word = expectation->word;
     bool safety = strcmp(expectation->metric, "safety") == 0;
-    if (!safety || strcmp(word, "holds") == 0) /* reading has refused all other words */
+    /* The parser has already validated the other words. */
+    if (!safety || strcmp(word, "holds") == 0)
         return true;
     if (strncmp(word, BROKEN, strlen(BROKEN)) != 0)
         return refuse_at(error, scenario, &expectation->place,
@@ -259,7 +262,7 @@ static bool check_word(const struct scenario *scenario, const struct expectation
            check_rule(scenario, &expectation->place, rule, error);
 }
 
-static bool is_of_one_run(const struct expectation *expectation)
+static bool uses_first_or_last(const struct expectation *expectation)
 {
     struct metric_ref ref;
     const char *statistic;
@@ -267,12 +270,12 @@ static bool is_of_one_run(const struct expectation *expectation)
            (strcmp(statistic, "first") == 0 || strcmp(statistic, "last") == 0);
 }
 
-/* What one run breaks, and must break, another may not: that is expected of each. Runs have no
- * order, so nothing is the first of them. */
-static bool check_sweep(const struct scenario *scenario, const struct expectation *expectation,
-                        struct error *error)
+/* Refuses expectations that make sense only for a single run: a required violation,
+ * linearizability, and "first" or "last", because the runs of a sweep have no order. */
+static bool check_valid_for_sweep(const struct scenario *scenario,
+                                  const struct expectation *expectation, struct error *error)
 {
-    if (is_of_one_run(expectation))
+    if (uses_first_or_last(expectation))
         return refuse_at(error, scenario, &expectation->place,
                          "expected a statistic of all runs, such as min, max, mean or p99; "
                          "\"first\" and \"last\" belong in the top-level \"expect\"");
@@ -330,10 +333,10 @@ static bool check_expectation(const struct scenario *scenario, const struct expe
                               const struct expectation *expectation, struct error *error)
 {
     bool is_objective = list == &scenario->objectives;
-    bool ok = expectation->word ? check_word(scenario, expectation, error)
+    bool ok = expectation->word ? check_safety_value(scenario, expectation, error)
                                 : (is_objective && objective_is_needless(expectation)) ||
                                       check_metric(scenario, expectation, is_objective, error);
-    return ok && (list == &scenario->expect || check_sweep(scenario, expectation, error));
+    return ok && (list == &scenario->expect || check_valid_for_sweep(scenario, expectation, error));
 }
 
 bool expectations_check(struct scenario *scenario, struct error *error)

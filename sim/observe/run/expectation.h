@@ -1,39 +1,41 @@
-/* What a scenario's expectations mean, apart from any run. */
+/* Validates and interprets a scenario's expectations. Nothing here depends on a particular run. */
 #ifndef SIM_OBSERVE_RUN_EXPECTATION_H
 #define SIM_OBSERVE_RUN_EXPECTATION_H
 
 #include "sim/observe/measure/metric.h"
 
-/* How an expected break of a safety rule begins. */
+/* The prefix of an expectation that a safety rule is violated, as in "broken:RULE". */
 #define BROKEN "broken:"
 
-/* Are the metrics, statistics and rules that the plan expects known, and do the units fit? Call
- * once after reading, even if that failed: these errors are added to the scenario's. */
+/* Checks that the expectations use known metrics, statistics and rules, with the right units. Call
+ * it once after reading the scenario, even if that failed: it adds to the scenario's errors. */
 bool expectations_check(struct scenario *scenario, struct error *error);
-/* Refuses an objective that runs which stop at their failover cannot measure. */
+/* Refuses objectives that cannot be measured because the runs stop at their failover. */
 bool objectives_check_measured(const struct scenario *scenario, struct error *error);
-/* What an expectation is about; `statistic` may become NULL: "term.last" is a metric's name. */
+/* Looks up the expectation's metric, and returns false if it is unknown. `*statistic` becomes NULL
+ * if there is none, or if the suffix is part of the metric's name, as in "term.last". */
 bool expectation_resolve(const struct expectation *expectation, struct metric_ref *ref,
                          const char **statistic);
-/* False: the scenario's runs stop at their failover, which is too early for it. */
+/* Returns false if the scenario's runs stop at their failover, too early for this expectation. */
 bool expectation_is_measured(const struct scenario *scenario, const struct expectation *expectation,
                              const struct metric_ref *ref);
-/* What did not happen (null) is missed, but for "== null". */
+/* Returns true if the value meets the bound. A null value meets only "== null". */
 bool bound_holds(const struct bound *bound, struct value value);
-/* The value of a run that was cut off misses the bound. Would it still, had the run gone on? Only
- * if it is too high and can only grow. */
+/* Given a value that misses the bound in a run that was cut off, returns true if a longer run would
+ * miss it too. That is the case only if the value is too high and can only grow. */
 bool miss_is_final(const struct expectation *expectation, const struct bound *bound,
                    struct value value);
-/* "326.4 ms", "3", "0.998", "null". */
+/* Formats a metric's value, for example as "326.4 ms", "3", "0.998" or "null". */
 void value_text(char *text, size_t size, const struct metric *metric, const char *statistic,
                 struct value value);
-/* Why an expected value is null, for a person: "no failover happened". `episodes`: how many samples
- * the metric has that episodes_metric names; `unended`: some of them have not ended. */
+/* Writes why a value is null, such as "no failover happened". `episodes` is the number of samples
+ * of the metric that episodes_metric returns, and `unended` is true if some have not ended. */
 void missing_text(char *text, size_t size, const struct metric_ref *ref, uint64_t episodes,
                   bool unended);
-/* A value is null. Does it miss the bound only because there was no failover to measure? */
+/* Returns true if a null value misses the bound only because there was no failover to measure. */
 bool lacks_only_failover(const struct bound *bound, const struct metric_ref *ref, bool unended);
-/* What counts the episodes that a metric is about: "failover[crash].total_ms". */
+/* The name of the metric that has one sample per episode of a given metric, such as
+ * "failover[crash].total_ms". */
 struct episodes_metric {
     char name[64];
 };

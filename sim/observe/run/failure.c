@@ -8,7 +8,7 @@
 
 /* ---- a library's message ---- */
 
-/* The length of the number that begins here, such as 17, 0x7f3a or the id 8e9e05c5; 0: there is
+/* Returns the length of the number at `at`, such as 17, 0x7f3a or the id 8e9e05c5, or 0 if there is
  * none. */
 static size_t number_length(const char *at)
 {
@@ -32,9 +32,9 @@ static bool is_source_file(const char *path, size_t length)
     return false;
 }
 
-/* The length of the place in a source file that begins here, such as "src/log.rs:104" or "line 7";
- * 0: there is none. */
-static size_t place_length(const char *at)
+/* Returns the length of the source location at `at`, such as "src/log.rs:104" or "line 7", or 0 if
+ * there is none. */
+static size_t source_location_length(const char *at)
 {
     size_t word = strcspn(at, " :");
     bool is_place = at[word] == ':' ? is_source_file(at, word) && !number_length(at)
@@ -42,22 +42,23 @@ static size_t place_length(const char *at)
     return is_place && number_length(at + word + 1) ? word + 1 + number_length(at + word + 1) : 0;
 }
 
-/* The library's own words, with N for each number but that of a line: two assertions are two
- * failures, but one assertion at two indexes is not. A verdict cuts long words at a place that
- * depends on their numbers, so only their beginning counts. */
+/* Appends the library's message with every number except line numbers replaced by N. Two assertions
+ * then differ, but one assertion at two indexes does not. Only the start is used, because a verdict
+ * truncates long messages at a point that depends on their numbers. */
 static void add_library_key(const struct judge *judge, struct text *key)
 {
     enum { KEY_BYTES = 80 };
-    /* If it wrote none, what it did counts. The first word is the node's name. */
+    /* If the library wrote no message, use raftsim's description without the leading node name. */
     const char *detail = judge->detail;
     const char *at = detail + (judge->own_to ? judge->own_from : strcspn(detail, " "));
     const char *end = detail + (judge->own_to ? judge->own_to : strlen(detail));
     at += *at == ' ';
     while (at < end && (key->count < KEY_BYTES || (*at & 0xc0) == 0x80)) {
-        size_t place = strchr(" \":(", at[-1]) ? place_length(at) : 0;
+        size_t place = strchr(" \":(", at[-1]) ? source_location_length(at) : 0;
         size_t number = place ? 0 : number_length(at), length = place ? place : number ? number : 1;
         const char *from = at, *file = at;
-        for (size_t i = 0; i < place; i++) /* only the last folder: all would use up the key */
+        /* Keep only the last folder, because a full path would fill the key. */
+        for (size_t i = 0; i < place; i++)
             if (at[i] == '/') {
                 from = file;
                 file = at + i + 1;

@@ -1,37 +1,38 @@
-/* Whether a run gets anywhere. A long run may take any number of events; one is stopped only if its
- * simulated time hardly moves, or if its messages multiply. */
+/* Detects runs that make no progress. A long run may take any number of events. It is stopped only
+ * if its simulated time hardly advances, or if its messages multiply. */
 #ifndef SIM_OBSERVE_RUN_PACE_H
 #define SIM_OBSERVE_RUN_PACE_H
 
 #include "sim/base/base.h"
 
-/* The pace is looked at once in so many events. */
+/* The number of events between two progress checks. */
 enum { PACE_EVERY = 1 << 16 };
 
-/* A run is stuck if PACE_EVENTS take it less than PACE_LEAST_NS further, and less than half of the
- * way that was left. A healthy cluster of 1,000 nodes takes a few million events a minute. */
+/* A run is stuck if PACE_EVENTS events advance its clock by less than PACE_LEAST_NS, and by less
+ * than half of the remaining time. A healthy cluster of 1,000 nodes needs a few million events per
+ * minute. */
 #define PACE_EVENTS UINT64_C(50000000)
 #define PACE_LEAST_NS (60 * NS_PER_S)
-/* A storm: so many events wait at once. */
+/* More pending events than this count as a message storm. */
 #define PACE_WAITING_MAX UINT64_C(2000000)
 
 enum pace_kind { PACE_GOOD, PACE_STUCK, PACE_STORM, PACE_QUEUE_FULL };
 
-/* {0} at the start of a run. */
+/* The state of the progress check. Zero it at the start of a run. */
 struct pace {
     enum pace_kind kind;
-    uint64_t since_events, since_ns; /* where the present PACE_EVENTS began */
+    uint64_t since_events, since_ns; /* start of the current batch of PACE_EVENTS events */
 };
 
-/* Where a run is. */
+/* A run's current event counts and time. */
 struct pace_point {
     uint64_t events, waiting;
     uint64_t now_ns, end_ns;
 };
 
-/* Returns false if the run is to be stopped; pace->kind says why. */
+/* Returns false if the run must be stopped, and sets pace->kind to the reason. */
 bool pace_holds(struct pace *pace, struct pace_point point);
-/* Why it was stopped at `now_ns`, for a person. */
+/* Writes the message that explains why the run was stopped at `now_ns`. */
 void pace_text(const struct pace *pace, uint64_t now_ns, char *text, size_t size);
 
 #endif

@@ -11,9 +11,9 @@
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
-/* The leader's session ends; then a restarted replica waits for its old session to end, registers,
- * catches up and is unfenced, with a heartbeat for each step. */
-uint64_t partition_patience_ns(const struct scenario *scenario)
+/* The limit allows for the leader's session to expire. Then a restarted replica waits for its old
+ * session to expire, registers, catches up and is unfenced, which takes a heartbeat per step. */
+uint64_t partition_election_limit_ns(const struct scenario *scenario)
 {
     enum { SESSIONS = 2, HEARTBEATS = 3, RAFT_TIMEOUTS = 2 };
     const struct elector_options *options = &scenario->elector_options;
@@ -41,11 +41,11 @@ void partition_liveness_open(struct partition_liveness *state, const struct clus
     state->stuck[0] = '\0';
     if (!count || !cluster_knows(cluster, KNOWS_REPLICAS))
         return;
-    /* With such settings no broker keeps its session for long. */
+    /* Skip the check if heartbeats are too rare for any broker to keep its session. */
     if (scenario->elector->liveness == ELECTOR_BY_HEARTBEAT &&
         (!options->heartbeat_ns || options->heartbeat_ns >= options->timeout_ns))
         return;
-    state->due_ns = partition_patience_ns(scenario);
+    state->due_ns = partition_election_limit_ns(scenario);
     state->eligible = make_room(state->eligible, &state->room, count, sizeof *state->eligible);
     memset(state->eligible, 0, count * sizeof *state->eligible);
     cluster_subscribe(cluster, KINDS(RECORD_PARTITION_CHANGED),
@@ -59,7 +59,8 @@ void partition_liveness_close(struct partition_liveness *state)
 
 /* ---- one partition ---- */
 
-static bool is_heard(const struct cluster_state *cluster, uint32_t broker, uint32_t controller)
+static bool reaches_controller(const struct cluster_state *cluster, uint32_t broker,
+                               uint32_t controller)
 {
     return broker_runs(cluster, broker) && link_up(cluster, broker, controller);
 }
@@ -72,7 +73,7 @@ static bool is_healthy(const struct cluster_state *cluster, uint32_t id, uint32_
            cluster->nodes[id]->term == cluster->nodes[controller]->term;
 }
 
-/* A new partition may be given to any replica. 0: none is healthy. */
+/* Returns a healthy replica that may lead, or 0. Any replica may lead a new partition. */
 static uint32_t healthy_replica(const struct partition_liveness *state,
                                 const struct cluster_state *cluster, uint32_t partition)
 {
@@ -87,7 +88,7 @@ static uint32_t healthy_replica(const struct partition_liveness *state,
     return 0;
 }
 
-/* What the controller's metadata shows of the step that is missing. */
+/* Appends the step that the controller failed to take, according to its metadata. */
 static void add_reason(const struct cluster_state *cluster, uint32_t partition, uint32_t replica,
                        struct text *text)
 {
@@ -97,7 +98,7 @@ static void add_reason(const struct cluster_state *cluster, uint32_t partition, 
     const struct metadata_broker *known = &metadata->brokers[replica];
     const char *name = node_name(cluster, replica), *leader = node_name(cluster, is->leader);
     bool sessions = cluster->brokers->rules->liveness == ELECTOR_BY_HEARTBEAT;
-    if (is->leader && !is_heard(cluster, is->leader, controller))
+    if (is->leader && !reaches_controller(cluster, is->leader, controller))
         text_add(text, "the controller did not %s %s, which was %s",
                  sessions && !metadata->brokers[is->leader].fenced ? "fence" : "replace", leader,
                  broker_runs(cluster, is->leader) ? "cut off" : "down");
@@ -117,9 +118,9 @@ static void add_reason(const struct cluster_state *cluster, uint32_t partition, 
         text_add(text, "%s was not elected", name);
 }
 
-/* Delayed heartbeats keep the session of a dead process alive, and a user's elector may wait
- * for that session to end. */
-static bool hears_dead_replica(const struct cluster_state *cluster, uint32_t partition)
+/* Returns true if the controller recently heard from a dead replica. Delayed heartbeats keep its
+ * session alive, and a user's elector may wait for that session to expire. */
+static bool dead_replica_has_session(const struct cluster_state *cluster, uint32_t partition)
 {
     const struct brokers *brokers = cluster->brokers;
     if (!brokers->own)
@@ -136,15 +137,17 @@ static bool hears_dead_replica(const struct cluster_state *cluster, uint32_t par
     return false;
 }
 
-/* A leader that the controller still hears need not be replaced, whatever else is wrong with it. */
+/* Returns true if the partition should have a leader but has none, and writes the reason to
+ * state->stuck. A leader that still reaches the controller need not be replaced, even if it is
+ * faulty. */
 static bool is_stuck(struct partition_liveness *state, const struct cluster_state *cluster,
                      uint32_t partition)
 {
     uint32_t leader = partition_leader(cluster, partition);
-    if (leader && is_heard(cluster, leader, health_of(cluster)->serving))
+    if (leader && reaches_controller(cluster, leader, health_of(cluster)->serving))
         return false;
     uint32_t replica = healthy_replica(state, cluster, partition);
-    if (!replica || hears_dead_replica(cluster, partition))
+    if (!replica || dead_replica_has_session(cluster, partition))
         return false;
     struct text text = {0};
     text_add(&text,
@@ -157,7 +160,7 @@ static bool is_stuck(struct partition_liveness *state, const struct cluster_stat
     return true;
 }
 
-/* Of the partitions that have been without a working leader since before this time. */
+/* Returns true if any partition that has lacked a working leader since `before_ns` is stuck. */
 static bool any_is_stuck(struct partition_liveness *state, const struct cluster_state *cluster,
                          const struct measures *measures, uint64_t before_ns)
 {
@@ -174,16 +177,17 @@ static bool any_is_stuck(struct partition_liveness *state, const struct cluster_
     return false;
 }
 
-/* Any change of the cluster starts the wait anew, so what holds now has held all the time. */
-void partition_liveness_due(struct partition_liveness *state, struct liveness *liveness,
-                            const struct cluster_state *cluster, const struct measures *measures)
+/* Any change in the cluster restarts the wait, so the current conditions have held throughout
+ * it. */
+void partition_liveness_check(struct partition_liveness *state, struct liveness *liveness,
+                              const struct cluster_state *cluster, const struct measures *measures)
 {
-    enum { LOOKS = 4 }; /* in one wait */
+    enum { CHECKS_PER_WAIT = 4 }; /* checks per waiting period */
     const struct health *health = health_of(cluster);
-    uint64_t tolerated_pause_ns = partition_patience_ns(cluster->scenario), until_ns;
+    uint64_t tolerated_pause_ns = partition_election_limit_ns(cluster->scenario), until_ns;
     uint64_t quiet_ns = max_u64(liveness->quiet_since_ns, health->serving_since_ns);
-    state->due_ns =
-        max_u64(quiet_ns + tolerated_pause_ns, cluster->now_ns + tolerated_pause_ns / LOOKS);
+    state->due_ns = max_u64(quiet_ns + tolerated_pause_ns,
+                            cluster->now_ns + tolerated_pause_ns / CHECKS_PER_WAIT);
     if (cluster->now_ns < quiet_ns + tolerated_pause_ns) {
         state->due_ns = quiet_ns + tolerated_pause_ns;
         return;
@@ -191,8 +195,9 @@ void partition_liveness_due(struct partition_liveness *state, struct liveness *l
     if (!health->serving ||
         !any_is_stuck(state, cluster, measures, cluster->now_ns - tolerated_pause_ns))
         return;
-    if (liveness_needs(liveness, cluster,
-                       &until_ns)) { /* the controller may not get its writes done */
+    /* Excuse the partition if no Raft leader is required: the controller may be unable to commit.
+     */
+    if (liveness_needs(liveness, cluster, &until_ns)) {
         state->stuck[0] = '\0';
         return;
     }

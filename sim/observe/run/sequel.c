@@ -4,19 +4,20 @@
 #include "sim/observe/run/account.h"
 #include "sim/observe/run/steps.h"
 
-struct question {
-    uint32_t bounded;  /* open states that an expectation bounds */
-    uint64_t limit_ns; /* up to when to wait for an answer */
+struct sequel_plan {
+    uint32_t bounded;  /* the open states that an expectation sets a time limit on */
+    uint64_t limit_ns; /* the time at which the sequel gives up */
 };
 
-/* Is it worth waiting longer for the end of this state? A leader is waited for until liveness can
- * be judged, a bounded time for its true length, anything else until it is long. */
-static bool is_awaited(const struct run *run, const struct question *question, enum harm_id id)
+/* Returns true if the sequel should keep waiting for this state to end. It waits for a leader until
+ * liveness can be judged, for a state with a time limit until it ends, and for any other state
+ * until it is long enough to be a harm. */
+static bool should_wait_for(const struct run *run, const struct sequel_plan *plan, enum harm_id id)
 {
     const struct account *account = &run->account;
     const struct harm_sign *sign = &account->signs[id];
     uint64_t length_ns = sign->length_ns + account->lasted_on_ns[id];
-    if (harms_have(question->bounded, id))
+    if (harms_have(plan->bounded, id))
         return true;
     bool judged = run->liveness.absent || (account->ran_on_ns && run->sequel->liveness.absent);
     if (id == HARM_partitions_down && run->scenario->elector->build && !judged)
@@ -25,16 +26,17 @@ static bool is_awaited(const struct run *run, const struct question *question, e
            (length_ns <= sign->limit_ns || (id == HARM_no_leader && !judged));
 }
 
-static bool awaits_any(const struct run *run, const struct question *question, uint32_t states)
+static bool should_wait_for_any(const struct run *run, const struct sequel_plan *plan,
+                                uint32_t states)
 {
     for (; states; states &= states - 1)
-        if (is_awaited(run, question, harms_first_in_table(states)))
+        if (should_wait_for(run, plan, harms_first_in_table(states)))
             return true;
     return false;
 }
 
-/* The open states that are more than a request in flight. */
-static uint32_t unusual(const struct account *account)
+/* Returns the open states that have lasted longer than a request in flight. */
+static uint32_t unusually_long_states(const struct account *account)
 {
     uint32_t states = 0;
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
@@ -44,37 +46,37 @@ static uint32_t unusual(const struct account *account)
     return states;
 }
 
-/* Faults that are planned to end are waited for; then comes the longest wait for a leader that
- * liveness allows, or the largest bound. */
-static struct question question_of(const struct run *run)
+/* Decides how long the sequel may run: until all temporary faults have ended, plus the liveness
+ * deadline or the largest expected bound, whichever is longer. */
+static struct sequel_plan plan_sequel(const struct run *run)
 {
     const struct cluster_state *cluster = run->cluster;
     const struct fault_query running = {.running = true};
-    struct question question = {0};
+    struct sequel_plan plan = {0};
     uint64_t from_ns = cluster->now_ns, wait_ns = liveness_longest_ns(run->scenario);
     for (uint32_t left = run->account.open; left; left &= left - 1) {
         enum harm_id id = harms_first_in_table(left);
         uint64_t bound_ns = account_largest_bound_ns(run, id);
-        question.bounded |= bound_ns ? 1U << id : 0;
+        plan.bounded |= bound_ns ? 1U << id : 0;
         wait_ns = max_u64(wait_ns, max_u64(bound_ns, run->account.signs[id].limit_ns) + NS_PER_S);
     }
     if (harms_have(run->account.open, HARM_partitions_down) && run->scenario->elector->build)
-        wait_ns = max_u64(wait_ns, 2 * partition_patience_ns(run->scenario));
+        wait_ns = max_u64(wait_ns, 2 * partition_election_limit_ns(run->scenario));
     for (const struct deed *deed = NULL; (deed = fault_next(cluster, &running, deed));)
         if (fault_end_ns(deed) < NS_MAX)
             from_ns = max_u64(from_ns, fault_end_ns(deed));
-    question.limit_ns = from_ns + min_u64(wait_ns, SEQUEL_MAX_NS);
-    return question;
+    plan.limit_ns = from_ns + min_u64(wait_ns, SEQUEL_MAX_NS);
+    return plan;
 }
 
-static bool may_come_back(const struct account *account, enum harm_id id)
+static bool may_recur(const struct account *account, enum harm_id id)
 {
     return harms_have(account->open_at_end, id) && account->signs[id].ordinary_ns == 0;
 }
 
-/* Several waits make up clients-unserved, each with its own limit. If the most urgent one has ended
- * in time, the limit of those that remain applies. */
-static void renew_limit(struct account *account, const struct harm_sign *later)
+/* Extends the limit of clients-unserved, which covers several waits with separate limits. If the
+ * most urgent wait has ended in time, the limit of the remaining ones applies. */
+static void extend_unserved_limit(struct account *account, const struct harm_sign *later)
 {
     struct harm_sign *sign = &account->signs[HARM_clients_unserved];
     if (later->length_ns < account->ran_on_ns || later->length_ns > later->limit_ns ||
@@ -84,9 +86,9 @@ static void renew_limit(struct account *account, const struct harm_sign *later)
     sign->limit_ns = max_u64(sign->limit_ns, sign->length_ns + account->ran_on_ns + left_ns);
 }
 
-/* Notes which of the states that were open at the run's end still are. A leader that is lost again
- * at once has not ended its outage; but a client's next wait is another one. */
-static void look(struct run *run, const struct harm_view *view)
+/* Updates which of the states that were open at the run's end are still open. A leader that is lost
+ * again at once continues the same outage, but a client's next wait is a new one. */
+static void update_open_states(struct run *run, const struct harm_view *view)
 {
     struct account *account = &run->account;
     uint64_t after_ns = account->ran_on_ns = view->cluster->now_ns - run->simulated_ns;
@@ -94,32 +96,33 @@ static void look(struct run *run, const struct harm_view *view)
     for (uint32_t left = account->open_at_end; left; left &= left - 1) {
         enum harm_id id = harms_first_in_table(left);
         struct harm_sign sign = harm_look(id, view);
-        bool is_back = may_come_back(account, id) && sign.ordinary_ns == 0;
+        bool is_back = may_recur(account, id) && sign.ordinary_ns == 0;
         if (!sign.count || (sign.length_ns < after_ns && !is_back))
             continue;
         if (id == HARM_clients_unserved)
-            renew_limit(account, &sign);
+            extend_unserved_limit(account, &sign);
         account->open |= 1U << id;
         account->lasted_on_ns[id] = after_ns;
     }
 }
 
-/* Those that are open, or ended less than an election timeout ago and so may come back. */
-static uint32_t unsettled(const struct account *account, uint64_t timeout_ns)
+/* Returns the states that are open, or that ended within the last election timeout and may
+ * recur. */
+static uint32_t unsettled_states(const struct account *account, uint64_t timeout_ns)
 {
     uint32_t states = account->open;
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
-        if (may_come_back(account, id) &&
-            account->lasted_on_ns[id] + timeout_ns > account->ran_on_ns)
+        if (may_recur(account, id) && account->lasted_on_ns[id] + timeout_ns > account->ran_on_ns)
             states |= 1U << id;
     return states;
 }
 
-/* Liveness may need longer than was foreseen: on lossy links, or where few nodes can win. */
-static uint64_t limit_now_ns(const struct run *run, const struct question *question)
+/* Returns the sequel's current time limit. Liveness may need longer than first estimated, on lossy
+ * links or if few nodes can win. */
+static uint64_t current_limit_ns(const struct run *run, const struct sequel_plan *plan)
 {
     const struct run *sequel = run->sequel;
-    uint64_t limit_ns = question->limit_ns, judged_ns = 0;
+    uint64_t limit_ns = plan->limit_ns, judged_ns = 0;
     if (harms_have(run->account.open, HARM_no_leader) && sequel->cluster->now_ns >= limit_ns &&
         !sequel->liveness.absent && !liveness_needs(&sequel->liveness, sequel->cluster, &judged_ns))
         limit_ns = max_u64(limit_ns, judged_ns + NS_PER_S);
@@ -131,7 +134,7 @@ static uint64_t limit_now_ns(const struct run *run, const struct question *quest
     return limit_ns;
 }
 
-static void run_on(struct run *run, const struct question *question)
+static void run_extra_time(struct run *run, const struct sequel_plan *plan)
 {
     struct run *sequel = run->sequel;
     struct account *account = &run->account;
@@ -142,15 +145,17 @@ static void run_on(struct run *run, const struct question *question)
         at_ns += max_u64(view.timeout_ns / 20 + 1, (at_ns - run->simulated_ns) / 50);
         goes_on = run_until(sequel, at_ns);
         if (sequel->cluster->now_ns <= run->simulated_ns)
-            return; /* out of events before the run's own end */
-        look(run, &view);
-        goes_on = goes_on && awaits_any(run, question, unsettled(account, view.timeout_ns)) &&
-                  at_ns < limit_now_ns(run, question);
+            return; /* The sequel stopped before it reached the end of the original run. */
+        update_open_states(run, &view);
+        goes_on = goes_on &&
+                  should_wait_for_any(run, plan, unsettled_states(account, view.timeout_ns)) &&
+                  at_ns < current_limit_ns(run, plan);
     }
 }
 
-/* What had not happened by the run's end may follow from it, as records that a new leader lacks. */
-static void take_harm(struct run *run, enum harm_id id)
+/* Updates a harm from the sequel's result. Some harms appear only after the run's end, such as
+ * records that the next leader lacks. */
+static void update_harm_from_sequel(struct run *run, enum harm_id id)
 {
     struct account *account = &run->account;
     const struct harm_view view = harm_view_of(run->sequel->cluster, run->sequel->measures);
@@ -183,20 +188,21 @@ bool sequel_run(struct run *run)
     if (!account->open || (run->end != RUN_DURATION && !for_objective) || !run->may_run_on ||
         harms_have(account->expected, HARM_no_leader))
         return false;
-    if (!unusual(account))
+    if (!unusually_long_states(account))
         return false;
-    const struct question question = question_of(run);
-    if (!awaits_any(run, &question, unusual(account)) || (for_objective && !question.bounded))
+    const struct sequel_plan plan = plan_sequel(run);
+    if (!should_wait_for_any(run, &plan, unusually_long_states(account)) ||
+        (for_objective && !plan.bounded))
         return false;
-    const struct run_options options = sequel_options(run, question.limit_ns);
+    const struct run_options options = sequel_options(run, plan.limit_ns);
     if (!run->sequel)
         run->sequel = run_new();
     run_prepare(run->sequel, run->scenario, run->seed, &options);
-    run_on(run, &question);
+    run_extra_time(run, &plan);
     run_finish(run->sequel);
     if (!account->ran_on_ns)
         return false;
-    take_harm(run, HARM_data_lost);
-    take_harm(run, HARM_not_survived);
+    update_harm_from_sequel(run, HARM_data_lost);
+    update_harm_from_sequel(run, HARM_not_survived);
     return true;
 }

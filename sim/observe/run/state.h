@@ -1,4 +1,4 @@
-/* The state of one run, and its result. */
+/* Defines the state of one run, its options and its result. */
 #ifndef SIM_OBSERVE_RUN_STATE_H
 #define SIM_OBSERVE_RUN_STATE_H
 
@@ -12,7 +12,8 @@
 #include "sim/observe/run/pace.h"
 #include "sim/observe/run/partition_liveness.h"
 
-/* The gravest first; the order in which they are tried. */
+/* The verdicts with their names and exit statuses. They are tested in this order, most serious
+ * first. */
 #define VERDICTS(X)                                                                                \
     X(NONDETERMINISTIC, "nondeterministic", 5)                                                     \
     X(SAFETY, "safety", 3)                                                                         \
@@ -25,45 +26,46 @@
 enum verdict { VERDICTS(X) VERDICT_COUNT };
 #undef X
 
-/* How one expectation came out. */
+/* The result of checking one expectation. */
 struct expectation_result {
     const struct expectation *expectation;
-    const struct bound *bound; /* NULL: safety or liveness */
+    const struct bound *bound; /* NULL for an expectation on safety or liveness */
     struct value got;
     bool held;
-    bool unchecked; /* neither held nor missed: the driver cannot see it, or no more time would tell
-                     */
-    bool in_doubt;  /* the latter */
-    bool unended;   /* an episode that it is about has not ended */
+    bool unchecked; /* neither met nor missed: the driver cannot observe it, or it is in doubt */
+    bool in_doubt;  /* unchecked because even extra time did not decide it */
+    bool unended;   /* an episode that the metric measures has not ended */
     bool nothing_happened; /* an upper bound failed only because there was no failover */
-    bool at_least;         /* `got` is of a time that has not ended */
-    uint64_t runs_needed;  /* not 0: in doubt, because its percentile needs this many runs */
-    char got_text[48];     /* "326.4 ms", "holds", "no failover happened" */
+    bool at_least;         /* `got` is a lower bound, because the measured time has not ended */
+    /* If nonzero, the result is in doubt: its percentile needs this many runs. */
+    uint64_t runs_needed;
+    char got_text[48]; /* `got` for display, such as "326.4 ms" or "no failover happened" */
 };
 
-/* An expectation's metric, found by its name once a plan. */
+/* An expectation's metric, looked up by name once per scenario. */
 struct asked {
     struct metric_ref ref;
     bool whole; /* the statistic is part of the metric's name */
 };
 
-/* Objectives are judged by these samples. sweep.expect is judged by a store's columns, which these
- * samples correct. */
+/* The kinds of sample that a run reports. Objectives are judged from these samples alone.
+ * sweep.expect is judged from the columns of a results file, which these samples correct. */
 enum asked_kind {
     ASKED_SAMPLE,
-    ASKED_AT_LEAST,   /* its time has not ended */
-    ASKED_REPLACED,   /* of the columns: the run's other samples count in its place */
+    ASKED_AT_LEAST,   /* a lower bound, because the measured time has not ended */
+    ASKED_REPLACED,   /* the run's other samples replace its values in the columns */
     ASKED_CUT_OFF,    /* no value: the run was stopped early */
     ASKED_UNMEASURED, /* no value: the run cannot measure the metric */
     ASKED_NOT_STORED, /* no value: the objective was added after the run was stored */
-    ASKED_NOT_FIRED,  /* for all objectives; the value is a chaos item that never began */
+    /* Applies to all objectives; the value identifies a chaos item that never began. */
+    ASKED_NOT_FIRED,
     ASKED_KINDS
 };
 
 struct asked_result {
-    uint32_t expectation; /* its position; in a packed run, the objectives follow sweep.expect */
+    uint32_t expectation; /* its index; in a packed run, the objectives follow sweep.expect */
     uint32_t kind;        /* enum asked_kind */
-    double value;         /* NaN: an episode that has not ended */
+    double value;         /* NaN for an episode that has not ended */
 };
 
 struct liveness_words {
@@ -71,37 +73,40 @@ struct liveness_words {
 };
 
 struct run_options {
-    uint64_t event_limit;               /* besides the scenario's max_events; 0: none */
-    uint64_t time_limit_ns;             /* simulated, when the plan has no duration; 0: one hour */
-    const struct raft_backend *backend; /* NULL: the scenario's */
-    const struct scenario *yardstick;   /* see struct cluster_state; a loan until the run is over */
-    const struct driver *driver;        /* NULL: the simulation; only for run_execute */
-    bool stops_at_duration; /* has no sequel: for callers that read metrics, and no verdict */
-    uint64_t run_on_ns;     /* of a sequel: how long it may go on after the duration */
-    uint64_t rehearse_ns;   /* of a sequel: where a library's rehearsal stops; 0: at the end */
-    /* More observers (traces, strips): called after the invariants are subscribed. */
+    uint64_t event_limit; /* applies in addition to the scenario's max_events; 0 for none */
+    /* Simulated time limit if the scenario has no duration; 0 for one hour. */
+    uint64_t time_limit_ns;
+    const struct raft_backend *backend; /* NULL for the scenario's own backend */
+    const struct scenario *yardstick;   /* see struct cluster_state; must outlive the run */
+    const struct driver *driver;        /* NULL for the simulation; used only by run_execute */
+    bool stops_at_duration; /* never run a sequel; for callers that need metrics but no verdict */
+    uint64_t run_on_ns;     /* for a sequel: how long it may continue past the duration */
+    uint64_t rehearse_ns;   /* for a sequel: when a library's trial run stops; 0 for the end */
+    /* Subscribes extra observers, such as traces. It is called after the invariants have
+     * subscribed. */
     void (*subscribe)(void *context, const struct cluster_state *cluster);
     void *context;
 };
 
-/* What harm the run had: see account.h. All sets are of enum harm_id, a bit each. */
+/* The harms of a run; see account.h. Each set is a bit mask of enum harm_id. */
 struct account {
-    uint32_t harms;      /* 0: the run is green */
-    uint32_t expected;   /* those of them that the scenario states, or that an expectation admits */
+    uint32_t harms;      /* 0 if the run had no harm */
+    uint32_t expected;   /* the harms that the scenario lists, or that an expectation allows */
     uint32_t outweighed; /* see harms_outweighed */
     struct harm_sign signs[HARM_COUNT]; /* as found at the run's end */
-    /* States, whether or not they count as harms: */
+    /* The HARM_STATE conditions present at the end of the run, whether or not they count as
+     * harms. */
     uint32_t open_at_end;
-    uint32_t open;                     /* those that had not ended when the sequel ended either */
-    uint64_t lasted_on_ns[HARM_COUNT]; /* how long after the run's end each was last seen */
-    uint64_t ran_on_ns;                /* 0: the run has no sequel */
+    uint32_t open; /* the states that were still open at the end of the sequel */
+    uint64_t lasted_on_ns[HARM_COUNT]; /* how long after the run's end each state was last seen */
+    uint64_t ran_on_ns;                /* the extra time that the sequel ran, or 0 */
     uint32_t from_sequel;              /* harms that only the sequel had */
 };
 
-/* A run's machinery: world, observers, measures. Kept and reused from run to run. */
+/* Everything that a run needs: the world, observers and measures. It is reused from run to run. */
 struct run {
     struct world *world;                 /* simulates the runs that have no other driver */
-    const struct cluster_state *cluster; /* of the last run */
+    const struct cluster_state *cluster; /* the cluster of the latest run */
     struct observers observers;
     struct measures *measures;
     void **invariant_states;
@@ -112,37 +117,38 @@ struct run {
     uint64_t seed;
     enum run_end end;
     enum verdict verdict;
-    char why[240];                  /* undecided: what limit, or which item hit nothing */
-    struct last_output last_output; /* of a user's program that failed */
-    const char *linearizable;       /* "holds", "broken", "unknown"; the first if nobody asks */
-    bool liveness_absent;           /* owed and absent */
-    bool liveness_holds;            /* else it is absent, or not required */
-    struct liveness_words absence;  /* only if it is absent */
-    /* Undecided only because "liveness": "holds" could not be judged. A sweep passes such a run,
-     * unless all its runs are so. */
+    char why[240]; /* for an undecided run: the limit reached, or the item without a target */
+    struct last_output last_output; /* the last output of a user's program that failed */
+    const char *linearizable;       /* "holds", "broken" or "unknown"; "holds" if not checked */
+    bool liveness_absent;           /* no leader was elected although one was required */
+    bool liveness_holds;            /* false if liveness was violated or not required */
+    struct liveness_words absence;  /* the explanation; set only if liveness_absent */
+    /* The run is undecided only because "liveness": "holds" could not be judged. A sweep passes
+     * such a run, unless all of its runs are like that. */
     bool only_unjudged;
-    const struct expectation_result *doubt; /* the first that is in doubt; NULL: none */
+    const struct expectation_result *doubt; /* the first finding that is in doubt, or NULL */
     struct account account;
     bool may_run_on;
     struct run_options sequel_options;
-    struct run *sequel; /* NULL until a run needs one; of this run only if account.ran_on_ns */
+    /* NULL until needed; belongs to this run only if account.ran_on_ns is set. */
+    struct run *sequel;
     struct run *replay; /* NULL until run_complete needs one */
     bool completed;     /* run_complete has been called */
     uint64_t trace_hash;
     uint64_t events, simulated_ns;
-    uint64_t edge_ns; /* the next edge of a window */
+    uint64_t edge_ns; /* the next time at which a window begins or ends */
     uint32_t finding_count, missed_count;
     struct expectation_result *findings;
     size_t finding_room;
-    struct asked *asked; /* what the plan's expectations are about */
+    struct asked *asked; /* the resolved metrics of the scenario's expectations */
     size_t asked_room;
-    uint64_t asked_by; /* the digest of that plan */
+    uint64_t asked_by; /* digest of the scenario that `asked` was resolved for */
     struct asked_result *objective_samples;
     size_t objective_sample_count, objective_sample_room;
     double wall_ms;
     struct pace pace;
-    uint64_t pace_due;   /* the pace is looked at after this many events */
-    bool shows_progress; /* of a long run; set by whoever made the run */
+    uint64_t pace_due;   /* the event count at which progress is next checked */
+    bool shows_progress; /* show the progress of a long run; set by the run's creator */
     struct progress progress;
 };
 

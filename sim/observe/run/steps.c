@@ -47,8 +47,8 @@ void run_free(struct run *run)
     free(run);
 }
 
-/* Unrolled and inlined, so that the compiler knows each rule's conditions and records: a short run
- * spends 3 % of its instructions here otherwise. */
+/* The loop is unrolled and inlined, so that the compiler can resolve each rule's conditions and
+ * record kinds. Otherwise a short run spends 3 % of its instructions here. */
 __attribute__((flatten)) static void subscribe_invariants(struct run *run)
 {
 #pragma GCC unroll 64
@@ -65,8 +65,8 @@ __attribute__((flatten)) static void subscribe_invariants(struct run *run)
     }
 }
 
-/* Each observer may lean on those before it; health is among the last because the records that it
- * emits follow the one that they come from. */
+/* Subscribes the observers in order: each may depend on those before it. Health comes late, because
+ * the records that it emits must follow the record that caused them. */
 static void subscribe(struct run *run, struct cluster_state *cluster, uint64_t seed,
                       const struct run_options *options)
 {
@@ -141,8 +141,9 @@ void run_prepare(struct run *run, const struct scenario *scenario, uint64_t seed
     prepare(run, scenario, seed, options);
 }
 
-/* Observers' deadlines. An observer that sets an earlier one calls cluster_wake_by. */
-static void keep_deadlines(struct run *run, const struct cluster_state *cluster)
+/* Calls the observers whose deadlines have passed, and sets the next deadline. An observer that
+ * needs an earlier one calls cluster_wake_by. */
+static void handle_deadlines(struct run *run, const struct cluster_state *cluster)
 {
     const struct health *health = run->observers.health;
     if (cluster->now_ns >= run->edge_ns) {
@@ -154,12 +155,12 @@ static void keep_deadlines(struct run *run, const struct cluster_state *cluster)
     if (cluster->now_ns >= health->due_ns)
         liveness_due(&run->liveness, cluster);
     if (cluster->now_ns >= run->partition_liveness.due_ns)
-        partition_liveness_due(&run->partition_liveness, &run->liveness, cluster, run->measures);
+        partition_liveness_check(&run->partition_liveness, &run->liveness, cluster, run->measures);
     cluster->stream->deadline_ns = min_u64(min_u64(run->edge_ns, run->partition_liveness.due_ns),
                                            min_u64(health->stuck_ns, health->due_ns));
 }
 
-/* Only after a second, so that a short run prints nothing. */
+/* Shows progress only after a second, so that a short run prints nothing. */
 static void show_progress(struct run *run)
 {
     if (run->pace_due == PACE_EVERY)
@@ -169,8 +170,8 @@ static void show_progress(struct run *run)
                       run->cluster->end_ns / NS_PER_S);
 }
 
-/* A run with max_events goes on up to that limit, whatever its pace. */
-static void keep_pace(struct run *run)
+/* Stops a run that makes no progress, unless the scenario sets max_events. */
+static void check_progress(struct run *run)
 {
     struct cluster_state *cluster = &run->world->state;
     const struct queue *queue = &run->world->queue;
@@ -183,8 +184,8 @@ static void keep_pace(struct run *run)
         cluster->event_limit = cluster->popped;
 }
 
-/* Runs up to the next deadline of an observer, or beyond event `last`; false: the run is over. */
-static bool run_some(struct run *run, uint64_t last)
+/* Runs until the next observer deadline, or past event `last`. Returns false if the run is over. */
+static bool run_to_next_deadline(struct run *run, uint64_t last)
 {
     run->end = world_run(run->world, last);
     if (run->end != RUN_GOES_ON) {
@@ -192,16 +193,16 @@ static bool run_some(struct run *run, uint64_t last)
             run->pace.kind = PACE_QUEUE_FULL;
         return false;
     }
-    keep_deadlines(run, run->cluster);
+    handle_deadlines(run, run->cluster);
     if (run->cluster->popped > run->pace_due)
-        keep_pace(run);
+        check_progress(run);
     return true;
 }
 
 bool run_events(struct run *run, uint64_t last)
 {
     do {
-        if (!run_some(run, min_u64(last, run->pace_due)))
+        if (!run_to_next_deadline(run, min_u64(last, run->pace_due)))
             return false;
     } while (run->cluster->popped <= last);
     return true;
@@ -217,28 +218,28 @@ bool run_until(struct run *run, uint64_t at_ns)
     cluster_alarm(run->cluster, at_ns);
     while (run->cluster->now_ns < at_ns) {
         cluster_wake_by(run->cluster, at_ns);
-        if (!run_some(run, run->pace_due))
+        if (!run_to_next_deadline(run, run->pace_due))
             return false;
     }
     return true;
 }
 
-static void drive(struct run *run, const struct scenario *scenario, uint64_t seed,
-                  const struct run_options *options)
+static void run_with_driver(struct run *run, const struct scenario *scenario, uint64_t seed,
+                            const struct run_options *options)
 {
     const struct driver *driver = options->driver;
     subscribe(run, driver->open(driver->self, scenario, seed), seed, options);
     run->may_run_on = false;
     driver->begin(driver->self);
     while ((run->end = driver->step(driver->self)) == RUN_GOES_ON)
-        keep_deadlines(run, run->cluster);
+        handle_deadlines(run, run->cluster);
 }
 
 void run_through(struct run *run, const struct scenario *scenario, uint64_t seed,
                  const struct run_options *options)
 {
     if (options && options->driver) {
-        drive(run, scenario, seed, options);
+        run_with_driver(run, scenario, seed, options);
         return;
     }
     run_prepare(run, scenario, seed, options);
