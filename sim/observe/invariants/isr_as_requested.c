@@ -33,9 +33,8 @@ static void check_members(const struct cluster_state *cluster, const struct reco
 {
     uint16_t before = change->before->isr;
     uint16_t after = change->after->isr;
-    uint16_t added =
-        /* The rule elect-from-isr checks the leader. */
-        after & (uint16_t) ~(before | change->leader);
+    /* The rule elect-from-isr checks the leader. */
+    uint16_t added = after & (uint16_t) ~(before | change->leader);
     uint16_t removed =
         before & (uint16_t)~after & view_healthy_replicas(change->view, change->partition);
     if ((added || removed) && !is_requested(change, added, removed))

@@ -35,9 +35,8 @@ static void find_waiting_partitions(const struct harm_view *view, struct search 
                           flow_limit_ns(view, id));
     for (size_t i = 0, count = measures_partition_gaps(view->measures, &gaps); i < count; i++)
         if (gaps[i].waits && gaps[i].to_ns == NS_MAX) {
-            search->sign.ordinary_ns =
-                /* The wait cannot be just a request in flight. */
-                min_u64(search->sign.ordinary_ns, 1);
+            /* The wait cannot be just a request in flight. */
+            search->sign.ordinary_ns = min_u64(search->sign.ordinary_ns, 1);
             add_open_wait(search, (struct flow_id){gaps[i].partition, FLOW_PARTITION},
                           gaps[i].since_ns, harm_failover_ns(view, true));
         }
@@ -90,9 +89,8 @@ static struct harm_sign find(const struct harm_view *view)
                 continue;
             add_open_wait(&search, id, since_ns, flow_limit_ns(view, id));
             waits_long |= cluster->now_ns - since_ns >= in_flight_ns;
+            /* If the client was never served, even a short wait is suspicious. */
             if (!client_was_served(measures_service(view->measures), number))
-                /* No request of this client has succeeded yet, so even a short wait is
-                 * suspicious. */
                 search.sign.ordinary_ns = 0;
         }
         search.sign.count += waits_long;
