@@ -25,8 +25,7 @@ static void pack(struct raft_ledger *ledger, const struct raft_entry *entries)
         put_number(ledger, 2 * (uint64_t)(to - from) + (term != before.term));
         if (term != before.term)
             put_number(ledger, term);
-        put_number(ledger,
-                   step >> 63 ? ~(step << 1) : step << 1); /* a small step back is short too */
+        put_number(ledger, step >> 63 ? ~(step << 1) : step << 1); /* zigzag encoding */
         before = entries[to - 1];
     }
 }
@@ -76,7 +75,7 @@ void ledger_append(struct raft_ledger *ledger, struct raft_entry entry)
     ledger->changes[ledger->change_count++] = ledger->last;
 }
 
-static struct ledger_page *page_of(struct raft_ledger *ledger, uint64_t index)
+static struct ledger_page *load_page(struct raft_ledger *ledger, uint64_t index)
 {
     must(index >= 1 && index <= ledger->last);
     uint64_t block = (index - 1) / LEDGER_BLOCK;
@@ -93,14 +92,14 @@ static struct ledger_page *page_of(struct raft_ledger *ledger, uint64_t index)
 
 struct raft_entry ledger_entry(struct raft_ledger *ledger, uint64_t index)
 {
-    return page_of(ledger, index)->entries[(index - 1) % LEDGER_BLOCK];
+    return load_page(ledger, index)->entries[(index - 1) % LEDGER_BLOCK];
 }
 
 uint64_t ledger_chain(struct raft_ledger *ledger, uint64_t index)
 {
     if (index == 0)
         return 0;
-    struct ledger_page *page = page_of(ledger, index);
+    struct ledger_page *page = load_page(ledger, index);
     uint32_t at = (index - 1) % LEDGER_BLOCK;
     for (uint32_t i = page->chained; i <= at; i = ++page->chained) {
         uint64_t before =

@@ -1,4 +1,5 @@
-/* Numbers as bytes: seven bits a byte, the lowest first; the eighth bit says that more follow. */
+/* Encodes integers with variable length. Each byte holds seven bits, lowest first, and its top bit
+ * is set if more bytes follow. */
 #ifndef RAFT_VARINT_H
 #define RAFT_VARINT_H
 
@@ -6,7 +7,7 @@
 
 enum { VARINT_BYTES_MAX = 10 };
 
-/* Returns the end of what it wrote. */
+/* Writes `number` at `at`, and returns a pointer past the last byte written. */
 static inline unsigned char *varint_put(unsigned char *at, uint64_t number)
 {
     for (; number >= 0x80; number >>= 7)

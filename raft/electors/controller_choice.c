@@ -1,4 +1,4 @@
-/* Who leads a partition: PartitionChangeBuilder of Kafka. */
+/* Chooses a partition's leader and in-sync replicas (ISR), like Kafka's PartitionChangeBuilder. */
 #include "raft/electors/controller.h"
 
 uint16_t controller_live(const struct controller *controller, uint32_t partition)
@@ -15,16 +15,17 @@ uint16_t controller_live(const struct controller *controller, uint32_t partition
     return live;
 }
 
-/* Where the replicas of a partition are after a change. */
+/* The replicas of a partition after a change. */
 struct assignment {
     uint16_t replicas, adding;
     uint32_t reassignment; /* gives the order of preference */
-    bool complete;         /* by this change */
+    bool complete;         /* this change completes the reassignment */
 };
 
-/* PartitionReassignmentReplicas.maybeCompleteReassignment: every replica that is added has to be in
- * sync. If there will be fewer replicas than before, all that remain have to be. */
-static bool is_complete(const struct assignment *is, uint16_t target, uint16_t isr)
+/* Returns true if a reassignment can complete: every added replica must be in sync. If the number
+ * of replicas shrinks, all remaining ones must be in sync (Kafka's
+ * PartitionReassignmentReplicas.maybeCompleteReassignment). */
+static bool can_complete_reassignment(const struct assignment *is, uint16_t target, uint16_t isr)
 {
     uint16_t removing = is->replicas & (uint16_t)~target, kept = isr & target;
     if (!(is->adding | removing) || !kept || is->adding & ~kept)
@@ -32,7 +33,8 @@ static bool is_complete(const struct assignment *is, uint16_t target, uint16_t i
     return metadata_count(is->adding) >= metadata_count(removing) || kept == target;
 }
 
-static struct assignment assign(const struct controller *controller, const struct choice *choice)
+static struct assignment next_assignment(const struct controller *controller,
+                                         const struct choice *choice)
 {
     const struct metadata_layout *layout = controller->ahead.layout;
     const struct metadata_partition *is = &controller->ahead.partitions[choice->partition];
@@ -46,7 +48,7 @@ static struct assignment assign(const struct controller *controller, const struc
         to.adding = target & (uint16_t)~is->replicas;
         to.replicas |= target;
     }
-    to.complete = is_complete(&to, target, choice->isr);
+    to.complete = can_complete_reassignment(&to, target, choice->isr);
     if (to.complete) {
         to.replicas = target;
         to.adding = 0;
@@ -54,7 +56,7 @@ static struct assignment assign(const struct controller *controller, const struc
     return to;
 }
 
-/* What the eligible leader replicas become with this ISR. */
+/* Returns the eligible leader replicas (ELR) that the partition will have with this ISR. */
 static uint16_t next_elr(const struct controller *controller, const struct choice *choice,
                          const struct assignment *to, uint16_t isr)
 {
@@ -66,10 +68,10 @@ static uint16_t next_elr(const struct controller *controller, const struct choic
     return (uint16_t)((is->elr | is->isr) & to->replicas & ~isr & ~choice->lost);
 }
 
-/* Kafka goes through the replicas in their order, whatever the order of the ISR; here sets have no
- * other order. */
-static uint32_t pick(const struct controller *controller, const struct choice *choice,
-                     const struct assignment *to, uint16_t valid)
+/* Picks a leader from the `valid` replicas, or returns 0. Like Kafka, it searches in the order of
+ * the replica list, not of the ISR. */
+static uint32_t pick_clean_leader(const struct controller *controller, const struct choice *choice,
+                                  const struct assignment *to, uint16_t valid)
 {
     const struct metadata_layout *layout = controller->ahead.layout;
     uint32_t partition = choice->partition, leader = controller->ahead.partitions[partition].leader;
@@ -81,10 +83,12 @@ static uint32_t pick(const struct controller *controller, const struct choice *c
     return metadata_first(layout, partition, to->reassignment, valid);
 }
 
-/* With both sets empty, which only ELR allows, the last leader leads again if it lives
- * (canElectLastKnownLeader). Else any live replica, where losses are accepted. */
-static uint32_t pick_unclean(const struct controller *controller, const struct choice *choice,
-                             const struct assignment *to, uint16_t live, uint16_t eligible)
+/* Picks a leader when no clean one exists, or returns 0. If the ISR and ELR are both empty, which
+ * requires the ELR option, it picks the last leader if that is alive (canElectLastKnownLeader).
+ * Otherwise it picks any live replica, if unclean elections are allowed. */
+static uint32_t pick_unclean_leader(const struct controller *controller,
+                                    const struct choice *choice, const struct assignment *to,
+                                    uint16_t live, uint16_t eligible)
 {
     const struct metadata_layout *layout = controller->ahead.layout;
     uint32_t last = controller->ahead.partitions[choice->partition].last_leader;
@@ -95,24 +99,25 @@ static uint32_t pick_unclean(const struct controller *controller, const struct c
     return 0;
 }
 
-static bool differs(const struct metadata_partition *is, const struct metadata_change *change)
+static bool changes_partition(const struct metadata_partition *is,
+                              const struct metadata_change *change)
 {
     return change->sets_leader || change->reassignment || change->reassigned ||
            change->isr != is->isr || change->elr != is->elr || change->recovering != is->recovering;
 }
 
-/* A partition that loses a replica begins a leader epoch even if its leader stays. */
+/* Removing a replica starts a new leader epoch, even if the leader stays the same. */
 bool controller_choose(const struct controller *controller, struct choice *choice)
 {
     const struct metadata_layout *layout = controller->ahead.layout;
     const struct metadata_partition *is = &controller->ahead.partitions[choice->partition];
-    struct assignment to = assign(controller, choice);
+    struct assignment to = next_assignment(controller, choice);
     uint16_t live = controller_live(controller, choice->partition) & to.replicas;
     uint16_t isr = choice->isr & to.replicas;
     uint16_t elr = next_elr(controller, choice, &to, isr);
-    uint32_t leader = pick(controller, choice, &to, live & (isr ? isr : elr));
+    uint32_t leader = pick_clean_leader(controller, choice, &to, live & (isr ? isr : elr));
     if (!leader) {
-        leader = pick_unclean(controller, choice, &to, live, isr | elr);
+        leader = pick_unclean_leader(controller, choice, &to, live, isr | elr);
         choice->unclean = leader != 0;
     }
     if (choice->unclean) {
@@ -122,7 +127,7 @@ bool controller_choose(const struct controller *controller, struct choice *choic
         isr = metadata_bit(layout, choice->partition, leader);
         elr = (uint16_t)(elr & ~isr);
     } else if (!isr && !controller->config.options.elr) {
-        isr = is->isr; /* without ELR somebody must remain who may lead again */
+        isr = is->isr; /* without ELR, keep the last ISR so that a leader can return */
     }
     choice->change = (struct metadata_change){
         .partition = choice->partition,
@@ -135,5 +140,5 @@ bool controller_choose(const struct controller *controller, struct choice *choic
         .sets_leader = leader != is->leader || (is->replicas & ~to.replicas),
         .recovering = is->recovering || choice->unclean,
     };
-    return differs(is, &choice->change);
+    return changes_partition(is, &choice->change);
 }

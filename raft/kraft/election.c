@@ -1,7 +1,7 @@
 /* The requests that begin and end an epoch: Vote, BeginQuorumEpoch and EndQuorumEpoch. */
 #include "raft/kraft/kraft.h"
 
-void kraft_ask_voter(struct kraft *kraft, struct kraft_voter *voter)
+void kraft_send_voter_request(struct kraft *kraft, struct kraft_voter *voter)
 {
     static const enum raft_message_kind kinds[] = {[KRAFT_PROSPECTIVE] = RAFT_MSG_PREVOTE,
                                                    [KRAFT_CANDIDATE] = RAFT_MSG_VOTE,
@@ -20,9 +20,10 @@ void kraft_ask_voter(struct kraft *kraft, struct kraft_voter *voter)
 
 #define GRANTED RAFT_NOTE_KINDS
 
-/* Why the vote is refused, or GRANTED. A follower refuses pre-votes from its first answered fetch
- * until it leaves that state, however long its leader has been silent. */
-static enum raft_note_kind judge_vote(const struct kraft *kraft, const struct raft_message *request)
+/* Returns the reason for refusing the vote, or GRANTED. Once a follower has fetched successfully,
+ * it refuses pre-votes for as long as it stays a follower, even if its leader is silent. */
+static enum raft_note_kind vote_refusal_reason(const struct kraft *kraft,
+                                               const struct raft_message *request)
 {
     uint64_t last_epoch = log_last_term(&kraft->log);
     bool up_to_date = request->log_term != last_epoch ? request->log_term > last_epoch
@@ -38,16 +39,16 @@ static enum raft_note_kind judge_vote(const struct kraft *kraft, const struct ra
     return up_to_date ? GRANTED : RAFT_NOTE_REFUSED_LOG;
 }
 
-/* A later epoch is taken over even from a candidate that is refused, and even while the leader is
- * well: without pre-vote, a voter that was cut off deposes the leader when it returns. */
+/* The node adopts a later epoch even if it refuses the vote, and even if its leader is healthy. So
+ * without pre-vote, a voter that was cut off deposes the leader when it returns. */
 void kraft_on_vote(struct kraft *kraft, const struct raft_message *request,
                    const struct kraft_body *body)
 {
     bool prevote = request->kind == RAFT_MSG_PREVOTE;
     enum raft_note_kind refusal = RAFT_NOTE_REFUSED_STALE;
     if (body->epoch >= kraft->view.term) {
-        kraft_learn(kraft, body->epoch, RAFT_NONE);
-        refusal = judge_vote(kraft, request);
+        kraft_observe_epoch(kraft, body->epoch, RAFT_NONE);
+        refusal = vote_refusal_reason(kraft, request);
     }
     if (refusal != GRANTED) {
         kraft_note(kraft, (struct raft_note){.kind = (uint8_t)refusal,
@@ -66,13 +67,14 @@ void kraft_on_vote(struct kraft *kraft, const struct raft_message *request,
         reply->term = request->term;
 }
 
-/* A node that follows this leader already does not restart its fetch timeout: only a fetch does. */
+/* If the node already follows this leader, its fetch timeout keeps running: only a successful fetch
+ * restarts it. */
 void kraft_on_begin_epoch(struct kraft *kraft, const struct raft_message *request,
                           const struct kraft_body *body)
 {
     bool stale = body->epoch < kraft->view.term;
     if (!stale)
-        kraft_learn(kraft, body->epoch, request->from);
+        kraft_observe_epoch(kraft, body->epoch, request->from);
     kraft_reply(kraft, RAFT_MSG_BEGIN_EPOCH_REPLY, request->from, body->request, 0)->reject = stale;
 }
 
@@ -89,7 +91,7 @@ void kraft_on_end_epoch(struct kraft *kraft, const struct raft_message *request,
 {
     bool stale = body->epoch < kraft->view.term;
     if (!stale)
-        kraft_learn(kraft, body->epoch, request->from);
+        kraft_observe_epoch(kraft, body->epoch, request->from);
     if (!stale && kraft->view.lead == request->from) {
         kraft_set_timer(kraft, successor_wait_ns(body));
         kraft->succeeds = true;

@@ -1,9 +1,10 @@
-/* Fetching the log, as followers and observers do. A fetch also finds the leader, for every reply
+/* Followers and observers fetch the log. Fetching also discovers the leader, because every reply
  * names it. */
 #include "raft/kraft/kraft.h"
 
-/* A random voter, but not the one whose fetch has just failed while there is another. */
-static uint32_t any_voter(struct kraft *kraft)
+/* Returns a random other voter. It avoids the one whose fetch just failed, unless that is the only
+ * one. */
+static uint32_t random_voter(struct kraft *kraft)
 {
     uint32_t others[RAFT_VOTERS_MAX], count = 0;
     for (uint32_t i = 0; i < kraft->voter_count; i++)
@@ -12,15 +13,15 @@ static uint32_t any_voter(struct kraft *kraft)
     return count ? others[kraft_draw(kraft, 0, count - 1)] : kraft->fetch_failed;
 }
 
-/* A follower turns to another voter for one fetch after each that failed at its leader. Before
- * Kafka 4.3, an observer whose fetch timeout has run out prefers its leader no longer. */
+/* Returns the node to fetch from. After a failed fetch from the leader, a follower tries another
+ * voter once. Before Kafka 4.3, an observer also picks a random voter after its fetch timeout. */
 static uint32_t fetch_target(struct kraft *kraft)
 {
     bool expired = kraft->options.protocol < RAFT_KRAFT_4_3 &&
                    kraft->now_ns >= kraft->since_ns + kraft->view.timeout;
     if (kraft->state == KRAFT_FOLLOWER && kraft->fetch_failed != kraft->leader && !expired)
         return kraft->leader;
-    return any_voter(kraft);
+    return random_voter(kraft);
 }
 
 uint64_t kraft_fetch(struct kraft *kraft)
@@ -52,9 +53,9 @@ void kraft_fetch_failed(struct kraft *kraft)
     kraft->fetch = (struct kraft_request){.ready_ns = kraft->now_ns + KRAFT_RETRY_NS};
 }
 
-/* The log is cut where the epoch that the leader names ends, in its log or in this one, whichever
- * is first (KIP-279). The next fetch shows whether more has to go. Kafka exits rather than cut
- * below the high watermark, which only a disk that lost records can bring about. */
+/* Truncates the log where the reply's epoch ends in the leader's log or in this one, whichever is
+ * earlier (KIP-279). The next fetch shows whether more must be removed. Kafka exits rather than
+ * truncate below the high watermark, which is only needed if a disk has lost records. */
 static void truncate_by_epoch(struct kraft *kraft, const struct raft_message *reply)
 {
     uint64_t last = kraft_min(reply->index, kraft_epoch_end(kraft, reply->log_term));
@@ -64,8 +65,8 @@ static void truncate_by_epoch(struct kraft *kraft, const struct raft_message *re
         kraft_truncate(kraft, last);
 }
 
-static void take_records(struct kraft *kraft, const struct raft_message *reply,
-                         const struct kraft_body *body)
+static void append_fetched_records(struct kraft *kraft, const struct raft_message *reply,
+                                   const struct kraft_body *body)
 {
     if (reply->entry_count > 0)
         kraft_append(kraft, (const struct raft_entry *)(const void *)(body + 1),
@@ -75,7 +76,7 @@ static void take_records(struct kraft *kraft, const struct raft_message *reply,
         kraft->view.commit = commit;
 }
 
-/* Kafka repeats a refused fetch at once; the back-off here spares the events of that loop. */
+/* Kafka repeats a refused fetch at once. This code backs off, to avoid simulating a busy loop. */
 void kraft_on_fetch_reply(struct kraft *kraft, const struct raft_message *reply,
                           const struct kraft_body *body)
 {
@@ -84,7 +85,7 @@ void kraft_on_fetch_reply(struct kraft *kraft, const struct raft_message *reply,
     kraft_fetch_failed(kraft);
     if (body->epoch < kraft->view.term)
         return;
-    kraft_learn(kraft, body->epoch, body->leader);
+    kraft_observe_epoch(kraft, body->epoch, body->leader);
     if (reply->reject || kraft->view.lead != reply->from)
         return;
     if (reply->kind == RAFT_MSG_SNAPSHOT)
@@ -94,7 +95,7 @@ void kraft_on_fetch_reply(struct kraft *kraft, const struct raft_message *reply,
     else if (body->answer == KRAFT_DIVERGES)
         truncate_by_epoch(kraft, reply);
     else if (reply->index == kraft->log.last)
-        take_records(kraft, reply, body);
+        append_fetched_records(kraft, reply, body);
     else
         return;
     kraft->fetch = (struct kraft_request){0};

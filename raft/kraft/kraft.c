@@ -1,4 +1,4 @@
-/* The boundary of KRaft's quorum; what a step changes on the disk. */
+/* Implements the raft.h backend interface for KRaft, and collects each step's disk write. */
 #include "raft/kraft/kraft.h"
 
 #include <stdlib.h>
@@ -18,7 +18,7 @@ void kraft_store_election(struct kraft *kraft, uint64_t epoch, uint32_t vote)
     }
     kraft->view.term = epoch;
     kraft->view.vote = vote;
-    kraft->unwritten = kraft->unmarked = kraft->ticket + 1;
+    kraft->unwritten = kraft->unwritten_election = kraft->ticket + 1;
 }
 
 void kraft_log_changed(struct kraft *kraft, uint64_t from)
@@ -32,7 +32,7 @@ void kraft_log_changed(struct kraft *kraft, uint64_t from)
     kraft->unwritten = kraft->ticket + 1;
     if (view->configured !=
         (log->change_count ? log->changes[log->change_count - 1] : kraft->base_from))
-        kraft_read_voters(kraft);
+        kraft_reload_voters(kraft);
 }
 
 void kraft_append(struct kraft *kraft, const struct raft_entry *records, uint64_t count)
@@ -66,8 +66,8 @@ static void on_persisted(struct kraft *kraft, const struct raft_write *write)
 {
     if (kraft->unwritten <= write->ticket)
         kraft->unwritten = 0;
-    if (kraft->unmarked <= write->ticket)
-        kraft->unmarked = 0;
+    if (kraft->unwritten_election <= write->ticket)
+        kraft->unwritten_election = 0;
     if (kraft->state != KRAFT_LEADER || write->term != kraft->view.term)
         return;
     kraft->stable = write->last_index;
@@ -80,7 +80,7 @@ static void refuse_input(struct kraft *kraft)
                (struct raft_note){.kind = RAFT_NOTE_INPUT_REFUSED, .term = kraft->view.term});
 }
 
-/* Kafka has no transfer of leadership, but a leader that resigns ranks its successors. */
+/* Kafka has no leadership transfer, so the leader resigns and ranks `to` as its first successor. */
 static void on_transfer(struct kraft *kraft, uint32_t to)
 {
     if (kraft->state != KRAFT_LEADER || to == kraft->id || (to && !kraft_voter(kraft, to))) {
@@ -93,7 +93,7 @@ static void on_transfer(struct kraft *kraft, uint32_t to)
             kraft->view.transferee = kraft->voters[i].id;
 }
 
-static void take_input(struct kraft *kraft, const struct raft_input *input)
+static void handle_input(struct kraft *kraft, const struct raft_input *input)
 {
     switch (input->kind) {
     case RAFT_START:
@@ -132,9 +132,9 @@ static void take_input(struct kraft *kraft, const struct raft_input *input)
         break;
     case RAFT_SNAPSHOT_ARRIVED: /* a follower fetches a snapshot again if it has to */
     case RAFT_SNAPSHOT_LOST:
-    case RAFT_TIMEOUT:   /* every step looks at the timers */
-    case RAFT_CONFIGURE: /* a change of voters counts as soon as it is in the log */
-    case RAFT_READ:      /* these two: see `lacks` */
+    case RAFT_TIMEOUT:   /* every step checks the timers anyway */
+    case RAFT_CONFIGURE: /* a voter change takes effect as soon as it is in the log */
+    case RAFT_READ:      /* this input and the next are unsupported: see raft_kraft.lacks */
     case RAFT_FORGET_LEADER:
         break;
     }
@@ -160,13 +160,13 @@ static void issue_write(struct kraft *kraft)
     kraft->restores = false;
 }
 
-static void run_timer(struct kraft *kraft)
+static void fire_expired_timers(struct kraft *kraft)
 {
     while (kraft->now_ns >= kraft_timer_end_ns(kraft))
         kraft_on_timeout(kraft);
 }
 
-/* A timer that has run out comes before the input, which may be the reply that it waited for. */
+/* An expired timer fires before the input is handled, even if the input is the awaited reply. */
 static void step(void *self, const struct raft_input *input, struct raft_output *output)
 {
     struct kraft *kraft = self;
@@ -175,10 +175,10 @@ static void step(void *self, const struct raft_input *input, struct raft_output 
     kraft->now_ns = input->now_ns;
     kraft->view.changed_from = 0;
     if (input->kind != RAFT_START)
-        run_timer(kraft);
-    take_input(kraft, input);
-    run_timer(kraft);
-    uint64_t next_ns = kraft->state == KRAFT_LEADER ? kraft_lead(kraft) : kraft_fetch(kraft);
+        fire_expired_timers(kraft);
+    handle_input(kraft, input);
+    fire_expired_timers(kraft);
+    uint64_t next_ns = kraft->state == KRAFT_LEADER ? kraft_poll_leader(kraft) : kraft_fetch(kraft);
     if (kraft->now_ns >= kraft->requests_ns)
         kraft_send_requests(kraft);
     if (kraft->unwritten > kraft->ticket)
@@ -189,8 +189,8 @@ static void step(void *self, const struct raft_input *input, struct raft_output 
         kraft_min(kraft_min(next_ns, kraft->requests_ns), kraft_timer_end_ns(kraft));
 }
 
-/* Kafka stores the leader with the epoch. Here the epoch's first record names it, which may be in
- * the snapshot. */
+/* Returns the current epoch's leader after a restart, or RAFT_NONE. Kafka stores it with the epoch.
+ * Here it is read from the epoch's first record, which may be in the snapshot. */
 static uint32_t stored_leader(const struct kraft *kraft, struct raft_ledger *ledger)
 {
     const struct raft_log *log = &kraft->log;
@@ -236,7 +236,7 @@ static void *open(void *memory, const struct raft_config *config,
                                      .last = kraft->log.last,
                                      .members = &kraft->members};
     kraft->leader = stored_leader(kraft, config->ledger);
-    kraft_read_voters(kraft);
+    kraft_reload_voters(kraft);
     return kraft;
 }
 
@@ -258,7 +258,7 @@ static void share(void *self, struct raft_ledger *ledger, uint64_t index)
     log_share(&kraft->log, ledger, index);
 }
 
-static void shut(void *self)
+static void close_backend(void *self)
 {
     struct kraft *kraft = self;
     log_close(&kraft->log);
@@ -285,5 +285,5 @@ const struct raft_backend raft_kraft = {
     .entry = entry,
     .election_due = election_due,
     .share = share,
-    .close = shut,
+    .close = close_backend,
 };

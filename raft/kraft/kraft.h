@@ -21,12 +21,12 @@
 #define KRAFT_NEVER UINT64_MAX
 
 /* Kafka's defaults, where struct raft_options has no member. */
-#define KRAFT_FETCH_WAIT_NS (500 * KRAFT_MS) /* a fetch is parked for at most this long */
+#define KRAFT_FETCH_WAIT_NS (500 * KRAFT_MS) /* the longest time that a fetch stays parked */
 #define KRAFT_LINGER_NS (25 * KRAFT_MS)      /* controller.quorum.append.linger.ms */
 #define KRAFT_RETRY_NS (20 * KRAFT_MS)       /* controller.quorum.retry.backoff.ms */
-#define KRAFT_RECONNECT_NS (50 * KRAFT_MS)   /* after a failed connection; it doubles */
+#define KRAFT_RECONNECT_NS (50 * KRAFT_MS)   /* first wait after a failed connection; doubles */
 #define KRAFT_RECONNECT_MAX_NS (500 * KRAFT_MS)
-#define KRAFT_BACKOFF_STEP_NS (100 * KRAFT_MS) /* a lost election backs off by multiples of it */
+#define KRAFT_BACKOFF_STEP_NS (100 * KRAFT_MS) /* unit of the back-off after a lost election */
 #define KRAFT_BACKOFF_MAX_NS (1000 * KRAFT_MS) /* controller.quorum.election.backoff.max.ms */
 
 enum kraft_state {
@@ -38,111 +38,112 @@ enum kraft_state {
     KRAFT_RESIGNED /* led this epoch, and asks the voters to elect a successor */
 };
 
-/* What a fetch reply brings. */
+/* The kinds of fetch reply. */
 enum kraft_answer {
     KRAFT_RECORDS,
-    /* The logs differ. The label has the leader's last epoch that is no later than the follower's,
-     * and the index at which it ends. */
+    /* The logs diverge. The message's `log_term` is the leader's last epoch that is not later than
+     * the follower's, and its `index` is where that epoch ends. */
     KRAFT_DIVERGES,
-    KRAFT_SNAPSHOT_ID /* the label's index is the snapshot to fetch; 0: that one is deleted */
+    KRAFT_SNAPSHOT_ID /* the message's `index` is the snapshot to fetch, or 0 if it was deleted */
 };
 
 /* The body of every message. The records of a fetch reply follow it. */
 struct kraft_body {
     uint64_t request; /* numbers a request; its reply repeats the number */
-    uint64_t epoch;   /* of the sender; the label of a pre-vote has the epoch that it asks about */
-    uint32_t leader;  /* of that epoch, as far as the sender knows */
-    /* EndQuorumEpoch: the receiver's place among so many successors, from 0. */
+    uint64_t epoch; /* the sender's epoch; a pre-vote's proposed epoch is in the message's `term` */
+    uint32_t leader; /* the leader of that epoch, if the sender knows it */
+    /* For EndQuorumEpoch: the receiver's rank, from 0, and the number of ranked successors. */
     uint16_t place, successors;
     uint64_t answer; /* enum kraft_answer */
 };
 
-/* At most one request to a node is under way. */
+/* Tracks the request in flight to one node. There is at most one at a time. */
 struct kraft_request {
-    uint64_t number;   /* 0: none is under way */
-    uint64_t ready_ns; /* the next one may leave: this one has timed out, or a back-off is over */
+    uint64_t number;   /* 0 if no request is in flight */
+    uint64_t ready_ns; /* when the next request may be sent, after a timeout or back-off */
 };
 
-/* What is known of a voter. Each transition clears it. */
+/* This node's state for one voter. Each state transition resets it. */
 struct kraft_voter {
     uint32_t id;
     struct kraft_request request;
-    uint32_t failures;     /* connections to it that failed in a row */
-    bool due;              /* this state's request is still to be sent, or to be answered */
-    bool granted, refused; /* its vote or pre-vote */
-    bool fetched;          /* since check quorum was last satisfied */
-    uint16_t place;        /* among the successors of a resigned leader */
-    uint64_t match;        /* its disk holds the leader's log up to here */
-    uint64_t active_ns;    /* until then its last fetch makes a BeginQuorumEpoch needless */
+    uint32_t failures;     /* consecutive failed connections to the voter */
+    bool due;              /* the current state's request is unsent or unanswered */
+    bool granted, refused; /* the voter's answer to a vote or pre-vote request */
+    bool fetched;          /* has fetched since check quorum last passed */
+    uint16_t place;        /* rank among the successors of a resigned leader */
+    uint64_t match;        /* last index of the leader's log that is on the voter's disk */
+    uint64_t active_ns; /* until then the voter needs no BeginQuorumEpoch, as it fetched recently */
 };
 
 /* A fetch that found no records, and waits at the leader. */
 struct kraft_parked {
     uint32_t from;
     uint64_t request, index;
-    uint64_t commit; /* when it came: a fetch that expires gets the answer of that moment */
+    uint64_t commit; /* high watermark on arrival; an expired fetch is answered with it */
     uint64_t expires_ns;
 };
 
 /* The snapshot that a follower is fetching. */
 struct kraft_download {
-    uint64_t index;    /* 0: none */
-    uint64_t position; /* bytes that it has */
+    uint64_t index;    /* the snapshot's index, or 0 if there is no download */
+    uint64_t position; /* bytes received so far */
 };
 
 struct kraft {
     struct raft_view view;
-    const struct raft_input *input; /* of the step under way */
+    const struct raft_input *input; /* input of the current step */
     struct raft_output *output;
     uint64_t now_ns;
     uint32_t id;
     enum kraft_state state;
-    uint32_t leader; /* of this epoch, even while it is not followed; RAFT_NONE: not known */
+    uint32_t leader; /* this epoch's leader, even if not followed; RAFT_NONE if unknown */
     bool votes;      /* this node is a voter; otherwise it is an observer */
 
-    /* The state's timer ends at since_ns + view.timeout. A leader's is that of check quorum. */
+    /* The current state's timer expires at since_ns + view.timeout. A leader uses it for check
+     * quorum. */
     uint64_t since_ns;
-    uint64_t draws;           /* made in this epoch */
-    uint32_t attempts;        /* candidacies in a row */
-    bool backs_off;           /* a candidate has lost, and its timer is the back-off */
-    uint64_t election_end_ns; /* meanwhile: when its election timeout ends */
-    bool has_fetched;         /* a follower has had a fetch answered since it became one */
+    uint64_t draws;           /* random draws made in this epoch */
+    uint32_t attempts;        /* consecutive elections as a candidate */
+    bool backs_off;           /* the candidate has lost, and its timer measures the back-off */
+    uint64_t election_end_ns; /* when the election timeout ends, saved during a back-off */
+    bool has_fetched;         /* a fetch has succeeded since this node became a follower */
     bool succeeds;            /* a follower's timer was set by EndQuorumEpoch */
 
-    uint64_t request_number; /* of the last request */
+    uint64_t request_number; /* number of the latest request */
     uint64_t requests_ns;    /* when a request to a voter may be due next */
     struct kraft_request fetch;
     uint32_t fetch_to;     /* where the last fetch went */
-    uint32_t fetch_failed; /* the same if it failed: the next one goes elsewhere */
+    uint32_t fetch_failed; /* target of the last fetch if it failed; the next goes elsewhere */
 
     uint64_t snapshot_bytes, snapshot_keep; /* see struct raft_config */
-    uint64_t latest_snapshot;               /* its index; 0: none */
-    uint64_t base_from;                     /* the index that `base` comes from */
+    uint64_t latest_snapshot;               /* index of the latest snapshot, or 0 */
+    uint64_t base_from;                     /* log index at which the members were `base` */
     struct kraft_download download;
-    bool restores; /* this step writes `restored` */
+    bool restores; /* this step writes the snapshot `restored` to disk */
 
-    uint64_t ticket;    /* of the last write given out */
-    uint64_t unwritten; /* the last write if it is not durable yet, this step's included; or 0 */
-    uint64_t unmarked;  /* likewise, of writes with a new epoch or vote */
-    uint64_t offered;   /* records up to here were given out to be applied */
+    uint64_t ticket;    /* ticket of the last write issued */
+    uint64_t unwritten; /* ticket of the last write (even of this step) until durable, else 0 */
+    uint64_t unwritten_election; /* like `unwritten`, but only for writes of a new epoch or vote */
+    uint64_t offered;            /* last index handed to the host to apply */
 
-    /* Of a leader: */
-    uint64_t epoch_start;       /* index of its first record */
-    uint64_t stable;            /* its own disk holds the log up to here */
-    uint64_t begin_ns, idle_ns; /* the next BeginQuorumEpoch and the next idle record */
-    uint64_t drain_ns;          /* the batch is appended then, if there is one */
+    /* Only a leader uses the following fields. */
+    uint64_t epoch_start;       /* index of the epoch's first record */
+    uint64_t stable;            /* last index that is on the leader's own disk */
+    uint64_t begin_ns, idle_ns; /* when the next BeginQuorumEpoch and idle record are due */
+    uint64_t drain_ns;          /* when `batch` is appended to the log, unless it is empty */
     size_t batch_count, parked_first, parked_count;
     struct raft_set caught_up; /* nodes that have fetched up to the high watermark in this epoch */
 
-    /* From here on memory is reused by the next instance, not cleared. */
+    /* The fields below are not cleared on open, so the next instance reuses their memory. */
     struct raft_log log;
-    struct raft_entry *batch;    /* proposed records that linger */
-    struct kraft_parked *parked; /* [parked_first, parked_count), by the time of expiry */
-    struct kraft_voter *voters;  /* this node included, if it votes */
+    struct raft_entry *batch;    /* proposed records that wait for the linger time */
+    struct kraft_parked *parked; /* [parked_first, parked_count), ordered by expiry */
+    struct kraft_voter *voters;  /* includes this node if it is a voter */
     size_t batch_room, parked_room, voter_room;
     uint32_t voter_count;
     struct raft_options options;
-    struct raft_members base, members; /* before the log's first record; after its last */
+    struct raft_members base, members; /* the members at the start and at the end of the log */
     struct raft_snapshot restored;
 };
 
@@ -151,37 +152,39 @@ static inline uint64_t kraft_min(uint64_t a, uint64_t b)
     return a < b ? a : b;
 }
 
-/* An epoch's first record names its leader, as Kafka's LeaderChange record does. */
+/* Returns the id of an epoch's first record, which names the leader like Kafka's LeaderChange. */
 static inline uint64_t kraft_leader_change(uint32_t leader)
 {
     return RAFT_OWN | leader;
 }
 
-/* kraft.c */
+/* ---- kraft.c ---- */
 void kraft_note(struct kraft *kraft, struct raft_note note);
 void kraft_store_election(struct kraft *kraft, uint64_t epoch, uint32_t vote);
 void kraft_log_changed(struct kraft *kraft, uint64_t from);
 void kraft_append(struct kraft *kraft, const struct raft_entry *records, uint64_t count);
 void kraft_truncate(struct kraft *kraft, uint64_t last);
-/* The index of the last record whose epoch is at most `epoch`; the one before the log's first if
- * the log has none. */
+/* Returns the index of the last record whose epoch is at most `epoch`, or log.first - 1 if there is
+ * no such record. */
 uint64_t kraft_epoch_end(const struct kraft *kraft, uint64_t epoch);
 
-/* state.c */
+/* ---- state.c ---- */
 uint64_t kraft_draw(struct kraft *kraft, uint64_t low, uint64_t high);
 void kraft_set_timer(struct kraft *kraft, uint64_t timeout_ns);
 void kraft_set_election_timer(struct kraft *kraft);
 uint64_t kraft_timer_end_ns(const struct kraft *kraft);
 void kraft_on_timeout(struct kraft *kraft);
 void kraft_start(struct kraft *kraft);
-/* Takes in what a message says of an epoch, which is not older than this node's, and its leader. */
-void kraft_learn(struct kraft *kraft, uint64_t epoch, uint32_t leader);
+/* Updates this node from the epoch and leader in a message. `epoch` must not be older than the
+ * node's own. */
+void kraft_observe_epoch(struct kraft *kraft, uint64_t epoch, uint32_t leader);
 void kraft_campaign(struct kraft *kraft, enum raft_note_kind why);
 void kraft_count_votes(struct kraft *kraft);
-/* `first` is the preferred successor; RAFT_NONE: the voter with the longest log. */
+/* Steps down as leader and ranks the successors. `first` is the preferred one, or RAFT_NONE to
+ * prefer the voter with the longest log. */
 void kraft_resign(struct kraft *kraft, uint32_t first);
 
-/* request.c. A message and its body are good until the next one is sent. */
+/* ---- request.c: a returned message and its body are valid until the next one is sent ---- */
 struct raft_message *kraft_request(struct kraft *kraft, enum raft_message_kind kind, uint32_t to,
                                    struct kraft_request *request);
 struct raft_message *kraft_message(struct kraft *kraft, enum raft_message_kind kind, uint32_t to,
@@ -198,8 +201,8 @@ void kraft_on_unreachable(struct kraft *kraft, uint32_t id);
 void kraft_on_message(struct kraft *kraft, const struct raft_message *message,
                       const struct kraft_body *body);
 
-/* election.c */
-void kraft_ask_voter(struct kraft *kraft, struct kraft_voter *voter);
+/* ---- election.c ---- */
+void kraft_send_voter_request(struct kraft *kraft, struct kraft_voter *voter);
 void kraft_on_vote(struct kraft *kraft, const struct raft_message *request,
                    const struct kraft_body *body);
 void kraft_on_begin_epoch(struct kraft *kraft, const struct raft_message *request,
@@ -207,25 +210,25 @@ void kraft_on_begin_epoch(struct kraft *kraft, const struct raft_message *reques
 void kraft_on_end_epoch(struct kraft *kraft, const struct raft_message *request,
                         const struct kraft_body *body);
 
-/* leader.c */
+/* ---- leader.c ---- */
 void kraft_begin_epoch(struct kraft *kraft);
 void kraft_end_epoch(struct kraft *kraft);
-/* Does what is due, and returns when more will be. */
-uint64_t kraft_lead(struct kraft *kraft);
+/* Runs the leader's periodic work, and returns when it is next due. */
+uint64_t kraft_poll_leader(struct kraft *kraft);
 void kraft_on_propose(struct kraft *kraft, uint64_t id);
 void kraft_on_fetch(struct kraft *kraft, const struct raft_message *request,
                     const struct kraft_body *body);
 void kraft_count_fetch(struct kraft *kraft, struct kraft_voter *voter);
 void kraft_update_high_watermark(struct kraft *kraft);
 
-/* follower.c */
+/* ---- follower.c ---- */
 /* Sends a fetch if one is due, and returns when the next one may be. */
 uint64_t kraft_fetch(struct kraft *kraft);
 void kraft_on_fetch_reply(struct kraft *kraft, const struct raft_message *reply,
                           const struct kraft_body *body);
 void kraft_fetch_failed(struct kraft *kraft);
 
-/* snapshot.c */
+/* ---- snapshot.c ---- */
 void kraft_compact(struct kraft *kraft, uint64_t index);
 bool kraft_needs_snapshot(const struct kraft *kraft, const struct raft_message *fetch);
 void kraft_offer_snapshot(struct kraft *kraft, uint32_t to, uint64_t request);
@@ -234,13 +237,13 @@ void kraft_on_fetch_snapshot(struct kraft *kraft, const struct raft_message *req
 void kraft_take_chunk(struct kraft *kraft, const struct raft_message *chunk,
                       const struct kraft_body *body);
 
-/* voters.c */
-/* Applies the log's changes up to `index` to `members`, which are those before the log. Returns the
- * index that they then come from. */
+/* ---- voters.c ---- */
+/* Applies the log's membership changes up to `index` to `members`, which must hold the members at
+ * the start of the log. Returns the index of the last change applied, or base_from if none was. */
 uint64_t kraft_voters_at(const struct kraft *kraft, uint64_t index, struct raft_members *members);
 struct kraft_voter *kraft_voter(const struct kraft *kraft, uint32_t id);
-/* Puts the latest voters of the log in force. */
-void kraft_read_voters(struct kraft *kraft);
+/* Reloads the voters from the latest membership change in the log. */
+void kraft_reload_voters(struct kraft *kraft);
 bool kraft_allows_change(const struct kraft *kraft, uint64_t id);
 
 #endif

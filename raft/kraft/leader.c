@@ -1,17 +1,18 @@
-/* The leader: it appends records, answers fetches, and learns from them what is committed. */
+/* The leader appends records, answers fetches, and advances the high watermark from them. */
 #include <string.h>
 
 #include "raft/kraft/kraft.h"
 #include "raft/quorum.h"
 #include "raft/room.h"
 
-/* Not known before the epoch's first record is committed: 0 until then. */
+/* Returns the high watermark, or 0 until the epoch's first record is committed. */
 static uint64_t high_watermark(const struct kraft *kraft)
 {
     return kraft->view.commit >= kraft->epoch_start ? kraft->view.commit : 0;
 }
 
-/* Check quorum starts anew whenever a majority has fetched, the leader included. */
+/* Counts a voter's fetch for check quorum. The timer restarts once a majority, including the
+ * leader, has fetched. */
 void kraft_count_fetch(struct kraft *kraft, struct kraft_voter *voter)
 {
     size_t fetched = kraft->votes;
@@ -28,8 +29,8 @@ void kraft_count_fetch(struct kraft *kraft, struct kraft_voter *voter)
 
 /* ---- answers ---- */
 
-static struct raft_message *answer(struct kraft *kraft, const struct kraft_parked *fetch,
-                                   uint32_t records)
+static struct raft_message *reply_to_fetch(struct kraft *kraft, const struct kraft_parked *fetch,
+                                           uint32_t records)
 {
     struct raft_message *reply =
         kraft_reply(kraft, RAFT_MSG_METADATA_FETCH_REPLY, fetch->from, fetch->request, records);
@@ -43,7 +44,7 @@ static void send_records(struct kraft *kraft, const struct kraft_parked *fetch)
     uint64_t count = kraft->log.last - fetch->index;
     if (kraft->options.entries_max)
         count = kraft_min(count, kraft->options.entries_max);
-    struct raft_message *reply = answer(kraft, fetch, (uint32_t)count);
+    struct raft_message *reply = reply_to_fetch(kraft, fetch, (uint32_t)count);
     reply->commit = high_watermark(kraft);
     log_copy(&kraft->log, fetch->index + 1, count,
              (struct raft_entry *)(void *)(kraft_body_of(kraft, reply) + 1));
@@ -61,7 +62,7 @@ static void wake_parked(struct kraft *kraft)
     kraft->parked_first = kraft->parked_count = 0;
 }
 
-static void park(struct kraft *kraft, const struct kraft_parked *fetch)
+static void park_fetch(struct kraft *kraft, const struct kraft_parked *fetch)
 {
     if (kraft->parked_first > kraft->parked_count / 2) {
         kraft->parked_count -= kraft->parked_first;
@@ -74,22 +75,22 @@ static void park(struct kraft *kraft, const struct kraft_parked *fetch)
     kraft->parked[kraft->parked_count++] = *fetch;
 }
 
-/* Returns when the next one expires. */
+/* Answers the parked fetches that have expired, and returns when the next one expires. */
 static uint64_t expire_parked(struct kraft *kraft)
 {
     for (; kraft->parked_first < kraft->parked_count; kraft->parked_first++) {
         const struct kraft_parked *fetch = &kraft->parked[kraft->parked_first];
         if (fetch->expires_ns > kraft->now_ns)
             return fetch->expires_ns;
-        answer(kraft, fetch, 0);
+        reply_to_fetch(kraft, fetch, 0);
     }
     return KRAFT_NEVER;
 }
 
 /* ---- the high watermark ---- */
 
-/* A majority that holds a record of an earlier epoch does not commit it (Raft paper, figure 8).
- * Before Kafka 4.3's rule, followers learn of a commit only with the next record, or when their
+/* A record of an earlier epoch is not committed just because a majority holds it (Raft paper,
+ * figure 8). Before Kafka 4.3, followers learn of a commit only with the next record, or when their
  * fetch expires. */
 void kraft_update_high_watermark(struct kraft *kraft)
 {
@@ -121,7 +122,7 @@ void kraft_on_fetch(struct kraft *kraft, const struct raft_message *request,
     }
     if (leads && !log_matches(&kraft->log, request->index, request->log_term)) {
         fetch.index = kraft_epoch_end(kraft, request->log_term);
-        struct raft_message *reply = answer(kraft, &fetch, 0);
+        struct raft_message *reply = reply_to_fetch(kraft, &fetch, 0);
         reply->log_term = log_term(&kraft->log, fetch.index);
         kraft_body_of(kraft, reply)->answer = KRAFT_DIVERGES;
         return;
@@ -132,8 +133,8 @@ void kraft_on_fetch(struct kraft *kraft, const struct raft_message *request,
         kraft_count_fetch(kraft, voter);
         kraft_update_high_watermark(kraft);
     }
-    if (!leads || kraft->state != KRAFT_LEADER) { /* it may have committed its own removal */
-        answer(kraft, &fetch, 0)->reject = true;
+    if (!leads || kraft->state != KRAFT_LEADER) { /* it may have just committed its own removal */
+        reply_to_fetch(kraft, &fetch, 0)->reject = true;
         return;
     }
     if (request->index >= kraft->view.commit)
@@ -143,7 +144,7 @@ void kraft_on_fetch(struct kraft *kraft, const struct raft_message *request,
         (kraft->options.protocol >= RAFT_KRAFT_4_3 && request->commit < fetch.commit))
         send_records(kraft, &fetch);
     else
-        park(kraft, &fetch);
+        park_fetch(kraft, &fetch);
 }
 
 /* ---- appends ---- */
@@ -164,7 +165,7 @@ static void append_batch(struct kraft *kraft)
     wake_parked(kraft);
 }
 
-static void drop(struct kraft *kraft, uint64_t id)
+static void drop_proposal(struct kraft *kraft, uint64_t id)
 {
     enum raft_note_kind kind =
         raft_is_change(id) ? RAFT_NOTE_INPUT_REFUSED : RAFT_NOTE_PROPOSAL_DROPPED;
@@ -172,11 +173,12 @@ static void drop(struct kraft *kraft, uint64_t id)
                (struct raft_note){.kind = (uint8_t)kind, .term = kraft->view.term, .value = id});
 }
 
-/* Followers do not forward. A change of voters does not linger. */
+/* Only the leader accepts proposals; followers do not forward them. A voter change is appended at
+ * once, without the linger time. */
 void kraft_on_propose(struct kraft *kraft, uint64_t id)
 {
     if (kraft->state != KRAFT_LEADER || (raft_is_change(id) && !kraft_allows_change(kraft, id))) {
-        drop(kraft, id);
+        drop_proposal(kraft, id);
         return;
     }
     add_to_batch(kraft, id);
@@ -203,14 +205,15 @@ void kraft_begin_epoch(struct kraft *kraft)
 void kraft_end_epoch(struct kraft *kraft)
 {
     for (size_t i = kraft->parked_first; i < kraft->parked_count; i++)
-        answer(kraft, &kraft->parked[i], 0)->reject = true;
+        reply_to_fetch(kraft, &kraft->parked[i], 0)->reject = true;
     for (size_t i = 0; i < kraft->batch_count; i++)
         if (kraft->batch[i].id)
-            drop(kraft, kraft->batch[i].id);
+            drop_proposal(kraft, kraft->batch[i].id);
     kraft->parked_first = kraft->parked_count = kraft->batch_count = 0;
 }
 
-/* Twice in a fetch timeout. Kafka 4.3 leaves out the voters that have fetched meanwhile. */
+/* Schedules BeginQuorumEpoch for the other voters, twice per fetch timeout. Kafka 4.3 skips voters
+ * that have fetched recently. */
 static void announce_epoch(struct kraft *kraft)
 {
     for (uint32_t i = 0; i < kraft->voter_count; i++) {
@@ -223,7 +226,7 @@ static void announce_epoch(struct kraft *kraft)
 }
 
 /* The controller writes an idle record at a fixed interval, which answers all parked fetches. */
-uint64_t kraft_lead(struct kraft *kraft)
+uint64_t kraft_poll_leader(struct kraft *kraft)
 {
     if (kraft->now_ns >= kraft->idle_ns) {
         add_to_batch(kraft, 0);

@@ -1,5 +1,5 @@
-/* Requests and replies. A request that is not answered in time is given up, and a late reply is
- * ignored. */
+/* Sends requests and dispatches incoming messages. A request that is not answered in time is
+ * abandoned, and its late reply is ignored. */
 #include "raft/kraft/kraft.h"
 
 enum { WIRE_HEADER = 40 };
@@ -15,7 +15,7 @@ struct raft_message *kraft_message(struct kraft *kraft, enum raft_message_kind k
     message->to = to;
     message->term = kraft->view.term;
     message->bytes = WIRE_HEADER + size;
-    message->wait = kraft->state == KRAFT_LEADER ? kraft->unmarked : kraft->unwritten;
+    message->wait = kraft->state == KRAFT_LEADER ? kraft->unwritten_election : kraft->unwritten;
     *kraft_body_of(kraft, message) =
         (struct kraft_body){.request = request, .epoch = kraft->view.term, .leader = kraft->leader};
     return message;
@@ -30,7 +30,8 @@ struct raft_message *kraft_reply(struct kraft *kraft, enum raft_message_kind kin
     return message;
 }
 
-/* Numbers follow the clock, so that a restarted node takes no reply to its earlier requests. */
+/* Request numbers are based on the clock, so that a restarted node ignores replies to requests from
+ * before its restart. */
 struct raft_message *kraft_request(struct kraft *kraft, enum raft_message_kind kind, uint32_t to,
                                    struct kraft_request *request)
 {
@@ -51,7 +52,7 @@ void kraft_send_requests(struct kraft *kraft)
     for (uint32_t i = 0; i < kraft->voter_count; i++) {
         struct kraft_voter *voter = &kraft->voters[i];
         if (voter->due && kraft->now_ns >= voter->request.ready_ns)
-            kraft_ask_voter(kraft, voter);
+            kraft_send_voter_request(kraft, voter);
         if (kraft->state == KRAFT_LEADER)
             voter->due = false;
         if (voter->due)
@@ -59,7 +60,7 @@ void kraft_send_requests(struct kraft *kraft)
     }
 }
 
-/* The connection was refused or reset: its request has failed before its timeout. */
+/* A refused or reset connection fails its request at once, without waiting for the timeout. */
 void kraft_on_unreachable(struct kraft *kraft, uint32_t id)
 {
     enum { DOUBLINGS_MAX = 8 };
@@ -74,7 +75,7 @@ void kraft_on_unreachable(struct kraft *kraft, uint32_t id)
     kraft->requests_ns = 0;
 }
 
-/* Every reply names the epoch and the leader that its sender knows, which may end this state. */
+/* Every reply names its sender's epoch and leader, which may move this node to another state. */
 static void on_voter_reply(struct kraft *kraft, const struct raft_message *reply,
                            const struct kraft_body *body)
 {
@@ -86,7 +87,7 @@ static void on_voter_reply(struct kraft *kraft, const struct raft_message *reply
     voter->failures = 0;
     voter->due = false;
     kraft->requests_ns = 0;
-    kraft_learn(kraft, body->epoch, body->leader);
+    kraft_observe_epoch(kraft, body->epoch, body->leader);
     if (kraft->state != state || (state != KRAFT_PROSPECTIVE && state != KRAFT_CANDIDATE))
         return;
     voter->granted = !reply->reject;

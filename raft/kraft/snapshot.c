@@ -8,8 +8,8 @@
 
 #include "raft/kraft/kraft.h"
 
-/* controller.quorum.fetch.snapshot.max.bytes (KIP-1219). Before Kafka 4.3 a request has no limit,
- * so the whole snapshot must arrive within the request timeout. */
+/* Returns the largest chunk size (controller.quorum.fetch.snapshot.max.bytes, KIP-1219). Before
+ * Kafka 4.3 there is no limit, so the whole snapshot must arrive within the request timeout. */
 static uint64_t chunk_max(const struct kraft *kraft)
 {
     return kraft->options.protocol >= RAFT_KRAFT_4_3 ? 1 << 20 : INT32_MAX;
@@ -26,7 +26,8 @@ void kraft_compact(struct kraft *kraft, uint64_t index)
 
 /* ---- the leader ---- */
 
-/* Where the logs differ cannot be found before the log's start (validateOffsetAndEpoch). */
+/* The follower needs a snapshot if its log ends, or may diverge, before the start of the leader's
+ * log (Kafka's validateOffsetAndEpoch). */
 bool kraft_needs_snapshot(const struct kraft *kraft, const struct raft_message *fetch)
 {
     const struct raft_log *log = &kraft->log;
@@ -35,7 +36,8 @@ bool kraft_needs_snapshot(const struct kraft *kraft, const struct raft_message *
     return fetch->log_term < log->previous_term;
 }
 
-/* A leader that is still loading a snapshot refuses. */
+/* Answers a fetch with the id of the latest snapshot, or refuses it while the leader is still
+ * loading that snapshot. */
 void kraft_offer_snapshot(struct kraft *kraft, uint32_t to, uint64_t request)
 {
     struct raft_message *reply = kraft_reply(kraft, RAFT_MSG_METADATA_FETCH_REPLY, to, request, 0);
@@ -62,7 +64,7 @@ static void send_chunk(struct kraft *kraft, const struct raft_message *request, 
     memcpy(kraft_body_of(kraft, chunk) + 1, &members, sizeof members);
 }
 
-/* A snapshot is deleted once the log starts after it. */
+/* Serves a FetchSnapshot request. A snapshot from before the log's start counts as deleted. */
 void kraft_on_fetch_snapshot(struct kraft *kraft, const struct raft_message *request,
                              const struct kraft_body *body)
 {
@@ -71,7 +73,7 @@ void kraft_on_fetch_snapshot(struct kraft *kraft, const struct raft_message *req
         struct raft_message *reply =
             kraft_reply(kraft, RAFT_MSG_METADATA_FETCH_REPLY, request->from, body->request, 0);
         reply->reject = !leads;
-        kraft_body_of(kraft, reply)->answer = KRAFT_SNAPSHOT_ID; /* 0: SNAPSHOT_NOT_FOUND */
+        kraft_body_of(kraft, reply)->answer = KRAFT_SNAPSHOT_ID; /* index 0: SNAPSHOT_NOT_FOUND */
         return;
     }
     struct kraft_voter *voter = kraft_voter(kraft, request->from);
@@ -82,8 +84,8 @@ void kraft_on_fetch_snapshot(struct kraft *kraft, const struct raft_message *req
 
 /* ---- a follower ---- */
 
-/* The snapshot replaces the whole log. Only a disk that lost records can make it older than the
- * high watermark, and Kafka exits then. */
+/* Receives one chunk. After the last one, the snapshot replaces the whole log. Kafka exits if the
+ * snapshot is not ahead of the high watermark, which can only happen if a disk has lost records. */
 void kraft_take_chunk(struct kraft *kraft, const struct raft_message *chunk,
                       const struct kraft_body *body)
 {
@@ -104,6 +106,6 @@ void kraft_take_chunk(struct kraft *kraft, const struct raft_message *chunk,
     kraft->base_from = kraft->latest_snapshot = kraft->view.commit = index;
     kraft->view.first = index + 1;
     kraft->restores = true;
-    kraft_read_voters(kraft);
+    kraft_reload_voters(kraft);
     kraft_log_changed(kraft, index + 1);
 }

@@ -35,8 +35,8 @@ uint64_t kraft_timer_end_ns(const struct kraft *kraft)
 
 /* ---- transitions ---- */
 
-/* Replies to the requests of the old state are ignored from here on. */
-static void enter(struct kraft *kraft, enum kraft_state state)
+/* Switches to `state` and forgets all requests in flight, so that their replies are ignored. */
+static void enter_state(struct kraft *kraft, enum kraft_state state)
 {
     static const enum raft_role roles[] = {
         [KRAFT_UNATTACHED] = RAFT_FOLLOWER, [KRAFT_PROSPECTIVE] = RAFT_PRE_CANDIDATE,
@@ -70,12 +70,12 @@ static void enter(struct kraft *kraft, enum kraft_state state)
 static void become_follower(struct kraft *kraft, uint32_t leader)
 {
     kraft->leader = leader;
-    enter(kraft, KRAFT_FOLLOWER);
+    enter_state(kraft, KRAFT_FOLLOWER);
     kraft_set_timer(kraft, kraft->options.election_min);
 }
 
-/* An election timer that runs is kept, or a candidate that cannot win could delay this node for
- * ever by raising the epoch. */
+/* A running election timer is not restarted. Otherwise a candidate that cannot win could delay this
+ * node for ever by raising the epoch. */
 static void become_unattached(struct kraft *kraft)
 {
     bool kept = kraft->state != KRAFT_FOLLOWER && kraft->state != KRAFT_LEADER &&
@@ -83,7 +83,7 @@ static void become_unattached(struct kraft *kraft)
     if (kraft->backs_off)
         kraft_set_timer(kraft,
                         kraft->election_end_ns - kraft_min(kraft->election_end_ns, kraft->now_ns));
-    enter(kraft, KRAFT_UNATTACHED);
+    enter_state(kraft, KRAFT_UNATTACHED);
     if (!kept)
         kraft_set_election_timer(kraft);
 }
@@ -91,7 +91,7 @@ static void become_unattached(struct kraft *kraft)
 static void become_leader(struct kraft *kraft)
 {
     kraft->leader = kraft->id;
-    enter(kraft, KRAFT_LEADER);
+    enter_state(kraft, KRAFT_LEADER);
     kraft_begin_epoch(kraft);
 }
 
@@ -100,7 +100,7 @@ static void become_candidate(struct kraft *kraft, enum raft_note_kind why)
     uint64_t epoch = kraft->view.term + 1;
     kraft_note(kraft, (struct raft_note){.kind = (uint8_t)why, .term = epoch});
     kraft_store_election(kraft, epoch, kraft->id);
-    enter(kraft, KRAFT_CANDIDATE);
+    enter_state(kraft, KRAFT_CANDIDATE);
     kraft->attempts++;
     kraft_set_election_timer(kraft);
 }
@@ -109,11 +109,12 @@ static void become_prospective(struct kraft *kraft, enum raft_note_kind why)
 {
     kraft_note(kraft, (struct raft_note){
                           .kind = (uint8_t)why, .prevote = true, .term = kraft->view.term + 1});
-    enter(kraft, KRAFT_PROSPECTIVE);
+    enter_state(kraft, KRAFT_PROSPECTIVE);
     kraft_set_election_timer(kraft);
 }
 
-static bool precedes(const struct kraft_voter *a, const struct kraft_voter *b, uint32_t first)
+static bool is_better_successor(const struct kraft_voter *a, const struct kraft_voter *b,
+                                uint32_t first)
 {
     if (a->id == first || b->id == first)
         return b->id != first;
@@ -126,15 +127,16 @@ void kraft_resign(struct kraft *kraft, uint32_t first)
         struct kraft_voter *voter = &kraft->voters[i];
         voter->place = 0;
         for (uint32_t j = 0; j < kraft->voter_count; j++)
-            if (kraft->voters[j].id != kraft->id && precedes(&kraft->voters[j], voter, first))
+            if (kraft->voters[j].id != kraft->id &&
+                is_better_successor(&kraft->voters[j], voter, first))
                 voter->place++;
     }
-    enter(kraft, KRAFT_RESIGNED);
+    enter_state(kraft, KRAFT_RESIGNED);
     kraft_set_election_timer(kraft);
 }
 
-/* A node that has lost its disk may be told that it leads: it knows better. */
-void kraft_learn(struct kraft *kraft, uint64_t epoch, uint32_t leader)
+/* After losing its disk, a node may get a message that names it as the leader. It ignores that. */
+void kraft_observe_epoch(struct kraft *kraft, uint64_t epoch, uint32_t leader)
 {
     bool later = epoch > kraft->view.term;
     if (later)
@@ -145,15 +147,15 @@ void kraft_learn(struct kraft *kraft, uint64_t epoch, uint32_t leader)
         become_unattached(kraft);
 }
 
-/* A leader that restarts must not lead on: it may have lost records that its followers hold, and
- * would write others in their place. It ranks no successors, so all of them campaign at once. */
+/* A restarted leader must resign: it may have lost records that its followers hold, and would write
+ * others in their place. It ranks no successors, so all of them campaign at once. */
 void kraft_start(struct kraft *kraft)
 {
     if (kraft->leader && kraft->leader != kraft->id) {
         become_follower(kraft, kraft->leader);
         return;
     }
-    enter(kraft, kraft->leader ? KRAFT_RESIGNED : KRAFT_UNATTACHED);
+    enter_state(kraft, kraft->leader ? KRAFT_RESIGNED : KRAFT_UNATTACHED);
     kraft_set_election_timer(kraft);
     if (kraft->votes && kraft->voter_count == 1)
         kraft_campaign(kraft, RAFT_NOTE_CAMPAIGN_TIMEOUT);
@@ -161,7 +163,7 @@ void kraft_start(struct kraft *kraft)
 
 /* ---- campaigns ---- */
 
-static enum quorum_verdict verdict(const struct kraft *kraft)
+static enum quorum_verdict vote_result(const struct kraft *kraft)
 {
     size_t granted = 0, refused = 0;
     for (uint32_t i = 0; i < kraft->voter_count; i++) {
@@ -171,7 +173,8 @@ static enum quorum_verdict verdict(const struct kraft *kraft)
     return quorum_vote(kraft->voter_count, granted, refused);
 }
 
-/* The range of the wait doubles with each candidacy in a row. */
+/* Starts a random wait before the next election. Its range doubles with each consecutive
+ * attempt. */
 static void back_off(struct kraft *kraft)
 {
     enum { DOUBLINGS_MAX = 21 };
@@ -182,36 +185,38 @@ static void back_off(struct kraft *kraft)
     kraft_set_timer(kraft, kraft_min(wait_ns, KRAFT_BACKOFF_MAX_NS));
 }
 
-static void stop_asking(struct kraft *kraft)
+static void stop_vote_requests(struct kraft *kraft)
 {
     for (uint32_t i = 0; i < kraft->voter_count; i++)
         kraft->voters[i].due = false;
 }
 
-/* Without a leader to go back to, a node whose pre-vote timed out asks again at once. */
+/* Ends a failed pre-vote, and follows the known leader again. If there is none and the pre-vote
+ * timed out, the timer stays expired, so the node retries at once. */
 static void give_up_prevote(struct kraft *kraft, bool refused)
 {
     if (kraft->leader && kraft->leader != kraft->id) {
         become_follower(kraft, kraft->leader);
         return;
     }
-    enter(kraft, KRAFT_UNATTACHED);
+    enter_state(kraft, KRAFT_UNATTACHED);
     if (refused)
         kraft_set_election_timer(kraft);
 }
 
-/* Kafka 4.3 lets a refused candidate wait for its election timeout, and no longer backs off. */
+/* Acts on the votes received so far. From Kafka 4.3 on, a candidate that has lost waits for its
+ * election timeout instead of backing off. */
 void kraft_count_votes(struct kraft *kraft)
 {
-    if (kraft->state == KRAFT_PROSPECTIVE && verdict(kraft) == QUORUM_WON)
+    if (kraft->state == KRAFT_PROSPECTIVE && vote_result(kraft) == QUORUM_WON)
         become_candidate(kraft, RAFT_NOTE_CAMPAIGN_PREVOTE_WON);
-    enum quorum_verdict result = verdict(kraft);
+    enum quorum_verdict result = vote_result(kraft);
     if (result == QUORUM_WON) {
         become_leader(kraft);
     } else if (result == QUORUM_LOST && kraft->state == KRAFT_PROSPECTIVE) {
         give_up_prevote(kraft, true);
     } else if (result == QUORUM_LOST && !kraft->backs_off) {
-        stop_asking(kraft);
+        stop_vote_requests(kraft);
         if (kraft->options.protocol < RAFT_KRAFT_4_3)
             back_off(kraft);
     }
@@ -235,11 +240,11 @@ void kraft_on_timeout(struct kraft *kraft)
     } else if (kraft->state == KRAFT_PROSPECTIVE) {
         give_up_prevote(kraft, false);
     } else if (kraft->state == KRAFT_RESIGNED && (kraft->options.pre_vote || !kraft->votes)) {
-        /* It cannot go back to following itself, so it leaves its epoch first. */
+        /* A resigned leader cannot follow itself, so it first moves to the next epoch. */
         kraft_store_election(kraft, kraft->view.term + 1, RAFT_NONE);
-        enter(kraft, KRAFT_UNATTACHED);
+        enter_state(kraft, KRAFT_UNATTACHED);
     } else if (kraft->state == KRAFT_CANDIDATE && !kraft->options.pre_vote && !kraft->backs_off) {
-        stop_asking(kraft);
+        stop_vote_requests(kraft);
         back_off(kraft);
     } else {
         kraft_campaign(kraft,

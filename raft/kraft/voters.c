@@ -1,5 +1,5 @@
-/* The voters (KIP-853). A change adds or removes one, and counts as soon as it is in the log. Every
- * other node is an observer. */
+/* Tracks the set of voters (KIP-853). A change adds or removes one voter, and takes effect as soon
+ * as it is in the log. All other nodes are observers. */
 #include "raft/kraft/kraft.h"
 #include "raft/room.h"
 
@@ -11,8 +11,8 @@ struct kraft_voter *kraft_voter(const struct kraft *kraft, uint32_t id)
     return NULL;
 }
 
-/* What is known of the voters that stay is kept. */
-static void seat_voters(struct kraft *kraft)
+/* Makes kraft->voters match the current members, and keeps the state of the voters that remain. */
+static void sync_voter_table(struct kraft *kraft)
 {
     const struct raft_set *ids = &kraft->members.voters;
     uint32_t count = 0;
@@ -41,15 +41,15 @@ uint64_t kraft_voters_at(const struct kraft *kraft, uint64_t index, struct raft_
     return from;
 }
 
-void kraft_read_voters(struct kraft *kraft)
+void kraft_reload_voters(struct kraft *kraft)
 {
     kraft->members = kraft->base;
     kraft->view.configured = kraft_voters_at(kraft, kraft->log.last, &kraft->members);
-    seat_voters(kraft);
+    sync_voter_table(kraft);
 }
 
-/* The last change and the epoch's first record must be committed, or two leaders could each count a
- * majority that the other's lacks. A new voter must have caught up as an observer. */
+/* The previous change and the epoch's first record must be committed, or two leaders could get
+ * disjoint majorities. A new voter must first have caught up as an observer. */
 bool kraft_allows_change(const struct kraft *kraft, uint64_t id)
 {
     struct raft_change change = raft_change_of(id);
