@@ -1,6 +1,7 @@
 #include "sim/cluster/calls.h"
 
-/* A call that its client gave up may still reach its node, and the answer its client. */
+/* Clears the unneeded fields of ended calls, so that a page packs better. A timed-out call keeps
+ * more, because it may still reach its node and be answered. */
 static void erase_ended(void *rows)
 {
     for (struct call *call = rows; call < (struct call *)rows + PACKED_PAGE; call++) {

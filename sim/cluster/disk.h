@@ -1,4 +1,4 @@
-/* A node's disk: what is durable, and the writes on their way to it. */
+/* The state of a node's simulated disk: its durable contents and its pending writes. */
 #ifndef SIM_CLUSTER_DISK_H
 #define SIM_CLUSTER_DISK_H
 
@@ -8,39 +8,39 @@ struct packet;
 
 /* A write that its node has issued and that is not yet durable. */
 struct pending {
-    struct raft_write write; /* entries: a copy, in `entries` */
+    struct raft_write write; /* its entries point to the copy in `entries` */
     struct raft_entry *entries;
     size_t entry_room;
-    struct raft_snapshot *snapshot; /* room for a copy of the write's */
-    uint64_t number;                /* of the node's writes */
-    bool done;                      /* durable; its node, held, has not heard of it yet */
+    struct raft_snapshot *snapshot; /* storage for a copy of the write's snapshot */
+    uint64_t number;                /* sequence number among the node's writes */
+    bool done;                      /* durable, but the node is blocked and has not been notified */
     struct packet *waiting, **waiting_end;
 };
 
 struct disk {
-    struct raft_durable durable; /* what a crash leaves; entries in `log` */
+    struct raft_durable durable; /* the state that survives a crash; its entries are in `log` */
     struct raft_log log;
-    struct raft_members *members; /* of its snapshot, if the log does not begin at 1 */
+    struct raft_members *members; /* the snapshot's members, if the log does not begin at 1 */
     struct pending *queue;        /* ring: oldest first, at [head .. head + count) & (room - 1) */
     size_t room, head, count;
-    struct pending *lied; /* said to be durable, and not: oldest first */
+    struct pending *lied; /* writes falsely reported as durable, oldest first */
     size_t lied_count, lied_room;
-    uint64_t writes;             /* issued ever */
-    uint64_t batch;              /* writes of the sync in progress, from the oldest; 0: idle */
-    uint64_t sync;               /* which sync is in progress: the number of its event */
-    uint8_t syncs_left;          /* that its batch takes after it */
-    bool overdue;                /* its time has come, but the disk is stalled */
-    uint64_t durable_ticket;     /* all writes up to it are (said to be) durable */
-    uint32_t stalls, full, lies; /* deeds under way; they count, so that they may overlap */
-    uint32_t blocks;             /* deeds under way that make writes hold the node */
-    uint32_t unblocks;           /* deeds under way that make writes not hold it */
-    bool lose, tear;             /* at its next crash */
-    bool holds_node;             /* its node waits for a write in progress */
-    uint64_t began_ns, due_ns;   /* of the sync in progress */
-    bool watched;                /* an EVENT_HANGS will look at it */
-    bool hung;                   /* it outlasts the shortest election timeout */
-    bool full_down;              /* its node is down because a write failed */
-    bool wiped;                  /* since its node last started */
+    uint64_t writes;         /* total number of writes issued */
+    uint64_t batch;          /* how many of the oldest writes the current sync covers; 0 if idle */
+    uint64_t sync;           /* identifies the current sync by the number of its event */
+    uint8_t syncs_left;      /* further syncs that the batch needs after the current one */
+    bool overdue;            /* the current sync is due to finish, but the disk is stalled */
+    uint64_t durable_ticket; /* all writes up to this ticket were reported as durable */
+    uint32_t stalls, full, lies; /* number of active faults of each kind, which may overlap */
+    uint32_t blocks;             /* number of active faults that make writes block the node */
+    uint32_t unblocks;         /* number of active faults that keep writes from blocking the node */
+    bool lose, tear;           /* the next crash loses or tears writes */
+    bool holds_node;           /* the node is blocked by a write in progress */
+    uint64_t began_ns, due_ns; /* start and expected end of the current sync */
+    bool watched;              /* an EVENT_HANGS is scheduled to check the sync */
+    bool hung;                 /* the sync has outlasted the shortest election timeout */
+    bool full_down;            /* its node is down because a write failed */
+    bool wiped;                /* the disk was erased since the node last started */
 };
 
 #endif

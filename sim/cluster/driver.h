@@ -1,4 +1,5 @@
-/* What moves a cluster forward in place of the simulation. */
+/* The interface of a driver that runs a cluster in place of the simulation, such as with real
+ * processes. Call `open`, then `begin`, then `step` until the run is over. */
 #ifndef SIM_CLUSTER_DRIVER_H
 #define SIM_CLUSTER_DRIVER_H
 
@@ -19,7 +20,7 @@ struct driver {
     /* Prepares a run. Observers subscribe between this and `begin`. */
     struct cluster_state *(*open)(void *self, const struct scenario *scenario, uint64_t seed);
     void (*begin)(void *self);
-    /* The next thing happens. Anything but RUN_GOES_ON: the run is over. */
+    /* Processes the next event. Any result other than RUN_GOES_ON ends the run. */
     enum run_end (*step)(void *self);
 };
 

@@ -56,7 +56,8 @@ static void add_command(const struct metadata_layout *layout, const struct excha
     text_add(text, "}");
 }
 
-/* A space after each comma between keys lets a page wrap the line. */
+/* Copies one line of JSON, escaped and truncated. It adds spaces after commas so that reports can
+ * wrap the line. */
 static void copy_json(char *to, size_t size, const char *json)
 {
     static const char cut[] = " ...";
@@ -68,12 +69,12 @@ static void copy_json(char *to, size_t size, const char *json)
     }
     text_add(&spaced, "%s", *at && *at != '\n' ? cut : "");
     escape_into(to, size, text_of(&spaced));
-    to[escape_none(to)] = '\0'; /* the cut may have split a character */
+    to[escape_none(to)] = '\0'; /* truncation may have split a character */
     text_close(&spaced);
 }
 
-/* The page gives the node's name and the run's time instead of "node" and "now", which only a
- * "wake" in the answer needs. */
+/* Appends the call without "node" and "now", because the report shows both itself. "now" is kept if
+ * the answer has a "wake", which refers to it. */
 static void add_call(const char *call, const char *answer, struct text *text)
 {
     const char *node = strstr(call, ",\"node\":");

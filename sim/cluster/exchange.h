@@ -1,4 +1,4 @@
-/* A call to a user's elector and its answer, as a failure shows them. */
+/* Formats one exchange, a call to a user's elector and its answer, for a failure report. */
 #ifndef SIM_CLUSTER_EXCHANGE_H
 #define SIM_CLUSTER_EXCHANGE_H
 
@@ -11,10 +11,10 @@ struct void_change {
     uint32_t partition, epoch; /* the epoch that the partition had */
 };
 
-/* The texts are escaped, and cut to size. */
+/* An exchange as text, escaped and truncated to fit. */
 struct exchange_text {
     uint64_t at_ns;
-    uint32_t node; /* 0: there is no exchange */
+    uint32_t node; /* 0 if there is no exchange */
     char call[200], answer[320];
     struct void_change void_change;
 };
@@ -27,7 +27,7 @@ struct exchange_source {
     size_t answer_size;
     /* If it is not NULL, only this command of the answer is shown. */
     const struct metadata_command *command;
-    uint32_t partition; /* only its changes are shown; ELECTOR_ALL: the first ones */
+    uint32_t partition; /* show only this partition's changes; ELECTOR_ALL shows the first ones */
     struct void_change void_change;
 };
 

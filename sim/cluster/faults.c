@@ -4,8 +4,8 @@
 
 #include "sim/cluster/sets.h"
 
-/* When a heal had freed both nodes from the deed; NS_MAX: none has. Heals add up: the link between
- * two nodes that were healed one after the other is healed too. */
+/* Returns when heals had freed both nodes from the deed, or NS_MAX if they have not. Heals add up:
+ * the link between two nodes that were healed one after the other is healed too. */
 static uint64_t healed_ns(const struct cluster_state *cluster, const struct deed *deed, uint32_t a,
                           uint32_t b)
 {
@@ -24,10 +24,10 @@ static uint64_t healed_ns(const struct cluster_state *cluster, const struct deed
     }
 }
 
-/* How a deed bears on the node or link of a query. */
+/* Tells whether a deed affected the node or link of a query, and until when. */
 struct reach {
     bool hits;
-    uint64_t healed_ns; /* when a heal had freed all of that; NS_MAX: none has */
+    uint64_t healed_ns; /* when heals had freed all affected parts, or NS_MAX */
 };
 
 static void add_link(const struct cluster_state *cluster, const struct deed *deed, uint32_t from,
@@ -53,8 +53,8 @@ static void add_node(const struct cluster_state *cluster, const struct deed *dee
         add_link(cluster, deed, peer, node, reach);
 }
 
-static struct reach reach_of(const struct cluster_state *cluster, const struct deed *deed,
-                             const struct fault_query *query)
+static struct reach fault_reach(const struct cluster_state *cluster, const struct deed *deed,
+                                const struct fault_query *query)
 {
     bool of_link = query->from && query->to;
     struct reach reach = {0};
@@ -88,7 +88,7 @@ bool deed_takes(const struct deed *deed, uint64_t kinds)
     return !chosen || chosen & kinds;
 }
 
-static bool is_of_kind(const struct deed *deed, const struct fault_query *query)
+static bool matches_action_filters(const struct deed *deed, const struct fault_query *query)
 {
     const struct action *action = deed->action;
     return (!query->effects || action_does(action, query->effects)) &&
@@ -101,9 +101,9 @@ bool fault_matches(const struct cluster_state *cluster, const struct deed *deed,
                    const struct fault_query *query)
 {
     const struct timespan *during = &query->during;
-    if (!is_of_kind(deed, query) || (during->bounded && deed->began_ns > during->to_ns))
+    if (!matches_action_filters(deed, query) || (during->bounded && deed->began_ns > during->to_ns))
         return false;
-    struct reach reach = reach_of(cluster, deed, query);
+    struct reach reach = fault_reach(cluster, deed, query);
     if (!reach.hits)
         return false;
     if (deed->running && reach.healed_ns == NS_MAX)
@@ -152,7 +152,7 @@ uint64_t fault_end_ns(const struct deed *deed)
 uint64_t fault_end_for_ns(const struct cluster_state *cluster, const struct deed *deed,
                           const struct fault_query *query)
 {
-    struct reach reach = reach_of(cluster, deed, query);
+    struct reach reach = fault_reach(cluster, deed, query);
     must(reach.hits);
     return min_u64(fault_end_ns(deed), reach.healed_ns);
 }

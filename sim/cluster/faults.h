@@ -1,12 +1,12 @@
-/* Which fault was in effect? All that judges or explains a run asks here, so that all agree on when
- * a fault ended: at its planned end, or earlier by a heal, which may free only some of its nodes
- * and links. */
+/* Finds the faults that were in effect at a time, on a node or on a link. All code that judges or
+ * explains a run uses these queries, so that it agrees on when a fault ended: at its planned end,
+ * or earlier through a heal, which may free only some of its nodes and links. */
 #ifndef SIM_CLUSTER_FAULTS_H
 #define SIM_CLUSTER_FAULTS_H
 
 #include "sim/cluster/state.h"
 
-/* A stretch of time, with both ends. All bits 0: the whole run. */
+/* A time interval that includes both ends. A zeroed value means the whole run. */
 struct timespan {
     bool bounded;
     uint64_t from_ns, to_ns;
@@ -32,54 +32,57 @@ static inline struct timespan timespan_until(uint64_t to_ns)
     return timespan(0, to_ns);
 }
 
-/* A member that is left out matches every deed. */
+/* Selects deeds (actions that took effect). A field that is left zero matches every deed. */
 struct fault_query {
-    /* In effect at some time of it. A deed is in effect from its beginning up to, but not at, its
-     * end; one without a duration is in effect at its instant. */
+    /* The deed must be in effect at some time in this interval. A deed's start is inclusive and its
+     * end exclusive; a deed without a duration is in effect only at its start. */
     struct timespan during;
-    bool running; /* in effect now */
-    /* It hit this node, or covered the link from .. to (or, if `both`, the way back). If a node and
-     * a link are given, either will do. */
+    bool running; /* the deed must be in effect now */
+    /* The deed must affect `node`, or the link from `from` to `to` (in either direction, if
+     * `both`). If both a node and a link are given, one match is enough. */
     uint32_t node, from, to;
     bool both;
-    uint64_t effects; /* it has one of these; see EFFECT */
-    uint64_t kinds;   /* it is not limited to other kinds of message; see RAFT_MSG_BIT */
-    uint32_t causes;  /* its cause is one of these; see CAUSE_BIT */
-    uint32_t item;    /* 1 + its position in the scenario's items */
-    bool lasting;     /* its action has a duration */
+    uint64_t effects; /* the deed must have one of these effects; see EFFECT */
+    uint64_t kinds;   /* the deed must apply to one of these message kinds; see RAFT_MSG_BIT */
+    uint32_t causes;  /* the deed must have one of these causes; see CAUSE_BIT */
+    uint32_t item;    /* 1 + the position of the deed's item in the scenario */
+    bool lasting;     /* the deed's action must have a duration */
 };
 
-/* The kinds of message that Raft's nodes exchange: not those of brokers or clients. */
+/* Returns a mask of the message kinds that Raft nodes exchange, without broker or client
+ * messages. */
 uint64_t kinds_of_raft(void);
 
 #define CAUSE_BIT(id) (1u << CAUSE_##id)
 
-/* Does a fault of links act on one of these kinds of message? */
+/* Returns true if a link fault applies to one of these message kinds. */
 bool deed_takes(const struct deed *deed, uint64_t kinds);
 bool fault_matches(const struct cluster_state *cluster, const struct deed *deed,
                    const struct fault_query *query);
-/* Of a deed that matches a query with a node and a link: if it only cuts links, did it cut that
- * one? An isolated node may have been healed with some peers. */
+/* Refines a match for a query with both a node and a link. Returns false if the deed is a network
+ * partition that does not cut that link: an isolated node may have been reconnected to some
+ * peers. */
 bool fault_bears_on_link(const struct cluster_state *cluster, const struct deed *deed,
                          struct fault_query query);
-/* The deed that matches and began last; NULL: none. */
+/* Returns the matching deed that began last, or NULL. */
 const struct deed *fault_find(const struct cluster_state *cluster, struct fault_query query);
-/* The deeds that match, in the order of their beginning or against it. Begin with NULL; NULL is the
- * end. */
+/* These two iterate over the matching deeds by start time, forwards or backwards. Pass NULL to
+ * start; they return NULL at the end. */
 const struct deed *fault_next(const struct cluster_state *cluster, const struct fault_query *query,
                               const struct deed *after);
 const struct deed *fault_previous(const struct cluster_state *cluster,
                                   const struct fault_query *query, const struct deed *before);
 
-/* When the deed ended. If it still runs: when it is to end, or NS_MAX. */
+/* Returns when the deed ended. For a running deed, returns its planned end, or NS_MAX. */
 uint64_t fault_end_ns(const struct deed *deed);
-/* The same for the node or link of the query, which the deed must have hit. */
+/* Returns when the deed ended for the query's node or link, which the deed must have affected. */
 uint64_t fault_end_for_ns(const struct cluster_state *cluster, const struct deed *deed,
                           const struct fault_query *query);
-/* When a heal first freed some of its nodes or links without ending it; NS_MAX: none did. */
+/* Returns when a heal first freed some of the deed's nodes or links without ending it, or
+ * NS_MAX. */
 uint64_t fault_partly_healed_ns(const struct cluster_state *cluster, const struct deed *deed);
 
-/* Was the node's disk erased, and has it stored no entry since? Needs KNOWS_DISKS. */
+/* Returns true if the node's disk was erased and has stored no entry since. Needs KNOWS_DISKS. */
 static inline bool has_lost_disk(const struct cluster_state *cluster, uint32_t node)
 {
     return cluster->nodes[node]->disk.log.last == 0 &&

@@ -1,4 +1,4 @@
-/* Sets of nodes, joined and cut. */
+/* Union, difference and intersection of node sets. Each changes its first argument in place. */
 #ifndef SIM_CLUSTER_SETS_H
 #define SIM_CLUSTER_SETS_H
 

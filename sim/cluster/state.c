@@ -44,8 +44,9 @@ bool members_changed(const struct cluster_state *cluster, uint64_t *seen)
     return true;
 }
 
-/* A link is lost if both its ends are in some side, and no side has both. */
-static struct raft_set across(const struct deed *deed, uint32_t from)
+/* Returns the nodes that a network partition separates from `from`. A link is cut if each end is in
+ * some side, but no side contains both. */
+static struct raft_set nodes_across_partition(const struct deed *deed, uint32_t from)
 {
     struct raft_set far = {0}, near = {0};
     for (uint32_t i = 0; i < deed->side_count; i++) {
@@ -64,7 +65,7 @@ struct raft_set deed_peers(const struct deed *deed, uint32_t from)
 {
     struct raft_set peers = {0};
     if (deed->side_count > 0)
-        peers = across(deed, from);
+        peers = nodes_across_partition(deed, from);
     if (raft_set_has(&deed->from, from))
         set_join(&peers, &deed->to);
     if (deed->both && raft_set_has(&deed->to, from))
@@ -91,6 +92,6 @@ bool deed_aimed_at(const struct deed *deed, uint32_t from, uint32_t to)
         return true;
     if (deed->side_count == 0)
         return false;
-    struct raft_set far = across(deed, from);
+    struct raft_set far = nodes_across_partition(deed, from);
     return raft_set_has(&far, to);
 }

@@ -1,5 +1,6 @@
-/* All that observers may read of a cluster. Its driver keeps it current: the simulated world, or
- * real processes. Observers get it as a constant, and speak only through its stream (stream.h). */
+/* The cluster state that observers may read. The driver, which is the simulated world or a set of
+ * real processes, keeps it up to date. Observers get a const pointer, and report their findings
+ * only through the stream (stream.h). */
 #ifndef SIM_CLUSTER_STATE_H
 #define SIM_CLUSTER_STATE_H
 
@@ -7,8 +8,8 @@
 #include "sim/cluster/disk.h"
 #include "sim/scenario/scenario.h"
 
-/* What a driver can see beyond terms, roles and its own faults. A rule that needs more is not
- * checked, and such a metric is null. */
+/* Flags for what a driver can observe beyond terms, roles and the faults that it injects. A rule
+ * that needs a missing flag is not checked, and a metric that needs one is null. */
 enum knowledge {
     KNOWS_GRANTS = 1 << 0,   /* which votes and pre-votes reached a candidate */
     KNOWS_MESSAGES = 1 << 1, /* every message */
@@ -26,49 +27,50 @@ enum knowledge {
 struct clock {
     uint64_t base_ns, base_own_ns;
     int64_t ppm;
-    uint64_t highest_own_ns;  /* a clock set back stands still until it has caught up */
-    uint64_t stands_until_ns; /* when it has caught up, or will; 0: it was never set back */
-    uint64_t skipped_ns;      /* of missed ticks: the machine's clock is ahead by it */
+    uint64_t highest_own_ns;  /* a clock that is set back waits at this value */
+    uint64_t stands_until_ns; /* when the clock catches up, or 0 if it was never set back */
+    uint64_t skipped_ns;      /* time lost to missed ticks; the machine's clock is ahead by this */
 };
 
-/* Why a node is to be removed from the cluster, or last was. */
+/* The reason for a node's pending or most recent removal from the cluster. */
 enum departure {
     DEPARTURE_OPERATOR,
-    DEPARTURE_LEAVES, /* it asked for that when it got SIGTERM */
+    DEPARTURE_LEAVES, /* the node asked to leave when it got SIGTERM */
     DEPARTURE_DEAD    /* the leader's autopilot found it dead */
 };
 
 struct node_state {
     uint32_t id;
-    bool running;           /* started and not crashed; it may still be held */
-    bool held;              /* last said to be held: see node_runs */
+    bool running;           /* started and not crashed, though possibly blocked */
+    bool held;              /* last reported as blocked; see node_runs */
     bool hands_over;        /* it has begun to transfer its leadership before it stops */
     bool leaves;            /* it waits for its removal from the cluster before it stops */
     uint8_t departure;      /* enum departure */
-    uint32_t incarnation;   /* starts so far */
-    uint64_t held_since_ns; /* before it was said, if a write or step holds it */
+    uint32_t incarnation;   /* how many times the node has started */
+    uint64_t held_since_ns; /* when the blocking began, which may be before it was reported */
     const struct raft_view *view;
-    /* As the records have told them so far: */
+    /* The role, term and applied index as last reported in the record stream. */
     enum raft_role role;
     uint64_t term, applied;
-    struct raft_options options; /* now in force */
-    struct host_options host;    /* now in force */
-    /* KNOWS_LOGS: see node_entry. */
-    struct raft_backend backend; /* a copy: those of a scenario end with it */
+    struct raft_options options; /* the current Raft options */
+    struct host_options host;    /* the current host options */
+    /* The next three fields need KNOWS_LOGS. Read the log with node_entry. */
+    struct raft_backend backend; /* a copy, because a scenario's backends are freed with it */
     void *raft;
-    struct raft_ledger *ledger; /* the cluster's */
-    /* What keeps it from working. A real process shows none of this but its pauses. */
-    uint32_t holds;        /* reasons to stand still: pauses, and a disk that blocks it */
-    uint32_t apply_stalls; /* reasons why its state machine stands still, while its Raft goes on */
-    bool blocked;          /* its host's loop waits for the disk: no ticks, nothing is sent */
+    struct raft_ledger *ledger; /* shared by the whole cluster */
+    /* The following fields tell what blocks or slows the node. A real process reports only
+     * pauses. */
+    uint32_t holds;        /* number of pauses and disk waits that block the node */
+    uint32_t apply_stalls; /* number of faults that stop the state machine while Raft continues */
+    bool blocked;          /* the host's loop waits for the disk, so it neither ticks nor sends */
     bool applies_late;     /* a slow disk can delay its state machine: see world/database.h */
-    struct packet *queued; /* what its host is about to send, in order */
-    uint64_t busy_since_ns, busy_until_ns; /* of a slow node, without a break */
-    uint64_t overloaded_until_ns; /* the end of its last long queue of steps; 0: it had none */
-    uint64_t step_from_ns;        /* steps longer than the shortest election timeout: since when, */
-    uint64_t step_until_ns;       /* and until when, they hold the node; 0: none did */
+    struct packet *queued; /* messages that the host is about to send, in order */
+    uint64_t busy_since_ns, busy_until_ns; /* a slow node's latest unbroken busy period */
+    uint64_t overloaded_until_ns;          /* when the node's last long queue of steps ends, or 0 */
+    uint64_t step_from_ns;  /* since when steps above the shortest timeout block the node */
+    uint64_t step_until_ns; /* end of that blocking, or 0 if there was none */
     struct clock clock;
-    struct disk disk; /* KNOWS_DISKS */
+    struct disk disk; /* valid only with KNOWS_DISKS */
 };
 
 /* etcd's FAQ calls a disk fast enough if a database commit, which is two syncs, takes less than
@@ -81,70 +83,70 @@ static inline bool syncs_may_be_slow(const struct scenario *scenario)
     return scenario->delays_writes || distribution_high(&scenario->fsync) > FAST_COMMIT_NS / 2;
 }
 
-/* An item of the plan that took effect. */
+/* A deed is an action from the scenario that took effect, usually a fault. */
 struct deed {
-    uint32_t number; /* in the world's table */
+    uint32_t number; /* position in cluster_state.deeds */
     uint32_t item;   /* position in the scenario's items */
     const struct action *action;
-    const void *params; /* item->params, const */
-    uint64_t key;       /* of its chance */
+    const void *params; /* the item's parameters */
+    uint64_t key;       /* key for the deed's random draws */
     uint64_t began_ns;
-    uint64_t planned_end_ns;  /* NS_MAX: none. A heal may end it earlier: ask faults.h */
-    uint64_t ended_ns;        /* only once it does not run; began_ns if it has no duration */
+    uint64_t planned_end_ns;  /* NS_MAX if none; a heal may end the deed earlier, so use faults.h */
+    uint64_t ended_ns;        /* valid once the deed has ended; began_ns if it has no duration */
     bool running;             /* begun and not ended */
-    struct raft_set hit;      /* the nodes that it began with; never changes */
-    struct raft_set nodes;    /* those that it holds now: a heal takes nodes away */
-    struct raft_set from, to; /* its links: from .. to .. (and back, if both) */
+    struct raft_set hit;      /* the nodes affected at the start; never changes */
+    struct raft_set nodes;    /* the nodes still affected; a heal removes nodes */
+    struct raft_set from, to; /* the affected links, from each node in `from` to each in `to` */
     bool both;
-    bool resets;            /* links that it cuts answer each packet with a reset */
-    bool withholds;         /* its links deliver no append, or no answer to one */
-    struct raft_set healed; /* links with both ends in here are no longer its business */
-    uint32_t side_count;    /* partition */
-    struct raft_set *sides; /* memory kept for the next run */
+    bool resets;            /* the cut links answer each packet with a TCP reset */
+    bool withholds;         /* the links deliver no appends, or no replies to appends */
+    struct raft_set healed; /* links with both ends in this set are no longer affected */
+    uint32_t side_count;    /* number of sides of a network partition */
+    struct raft_set *sides; /* the nodes on each side; the memory is reused by the next run */
     uint32_t side_room;
-    uint32_t *partitions; /* whose produces it stops, or leaders it elects; memory kept as sides' */
+    uint32_t *partitions; /* the affected topic partitions; the memory is reused too */
     size_t partition_count, partition_room;
-    uint64_t turns;                  /* how often its links were cut or mended; odd: cut now */
-    struct packet *held, **held_end; /* hold: messages kept back */
+    uint64_t turns; /* how often the links were cut or restored; odd while they are cut */
+    struct packet *held, **held_end; /* messages kept back by the `hold` action */
 };
 
 struct cluster_state {
     const struct scenario *scenario;
-    const struct scenario *yardstick; /* outages are what they would be with its election timeouts,
-                                         if these are shorter; NULL: none */
+    /* If not NULL, outages are measured by this scenario's election timeouts where those are
+     * shorter. */
+    const struct scenario *yardstick;
     uint64_t now_ns, end_ns;
-    uint64_t
-        shortest_timeout_ns; /* of all nodes' election timeouts: a longer write or step holds */
-    uint32_t knows;          /* enum knowledge */
+    uint64_t shortest_timeout_ns; /* shortest election timeout of any node; see node_runs */
+    uint32_t knows;               /* enum knowledge */
     uint32_t node_count;
     const struct node_state **nodes; /* [1 .. node_count]; [0] never runs */
-    struct raft_members members;     /* as of the latest committed change; at first the plan's */
-    uint64_t members_from;           /* its index; 0: of the plan */
-    struct raft_ledger *ledger; /* applied entries: at least those that some log has given up */
-    /* Links: [from * stride + to]. */
+    struct raft_members members; /* as of the latest committed change; at first the scenario's */
+    uint64_t members_from;       /* log index of that change, or 0 for the initial members */
+    struct raft_ledger *ledger;  /* applied entries, including all that any log has dropped */
+    /* Arrays of links are indexed by from * stride + to. */
     uint32_t stride;
-    uint32_t *cuts; /* deeds that lose all on the link; up at 0 */
-    bool tcp;       /* as in the scenario */
-    /* The scenario's items. */
-    struct deed *deeds; /* all that began; a number never changes */
+    uint32_t *cuts; /* per link, the number of faults that drop all traffic; 0 means up */
+    bool tcp;       /* the scenario uses the TCP transport */
+    /* The actions that took effect. */
+    struct deed *deeds; /* all deeds that have begun; their positions never change */
     uint32_t deed_count;
     uint32_t *senders, *writers, *steppers; /* running deeds with on_send, on_write, on_step */
     uint32_t sender_count, writer_count, stepper_count;
     uint64_t snapshot_sync_ns; /* the most that a snapshot has added to a sync of the log so far */
-    uint32_t missed_item;      /* 1 + the item that hit nothing and had to; 0: none */
+    uint32_t missed_item;      /* 1 + the item whose required target was not found, or 0 */
     /* Clients. */
-    uint64_t commands;       /* ids of proposals given out */
+    uint64_t commands;       /* how many command ids have been assigned */
     struct calls *calls;     /* sim/cluster/calls.h; NULL: no client waits for answers */
-    struct brokers *brokers; /* sim/cluster/brokers/state.h; NULL: the plan has no topics */
-    /* Work. */
-    uint64_t events;              /* that stepped a node or changed the world */
-    uint64_t popped, event_limit; /* steps of the driver, and how many it may take */
-    /* The two that observers change. */
+    struct brokers *brokers; /* sim/cluster/brokers/state.h; NULL if the scenario has no topics */
+    /* Counters of simulation work. */
+    uint64_t events;              /* events that stepped a node or changed the world */
+    uint64_t popped, event_limit; /* driver steps taken so far, and the most allowed */
+    /* Observers may modify only these two. */
     struct stream *stream;
     struct observers *observers; /* sim/observe/judge/observers.h */
 };
 
-/* Ids of Raft entries that carry metadata, apart from those of clients' commands. */
+/* Raft entries that carry metadata have ids from here up; clients' commands have lower ids. */
 #define COMMAND_FIRST (UINT64_C(1) << 56)
 
 static inline bool cluster_knows(const struct cluster_state *cluster, uint32_t needs)
@@ -152,15 +154,16 @@ static inline bool cluster_knows(const struct cluster_state *cluster, uint32_t n
     return (cluster->knows & needs) == needs;
 }
 
-/* Started, not crashed, not held. A pause holds a node from its beginning. A disk write or a step
- * that the node waits for holds it only once it outlasts the shortest election timeout: a shorter
- * one is latency. */
+/* Returns true if the node is up and not blocked. A pause blocks a node from its start. A disk
+ * write or a slow step counts as blocking only once it outlasts the shortest election timeout; a
+ * shorter wait is just latency. */
 static inline bool node_runs(const struct cluster_state *cluster, uint32_t id)
 {
     return cluster->nodes[id]->running && !cluster->nodes[id]->held;
 }
 
-/* The entry at an index of the node's log, or of the snapshot before it. Index 0 has term 0. */
+/* Returns the entry at `index`, from the node's log or, if compacted, from the ledger. Index 0 has
+ * term 0. */
 static inline struct raft_entry node_entry(const struct node_state *node, uint64_t index)
 {
     if (index < node->view->first && index > 0)
@@ -168,7 +171,8 @@ static inline struct raft_entry node_entry(const struct node_state *node, uint64
     return node->backend.entry(node->raft, index);
 }
 
-/* What the node's snapshots take on the network. A user's library gives the size of its own. */
+/* Returns the size of the node's snapshots on the network, or 0 for a user's library that reports
+ * its own size. */
 static inline uint64_t snapshot_bytes(const struct node_state *node)
 {
     return node->backend.lacks >> RAFT_COMPACT & 1 ? 0 : node->host.snapshot.bytes;
@@ -179,28 +183,29 @@ static inline bool host_has(const struct node_state *node, enum host_fault fault
     return node->host.faults >> fault & 1;
 }
 
-/* Its name in the plan; "nobody" for 0. */
+/* Returns the node's name in the scenario, or "nobody" for id 0. */
 const char *node_name(const struct cluster_state *cluster, uint32_t id);
-/* Up: no deed loses everything on it, nor, over TCP, on the way back, which the acknowledgements
- * take. A node always reaches itself. */
+/* Returns true unless a fault drops all traffic on the link. Over TCP the reverse link must be up
+ * too, because it carries the acknowledgements. A node always reaches itself. */
 bool link_up(const struct cluster_state *cluster, uint32_t from, uint32_t to);
 bool bandwidth_is_limited(const struct cluster_state *cluster, uint32_t from, uint32_t to);
-/* The running leader of the highest term; 0: none. */
+/* Returns the running leader with the highest term, or 0 if there is none. */
 uint32_t cluster_leader(const struct cluster_state *cluster);
-/* Does it vote, by the latest change that is committed? */
+/* Returns true if the node is a voter in the latest committed configuration. */
 bool is_voter(const struct cluster_state *cluster, uint32_t id);
 
-/* The records with which the members that are agreed on may have changed. */
+/* The kinds of record after which the committed membership may have changed. */
 #define MEMBERS_RECORDS (KINDS(RECORD_COMMITTED, RECORD_MEMBERS))
-/* Are others agreed on than at *seen, which then is moved on? It is an index of the log, at first
- * 0. Those of a joint configuration are on their way, and count once it has ended. */
+/* Returns true, and updates *seen, if the committed membership has changed since the log index
+ * *seen, which starts at 0. A joint configuration counts as a change only once it has ended. */
 bool members_changed(const struct cluster_state *cluster, uint64_t *seen);
 
-/* Did the deed cover this link when it began? */
+/* Returns true if the deed affected this link when it began. */
 bool deed_aimed_at(const struct deed *deed, uint32_t from, uint32_t to);
-/* Does it still, or has a heal freed the link? For the past, ask faults.h. */
+/* Returns true if the deed affects this link and no heal has freed it. For past times, use
+ * faults.h. */
 bool deed_covers(const struct deed *deed, uint32_t from, uint32_t to);
-/* The nodes `to` for which the deed covers the link from .. to. */
+/* Returns the nodes to which the deed affects the link from `from`. */
 struct raft_set deed_peers(const struct deed *deed, uint32_t from);
 
 #endif

@@ -9,7 +9,7 @@
 
 enum { FORWARDER = GROUP_SIZE - 1 }; /* the subscription that passes records to the next group */
 
-static void empty_group(struct subscription_group *group)
+static void clear_group(struct subscription_group *group)
 {
     group->count = 0;
     memset(group->audience, 0, sizeof group->audience);
@@ -22,7 +22,7 @@ void stream_open(struct stream *stream)
     stream->blamed.node = 0;
     stream->user_line_count = stream->user_lines_unbroken = 0;
     stream->damage_count = stream->accepted_count = 0;
-    empty_group(&stream->first);
+    clear_group(&stream->first);
     memset(stream->fates, 0, sizeof stream->fates);
     trace_hash_open(&stream->hash);
 }
@@ -55,7 +55,7 @@ void stream_notify(const struct cluster_state *cluster, const struct record *rec
     notify_group(&cluster->stream->first, cluster, record);
 }
 
-/* The subscription at `position` of the group gets these records too. */
+/* Subscribes the group's subscription at `position` to these kinds of record and message. */
 static inline void join_audiences(struct subscription_group *group, uint32_t position,
                                   const uint8_t *kinds, uint64_t messages)
 {
@@ -70,7 +70,7 @@ static inline void join_audiences(struct subscription_group *group, uint32_t pos
     }
 }
 
-/* The first group that has room. All groups before it then pass these records on. */
+/* Returns the first group with a free slot, and makes all earlier groups forward these records. */
 __attribute__((cold)) static struct subscription_group *
 group_with_room(struct subscription_group *group, const uint8_t *kinds, uint64_t messages)
 {
@@ -78,7 +78,7 @@ group_with_room(struct subscription_group *group, const uint8_t *kinds, uint64_t
         if (group->count == FORWARDER) {
             if (!group->next)
                 group->next = allocate(1, sizeof *group->next);
-            empty_group(group->next);
+            clear_group(group->next);
             group->subscriptions[group->count++] =
                 (struct subscription){.observe = notify_group, .state = group->next};
         }
@@ -100,7 +100,7 @@ void cluster_subscribe(const struct cluster_state *cluster, const uint8_t *kinds
     join_audiences(group, position, kinds, messages);
 }
 
-static bool shows_loss(const char *rule)
+static bool shows_data_loss(const char *rule)
 {
     static const char *const rules[] = {"leader-completeness", "state-machine-safety",
                                         "write-never-lost", "acked-never-lost", "read-never-lost"};
@@ -112,7 +112,7 @@ static bool shows_loss(const char *rule)
 
 static bool continues_after(const struct scenario *scenario, const char *rule)
 {
-    bool ends_all = shows_loss(rule) || strcmp(rule, LIBRARY_FAILED) == 0;
+    bool ends_all = shows_data_loss(rule) || strcmp(rule, LIBRARY_FAILED) == 0;
     for (uint32_t i = 0; i < scenario->continue_after.count; i++) {
         const char *name = scenario->continue_after.items[i].name;
         if (strcmp(name, rule) == 0 || (strcmp(name, UNTIL_LOSS) == 0 && !ends_all))
@@ -131,15 +131,15 @@ const struct judge *stream_find_break(const struct stream *stream, const char *r
 
 const struct judge *stream_find_loss(const struct stream *stream)
 {
-    if (stream->judge.broken && shows_loss(stream->judge.rule))
+    if (stream->judge.broken && shows_data_loss(stream->judge.rule))
         return &stream->judge;
     for (uint32_t i = 0; i < stream->damage_count; i++)
-        if (shows_loss(stream->damage[i].rule))
+        if (shows_data_loss(stream->damage[i].rule))
             return &stream->damage[i];
     return NULL;
 }
 
-static bool accepts(const struct scenario *scenario, const char *rule)
+static bool accepts_rule(const struct scenario *scenario, const char *rule)
 {
     for (uint32_t i = 0; i < scenario->accept.count; i++)
         if (strcmp(scenario->accept.items[i].name, rule) == 0)
@@ -157,11 +157,12 @@ static struct judge *add_accepted(struct stream *stream, const char *rule)
     return &stream->accepted[stream->accepted_count++];
 }
 
-/* Where the break is recorded. NULL: a rule is recorded once, however often it breaks. */
-static struct judge *add_break(const struct cluster_state *cluster, const char *rule)
+/* Returns the slot in which to record a broken rule. Returns NULL if the rule is already recorded
+ * or an earlier one has stopped the run. */
+static struct judge *add_violation(const struct cluster_state *cluster, const char *rule)
 {
     struct stream *stream = cluster->stream;
-    if (accepts(cluster->scenario, rule))
+    if (accepts_rule(cluster->scenario, rule))
         return add_accepted(stream, rule);
     if (stream->judge.broken && (stream->stopped || stream_find_break(stream, rule)))
         return NULL;
@@ -177,7 +178,7 @@ static struct judge *add_break(const struct cluster_state *cluster, const char *
 void cluster_break(const struct cluster_state *cluster, const char *rule, uint32_t a, uint32_t b,
                    const char *format, ...)
 {
-    struct judge *judge = add_break(cluster, rule);
+    struct judge *judge = add_violation(cluster, rule);
     if (!judge)
         return;
     *judge = (struct judge){.broken = true, .rule = rule, .at_ns = cluster->now_ns};

@@ -1,4 +1,5 @@
-/* The records of a run on their way to its observers, and what observers say back. */
+/* Delivers the records of a run to its observers, and stores the broken rules that they report.
+ * Observers run synchronously, in the order in which they subscribed. */
 #ifndef SIM_CLUSTER_STREAM_H
 #define SIM_CLUSTER_STREAM_H
 
@@ -7,41 +8,43 @@
 #include "sim/cluster/unanswered.h"
 #include "sim/record.h"
 
-/* The rule that is broken when an implementation cannot go on (RAFT_FAILED): no invariant judges
- * it, the node's output says so. */
+/* The name of the rule that breaks when a user's code reports RAFT_FAILED. It comes from the node's
+ * output, not from an invariant check. */
 #define LIBRARY_FAILED "library-failed"
 
-/* Then LIBRARY_FAILED can only be the failure of the user's elector. */
+/* Returns true if the elector is the only user code, so that LIBRARY_FAILED must refer to it. */
 bool only_elector_is_own(const struct scenario *scenario);
-/* "SAFETY BROKEN", "LIBRARY FAILED" or "ELECTOR FAILED". */
+/* Returns the headline for a broken rule: "SAFETY BROKEN", "LIBRARY FAILED" or "ELECTOR FAILED". */
 const char *rule_headline(const struct scenario *scenario, const char *rule);
 
-/* In continue_after: every rule but those that show lost data. */
+/* This name in `continue_after` stands for every rule except those that show data loss. */
 #define UNTIL_LOSS "until-loss"
 
-/* The verdict of an invariant. The first ends the run, unless the scenario continues after it. */
+/* Describes a broken rule. The first one ends the run, unless the scenario continues after it. */
 struct judge {
     bool broken;
     const char *rule;
     uint64_t at_ns;
     struct raft_set nodes;
     char detail[240];
-    char sentence[240];        /* the detail for pages, which say "epoch" for KRaft's terms */
+    char sentence[240]; /* `detail` as shown to users, with "epoch" instead of "term" for KRaft */
     uint16_t own_from, own_to; /* the part of `detail` that a failed library wrote, or 0 and 0 */
 };
 
 /* True if the run stopped because the user's code failed, rather than at a safety rule. */
 bool judge_library_failed(const struct judge *judge);
 
-/* Who wants to see records. */
+/* An observer's callback, and the state that is passed to it. */
 struct subscription {
     void (*observe)(void *state, const struct cluster_state *cluster, const struct record *record);
     void *state;
-    uint64_t messages; /* of sent, delivered, lost, duplicated: only these kinds of message, a bit
-                          each; 0: all */
+    /* Mask of the message kinds whose sent, delivered, lost and duplicated records are wanted; 0
+     * means all. */
+    uint64_t messages;
 };
 
-/* Records of messages, the first kinds, have an audience for each kind of message. */
+/* An audience is the set of subscribers to one kind of record. Records about messages, which come
+ * first in enum record_kind, have a separate audience for each message kind. */
 enum {
     MESSAGE_RECORDS = RECORD_DUPLICATED + 1,
     AUDIENCES = MESSAGE_RECORDS * (RAFT_MSG_KINDS - 1) + RECORD_KINDS
@@ -52,21 +55,22 @@ static inline size_t audience_of(uint8_t kind, uint8_t message)
                                   : (size_t)MESSAGE_RECORDS * (RAFT_MSG_KINDS - 1) + kind;
 }
 
-/* Subscriptions in their order, as many as a word has bits. When there are more, the last one
- * passes records on to the next group, so a run with few observers pays nothing for the chain. */
+/* A group holds up to 64 subscriptions in order, one per bit of a mask. If there are more, its last
+ * subscription forwards records to the next group, so a run with few observers pays nothing
+ * extra. */
 enum { GROUP_SIZE = 64 };
 struct subscription_group {
-    uint64_t audience[AUDIENCES]; /* see audience_of: which subscriptions, a bit each */
+    uint64_t audience[AUDIENCES]; /* a mask of subscriptions for each audience_of() index */
     struct subscription subscriptions[GROUP_SIZE];
     uint32_t count;
     struct subscription_group *next; /* in use if count is GROUP_SIZE; kept for the next run */
 };
 
 struct stream {
-    bool stopped; /* a rule is broken, `until` is met or a target was missed: no more events */
+    bool stopped; /* the run must end: a rule broke, `until` is met or a target was missed */
     uint64_t deadline_ns; /* see cluster_wake_by */
     struct trace_hash hash;
-    /* How many records of messages: [message * MESSAGE_RECORDS + kind of record]. */
+    /* Counts the records about messages, at [message kind * MESSAGE_RECORDS + record kind]. */
     uint64_t fates[RAFT_MSG_KINDS * MESSAGE_RECORDS];
     struct unanswered unanswered; /* for sim/observe/judge/stall.h */
     struct subscription_group first;
@@ -75,64 +79,66 @@ struct stream {
     struct judge *damage;        /* other rules that broke after `judge`, in that order */
     uint32_t damage_count;
     size_t damage_room;
-    struct user_line *user_lines; /* sim/cluster/user_log.h; NULL until one is logged */
-    uint64_t user_line_count, user_lines_unbroken; /* of this run; before a rule broke */
+    struct user_line *user_lines; /* ring of log lines (user_log.h); NULL until one is logged */
+    /* The number of lines logged in this run, and how many of them came before a rule broke. */
+    uint64_t user_line_count, user_lines_unbroken;
     struct judge *accepted; /* rules that broke and that the scenario accepts; never in `judge` */
     uint32_t accepted_count;
     size_t accepted_room;
-    /* The driver takes a step at that time. */
+    /* Makes the driver take a step at `at_ns`. */
     void (*alarm)(void *driver, uint64_t at_ns);
     void *driver;
 };
 
-/* Forgets the last run and its observers. */
+/* Resets the stream for a new run, and removes all subscriptions. */
 void stream_open(struct stream *stream);
 void stream_free(struct stream *stream);
 void stream_notify(const struct cluster_state *cluster, const struct record *record);
 
-/* Something has happened now. All its observers have seen it when this returns. Always inline: of
- * a record that nobody wants, as most messages' are, only the words of its hash are made. `stream`
- * is that of the cluster; a driver that embeds it saves the load. */
+/* Stamps the record with the current time, hashes it, and passes it to all its observers before
+ * returning. It is always inlined, so that a record without observers, as most message records are,
+ * costs only its hash. `stream` must be cluster->stream; passing it saves a load. */
 __attribute__((always_inline)) static inline void
 stream_emit(struct stream *stream, const struct cluster_state *cluster, struct record record)
 {
     record.at_ns = cluster->now_ns;
     if (trace_hashes[record.kind])
         trace_hash_add(&stream->hash, &record);
-    if (record.kind < MESSAGE_RECORDS) /* counted here, for most messages have no observer */
+    if (record.kind < MESSAGE_RECORDS) /* counted here because most messages have no observer */
         stream->fates[record.message * MESSAGE_RECORDS + record.kind]++;
     unanswered_add(&stream->unanswered, &record);
     bool wanted = stream->first.audience[audience_of(record.kind, record.message)] != 0;
     if (__builtin_expect(wanted, record.kind >= MESSAGE_RECORDS)) {
-        struct record kept = record; /* a copy: else the record itself would have to be in memory */
+        struct record kept = record; /* the copy lets the compiler keep `record` in registers */
         stream_notify(cluster, &kept);
     }
 }
 
-/* Observers, any number of them, are called in the order in which they subscribed. `kinds`: see
- * KINDS; NULL: none. */
+/* Subscribes an observer to the record kinds in `kinds` (see KINDS), or to none if that is NULL.
+ * Observers are called in the order in which they subscribed, and their number is unlimited. */
 void cluster_subscribe(const struct cluster_state *cluster, const uint8_t *kinds,
                        struct subscription subscription);
-/* An invariant is broken: the run ends after this event, unless the scenario continues after that
- * rule or accepts it. `a` and `b` are ids of nodes, 0 = none. */
+/* Reports a broken invariant. The run ends after this event, unless the scenario accepts the rule
+ * or continues after it. `a` and `b` are the nodes involved, or 0. */
 void cluster_break(const struct cluster_state *cluster, const char *rule, uint32_t a, uint32_t b,
                    const char *format, ...) __attribute__((format(printf, 5, 6)));
-/* The node's library cannot go on (RAFT_FAILED). */
+/* Reports that the node's library has failed (RAFT_FAILED). */
 void cluster_library_failed(const struct cluster_state *cluster, uint32_t id,
                             const struct raft_output *output);
 
-/* How the rule was broken, first or later; NULL: it was not. */
+/* Returns how the named rule was broken in this run, or NULL if it was not. */
 const struct judge *stream_find_break(const struct stream *stream, const char *rule);
-/* The first break that shows committed or acknowledged data to be gone, or NULL. */
+/* Returns the first broken rule that shows a loss of committed or acknowledged data, or NULL. */
 const struct judge *stream_find_loss(const struct stream *stream);
 
-/* An observer wants to look at the cluster after the first step at or after that time. */
+/* Asks that observers check the cluster again after the first step at or after `at_ns`. */
 static inline void cluster_wake_by(const struct cluster_state *cluster, uint64_t at_ns)
 {
     cluster->stream->deadline_ns = min_u64(cluster->stream->deadline_ns, at_ns);
 }
 
-/* So that an observer's deadline ends a silence. */
+/* Makes the driver take a step at `at_ns`, so that an observer's deadline fires in an idle
+ * cluster. */
 static inline void cluster_alarm(const struct cluster_state *cluster, uint64_t at_ns)
 {
     cluster->stream->alarm(cluster->stream->driver, at_ns);

@@ -1,5 +1,5 @@
-/* Since when each node has owed one leader an answer, read from the records of messages. It is
- * kept inline, like the trace hash: an observer of every heartbeat would slow all runs by 5 %. */
+/* Tracks since when each node has left one leader's messages unanswered. The code is inlined into
+ * stream_emit, because an observer of every heartbeat would slow all runs by 5 %. */
 #ifndef SIM_CLUSTER_UNANSWERED_H
 #define SIM_CLUSTER_UNANSWERED_H
 
@@ -9,10 +9,10 @@
 #define ALL_ANSWERED UINT64_MAX
 
 struct unanswered {
-    uint32_t leader; /* 0: none */
+    uint32_t leader; /* the tracked leader, or 0 */
     uint64_t term;
-    uint64_t sent_ns; /* its last message that proves it alive */
-    /* [id]: the first of them since that node's last reply, or ALL_ANSWERED */
+    uint64_t sent_ns; /* when the leader last sent a message that shows it is alive */
+    /* For each node id, when the oldest unanswered message was sent, or ALL_ANSWERED. */
     uint64_t since_ns[RAFT_NODES_MAX + 1];
 };
 

@@ -1,5 +1,5 @@
-/* The lines that a user's code logs during a run. Nothing prints them as they come: pages show the
- * last ones beside a failure, and in the picture. */
+/* Stores the lines that a user's code logs during a run. They are not printed immediately: reports
+ * show the last ones next to a failure and in the picture. */
 #ifndef SIM_CLUSTER_USER_LOG_H
 #define SIM_CLUSTER_USER_LOG_H
 
@@ -13,12 +13,13 @@ struct user_line {
     char text[USER_LINE_SIZE]; /* one line, with control characters escaped */
 };
 
-/* Keeps the line, cut to size, and emits RECORD_USER_LOG with its number. */
+/* Stores the line, truncated to fit, and emits RECORD_USER_LOG with its number. */
 void cluster_log(const struct cluster_state *cluster, uint32_t node, const char *text);
-/* The line of that number; NULL: later lines have replaced it. */
+/* Returns the line with this number, or NULL if later lines have overwritten it. */
 const struct user_line *user_log_line(const struct cluster_state *cluster, uint64_t number);
-/* The last lines before the first broken rule, oldest first: those of the nodes that it names, or
- * else of all. Without a broken rule, the last lines of the run. Returns how many. */
+/* Fills `found` with the last lines before the first broken rule, oldest first, and returns their
+ * count. It uses the lines of the nodes that the rule names, or of all nodes if those logged
+ * nothing. If no rule broke, it uses the last lines of the run. */
 size_t user_log_last(const struct cluster_state *cluster,
                      const struct user_line *found[USER_LINES_SHOWN]);
 

@@ -9,7 +9,7 @@ static const struct field fields[] = {
     {0},
 };
 
-/* A machine that is gone resets no connection. */
+/* The machine loses power first, because a destroyed machine sends no TCP resets. */
 static void lose_machine(struct world *world, uint32_t id)
 {
     world->nodes[id].unpowered++;

@@ -23,7 +23,7 @@ static bool begin(struct world *world, struct deed *deed)
     return true;
 }
 
-/* Nobody answers at the old address. */
+/* Drops connection attempts, because nothing listens at the old address. */
 static void on_send(const struct deed *deed, const struct raft_message *message, struct fate *fate)
 {
     (void)deed;

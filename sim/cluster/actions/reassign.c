@@ -19,20 +19,22 @@ static bool check(const struct reader *reader, const cJSON *item, const void *pa
            bind_has_epochs(reader, json_member(item, "do"));
 }
 
-static const struct metadata_partition *agreed(const struct world *world, uint32_t partition)
+static const struct metadata_partition *controller_partition(const struct world *world,
+                                                             uint32_t partition)
 {
     uint32_t controller = cluster_leader(&world->state);
     return controller ? &brokers_of(&world->state)->items[controller].metadata.partitions[partition]
                       : NULL;
 }
 
-/* Moves the partitions that the controller has taken up to the front of the list: deed->turns
- * counts them. The others are asked for again, as an operator's tool would. */
-static void ask(struct world *world, struct deed *deed, uint8_t number)
+/* Requests the reassignment of each partition that the controller has not accepted yet, as an
+ * operator's tool would. Accepted partitions move to the front of the list, and deed->turns counts
+ * them. */
+static void request_reassignments(struct world *world, struct deed *deed, uint8_t number)
 {
     for (size_t i = deed->turns; i < deed->partition_count; i++) {
         uint32_t partition = deed->partitions[i];
-        const struct metadata_partition *is = agreed(world, partition);
+        const struct metadata_partition *is = controller_partition(world, partition);
         if (is && is->reassignment == number) {
             deed->partitions[i] = deed->partitions[deed->turns];
             deed->partitions[deed->turns++] = partition;
@@ -44,14 +46,14 @@ static void ask(struct world *world, struct deed *deed, uint8_t number)
                                                     .reassignment = number});
 }
 
-static bool goes_on(const struct world *world, const struct deed *deed, uint8_t number)
+static bool is_in_progress(const struct world *world, const struct deed *deed, uint8_t number)
 {
     const struct metadata_layout *layout = &world->state.scenario->layout;
     if (deed->turns < deed->partition_count)
         return true;
     for (size_t i = 0; i < deed->partition_count; i++) {
         uint32_t partition = deed->partitions[i];
-        const struct metadata_partition *is = agreed(world, partition);
+        const struct metadata_partition *is = controller_partition(world, partition);
         if (!is || is->replicas != metadata_target(layout, partition, number))
             return true;
     }
@@ -61,15 +63,15 @@ static bool goes_on(const struct world *world, const struct deed *deed, uint8_t 
 static void wake(struct world *world, struct deed *deed)
 {
     uint8_t number = ((const struct reassignment *)deed->params)->number;
-    ask(world, deed, number);
-    if (goes_on(world, deed, number))
+    request_reassignments(world, deed, number);
+    if (is_in_progress(world, deed, number))
         deed_wake_at(world, deed, world->state.now_ns + 100 * NS_PER_MS);
     else
         deed_end(world, deed->number);
 }
 
-static bool moves(const struct world *world, const struct partitions *partitions,
-                  uint32_t partition)
+static bool includes_partition(const struct world *world, const struct partitions *partitions,
+                               uint32_t partition)
 {
     const struct metadata_topic *topic = &world->state.scenario->topics[partitions->topic];
     uint64_t number = (uint64_t)partition - topic->first;
@@ -77,14 +79,14 @@ static bool moves(const struct world *world, const struct partitions *partitions
            (!partitions->number_given || partitions->number == number);
 }
 
-/* An operator who moves a partition again has given up where it was moving to. */
-static void give_up(const struct world *world, struct deed *before,
-                    const struct partitions *partitions)
+/* Removes these partitions from an earlier reassignment, because the new one replaces it. */
+static void cancel_earlier_moves(const struct world *world, struct deed *before,
+                                 const struct partitions *partitions)
 {
     size_t kept = 0;
     uint64_t turns = 0;
     for (size_t i = 0; i < before->partition_count; i++) {
-        if (moves(world, partitions, before->partitions[i]))
+        if (includes_partition(world, partitions, before->partitions[i]))
             continue;
         turns += i < before->turns;
         before->partitions[kept++] = before->partitions[i];
@@ -102,7 +104,7 @@ static bool begin(struct world *world, struct deed *deed)
     for (uint32_t i = 0; i < world->state.deed_count; i++)
         if (&world->state.deeds[i] != deed && world->state.deeds[i].running &&
             world->state.deeds[i].action == deed->action)
-            give_up(world, &world->state.deeds[i], &reassignment->partitions);
+            cancel_earlier_moves(world, &world->state.deeds[i], &reassignment->partitions);
     deed_wake_at(world, deed, world->state.now_ns);
     return true;
 }

@@ -5,7 +5,8 @@
 #include <string.h>
 
 #define JOIN_TIMEOUT_NS (305 * NS_PER_S) /* max.poll.interval.ms and JOIN_GROUP_TIMEOUT_LAPSE */
-/* Kafka repeats a refused fetch at once. On a network without latency, that would stop time. */
+/* Wait before repeating a refused fetch. Kafka does not wait, but without network latency the
+ * simulation would then loop for ever at one instant. */
 #define REFETCH_NS (10 * NS_PER_MS)
 
 /* ---- positions ---- */
@@ -16,10 +17,11 @@ static void set_valid(struct consumer *consumer, struct assigned_partition *assi
     assigned->valid = valid;
 }
 
-/* A partition that has no leader keeps its last one. A new leader's log may end earlier, so the
- * position needs validation (SubscriptionState.maybeValidatePosition). */
-static bool learn(const struct world *world, struct consumer *consumer,
-                  struct assigned_partition *assigned, struct leader_news news)
+/* Updates the partition's known leader, and returns true if it changed. An update without a leader
+ * is ignored. A new leader's log may end earlier, so the position needs validation
+ * (SubscriptionState.maybeValidatePosition). */
+static bool update_leader(const struct world *world, struct consumer *consumer,
+                          struct assigned_partition *assigned, struct leader_and_epoch news)
 {
     if (!news.leader || news.epoch < assigned->known.epoch ||
         (news.epoch == assigned->known.epoch && news.leader == assigned->known.leader))
@@ -45,14 +47,15 @@ static void group_by_leader(const struct world *world, struct consumer *consumer
 
 /* ---- the poll loop ---- */
 
-/* Fetches the broker's partitions that have a valid position, or validates the others. */
-static void ask_leader(struct world *world, struct consumer *consumer, uint32_t broker,
-                       enum consumer_api api)
+/* Sends API_FETCH for the broker's partitions with a valid position, or API_VALIDATE for the
+ * others. */
+static void send_leader_request(struct world *world, struct consumer *consumer, uint32_t broker,
+                                enum consumer_api api)
 {
     struct consumer_source *source = &consumer->sources[broker];
     struct consumer_request *request = api == API_FETCH ? &source->fetch : &source->validate;
     uint64_t ready_ns = max_u64(request->retry_ns, consumer->client.links[broker].retry_ns);
-    if (request->to || !consumer_due(world, consumer, ready_ns))
+    if (request->to || !consumer_due_or_schedule(world, consumer, ready_ns))
         return;
     for (struct assigned_partition *each = source->partitions; each; each = each->next) {
         if (each->valid != (api == API_FETCH))
@@ -81,18 +84,18 @@ static void close_connection(struct world *world, struct consumer *consumer,
         return;
     }
     request_end(consumer, request);
-    member_answered(world, consumer, ANSWER_NOTHING);
+    member_on_reply(world, consumer, ANSWER_NOTHING);
 }
 
 static void poll_soon(struct world *world, struct consumer *consumer)
 {
-    consumer_due(world, consumer, world->state.now_ns + 1);
+    consumer_due_or_schedule(world, consumer, world->state.now_ns + 1);
 }
 
 static void check_timeout(struct world *world, struct consumer *consumer,
                           struct consumer_request *request)
 {
-    if (!request->to || !consumer_due(world, consumer, deadline_ns(consumer, request)))
+    if (!request->to || !consumer_due_or_schedule(world, consumer, deadline_ns(consumer, request)))
         return;
     close_connection(world, consumer, request);
     poll_soon(world, consumer);
@@ -104,16 +107,16 @@ static void poll_once(struct world *world, struct consumer *consumer)
 {
     struct group_member *member = &consumer->member;
     if (consumer->sources[RAFT_NONE].partitions ||
-        consumer_due(world, consumer, consumer->client.refresh.stale_ns))
-        refresh_want(world, &consumer->client);
+        consumer_due_or_schedule(world, consumer, consumer->client.refresh.stale_ns))
+        request_metadata_refresh(world, &consumer->client);
     member_poll(world, consumer);
     check_timeout(world, consumer, &member->find);
     check_timeout(world, consumer, &member->request);
     for (uint32_t broker = 1; broker <= world->state.node_count; broker++) {
         if (consumer->invalid > 0 && !consumer->blocked)
-            ask_leader(world, consumer, broker, API_VALIDATE);
+            send_leader_request(world, consumer, broker, API_VALIDATE);
         if (member_has_joined(member))
-            ask_leader(world, consumer, broker, API_FETCH);
+            send_leader_request(world, consumer, broker, API_FETCH);
         check_timeout(world, consumer, &consumer->sources[broker].validate);
         check_timeout(world, consumer, &consumer->sources[broker].fetch);
     }
@@ -121,22 +124,24 @@ static void poll_once(struct world *world, struct consumer *consumer)
 
 /* ---- answers ---- */
 
-/* Only a refused fetch names the new leader (KIP-951). Returns true if that is news. */
+/* Handles a NOT_LEADER reply, and returns true if the known leader changed. Only a fetch reply
+ * names the new leader (KIP-951). */
 static bool on_not_leader(struct world *world, struct consumer *consumer,
                           struct consumer_request *request, struct assigned_partition *assigned)
 {
     bool fetch = request->api == API_FETCH;
-    refresh_want(world, &consumer->client);
+    request_metadata_refresh(world, &consumer->client);
     if (fetch && assigned->reply.hint.epoch > assigned->known.epoch &&
-        learn(world, consumer, assigned, assigned->reply.hint))
+        update_leader(world, consumer, assigned, assigned->reply.hint))
         return true;
     request->retry_ns = world->state.now_ns + (fetch ? REFETCH_NS : RETRY_BACKOFF_NS);
     return false;
 }
 
-/* A poll that returns records sends the next fetch before any other request. */
-static void take_partitions(struct world *world, struct consumer *consumer,
-                            struct consumer_request *request, uint32_t broker)
+/* Applies each partition's reply. If records arrived, the next fetch is sent before any other
+ * request, as in Kafka's poll(). */
+static void apply_partition_replies(struct world *world, struct consumer *consumer,
+                                    struct consumer_request *request, uint32_t broker)
 {
     bool moved = false, received = false;
     for (struct assigned_partition *each = consumer->sources[broker].partitions; each;
@@ -159,7 +164,7 @@ static void take_partitions(struct world *world, struct consumer *consumer,
     if (moved)
         group_by_leader(world, consumer);
     if (received)
-        ask_leader(world, consumer, broker, API_FETCH);
+        send_leader_request(world, consumer, broker, API_FETCH);
 }
 
 static void on_answer(struct world *world, struct consumer *consumer,
@@ -169,11 +174,11 @@ static void on_answer(struct world *world, struct consumer *consumer,
     world_emit(world, request_record(RECORD_DELIVERED, consumer, request, request->answer));
     request_end(consumer, request);
     if (request->api >= API_JOIN)
-        member_answered(world, consumer, request->answer);
+        member_on_reply(world, consumer, request->answer);
     else if (request->api == API_FIND_COORDINATOR)
-        member_found(world, consumer);
+        member_on_coordinator_found(world, consumer);
     else if (member_has_joined(&consumer->member))
-        take_partitions(world, consumer, request, broker);
+        apply_partition_replies(world, consumer, request, broker);
 }
 
 static void on_request_event(struct world *world, struct consumer *consumer,
@@ -183,8 +188,8 @@ static void on_request_event(struct world *world, struct consumer *consumer,
         consumer_serve(world, consumer, request, event);
     } else if (event->input == ANSWER_LOST) {
         request->losses++;
-        request_carry(world, consumer, request,
-                      request->stage == STAGE_ANSWERED ? request->answer : ANSWER_REQUEST);
+        request_transmit(world, consumer, request,
+                         request->stage == STAGE_ANSWERED ? request->answer : ANSWER_REQUEST);
     } else if (event->input == ANSWER_NOTHING) {
         close_connection(world, consumer, request);
         poll_once(world, consumer);
@@ -228,23 +233,24 @@ static void on_disconnected(struct world *world, uint32_t number, uint32_t broke
     poll_soon(world, consumer);
 }
 
-static bool take_listed(struct world *world, uint32_t number)
+static bool on_metadata(struct world *world, uint32_t number)
 {
     struct consumer *consumer = consumer_of(world, number);
     bool news = false;
     for (uint32_t i = 0; i < consumer->client.topic->count; i++)
-        news |= learn(world, consumer, &consumer->partitions[i], consumer->client.listed[i]);
+        news |=
+            update_leader(world, consumer, &consumer->partitions[i], consumer->client.listed[i]);
     if (news)
         group_by_leader(world, consumer);
     poll_soon(world, consumer);
     return news;
 }
 
-/* ---- a run's memory ---- */
+/* ---- setup for a run ---- */
 
 static void consumer_open(struct world *world, uint32_t number)
 {
-    static const struct client_hooks hooks = {on_disconnected, take_listed};
+    static const struct client_hooks hooks = {on_disconnected, on_metadata};
     struct consumer *consumer = consumer_of(world, number);
     struct arena *arena = &world->state.brokers->arena;
     size_t sources = (size_t)world->state.node_count + 1;
@@ -264,8 +270,8 @@ static void consumer_open(struct world *world, uint32_t number)
     for (uint32_t i = 0; i < topic->count; i++)
         consumer->partitions[i] = (struct assigned_partition){.partition = topic->first + i};
     group_by_leader(world, consumer);
-    consumer_due(world, consumer,
-                 consumer->client.plan->from_ns + 1); /* after that instant's faults */
+    consumer_due_or_schedule(world, consumer,
+                             consumer->client.plan->from_ns + 1); /* after faults at from_ns */
 }
 
 void consumers_open(struct world *world)

@@ -14,17 +14,17 @@ static struct replica *led_replica(const struct world *world, uint32_t broker, u
     return replica && replica->leads ? replica : NULL;
 }
 
-static void reply(struct world *world, struct consumer *consumer, struct consumer_request *request,
-                  enum produce_answer answer)
+static void send_reply(struct world *world, struct consumer *consumer,
+                       struct consumer_request *request, enum produce_answer answer)
 {
     request->stage = STAGE_ANSWERED;
     request->answer = answer;
-    request_carry(world, consumer, request, answer);
+    request_transmit(world, consumer, request, answer);
 }
 
-/* Parks the request if it is new. Returns true once it has been parked for so long. */
-static bool has_waited(struct world *world, const struct consumer *consumer,
-                       struct consumer_request *request, uint64_t wait_ns)
+/* Parks the request unless it is already parked. Returns true once it has waited for `wait_ns`. */
+static bool park_until_timeout(struct world *world, const struct consumer *consumer,
+                               struct consumer_request *request, uint64_t wait_ns)
 {
     if (request->stage != STAGE_PARKED) {
         request->stage = STAGE_PARKED;
@@ -35,8 +35,8 @@ static bool has_waited(struct world *world, const struct consumer *consumer,
     return world->state.now_ns >= request->parked_until_ns;
 }
 
-static void wake(struct world *world, const struct consumer *consumer,
-                 const struct consumer_request *request, uint32_t broker)
+static void wake_request(struct world *world, const struct consumer *consumer,
+                         const struct consumer_request *request, uint32_t broker)
 {
     if (request->to == broker && (request->stage == STAGE_PARKED || request->stage == STAGE_QUEUED))
         queue_push(&world->queue, world->state.now_ns,
@@ -64,7 +64,7 @@ static bool read_partition(const struct world *world, struct consumer_request *r
     if (!replica ||
         (world->state.brokers->rules->epochs && replica->epoch != assigned->known.epoch)) {
         assigned->reply.answer = ANSWER_NOT_LEADER;
-        assigned->reply.hint = leader_told(world, request->to, assigned->partition);
+        assigned->reply.hint = leader_reported_by(world, request->to, assigned->partition);
         return true;
     }
     if (request->api == API_VALIDATE) {
@@ -94,14 +94,14 @@ static void serve_partitions(struct world *world, struct consumer *consumer,
     for (struct assigned_partition *each = source->partitions; each; each = each->next)
         if (each->request == request->number)
             ready |= read_partition(world, request, each);
-    if (!ready && !has_waited(world, consumer, request, FETCH_WAIT_NS))
+    if (!ready && !park_until_timeout(world, consumer, request, FETCH_WAIT_NS))
         return;
-    reply(world, consumer, request, ANSWER_ACKED);
+    send_reply(world, consumer, request, ANSWER_ACKED);
     if (request->api != API_FETCH)
         return;
     link_answered(world, &consumer->client, request->to);
-    wake(world, consumer, &source->validate, request->to);
-    wake(world, consumer, &consumer->member.find, request->to);
+    wake_request(world, consumer, &source->validate, request->to);
+    wake_request(world, consumer, &consumer->member.find, request->to);
 }
 
 /* ---- the coordinator ---- */
@@ -120,12 +120,13 @@ static void serve_write(struct world *world, struct consumer *consumer,
     if (request->stage != STAGE_PARKED)
         group->written = replica_write_empty(world, &world->nodes[request->to], offsets);
     if (group->written && offsets->high_watermark >= group->written)
-        reply(world, consumer, request, ANSWER_ACKED);
-    else if (!group->written || has_waited(world, consumer, request, WRITE_TIMEOUT_NS))
-        reply(world, consumer, request, ANSWER_NOT_LEADER);
+        send_reply(world, consumer, request, ANSWER_ACKED);
+    else if (!group->written || park_until_timeout(world, consumer, request, WRITE_TIMEOUT_NS))
+        send_reply(world, consumer, request, ANSWER_NOT_LEADER);
 }
 
-/* Only brokers with leader epochs replicate a group's writes. */
+/* Serves a request to the group coordinator. The group's writes are replicated only if the brokers
+ * have leader epochs. */
 static void serve_group(struct world *world, struct consumer *consumer,
                         struct consumer_request *request)
 {
@@ -133,13 +134,13 @@ static void serve_group(struct world *world, struct consumer *consumer,
     struct replica *offsets =
         led_replica(world, request->to, consumer->client.plan->coordinator_partition);
     if (!offsets) {
-        reply(world, consumer, request, ANSWER_NOT_LEADER);
+        send_reply(world, consumer, request, ANSWER_NOT_LEADER);
         return;
     }
     expire_session(group, world->state.now_ns);
     group->session_ends_ns = world->state.now_ns + SESSION_NS;
     if (request->api == API_JOIN && !group->has_member) {
-        if (!has_waited(world, consumer, request, REBALANCE_DELAY_NS))
+        if (!park_until_timeout(world, consumer, request, REBALANCE_DELAY_NS))
             return;
         group->has_member = true;
     }
@@ -147,28 +148,28 @@ static void serve_group(struct world *world, struct consumer *consumer,
     if (group->has_member && writes && world->state.brokers->rules->epochs)
         serve_write(world, consumer, request, offsets);
     else
-        reply(world, consumer, request, group->has_member ? ANSWER_ACKED : ANSWER_REFUSED);
+        send_reply(world, consumer, request, group->has_member ? ANSWER_ACKED : ANSWER_REFUSED);
 }
 
 /* ---- events ---- */
 
 /* Returns true if the broker reads the request now. A connection is ready only once the broker's
  * process has answered ApiVersions, which a paused one does not. */
-static bool receive(struct world *world, struct consumer *consumer,
-                    const struct consumer_request *request, struct event *event)
+static bool receive_request(struct world *world, struct consumer *consumer,
+                            const struct consumer_request *request, struct event *event)
 {
     struct node *node = &world->nodes[request->to];
     if (!node->state.running || broker_is_starting(world, &consumer->client, request->to)) {
         struct record lost = request_record(RECORD_LOST, consumer, request, ANSWER_REQUEST);
         lost.detail = LOSS_DOWN;
         world_emit(world, lost);
-        request_carry(world, consumer, request, ANSWER_NOTHING);
+        request_transmit(world, consumer, request, ANSWER_NOTHING);
         return false;
     }
     if (node_defers(world, node, event))
         return false;
     if (request->api < API_JOIN)
-        link_greet(&consumer->client, request->to);
+        link_mark_ready(&consumer->client, request->to);
     else
         consumer->member.connected = true;
     world_emit(world, request_record(RECORD_DELIVERED, consumer, request, ANSWER_REQUEST));
@@ -181,7 +182,7 @@ void consumer_serve(struct world *world, struct consumer *consumer,
     bool arrives = event->input == ANSWER_REQUEST;
     if (request->stage == STAGE_ANSWERED || arrives != (request->stage == STAGE_SENT))
         return;
-    if (arrives ? !receive(world, consumer, request, event)
+    if (arrives ? !receive_request(world, consumer, request, event)
                 : node_defers(world, &world->nodes[request->to], event))
         return;
     world->state.events++;
@@ -191,16 +192,18 @@ void consumer_serve(struct world *world, struct consumer *consumer,
         request->stage = STAGE_QUEUED;
     } else if (request->api == API_FIND_COORDINATOR) {
         consumer->member.named =
-            leader_told(world, request->to, consumer->client.plan->coordinator_partition).leader;
-        reply(world, consumer, request, ANSWER_ACKED);
+            leader_reported_by(world, request->to, consumer->client.plan->coordinator_partition)
+                .leader;
+        send_reply(world, consumer, request, ANSWER_ACKED);
     } else {
         serve_partitions(world, consumer, request);
     }
 }
 
-/* A session runs only while the group has a coordinator, and begins anew with the next one. */
-static void on_partition(void *state, const struct cluster_state *cluster,
-                         const struct record *record)
+/* Wakes the requests that are parked on a changed partition. A group's session runs only while it
+ * has a coordinator, and restarts with the next one. */
+static void on_partition_change(void *state, const struct cluster_state *cluster,
+                                const struct record *record)
 {
     struct world *world = state;
     for (uint32_t number = 1; number <= cluster->scenario->client_count; number++) {
@@ -208,10 +211,10 @@ static void on_partition(void *state, const struct cluster_state *cluster,
         if (!consumer->sources)
             continue;
         if (record->index - consumer->client.topic->first < consumer->client.topic->count)
-            wake(world, consumer, &consumer->sources[record->node].fetch, record->node);
+            wake_request(world, consumer, &consumer->sources[record->node].fetch, record->node);
         if (record->index != consumer->client.plan->coordinator_partition)
             continue;
-        wake(world, consumer, &consumer->member.request, record->node);
+        wake_request(world, consumer, &consumer->member.request, record->node);
         if (record->kind == RECORD_PARTITION_LEFT)
             expire_session(&consumer->group, cluster->now_ns);
         if (record->kind == RECORD_PARTITION_LED)
@@ -223,10 +226,11 @@ void consumers_watch(struct world *world)
 {
     cluster_subscribe(&world->state,
                       KINDS(RECORD_HIGH_WATERMARK, RECORD_PARTITION_LED, RECORD_PARTITION_LEFT),
-                      (struct subscription){.observe = on_partition, .state = world});
+                      (struct subscription){.observe = on_partition_change, .state = world});
 }
 
-/* An early heartbeat stands for the reset of an idle connection to the coordinator. */
+/* Resets the consumer's requests to a stopped broker. An immediate heartbeat simulates the reset of
+ * an idle connection to the coordinator. */
 static void reset_connections(struct world *world, struct consumer *consumer, uint32_t broker)
 {
     struct consumer_requests all = requests_for(consumer, broker);
@@ -236,11 +240,11 @@ static void reset_connections(struct world *world, struct consumer *consumer, ui
             continue;
         all.items[i]->stage = STAGE_SENT;
         all.items[i]->bytes = 0;
-        request_carry(world, consumer, all.items[i], ANSWER_NOTHING);
+        request_transmit(world, consumer, all.items[i], ANSWER_NOTHING);
     }
     if (consumer->member.coordinator == broker && world->nodes[broker].unpowered == 0) {
         consumer->member.heartbeat_ns = world->state.now_ns + 1;
-        consumer_due(world, consumer, consumer->member.heartbeat_ns);
+        consumer_due_or_schedule(world, consumer, consumer->member.heartbeat_ns);
     }
 }
 

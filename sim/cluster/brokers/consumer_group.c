@@ -5,8 +5,8 @@
 #define HEARTBEAT_NS (3 * NS_PER_S) /* heartbeat.interval.ms */
 #define COMMIT_NS (5 * NS_PER_S)    /* auto.commit.interval.ms */
 
-static void emit_news(struct world *world, const struct consumer *consumer,
-                      enum coordinator_news news)
+static void emit_coordinator_change(struct world *world, const struct consumer *consumer,
+                                    enum coordinator_news news)
 {
     const struct group_member *member = &consumer->member;
     world_emit(world,
@@ -19,24 +19,26 @@ static void emit_news(struct world *world, const struct consumer *consumer,
 static void find_coordinator(struct world *world, struct consumer *consumer)
 {
     struct consumer_request *find = &consumer->member.find;
-    if (find->to || !consumer_due(world, consumer, find->retry_ns))
+    if (find->to || !consumer_due_or_schedule(world, consumer, find->retry_ns))
         return;
     uint32_t first = (uint32_t)(client_draw(&consumer->client) % world->state.node_count);
     uint32_t broker = least_loaded_from(world, &consumer->client, first);
     if (broker)
         request_send(world, consumer, find, API_FIND_COORDINATOR, broker);
     else
-        consumer_due(world, consumer, world->state.now_ns + RETRY_BACKOFF_NS);
+        consumer_due_or_schedule(world, consumer, world->state.now_ns + RETRY_BACKOFF_NS);
 }
 
-/* The coordinator would handle its connection's requests in turn, so one is sent at a time. */
-static void ask_coordinator(struct world *world, struct consumer *consumer)
+/* Sends the next join, sync, heartbeat or commit. Only one is in flight at a time, because the
+ * coordinator would handle them one by one anyway. */
+static void send_group_request(struct world *world, struct consumer *consumer)
 {
     struct group_member *member = &consumer->member;
     enum consumer_api api = member->next_step;
-    if (!member_has_joined(member) || consumer_due(world, consumer, member->heartbeat_ns)) {
+    if (!member_has_joined(member) ||
+        consumer_due_or_schedule(world, consumer, member->heartbeat_ns)) {
         member->heartbeat_ns = world->state.now_ns + HEARTBEAT_NS;
-    } else if (consumer_due(world, consumer, member->commit_ns)) {
+    } else if (consumer_due_or_schedule(world, consumer, member->commit_ns)) {
         member->commit_ns = world->state.now_ns + COMMIT_NS;
         api = API_COMMIT;
     } else {
@@ -51,27 +53,28 @@ void member_poll(struct world *world, struct consumer *consumer)
     if (!member->coordinator)
         find_coordinator(world, consumer);
     else if (!member->request.to)
-        ask_coordinator(world, consumer);
+        send_group_request(world, consumer);
     bool blocked = !member_has_joined(member) || (!member->coordinator && consumer->invalid > 0);
     if (blocked != consumer->blocked)
-        emit_news(world, consumer, blocked ? COORDINATOR_BLOCKS : COORDINATOR_UNBLOCKS);
+        emit_coordinator_change(world, consumer,
+                                blocked ? COORDINATOR_BLOCKS : COORDINATOR_UNBLOCKS);
     consumer->blocked = blocked;
 }
 
-/* The back-off between lookups does not grow, because each poll begins it anew. */
-void member_found(struct world *world, struct consumer *consumer)
+/* The back-off between coordinator lookups does not grow, because each poll restarts it. */
+void member_on_coordinator_found(struct world *world, struct consumer *consumer)
 {
     struct group_member *member = &consumer->member;
     uint64_t now_ns = world->state.now_ns;
     if (!member->named)
-        refresh_want(world, &consumer->client);
+        request_metadata_refresh(world, &consumer->client);
     if (!member->named || (member->named == member->lost && now_ns < member->redial_ns)) {
         member->find.retry_ns = now_ns + client_backoff_ns(&consumer->client, RETRY_BACKOFF_NS, 1);
         return;
     }
     member->coordinator = member->named;
     member->heartbeat_ns = now_ns;
-    emit_news(world, consumer, COORDINATOR_FOUND);
+    emit_coordinator_change(world, consumer, COORDINATOR_FOUND);
 }
 
 static void lose_coordinator(struct world *world, struct consumer *consumer)
@@ -89,16 +92,16 @@ static void lose_coordinator(struct world *world, struct consumer *consumer)
         member->commit_ns = now_ns + RETRY_BACKOFF_NS;
     if (member->request.api == API_SYNC)
         member->next_step = API_JOIN;
-    emit_news(world, consumer, COORDINATOR_LOST);
+    emit_coordinator_change(world, consumer, COORDINATOR_LOST);
 }
 
-/* A member that joins again keeps its positions. The real one would first read again what it had
- * not committed, in the same fetch as the new records. */
-void member_answered(struct world *world, struct consumer *consumer, enum produce_answer answer)
+/* A member that rejoins keeps its positions. A real consumer would reread its uncommitted records,
+ * but in the same fetch as the new ones. */
+void member_on_reply(struct world *world, struct consumer *consumer, enum produce_answer answer)
 {
     struct group_member *member = &consumer->member;
     if (answer == ANSWER_NOTHING)
-        refresh_want(world, &consumer->client);
+        request_metadata_refresh(world, &consumer->client);
     if (answer == ANSWER_NOTHING || answer == ANSWER_NOT_LEADER) {
         lose_coordinator(world, consumer);
     } else if (answer == ANSWER_REFUSED) {

@@ -1,12 +1,12 @@
-/* A consumer's timer, and its requests on their way (ConsumerNetworkClient). */
+/* Implements a consumer's timer and sends its requests, like Kafka's ConsumerNetworkClient. */
 #include "sim/cluster/brokers/consumer.h"
 
-bool consumer_due(struct world *world, struct consumer *consumer, uint64_t at_ns)
+bool consumer_due_or_schedule(struct world *world, struct consumer *consumer, uint64_t at_ns)
 {
     if (at_ns <= world->state.now_ns)
         return true;
-    client_arm(world, &consumer->timer_ns, at_ns,
-               (struct event){.kind = EVENT_CONSUME, .number = consumer->client.number});
+    client_arm_timer(world, &consumer->timer_ns, at_ns,
+                     (struct event){.kind = EVENT_CONSUME, .number = consumer->client.number});
     return false;
 }
 
@@ -34,8 +34,8 @@ struct record request_record(enum record_kind kind, const struct consumer *consu
                            .value = request->number};
 }
 
-void request_carry(struct world *world, struct consumer *consumer,
-                   const struct consumer_request *request, enum produce_answer what)
+void request_transmit(struct world *world, struct consumer *consumer,
+                      const struct consumer_request *request, enum produce_answer what)
 {
     struct record sent = request_record(RECORD_SENT, consumer, request, what);
     struct client_message message = {.client = consumer->client.number,
@@ -49,7 +49,7 @@ void request_carry(struct world *world, struct consumer *consumer,
         world_emit(world, sent);
         message.lost = request_record(RECORD_LOST, consumer, request, what);
     }
-    link_carry(world, &message, client_draw(&consumer->client), request->losses);
+    link_send(world, &message, client_draw(&consumer->client), request->losses);
 }
 
 void request_send(struct world *world, struct consumer *consumer, struct consumer_request *request,
@@ -59,7 +59,7 @@ void request_send(struct world *world, struct consumer *consumer, struct consume
         .to = broker, .number = ++consumer->requests, .api = api, .sent_ns = world->state.now_ns};
     consumer->client.links[broker].requests += api < API_JOIN;
     consumer->client.links[broker].sent += api == API_FETCH;
-    request_carry(world, consumer, request, ANSWER_REQUEST);
+    request_transmit(world, consumer, request, ANSWER_REQUEST);
 }
 
 void request_end(struct consumer *consumer, struct consumer_request *request)

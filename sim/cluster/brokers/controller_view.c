@@ -36,23 +36,23 @@ struct view_session view_session_of(const struct controller_view *view, uint32_t
     return session.incarnation == incarnation ? session : (struct view_session){0};
 }
 
-static uint64_t since(const struct controller_view *view, uint64_t at_ns)
+static uint64_t elapsed_ns(const struct controller_view *view, uint64_t at_ns)
 {
     return view->now_ns - min_u64(at_ns, view->now_ns);
 }
 
 uint64_t view_longest_silence_ns(const struct controller_view *view, uint32_t broker)
 {
-    return since(view, max_u64(view_session_of(view, broker).renewed_ns, view->elected_ns));
+    return elapsed_ns(view, max_u64(view_session_of(view, broker).renewed_ns, view->elected_ns));
 }
 
 uint64_t view_shortest_silence_ns(const struct controller_view *view, uint32_t broker)
 {
     uint64_t start_ns = max_u64(view->sessions_ns, view->brokers[broker].unfenced_ns);
-    return since(view, max_u64(view_session_of(view, broker).heard_ns, start_ns));
+    return elapsed_ns(view, max_u64(view_session_of(view, broker).heard_ns, start_ns));
 }
 
-/* An elector may round its times to milliseconds. */
+/* The timeout check allows 1 ms of slack, because an elector may round times to milliseconds. */
 static bool has_reason_to_fence(const struct controller_view *view, uint32_t broker)
 {
     return view_longest_silence_ns(view, broker) + NS_PER_MS >= view->options->timeout_ns ||
@@ -66,7 +66,7 @@ static bool has_reason_to_unfence(const struct controller_view *view, uint32_t b
     struct view_session session = view_session_of(view, broker);
     return registered->epoch && registered->incarnation == session.incarnation &&
            session.applied >= registered->epoch && !session.stops &&
-           since(view, session.heard_ns) <= view->options->timeout_ns;
+           elapsed_ns(view, session.heard_ns) <= view->options->timeout_ns;
 }
 
 bool view_may_fence(const struct controller_view *view, uint32_t broker)
@@ -105,7 +105,7 @@ static void receive_heartbeat(struct controller_view *view, const struct elector
         return;
     if (input->incarnation > session->incarnation)
         *session = (struct view_session){.incarnation = input->incarnation};
-    if (view->active && input->applied >= session->applied) /* otherwise it was overtaken */
+    if (view->active && input->applied >= session->applied) /* otherwise it arrived out of order */
         session->renewed_ns = view->now_ns;
     session->applied = max_u64(session->applied, input->applied);
     session->heard_ns = view->now_ns;
@@ -134,7 +134,8 @@ uint16_t view_healthy_replicas(const struct controller_view *view, uint32_t part
     return set;
 }
 
-/* A duplicate replaces its original. If the list is full, the oldest epoch is evicted. */
+/* Stores an ISR request. A duplicate replaces its original, and if the list is full, the request
+ * with the oldest epoch is evicted. */
 static void receive_isr_request(struct controller_view *view, const struct elector_input *input)
 {
     struct view_isr_request *requests = view->partitions[input->partition].requests;
@@ -153,7 +154,8 @@ static void receive_isr_request(struct controller_view *view, const struct elect
     requests[0] = request;
 }
 
-/* An elector whose commands are dropped cannot get to the requests that it has queued. */
+/* Extends the permits for operators' election requests, because an elector whose commands are
+ * dropped cannot work through its queue. */
 static void renew_requests(struct controller_view *view)
 {
     for (uint32_t i = 0; i < view->applied->layout->partition_count; i++) {
@@ -167,8 +169,9 @@ static void renew_requests(struct controller_view *view)
 
 /* ---- calls and commands ---- */
 
-/* A gap of more than a heartbeat interval between two calls may be a pause. */
-static void advance(struct controller_view *view, uint64_t now_ns)
+/* Advances the clock and the idle time. At most one heartbeat interval between two calls counts as
+ * idle, because a longer gap may be a pause. */
+static void advance_clock(struct controller_view *view, uint64_t now_ns)
 {
     uint64_t end_ns =
         min_u64(min_u64(now_ns, view->wake_ns), view->now_ns + view->options->heartbeat_ns);
@@ -177,7 +180,7 @@ static void advance(struct controller_view *view, uint64_t now_ns)
     view->now_ns = now_ns;
 }
 
-static void follow_metadata(struct controller_view *view)
+static void sync_with_applied_metadata(struct controller_view *view)
 {
     if (view->leads && !view->active && view->applied->applied >= view->index) {
         view->active = true;
@@ -194,7 +197,7 @@ static void follow_metadata(struct controller_view *view)
 
 void view_receive(struct controller_view *view, const struct elector_input *input)
 {
-    advance(view, input->now_ns);
+    advance_clock(view, input->now_ns);
     if (view->has_landed)
         view->in_flight = 0;
     view->has_landed = false;
@@ -215,7 +218,7 @@ void view_receive(struct controller_view *view, const struct elector_input *inpu
         view->sessions_ns = view->now_ns + view_grace_ns(view);
         renew_requests(view);
     }
-    follow_metadata(view);
+    sync_with_applied_metadata(view);
     renew_permits(view);
     if (input->kind == ELECTOR_HEARTBEAT) {
         receive_heartbeat(view, input);
@@ -229,7 +232,8 @@ void view_receive(struct controller_view *view, const struct elector_input *inpu
     }
 }
 
-static uint32_t apply(struct controller_view *view, const struct metadata_command *command)
+static uint32_t apply_to_intended(struct controller_view *view,
+                                  const struct metadata_command *command)
 {
     return metadata_apply(&view->intended, command, view->intended.applied + 1, NULL, NULL);
 }
@@ -244,14 +248,15 @@ void view_apply_broker(struct controller_view *view, const struct metadata_comma
         broker->fence = (struct view_permit){0};
     if (command->kind != METADATA_UNFENCE)
         broker->unfence = (struct view_permit){0};
-    apply(view, &(struct metadata_command){.kind = command->kind,
-                                           .broker = command->broker,
-                                           .incarnation = command->incarnation});
+    apply_to_intended(view, &(struct metadata_command){.kind = command->kind,
+                                                       .broker = command->broker,
+                                                       .incarnation = command->incarnation});
 }
 
 bool view_apply_change(struct controller_view *view, const struct metadata_change *change)
 {
     struct metadata_change copy = *change;
-    return apply(view, &(struct metadata_command){
-                           .kind = METADATA_CHANGE, .change_count = 1, .changes = &copy}) > 0;
+    return apply_to_intended(view, &(struct metadata_command){.kind = METADATA_CHANGE,
+                                                              .change_count = 1,
+                                                              .changes = &copy}) > 0;
 }

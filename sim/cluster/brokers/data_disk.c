@@ -13,12 +13,12 @@
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/plan.h"
 
-/* ---- writes that wait ---- */
+/* ---- pending writes ---- */
 
-/* Draws of these writes are apart from those of the Raft log's, which count up from 0. */
+/* This offset separates the data disk's random draws from the Raft log's, which count up from 0. */
 #define DATA_DRAWS (UINT64_C(1) << 41)
 
-static uint64_t write_ns(struct world *world, const struct node *node, uint64_t number)
+static uint64_t write_duration_ns(struct world *world, const struct node *node, uint64_t number)
 {
     uint64_t fsync_ns = 0;
     if (world->state.brokers->flushes)
@@ -30,7 +30,7 @@ static uint64_t write_ns(struct world *world, const struct node *node, uint64_t 
                : fsync_ns;
 }
 
-/* One write takes all that waits. */
+/* Starts one disk write that covers all waiting items. */
 static void begin_write(struct world *world, struct node *node)
 {
     struct data_disk *disk = &broker_of(world, node->state.id)->disk;
@@ -38,7 +38,7 @@ static void begin_write(struct world *world, struct node *node)
     disk->overdue = false;
     if (disk->batch == 0)
         return;
-    uint64_t took_ns = write_ns(world, node, disk->writes);
+    uint64_t took_ns = write_duration_ns(world, node, disk->writes);
     broker_timer(world, node, BROKER_WRITTEN, world->state.now_ns + took_ns, ++disk->writes);
 }
 
@@ -66,12 +66,12 @@ static bool is_idle(const struct world *world, const struct node *node)
            node->state.disk.full == 0;
 }
 
-/* Not inlined, which keeps data_disk_holds short. */
-__attribute__((noinline)) static bool hold(struct world *world, struct node *node, uint32_t record,
-                                           const struct packet *packet)
+/* Slow path of data_disk_holds. It is not inlined, to keep the fast path short. */
+__attribute__((noinline)) static bool queue_write(struct world *world, struct node *node,
+                                                  uint32_t record, const struct packet *packet)
 {
     struct data_disk *disk = &broker_of(world, node->state.id)->disk;
-    if (is_idle(world, node) && write_ns(world, node, disk->writes) == 0)
+    if (is_idle(world, node) && write_duration_ns(world, node, disk->writes) == 0)
         return false;
     const struct replica *replica =
         packet ? NULL
@@ -99,7 +99,7 @@ bool data_disk_holds(struct world *world, struct node *node, uint32_t record,
                      const struct packet *packet)
 {
     bool takes_time = world->state.brokers->flushes || world->state.writer_count > 0;
-    return (takes_time || !is_idle(world, node)) && hold(world, node, record, packet);
+    return (takes_time || !is_idle(world, node)) && queue_write(world, node, record, packet);
 }
 
 void data_disk_written(struct world *world, struct node *node, uint64_t number)
@@ -135,8 +135,8 @@ void data_disk_forget(struct world *world, uint32_t id)
 
 /* ---- the page cache ---- */
 
-/* Linux writes a page back when it has been dirty for 30 s (dirty_expire_centisecs). That is looked
- * at when a record comes, so a record is synced 30 to 60 s after it was stored. */
+/* Linux writes a page back when it has been dirty for 30 s (dirty_expire_centisecs). The age is
+ * checked only when a record arrives, so a record is synced 30 to 60 s after it was stored. */
 #define DIRTY_NS (30 * NS_PER_S)
 
 static void write_back(struct replica *replica, uint64_t now_ns)
@@ -165,8 +165,8 @@ void page_cache_flush(struct world *world, struct replica *replica, uint32_t par
 }
 
 /* Returns where the log ends after the power failure. */
-static uint64_t what_remains(const struct world *world, const struct node *node, uint32_t partition,
-                             enum cache_loss loss)
+static uint64_t log_end_after_power_loss(const struct world *world, const struct node *node,
+                                         uint32_t partition, enum cache_loss loss)
 {
     const struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     uint64_t synced = replica->cache.synced;
@@ -184,7 +184,7 @@ void broker_lose_cache(struct world *world, uint32_t id, enum cache_loss loss)
         struct replica *replica = held->items[i];
         uint32_t partition = replica->partition;
         write_back(replica, world->state.now_ns);
-        uint64_t was = replica->end, end = what_remains(world, node, partition, loss);
+        uint64_t was = replica->end, end = log_end_after_power_loss(world, node, partition, loss);
         if (end == was)
             continue;
         replica_truncate(world, node, partition, end);

@@ -1,4 +1,5 @@
-/* The disk under a broker's partition logs, and its page cache. */
+/* Simulates the disk and page cache that hold a broker's partition logs. Ask data_disk_holds before
+ * storing records, because the disk may delay them. */
 #ifndef SIM_CLUSTER_BROKERS_DATA_DISK_H
 #define SIM_CLUSTER_BROKERS_DATA_DISK_H
 
@@ -9,17 +10,17 @@
  * disk. It is stored when the disk has written it, or lost if the broker stops before. */
 bool data_disk_holds(struct world *world, struct node *node, uint32_t record,
                      const struct packet *packet);
-/* BROKER_WRITTEN. */
+/* Handles BROKER_WRITTEN, the timer that ends a write. */
 void data_disk_written(struct world *world, struct node *node, uint64_t number);
-/* Drops the writes that wait. */
+/* Drops the broker's pending writes. */
 void data_disk_forget(struct world *world, uint32_t id);
-/* Notes that records are about to be appended. */
+/* Updates the page cache's write-back state. Call it just before appending records. */
 void page_cache_store(struct replica *replica, uint64_t now_ns);
-/* Records were appended: they are on disk now, if their topic wants that. */
+/* Marks the appended records as synced, if their topic flushes every write. */
 void page_cache_flush(struct world *world, struct replica *replica, uint32_t partition);
-/* The machine lost power. */
+/* Drops all or some of the broker's unsynced records after a power loss. */
 void broker_lose_cache(struct world *world, uint32_t id, enum cache_loss loss);
-/* A hook of the world: see sim/cluster/world/broker_hooks.h. */
+/* Resumes an overdue write once the disk stall has ended (a hook in world/broker_hooks.h). */
 void broker_disk_changed(struct world *world, struct node *node);
 
 #endif

@@ -1,8 +1,7 @@
-/* How partitions are replicated where leader epochs are known: followers fetch (KIP-227, KIP-595).
- *
- * A broker has one fetch under way to each broker that leads partitions which it follows. A fetch
- * tells only the offsets that changed since the one before. It is answered at once if there are
- * records, else as soon as there are, after 500 ms at the latest. */
+/* Replicates partitions by follower fetches, for brokers that have leader epochs (KIP-227,
+ * KIP-595). A broker keeps one fetch in flight to each broker that it follows. A fetch reports only
+ * the offsets that changed since the previous one. The leader answers as soon as it has records, or
+ * after 500 ms at the latest. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -13,11 +12,11 @@
 
 #define WAIT_MAX_NS (500 * NS_PER_MS) /* replica.fetch.wait.max.ms */
 #define BACKOFF_NS NS_PER_S           /* replica.fetch.backoff.ms */
-#define LOST_NS NS_PER_S              /* unanswered for so long: sent again */
-enum { RECORDS_MAX = 65536 };         /* of a partition in one answer (replica.fetch.max.bytes) */
+#define LOST_NS NS_PER_S              /* a fetch that is unanswered for this long is resent */
+enum { RECORDS_MAX = 65536 };         /* per partition and reply (replica.fetch.max.bytes) */
 
-/* The body of a fetch: this, then `count` times struct fetch_offset. That of its answer: this, then
- * `count` times struct fetched with its records. */
+/* The header of a fetch or its reply. In a fetch, `count` struct fetch_offset follow it. In a
+ * reply, `count` struct fetched follow it, each with its records. */
 struct fetch_head {
     uint64_t number, incarnation;
     uint32_t count, padding;
@@ -26,14 +25,14 @@ struct fetch_head {
 struct fetch_offset {
     uint32_t partition, leader_epoch;
     uint64_t end;
-    uint32_t last_epoch; /* of the record before `end` */
-    uint32_t position;   /* of the follower among the replicas */
+    uint32_t last_epoch; /* leader epoch of the record before `end` */
+    uint32_t position;   /* the follower's position in the replica list */
 };
 
 enum fetched_kind {
     FETCHED_RECORDS,
     FETCHED_DIVERGED,   /* the leader's log of `epoch` ends at `offset` */
-    FETCHED_NOT_LEADER, /* or not in this epoch */
+    FETCHED_NOT_LEADER, /* the broker does not lead the partition in the requested epoch */
 };
 
 struct fetched {
@@ -41,17 +40,17 @@ struct fetched {
     uint32_t kind, count;
     uint64_t offset, high_watermark;
     uint32_t epoch;
-    uint32_t position; /* of the follower among the replicas */
+    uint32_t position; /* the follower's position in the replica list */
 };
 
 /* ---- messages ---- */
 
-/* A fetch or its answer while it is written. */
+/* A fetch or fetch reply that is being built. */
 struct draft {
     struct packet *packet;
-    size_t size;      /* of its body so far */
-    uint64_t payload; /* the size of the records in it */
-    uint32_t count;   /* partitions */
+    size_t size;      /* bytes of the body written so far */
+    uint64_t payload; /* total size of the included records */
+    uint32_t count;   /* number of partitions included */
 };
 
 static inline struct draft begin_message(struct world *world, uint64_t number, uint64_t incarnation)
@@ -62,8 +61,8 @@ static inline struct draft begin_message(struct world *world, uint64_t number, u
     return (struct draft){.packet = packet, .size = sizeof(struct fetch_head)};
 }
 
-__attribute__((noinline)) static struct packet *enlarge(struct world *world, struct packet *packet,
-                                                        size_t written, size_t size)
+__attribute__((noinline)) static struct packet *
+grow_packet(struct world *world, struct packet *packet, size_t written, size_t size)
 {
     struct packet *larger = packet_blank(world, size);
     memcpy(larger->body, packet->body, written);
@@ -71,14 +70,14 @@ __attribute__((noinline)) static struct packet *enlarge(struct world *world, str
     return larger;
 }
 
-/* Returns where to write one more partition, of so many bytes: a multiple of 8. */
+/* Adds `size` bytes, a multiple of 8, for one more partition, and returns a pointer to them. */
 static inline void *extend_message(struct world *world, struct draft *draft, size_t size)
 {
     size_t at = draft->size;
     draft->size += size;
     draft->count++;
     if (draft->size > packet_room(0) && draft->size > packet_room(draft->packet->size_class))
-        draft->packet = enlarge(world, draft->packet, at, draft->size);
+        draft->packet = grow_packet(world, draft->packet, at, draft->size);
     return draft->packet->body + at;
 }
 
@@ -108,8 +107,9 @@ static inline void mention(struct fetcher *fetcher, struct replica *replica)
     replica_list_add(&fetcher->mention, replica);
 }
 
-/* A partition whose last fetch failed waits; the others are fetched without it. */
-static void fetch(struct world *world, struct node *node, uint32_t leader, struct fetcher *fetcher)
+/* Sends the next fetch to `leader`. Partitions that are backing off after an error are left out. */
+static void send_fetch(struct world *world, struct node *node, uint32_t leader,
+                       struct fetcher *fetcher)
 {
     size_t kept = 0;
     if (fetcher->following == 0)
@@ -164,12 +164,12 @@ void fetch_begin(struct world *world, struct node *node)
     struct broker *broker = broker_of(world, node->state.id);
     for (uint32_t id = 1; broker->fetches_more && id <= world->state.node_count; id++)
         if (!broker->fetchers[id].waiting && broker->fetchers[id].following > 0)
-            fetch(world, node, id, &broker->fetchers[id]);
+            send_fetch(world, node, id, &broker->fetchers[id]);
     broker->fetches_more = false;
 }
 
-/* Nothing is known of what the other side still knows: all offsets are told anew. */
-static void begin_anew(struct world *world, struct node *node, uint32_t leader)
+/* Sends a full fetch with all offsets, because the leader may have lost its session state. */
+static void send_full_fetch(struct world *world, struct node *node, uint32_t leader)
 {
     struct fetcher *fetcher = fetcher_of(world, node, leader);
     size_t kept = 0;
@@ -187,11 +187,12 @@ static void begin_anew(struct world *world, struct node *node, uint32_t leader)
     }
     fetcher->followed.count = kept;
     fetcher->waiting = false;
-    fetch(world, node, leader, fetcher);
+    send_fetch(world, node, leader, fetcher);
 }
 
-/* Over TCP a fetch fails only with its connection. */
-static bool is_under_way(const struct world *world, uint32_t follower, uint32_t leader)
+/* Returns true if TCP still holds the fetch or its reply. It then needs no resending, because over
+ * TCP a fetch fails only with its connection. */
+static bool is_fetch_in_flight(const struct world *world, uint32_t follower, uint32_t leader)
 {
     return world->state.tcp &&
            (transport_oldest(world, follower, leader, RAFT_MSG_BIT(FETCH)) ||
@@ -203,15 +204,15 @@ void fetch_again(struct world *world, struct node *node)
     for (uint32_t id = 1; id <= world->state.node_count; id++) {
         const struct fetcher *fetcher = fetcher_of(world, node, id);
         if (fetcher->waiting && fetcher->sent_ns + LOST_NS <= world->state.now_ns &&
-            !is_under_way(world, node->state.id, id))
-            begin_anew(world, node, id);
+            !is_fetch_in_flight(world, node->state.id, id))
+            send_full_fetch(world, node, id);
     }
     broker_timer(world, node, BROKER_FETCH, world->state.now_ns + WAIT_MAX_NS,
                  node->state.incarnation);
 }
 
-static void take_records(struct world *world, struct replica *replica,
-                         const struct fetched *fetched)
+static void append_fetched_records(struct world *world, struct replica *replica,
+                                   const struct fetched *fetched)
 {
     const struct replica_record *records = (const void *)(fetched + 1);
     if (fetched->count > 0)
@@ -225,8 +226,9 @@ static void take_records(struct world *world, struct replica *replica,
         replica->high_watermark = readable;
 }
 
-/* The log is cut back to where both logs hold the same epoch (KIP-101, KIP-279). */
-static void cut_back(struct world *world, struct node *node, const struct fetched *fetched)
+/* Truncates a diverged log to the end of the last epoch that both logs share (KIP-101, KIP-279). */
+static void truncate_diverged_log(struct world *world, struct node *node,
+                                  const struct fetched *fetched)
 {
     const struct replica *replica =
         broker_replica(&world->state, node->state.id, fetched->partition);
@@ -236,16 +238,17 @@ static void cut_back(struct world *world, struct node *node, const struct fetche
         replica_truncate(world, node, fetched->partition, end);
 }
 
-/* Returns true if the next fetch has to tell the replica's offset. */
-static bool take_fetched(struct world *world, struct node *node, struct replica *replica,
-                         const struct fetched *fetched)
+/* Applies one partition's part of a reply. Returns true if the next fetch must report its
+ * offset. */
+static bool apply_partition_reply(struct world *world, struct node *node, struct replica *replica,
+                                  const struct fetched *fetched)
 {
     if (fetched->kind == FETCHED_NOT_LEADER)
         replica->retry_ns = world->state.now_ns + BACKOFF_NS;
     else if (fetched->kind == FETCHED_DIVERGED)
-        cut_back(world, node, fetched);
+        truncate_diverged_log(world, node, fetched);
     else if (fetched->offset == replica->end)
-        take_records(world, replica, fetched);
+        append_fetched_records(world, replica, fetched);
     return fetched->kind != FETCHED_RECORDS || fetched->count > 0;
 }
 
@@ -260,12 +263,12 @@ void fetch_take(struct world *world, struct node *node, const struct packet *pac
         struct replica *replica =
             replica_at(world->state.brokers, fetched->partition, fetched->position);
         if (replica->source == leader && replica->epoch == fetched->leader_epoch &&
-            take_fetched(world, node, replica, fetched))
+            apply_partition_reply(world, node, replica, fetched))
             mention(fetcher, replica);
         at += sizeof *fetched + fetched->count * sizeof(struct replica_record);
     }
     fetcher->waiting = false;
-    fetch(world, node, leader, fetcher);
+    send_fetch(world, node, leader, fetcher);
 }
 
 /* ---- a leader ---- */
@@ -281,8 +284,8 @@ uint64_t fetch_incarnation(const struct world *world, const struct node *node, u
     return session_of(world, node, follower)->incarnation;
 }
 
-/* Replica.updateFetchStateOrThrow: a follower that holds what the leader had at the fetch before is
- * caught up as of then, however fast records come. */
+/* Records a follower's fetch, like Kafka's Replica.updateFetchStateOrThrow. A follower that has all
+ * that the leader had at its previous fetch counts as caught up at that earlier time. */
 static void update_fetch_state(struct follower *follower, uint64_t end, uint64_t at_ns,
                                uint64_t leader_end)
 {
@@ -297,7 +300,8 @@ static void update_fetch_state(struct follower *follower, uint64_t end, uint64_t
     follower->fetched_end = leader_end;
 }
 
-static inline void add_news(struct fetch_session *session, struct news news, bool records)
+static inline void queue_partition_for_reply(struct fetch_session *session, struct news news,
+                                             bool records)
 {
     session->due |= records;
     if (news.follower->news)
@@ -337,9 +341,9 @@ static void add_partition(struct world *world, struct draft *draft,
         records[i] = *replica_record_at(replica, follower->end + i);
 }
 
-/* `rejections`: the answer as far as it is written; NULL: it is not begun. */
-static void answer(struct world *world, struct node *node, uint32_t follower,
-                   struct fetch_session *session, const struct draft *rejections)
+/* Answers the follower's fetch. `rejections` is a partly built reply to continue, or NULL. */
+static void send_fetch_reply(struct world *world, struct node *node, uint32_t follower,
+                             struct fetch_session *session, const struct draft *rejections)
 {
     struct draft draft =
         rejections ? *rejections : begin_message(world, session->number, session->incarnation);
@@ -350,7 +354,8 @@ static void answer(struct world *world, struct node *node, uint32_t follower,
     send_message(world, node, follower, RAFT_MSG_FETCH_REPLY, draft);
 }
 
-/* Does it still wait, and since then? Records, a later fetch or the leader's end make it void. */
+/* Returns true if this fetch is still parked. New records, a later fetch or the leader's exit end
+ * the wait. */
 static bool is_parked(const struct world *world, const struct parked_fetch *parked)
 {
     const struct fetch_session *session =
@@ -363,7 +368,7 @@ static inline struct parked_fetch *parked_at(const struct parked_fetches *all, s
     return &all->items[number & (all->room - 1)];
 }
 
-static void plan_next_parked(struct world *world)
+static void schedule_next_parked(struct world *world)
 {
     struct parked_fetches *all = &world->state.brokers->parked;
     size_t first = all->first;
@@ -386,7 +391,7 @@ __attribute__((noinline)) static void double_ring(struct parked_fetches *all)
     free(old.items);
 }
 
-static void park(struct world *world, struct node *node, uint32_t follower)
+static void park_fetch(struct world *world, struct node *node, uint32_t follower)
 {
     struct parked_fetches *all = &world->state.brokers->parked;
     if (all->end - all->first == all->room)
@@ -396,7 +401,7 @@ static void park(struct world *world, struct node *node, uint32_t follower)
                               (uint16_t)node->state.id,
                               (uint16_t)follower};
     if (!all->planned)
-        plan_next_parked(world);
+        schedule_next_parked(world);
 }
 
 void fetch_take_parked(struct world *world, struct event *event)
@@ -405,14 +410,14 @@ void fetch_take_parked(struct world *world, struct event *event)
     const struct parked_fetch *first = parked_at(all, all->first++);
     event->node = first->leader;
     event->number = first->follower;
-    plan_next_parked(world);
+    schedule_next_parked(world);
 }
 
 void fetch_parked(struct world *world, struct node *node, uint32_t follower)
 {
     struct fetch_session *session = session_of(world, node, follower);
     if (session->parked && session->received_ns + WAIT_MAX_NS <= world->state.now_ns)
-        answer(world, node, follower, session, NULL);
+        send_fetch_reply(world, node, follower, session, NULL);
 }
 
 void fetch_tell(struct world *world, struct node *node, const struct replica *replica, bool records)
@@ -429,7 +434,7 @@ void fetch_tell(struct world *world, struct node *node, const struct replica *re
         struct fetch_session *session = &sessions[ids[position]];
         if (records && session->parked && !session->due)
             world->state.brokers->woken[world->state.brokers->woken_count++] = ids[position];
-        add_news(session, (struct news){replica, follower}, records);
+        queue_partition_for_reply(session, (struct news){replica, follower}, records);
     }
 }
 
@@ -439,32 +444,38 @@ void fetch_wake(struct world *world, struct node *node)
     for (uint32_t i = 0; i < brokers->woken_count; i++) {
         struct fetch_session *session = session_of(world, node, brokers->woken[i]);
         if (session->parked)
-            answer(world, node, brokers->woken[i], session, NULL);
+            send_fetch_reply(world, node, brokers->woken[i], session, NULL);
     }
     brokers->woken_count = 0;
 }
 
-/* Does the leader's log hold the follower's last record in the same epoch? Most often it does. */
-static inline bool continues(const struct replica *replica, const struct fetch_offset *asked)
+/* Returns true if both logs end at the same offset and in the same epoch, which is the usual
+ * case. */
+static inline bool log_ends_match(const struct replica *replica, const struct fetch_offset *asked)
 {
     return asked->end == replica->end &&
            replica_epoch_before(replica, asked->end) == asked->last_epoch;
 }
 
-/* A follower that a reassignment adds may know of it before the leader does. */
-static inline bool leads_for(const struct world *world, const struct node *node,
-                             const struct replica *replica, const struct fetch_offset *asked)
+/* Returns true if the replica leads in the requested epoch and has this follower in its replica
+ * list. A follower added by a reassignment may learn of it before the leader does. */
+static inline bool is_leader_for_fetch(const struct world *world, const struct node *node,
+                                       const struct replica *replica,
+                                       const struct fetch_offset *asked)
 {
     return replica->leads && replica->epoch == asked->leader_epoch &&
            partition_known(world, node->state.id, asked->partition)->replicas &
                metadata_at(asked->position);
 }
 
-/* Tells the follower what is wrong with its fetch of a partition; false: nothing is. `led`: the
- * replica, if it leads for that follower. Not inlined, which keeps fetch_serve short. */
-__attribute__((noinline)) static bool
-reject(struct world *world, const struct fetch_session *session, const struct replica *led,
-       const struct fetch_offset *asked, struct draft *rejections)
+/* Adds an error for this partition to `rejections` and returns true, or returns false if the fetch
+ * is valid. `led` is the leader's replica, or NULL if this broker is not the follower's leader. Not
+ * inlined, to keep fetch_serve short. */
+__attribute__((noinline)) static bool reject_if_invalid(struct world *world,
+                                                        const struct fetch_session *session,
+                                                        const struct replica *led,
+                                                        const struct fetch_offset *asked,
+                                                        struct draft *rejections)
 {
     struct fetched fetched = {.partition = asked->partition,
                               .leader_epoch = asked->leader_epoch,
@@ -482,19 +493,20 @@ reject(struct world *world, const struct fetch_session *session, const struct re
     return true;
 }
 
-static void take_offset(struct world *world, struct node *node, struct fetch_session *session,
-                        const struct fetch_offset *asked, struct draft *rejections)
+static void handle_fetch_offset(struct world *world, struct node *node,
+                                struct fetch_session *session, const struct fetch_offset *asked,
+                                struct draft *rejections)
 {
     struct replica *replica = broker_replica(&world->state, node->state.id, asked->partition);
     uint32_t position = asked->position;
-    bool leads = leads_for(world, node, replica, asked);
-    if ((!leads || (asked->end > 0 && !continues(replica, asked))) &&
-        reject(world, session, leads ? replica : NULL, asked, rejections))
+    bool leads = is_leader_for_fetch(world, node, replica, asked);
+    if ((!leads || (asked->end > 0 && !log_ends_match(replica, asked))) &&
+        reject_if_invalid(world, session, leads ? replica : NULL, asked, rejections))
         return;
     struct follower *follower = &replica->leadership->followers[position];
     update_fetch_state(follower, asked->end, world->state.now_ns, replica->end);
     if (asked->end < replica->end)
-        add_news(session, (struct news){replica, follower}, true);
+        queue_partition_for_reply(session, (struct news){replica, follower}, true);
     replica_advance(world, node, replica);
     if (!(replica->leadership->isr & metadata_at(position)))
         in_sync_look(world, node, asked->partition, false);
@@ -514,16 +526,16 @@ void fetch_serve(struct world *world, struct node *node, const struct packet *pa
     session->received_ns = world->state.now_ns;
     session->parked = false;
     for (uint32_t i = 0; i < head->count; i++)
-        take_offset(world, node, session, &asked[i], &rejections);
+        handle_fetch_offset(world, node, session, &asked[i], &rejections);
     session->parked = !rejections.packet && !session->due;
     if (session->parked)
-        park(world, node, from);
+        park_fetch(world, node, from);
     else
-        answer(world, node, from, session, rejections.packet ? &rejections : NULL);
+        send_fetch_reply(world, node, from, session, rejections.packet ? &rejections : NULL);
 }
 
-/* Of an answer that comes late or twice, nothing is stored. While the disk holds up the right one,
- * nothing is fetched again. */
+/* Handles a fetch reply, and ignores late or duplicate ones. While the reply waits for the disk,
+ * the fetch is not resent. */
 void fetch_answered(struct world *world, struct node *node, const struct packet *packet)
 {
     const struct fetch_head *head = (const void *)packet->body;
@@ -537,7 +549,7 @@ void fetch_answered(struct world *world, struct node *node, const struct packet 
         fetcher->sent_ns = NS_MAX;
 }
 
-/* ---- their memory ---- */
+/* ---- allocation and reset ---- */
 
 void fetch_open(struct brokers *brokers)
 {

@@ -5,7 +5,7 @@
 #define BACKOFF_MAX_NS NS_PER_S
 #define METADATA_AGE_NS (300 * NS_PER_S)   /* metadata.max.age.ms */
 #define RETRANSMIT_NS (200 * NS_PER_MS)    /* Linux: TCP_RTO_MIN */
-#define RETRANSMIT_MAX_NS (120 * NS_PER_S) /* and TCP_RTO_MAX */
+#define RETRANSMIT_MAX_NS (120 * NS_PER_S) /* Linux: TCP_RTO_MAX */
 
 void network_client_open(struct world *world, struct network_client *client, uint32_t number,
                          const struct client_hooks *hooks)
@@ -32,7 +32,7 @@ void network_client_open(struct world *world, struct network_client *client, uin
     brokers->clients[number - 1] = client;
 }
 
-static uint64_t doubled(uint64_t ns, uint32_t times, uint64_t most_ns)
+static uint64_t exponential_backoff_ns(uint64_t ns, uint32_t times, uint64_t most_ns)
 {
     for (; times > 0 && ns < most_ns; times--)
         ns *= 2;
@@ -46,11 +46,11 @@ uint64_t client_draw(struct network_client *client)
 
 uint64_t client_backoff_ns(struct network_client *client, uint64_t first_ns, uint32_t failures)
 {
-    uint64_t ns = doubled(first_ns, failures > 0 ? failures - 1 : 0, BACKOFF_MAX_NS);
+    uint64_t ns = exponential_backoff_ns(first_ns, failures > 0 ? failures - 1 : 0, BACKOFF_MAX_NS);
     return min_u64(chance_between(client_draw(client), ns - ns / 5, ns + ns / 5), BACKOFF_MAX_NS);
 }
 
-void client_arm(struct world *world, uint64_t *timer_ns, uint64_t at_ns, struct event event)
+void client_arm_timer(struct world *world, uint64_t *timer_ns, uint64_t at_ns, struct event event)
 {
     if (at_ns >= *timer_ns)
         return;
@@ -60,7 +60,7 @@ void client_arm(struct world *world, uint64_t *timer_ns, uint64_t at_ns, struct 
 
 /* ---- connections ---- */
 
-void link_carry(struct world *world, struct client_message *message, uint64_t bits, uint32_t losses)
+void link_send(struct world *world, struct client_message *message, uint64_t bits, uint32_t losses)
 {
     struct broker_link *link =
         &network_client_of(world, message->client)->links[message->fails.node];
@@ -70,7 +70,9 @@ void link_carry(struct world *world, struct client_message *message, uint64_t bi
     struct event lost = message->fails;
     lost.input = ANSWER_LOST;
     queue_push(&world->queue,
-               world->state.now_ns + doubled(RETRANSMIT_NS, losses, RETRANSMIT_MAX_NS), lost);
+               world->state.now_ns +
+                   exponential_backoff_ns(RETRANSMIT_NS, losses, RETRANSMIT_MAX_NS),
+               lost);
 }
 
 uint64_t link_deadline_ns(const struct network_client *client, uint32_t broker, uint64_t sent_ns)
@@ -80,15 +82,15 @@ uint64_t link_deadline_ns(const struct network_client *client, uint32_t broker, 
            (client->links[broker].connected ? timeout_ns : min_u64(timeout_ns, DIAL_TIMEOUT_NS));
 }
 
-void link_accept(struct network_client *client, uint32_t broker)
+void link_mark_connected(struct network_client *client, uint32_t broker)
 {
     client->links[broker].connected = true;
     client->links[broker].failures = 0;
 }
 
-void link_greet(struct network_client *client, uint32_t broker)
+void link_mark_ready(struct network_client *client, uint32_t broker)
 {
-    link_accept(client, broker);
+    link_mark_connected(client, broker);
     client->links[broker].greeted = true;
 }
 
@@ -109,21 +111,22 @@ void link_close(struct world *world, struct network_client *client, uint32_t bro
     client->hooks->disconnected(world, client->number, broker);
     link->connected = link->greeted = false;
     link->sent = link->answered = 0;
-    refresh_want(world, client);
+    request_metadata_refresh(world, client);
 }
 
 /* ---- metadata: at the broker ---- */
 
-struct leader_news leader_told(const struct world *world, uint32_t broker, uint32_t partition)
+struct leader_and_epoch leader_reported_by(const struct world *world, uint32_t broker,
+                                           uint32_t partition)
 {
     const struct elector_rules *rules = world->state.brokers->rules;
     const struct metadata_partition *known = partition_known(world, broker, partition);
-    return (struct leader_news){.leader = !known->leader && rules->local_fallback ? broker
-                                                                                  : known->leader,
-                                .epoch = rules->epochs ? known->leader_epoch : 0};
+    return (struct leader_and_epoch){
+        .leader = !known->leader && rules->local_fallback ? broker : known->leader,
+        .epoch = rules->epochs ? known->leader_epoch : 0};
 }
 
-/* An event about the client's latest request. */
+/* Returns an event for the client's latest metadata request. */
 static struct event refresh_event_of(const struct network_client *client, enum produce_answer what)
 {
     return (struct event){.kind = EVENT_METADATA,
@@ -145,7 +148,8 @@ static struct record message_record(enum record_kind kind, const struct network_
 }
 
 /* Sends the request (ANSWER_REQUEST), its answer, or the reset of a broker that is down. */
-static void carry(struct world *world, struct network_client *client, enum produce_answer what)
+static void send_metadata_message(struct world *world, struct network_client *client,
+                                  enum produce_answer what)
 {
     uint32_t broker = client->refresh.to;
     struct client_message message = {
@@ -159,7 +163,7 @@ static void carry(struct world *world, struct network_client *client, enum produ
         world_emit(world, message_record(RECORD_SENT, client, what));
         message.lost = message_record(RECORD_LOST, client, what);
     }
-    link_carry(world, &message, client_draw(client), client->refresh.losses);
+    link_send(world, &message, client_draw(client), client->refresh.losses);
 }
 
 bool broker_is_starting(const struct world *world, const struct network_client *client,
@@ -169,7 +173,8 @@ bool broker_is_starting(const struct world *world, const struct network_client *
            !world->state.brokers->rules->local_fallback;
 }
 
-/* Equal metadata gives equal answers, unless a broker that knows no leader names itself. */
+/* Fills client->listed from the broker's metadata. The work is skipped if the metadata is
+ * unchanged, except for brokers that name themselves when they know no leader. */
 static void list_leaders(const struct world *world, struct network_client *client, uint32_t broker)
 {
     uint64_t digest = broker_of(world, broker)->metadata.digest;
@@ -178,29 +183,29 @@ static void list_leaders(const struct world *world, struct network_client *clien
     client->refresh.listed = digest;
     client->refresh.unread = true;
     for (uint32_t i = 0; i < client->topic->count; i++)
-        client->listed[i] = leader_told(world, broker, client->topic->first + i);
+        client->listed[i] = leader_reported_by(world, broker, client->topic->first + i);
 }
 
-/* Any broker answers from the metadata that it has applied, however old that is. */
-static void serve(struct world *world, struct network_client *client, struct event *event)
+/* Answers a metadata request from the metadata that the broker has applied, even if it is stale. */
+static void serve_metadata(struct world *world, struct network_client *client, struct event *event)
 {
     struct node *node = &world->nodes[event->node];
     if (!node->state.running || broker_is_starting(world, client, event->node)) {
         struct record lost = message_record(RECORD_LOST, client, ANSWER_REQUEST);
         lost.detail = LOSS_DOWN;
         world_emit(world, lost);
-        carry(world, client, ANSWER_NOTHING);
+        send_metadata_message(world, client, ANSWER_NOTHING);
         return;
     }
-    link_accept(client, event->node);
+    link_mark_connected(client, event->node);
     client->refresh.queued = client->links[event->node].answered < client->refresh.turn;
     if (client->refresh.queued || node_defers(world, node, event))
         return;
-    link_greet(client, event->node);
+    link_mark_ready(client, event->node);
     world_emit(world, message_record(RECORD_DELIVERED, client, ANSWER_REQUEST));
     world->state.events++;
     list_leaders(world, client, event->node);
-    carry(world, client, ANSWER_ACKED);
+    send_metadata_message(world, client, ANSWER_ACKED);
 }
 
 void link_answered(struct world *world, struct network_client *client, uint32_t broker)
@@ -214,14 +219,15 @@ void link_answered(struct world *world, struct network_client *client, uint32_t 
 void refresh_reset(struct world *world, struct network_client *client, uint32_t broker)
 {
     if (client->refresh.to == broker)
-        carry(world, client, ANSWER_NOTHING);
+        send_metadata_message(world, client, ANSWER_NOTHING);
 }
 
 /* ---- metadata: at the client ---- */
 
-/* Lower is better: the connection with the fewest requests in flight, else the broker that was
- * dialed longest ago (leastLoadedNode). UINT64_MAX: it can take no request now. */
-static uint64_t load_of(const struct broker_link *link, uint64_t now_ns)
+/* Ranks a link like Kafka's leastLoadedNode; lower is better. Connections with the fewest requests
+ * in flight come first, then the broker that was disconnected longest ago. Returns UINT64_MAX if
+ * the link cannot take a request now. */
+static uint64_t link_load(const struct broker_link *link, uint64_t now_ns)
 {
     if (link->connected && link->requests >= REQUESTS_MAX)
         return UINT64_MAX;
@@ -238,7 +244,7 @@ uint32_t least_loaded_from(const struct world *world, const struct network_clien
     uint64_t least = UINT64_MAX;
     for (uint32_t i = 0; i < count; i++) {
         uint32_t id = (first + i) % count + 1;
-        uint64_t load = load_of(&client->links[id], world->state.now_ns);
+        uint64_t load = link_load(&client->links[id], world->state.now_ns);
         if (raft_set_has(brokers, id) && load < least) {
             least = load;
             best = id;
@@ -247,7 +253,7 @@ uint32_t least_loaded_from(const struct world *world, const struct network_clien
     return best;
 }
 
-/* Equals take turns, and clients begin with different brokers. */
+/* Returns the least loaded broker. Ties rotate with each request, and differ between clients. */
 static uint32_t least_loaded(const struct world *world, const struct network_client *client)
 {
     return least_loaded_from(world, client, client->number - 1 + client->refresh.number);
@@ -263,17 +269,17 @@ static uint64_t refresh_due_ns(const struct network_client *client)
 
 static void refresh_arm(struct world *world, struct network_client *client)
 {
-    client_arm(world, &client->refresh.timer_ns, refresh_due_ns(client),
-               refresh_event_of(client, ANSWER_DUE));
+    client_arm_timer(world, &client->refresh.timer_ns, refresh_due_ns(client),
+                     refresh_event_of(client, ANSWER_DUE));
 }
 
-void refresh_want(struct world *world, struct network_client *client)
+void request_metadata_refresh(struct world *world, struct network_client *client)
 {
     client->refresh.wanted = true;
     refresh_arm(world, client);
 }
 
-static void ask(struct world *world, struct network_client *client)
+static void send_metadata_request(struct world *world, struct network_client *client)
 {
     struct refresh *refresh = &client->refresh;
     refresh->to = least_loaded(world, client);
@@ -287,22 +293,22 @@ static void ask(struct world *world, struct network_client *client)
     refresh->queued = false;
     refresh->losses = 0;
     refresh->sent_ns = world->state.now_ns;
-    carry(world, client, ANSWER_REQUEST);
+    send_metadata_message(world, client, ANSWER_REQUEST);
 }
 
 /* A refresh is not bound to a broker that is still being dialed (DefaultMetadataUpdater). */
-void refresh_take_room(struct world *world, struct network_client *client)
+void refresh_use_free_slot(struct world *world, struct network_client *client)
 {
     const struct refresh *refresh = &client->refresh;
     bool waits = refresh->to ? !client->links[refresh->to].greeted
                              : refresh->crowded_out || refresh->retry_ns <= world->state.now_ns;
     if (!waits || !client->links[least_loaded(world, client)].greeted)
         return;
-    ask(world, client);
+    send_metadata_request(world, client);
     refresh_arm(world, client);
 }
 
-static void on_due(struct world *world, struct network_client *client)
+static void on_refresh_timer(struct world *world, struct network_client *client)
 {
     struct refresh *refresh = &client->refresh;
     if (refresh->timer_ns != world->state.now_ns)
@@ -312,19 +318,20 @@ static void on_due(struct world *world, struct network_client *client)
     if (due && refresh->to)
         link_close(world, client, refresh->to);
     else if (due)
-        ask(world, client);
+        send_metadata_request(world, client);
     refresh_arm(world, client);
 }
 
-/* Answers without news come ever more seldom. So while a dead broker is still the leader, the
- * client soon asks only once a second, and learns of the next leader half a second late. */
-static void on_answer(struct world *world, struct network_client *client)
+/* The back-off grows with each answer that changes nothing. So while a dead broker is still the
+ * leader, the client soon asks only once per second, and learns of the next leader half a second
+ * late on average. */
+static void on_metadata_reply(struct world *world, struct network_client *client)
 {
     struct refresh *refresh = &client->refresh;
     world_emit(world, message_record(RECORD_DELIVERED, client, ANSWER_ACKED));
     refresh->wanted = false;
     refresh->failures = 0;
-    refresh->repeats = client->hooks->take_listed(world, client->number) ? 0 : refresh->repeats + 1;
+    refresh->repeats = client->hooks->on_metadata(world, client->number) ? 0 : refresh->repeats + 1;
     refresh->to = RAFT_NONE;
     refresh->retry_ns =
         world->state.now_ns + client_backoff_ns(client, RETRY_BACKOFF_NS, refresh->repeats);
@@ -337,18 +344,18 @@ void refresh_event(struct world *world, struct event *event)
     struct network_client *client = network_client_of(world, (uint32_t)event->number);
     struct refresh *refresh = &client->refresh;
     if (event->input == ANSWER_DUE) {
-        on_due(world, client);
+        on_refresh_timer(world, client);
         return;
     }
     if (!refresh->to || refresh->number != event->number >> 32)
         return;
     if (event->input == ANSWER_REQUEST) {
-        serve(world, client, event);
+        serve_metadata(world, client, event);
     } else if (event->input == ANSWER_ACKED) {
-        on_answer(world, client);
+        on_metadata_reply(world, client);
     } else if (event->input == ANSWER_LOST) {
         refresh->losses++;
-        carry(world, client, ANSWER_REQUEST);
+        send_metadata_message(world, client, ANSWER_REQUEST);
     } else {
         link_close(world, client, refresh->to);
     }

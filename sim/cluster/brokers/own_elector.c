@@ -32,7 +32,8 @@ void own_elector_free(struct own_elector *own)
 
 /* ---- blame ---- */
 
-static void blame(const struct world *world, bool was_broken, const struct exchange_source *source)
+static void blame_if_newly_broken(const struct world *world, bool was_broken,
+                                  const struct exchange_source *source)
 {
     if (!was_broken && world->state.stream->judge.broken)
         world->state.stream->blamed = exchange_describe(&world->state, source);
@@ -44,24 +45,25 @@ void own_elector_blame(const struct world *world, bool was_broken, uint64_t id, 
     const struct command_origin *origin = &brokers->own->origins[id - COMMAND_FIRST];
     if (partition == ELECTOR_ALL && origin->void_change.exists)
         partition = origin->void_change.partition;
-    blame(world, was_broken,
-          &(struct exchange_source){origin->at_ns, origin->node,
-                                    brokers->own->calls.data + origin->call,
-                                    .command = &brokers->commands[id - COMMAND_FIRST],
-                                    .partition = partition, .void_change = origin->void_change});
+    blame_if_newly_broken(world, was_broken,
+                          &(struct exchange_source){
+                              origin->at_ns, origin->node, brokers->own->calls.data + origin->call,
+                              .command = &brokers->commands[id - COMMAND_FIRST],
+                              .partition = partition, .void_change = origin->void_change});
 }
 
-/* A rule about a deadline blames an earlier call itself. */
-static void show_to_rules(struct world *world, struct record record)
+/* Emits the record to the contract rules, and blames the current exchange if one breaks. A deadline
+ * rule may already have blamed an earlier call, which is then kept. */
+static void emit_to_rules(struct world *world, struct record record)
 {
     const struct exchange_source *source = &world->state.brokers->own->source;
     bool was_broken = world->state.stream->judge.broken;
     record.node = source->node;
     world_emit(world, record);
-    blame(world, was_broken || world->state.stream->blamed.node, source);
+    blame_if_newly_broken(world, was_broken || world->state.stream->blamed.node, source);
 }
 
-/* ---- reasons: the protocol has none, so that no elector can excuse itself by one ---- */
+/* ---- reasons: inferred here, so that an elector cannot justify its own commands ---- */
 
 static enum metadata_reason reason_of_broker(const struct controller_view *view,
                                              const struct metadata_command *command)
@@ -73,7 +75,8 @@ static enum metadata_reason reason_of_broker(const struct controller_view *view,
                                                : METADATA_ISR_KEPT;
 }
 
-/* The view has the command's broker, but not yet this change. */
+/* Infers the reason for a change. The view must already include the command's effect on its broker,
+ * but not this change. */
 static enum metadata_reason reason_of_change(const struct controller_view *view,
                                              const struct metadata_command *command,
                                              const struct metadata_change *change)
@@ -115,7 +118,8 @@ enum metadata_reason own_elector_reason(const struct own_elector *own, uint64_t 
 
 /* ---- an answer ---- */
 
-/* A new leader epoch for the same leader is no election. */
+/* Records one partition change and passes it to the rules. A new leader epoch with the same leader
+ * does not count as an election. */
 static void add_change(struct world *world, const struct metadata_command *command,
                        const struct metadata_change *change)
 {
@@ -130,7 +134,7 @@ static void add_change(struct world *world, const struct metadata_command *comma
     if (change->expected_epoch != own->before.partition_epoch && !first_void->exists)
         *first_void = (struct void_change){true, change->partition, own->before.partition_epoch};
     if (view->active && view_apply_change(view, change))
-        show_to_rules(world, (struct record){.kind = RECORD_ELECTOR_CHANGE,
+        emit_to_rules(world, (struct record){.kind = RECORD_ELECTOR_CHANGE,
                                              .peer = change->leader,
                                              .index = change->partition});
     if (change->leader != own->before.leader || !own->before.assigned)
@@ -155,7 +159,7 @@ static void add_command(struct world *world, struct metadata_command *command, s
     own->source.partition = ELECTOR_ALL;
     command->reason = reason_of_broker(view, command);
     if (view->leads)
-        show_to_rules(world, (struct record){.kind = RECORD_ELECTOR_COMMAND,
+        emit_to_rules(world, (struct record){.kind = RECORD_ELECTOR_COMMAND,
                                              .peer = command->broker,
                                              .value = own->origin_count});
     if (view->active) {
@@ -178,7 +182,7 @@ void own_elector_answered(struct world *world, struct node *node, const struct e
     must(own->origin_count == brokers->command_count);
     if (input->kind == ELECTOR_START)
         view_open(view, &brokers->items[node->state.id].metadata, &brokers->options);
-    if (!output->answer) /* the program has failed */
+    if (!output->answer) /* the elector's program has failed */
         return;
     view_receive(view, input);
     view->wake_ns = output->deadline_ns;
@@ -195,5 +199,5 @@ void own_elector_answered(struct world *world, struct node *node, const struct e
          i < own->origin_count && !own->source.void_change.exists; i++)
         own->source.void_change = own->origins[i].void_change;
     if (view->active)
-        show_to_rules(world, (struct record){.kind = RECORD_ELECTOR_ANSWERED});
+        emit_to_rules(world, (struct record){.kind = RECORD_ELECTOR_ANSWERED});
 }

@@ -1,16 +1,16 @@
-/* Loads the state of partitions into the processor's caches before their records need it.
+/* Prefetches the state of partitions into the CPU caches before their records need it.
  *
- * With thousands of partitions, each record finds its replicas, their logs and their fetches only
- * in main memory, and each pointer on the way is one more wait. Producers take partitions in turn,
- * so every record follows one more pointer for each of the next partitions. Nothing here changes a
- * result; reports/speed.md says what it gains. */
+ * With thousands of partitions, a record's replicas, logs and fetches are never cached, and each
+ * pointer leads to another cache miss. Producers use partitions round-robin, so each record
+ * prefetches one more level of pointers for each of the next partitions. This never changes a
+ * result; reports/speed.md has the speedup. */
 #include "sim/cluster/brokers/parts.h"
 #include "sim/cluster/world/route.h"
 
-/* Fewer partitions stay in the caches anyway. */
+/* With fewer partitions than this, their state stays in the caches anyway. */
 enum { PREFETCH_MIN = 500 };
 
-/* Any address is allowed, also NULL. */
+/* Prefetches any address, even NULL. */
 static inline void prefetch(const void *address)
 {
     __builtin_prefetch(address);
@@ -24,9 +24,9 @@ static inline void prefetch_bytes(const void *bytes, size_t size)
         prefetch((const char *)bytes + at);
 }
 
-/* The partition that gets a record `turns` records after this one. */
-static uint32_t partition_later(const struct metadata_layout *layout, uint32_t partition,
-                                uint32_t turns)
+/* Returns the partition that gets a record `turns` records from now, or 0 past the last one. */
+static uint32_t upcoming_partition(const struct metadata_layout *layout, uint32_t partition,
+                                   uint32_t turns)
 {
     return partition + turns < layout->partition_count ? partition + turns : 0;
 }
@@ -48,7 +48,7 @@ static void prefetch_route(const struct world *world, uint32_t follower, uint32_
     prefetch(route->traffic[world->state.scenario->connections.channel_of[RAFT_MSG_FETCH]]);
 }
 
-/* What replicas point to. */
+/* Prefetches what the partition's replicas point to: logs, leader state and fetch sessions. */
 static void prefetch_logs(const struct world *world, uint32_t partition)
 {
     const struct brokers *brokers = world->state.brokers;
@@ -71,7 +71,7 @@ static void prefetch_logs(const struct world *world, uint32_t partition)
     }
 }
 
-/* What leaderships and fetches point to. */
+/* Prefetches the lists that the partition's leader state and fetch sessions point to. */
 static void prefetch_lists(const struct brokers *brokers, uint32_t partition)
 {
     for (uint32_t position = 0; position < brokers->layout->stride; position++) {
@@ -86,8 +86,9 @@ static void prefetch_lists(const struct brokers *brokers, uint32_t partition)
     }
 }
 
-/* The answer that carries a record also tells the high watermark of the record before it. */
-static void prefetch_news(const struct brokers *brokers, uint32_t partition)
+/* Prefetches the first partition already queued for each fetch reply, because the reply that
+ * carries a record also reports the previous record's high watermark. */
+static void prefetch_pending_reply(const struct brokers *brokers, uint32_t partition)
 {
     for (uint32_t position = 0; position < brokers->layout->stride; position++) {
         uint32_t leader = replica_at(brokers, partition, position)->source;
@@ -97,7 +98,7 @@ static void prefetch_news(const struct brokers *brokers, uint32_t partition)
             continue;
         prefetch_bytes(session->news->replica, sizeof(struct replica));
         prefetch(session->news->follower);
-        prefetch(&session->news->follower->news); /* it may lie in another line */
+        prefetch(&session->news->follower->news); /* it may be in another cache line */
     }
 }
 
@@ -106,8 +107,8 @@ void prefetch_partitions(const struct world *world, uint32_t partition)
     const struct brokers *brokers = world->state.brokers;
     if (brokers->layout->partition_count < PREFETCH_MIN)
         return;
-    prefetch_replicas(brokers, partition_later(brokers->layout, partition, 3));
-    prefetch_logs(world, partition_later(brokers->layout, partition, 2));
-    prefetch_lists(brokers, partition_later(brokers->layout, partition, 1));
-    prefetch_news(brokers, partition);
+    prefetch_replicas(brokers, upcoming_partition(brokers->layout, partition, 3));
+    prefetch_logs(world, upcoming_partition(brokers->layout, partition, 2));
+    prefetch_lists(brokers, upcoming_partition(brokers->layout, partition, 1));
+    prefetch_pending_reply(brokers, partition);
 }

@@ -1,20 +1,21 @@
-/* A producer's records: those of a partition go to its leader in order, and again after a failure,
- * until they are acknowledged or too old (RecordAccumulator and Sender of Kafka's clients). */
+/* Queues a producer's records and sends each partition's records to its leader in order. It retries
+ * them until they are acknowledged or expire (Kafka's RecordAccumulator and Sender). */
 #include "sim/cluster/brokers/producer.h"
 
 #include <stdlib.h>
 
 #define BLOCK_MAX_NS (60 * NS_PER_S) /* max.block.ms */
-#define BLOCKED_TIMER UINT32_MAX     /* in an event, in place of a backlog's index */
+#define BLOCKED_TIMER UINT32_MAX /* marks the blocked records' timer, in place of a backlog index  \
+                                  */
 
 enum { REQUEST_BYTES_MAX = 1 << 20 }; /* max.request.size */
 
 static void backlogs_disconnect(struct world *world, uint32_t number, uint32_t broker);
-static bool backlogs_take_listed(struct world *world, uint32_t number);
+static bool backlogs_apply_metadata(struct world *world, uint32_t number);
 
 static void producer_open(struct world *world, uint32_t number)
 {
-    static const struct client_hooks hooks = {backlogs_disconnect, backlogs_take_listed};
+    static const struct client_hooks hooks = {backlogs_disconnect, backlogs_apply_metadata};
     struct producer *producer = producer_of(world, number);
     network_client_open(world, &producer->client, number, &hooks);
     const struct metadata_topic *topic = producer->client.topic;
@@ -35,8 +36,9 @@ static void producer_open(struct world *world, uint32_t number)
         producer->backlogs[i] = (struct record_queue){.timer_ns = NS_MAX};
 }
 
-/* Sizes matter only to TCP and to limits of bandwidth. Chronik's logs may hold empty records. */
-static uint64_t common_bytes(const struct scenario *scenario)
+/* Returns the size that all records share, or UINT64_MAX if sizes differ, as with Chronik's empty
+ * records. Returns 0 without TCP or bandwidth limits, where sizes do not matter. */
+static uint64_t uniform_record_bytes(const struct scenario *scenario)
 {
     uint64_t least = scenario->elector->epochs ? UINT64_MAX : 0, most = 0;
     if (!scenario->tcp && !scenario->any_bandwidth)
@@ -56,7 +58,7 @@ void producers_open(struct world *world)
     if (!brokers->producers) {
         brokers->producer_count = world->state.scenario->client_count;
         brokers->producers = allocate(brokers->producer_count, sizeof *brokers->producers);
-        brokers->record_bytes = common_bytes(world->state.scenario);
+        brokers->record_bytes = uniform_record_bytes(world->state.scenario);
     }
     for (uint32_t number = 1; number <= brokers->producer_count; number++)
         if (world->state.scenario->clients[number - 1].kind == CLIENT_PRODUCES)
@@ -88,7 +90,8 @@ uint64_t records_bytes(const struct world *world, const struct replica *replica,
     return bytes;
 }
 
-/* A timer belongs to a broker's pipeline, or else to a backlog or to the blocked records. */
+/* Returns the timer event for a broker's pipeline or, if `broker` is 0, for the backlog with this
+ * index or BLOCKED_TIMER. */
 static struct event timer_event(const struct producer *producer, uint32_t broker, uint64_t backlog)
 {
     return (struct event){.kind = EVENT_PRODUCE,
@@ -120,9 +123,11 @@ static uint32_t first_unsent(const struct world *world, uint32_t record)
     return record;
 }
 
-/* The oldest record leaves the backlog. The last record of a batch frees its memory. */
-static void finish(struct world *world, struct producer *producer, struct record_queue *backlog,
-                   enum produce_outcome outcome, uint32_t broker)
+/* Removes the backlog's oldest record and sets its outcome. A batch's last record frees the
+ * batch. */
+static void finish_oldest_record(struct world *world, struct producer *producer,
+                                 struct record_queue *backlog, enum produce_outcome outcome,
+                                 uint32_t broker)
 {
     uint32_t record = backlog->oldest, next = record_of(world, record)->next;
     backlog->oldest = next;
@@ -143,7 +148,7 @@ static uint64_t expiry_ns(const struct world *world, const struct producer *prod
     return oldest->first_ns + oldest->blocked_ms * NS_PER_MS + producer->client.plan->give_up_ns;
 }
 
-static void list_ready(struct pipeline *pipeline, struct record_queue *backlog)
+static void add_to_ready_list(struct pipeline *pipeline, struct record_queue *backlog)
 {
     *(pipeline->first_ready ? &pipeline->last_ready->next_ready : &pipeline->first_ready) = backlog;
     pipeline->last_ready = backlog;
@@ -151,7 +156,7 @@ static void list_ready(struct pipeline *pipeline, struct record_queue *backlog)
     backlog->ready = true;
 }
 
-static void unlist_ready(struct pipeline *pipeline, struct record_queue *backlog)
+static void remove_from_ready_list(struct pipeline *pipeline, struct record_queue *backlog)
 {
     struct record_queue **link = &pipeline->first_ready, *before = NULL;
     for (; *link != backlog; link = &before->next_ready)
@@ -162,14 +167,16 @@ static void unlist_ready(struct pipeline *pipeline, struct record_queue *backlog
     backlog->ready = false;
 }
 
-/* A batch is sent again only when it is the oldest of its partition. */
+/* Returns true if the next batch is a retry that must wait until it is the oldest of its
+ * partition. */
 static bool is_out_of_turn(const struct world *world, const struct record_queue *backlog)
 {
     return backlog->unsent != backlog->oldest && record_of(world, backlog->unsent)->tries > 0;
 }
 
-/* An idempotent producer, which needs acks=all, stops at a batch that is out of turn and sends that
- * broker nothing else (shouldStopDrainBatchesForPartition). So such a batch stays in the list. */
+/* Returns true if the backlog belongs in its leader's ready list. An idempotent producer, which
+ * needs acks=all, stops at a batch that is out of turn and sends that broker nothing else
+ * (shouldStopDrainBatchesForPartition), so such a batch stays in the list. */
 static bool is_ready(const struct world *world, const struct producer *producer,
                      const struct record_queue *backlog)
 {
@@ -177,35 +184,39 @@ static bool is_ready(const struct world *world, const struct producer *producer,
            (producer->client.plan->acks == ACKS_ALL || !is_out_of_turn(world, backlog));
 }
 
-/* Lists the backlog if it is ready, and sets its timer. Each change of a backlog ends with this. */
-static void review(struct world *world, struct producer *producer, struct record_queue *backlog)
+/* Updates the backlog's place in the ready list and its timer. Call it after each change. */
+static void reschedule_backlog(struct world *world, struct producer *producer,
+                               struct record_queue *backlog)
 {
     uint32_t leader = backlog->known.leader;
     bool ready = is_ready(world, producer, backlog);
     if (ready || backlog->ready)
         raft_set_add(&producer->changed, leader);
     if (ready && !backlog->ready)
-        list_ready(&producer->pipelines[leader], backlog);
+        add_to_ready_list(&producer->pipelines[leader], backlog);
     else if (!ready && backlog->ready)
-        unlist_ready(&producer->pipelines[leader], backlog);
+        remove_from_ready_list(&producer->pipelines[leader], backlog);
     if (backlog->unsent && !leader)
-        refresh_want(world, &producer->client);
+        request_metadata_refresh(world, &producer->client);
     uint64_t due_ns = expiry_ns(world, producer, backlog);
     if (backlog->retry_ns > world->state.now_ns)
         due_ns = min_u64(due_ns, backlog->retry_ns);
     if (due_ns < backlog->timer_ns)
-        client_arm(world, &backlog->timer_ns, due_ns,
-                   timer_event(producer, RAFT_NONE, (uint64_t)(backlog - producer->backlogs)));
+        client_arm_timer(
+            world, &backlog->timer_ns, due_ns,
+            timer_event(producer, RAFT_NONE, (uint64_t)(backlog - producer->backlogs)));
 }
 
-/* News of an older epoch is ignored. A new leader is tried at once (KIP-951). */
-static bool learn(struct producer *producer, struct record_queue *backlog, struct leader_news news)
+/* Updates the partition's known leader, and returns true if it changed. An older epoch is ignored.
+ * A new leader is tried at once, without back-off (KIP-951). */
+static bool update_leader(struct producer *producer, struct record_queue *backlog,
+                          struct leader_and_epoch news)
 {
     if (news.epoch < backlog->known.epoch ||
         (news.epoch == backlog->known.epoch && news.leader == backlog->known.leader))
         return false;
     if (backlog->ready) {
-        unlist_ready(&producer->pipelines[backlog->known.leader], backlog);
+        remove_from_ready_list(&producer->pipelines[backlog->known.leader], backlog);
         raft_set_add(&producer->changed, backlog->known.leader);
     }
     backlog->known = news;
@@ -220,8 +231,8 @@ static uint32_t record_bytes(const struct producer *producer)
     return (uint32_t)producer->client.plan->bytes + RECORD_HEADER_BYTES;
 }
 
-/* Returns false if the record needs a new batch and the buffer is full. */
-static bool append(struct world *world, struct producer *producer, uint32_t record)
+/* Adds the record to its backlog. Returns false if it needs a new batch and the buffer is full. */
+static bool try_append_record(struct world *world, struct producer *producer, uint32_t record)
 {
     struct produced *produced = record_of(world, record);
     struct record_queue *backlog = backlog_of(producer, produced->partition);
@@ -241,21 +252,21 @@ static bool append(struct world *world, struct producer *producer, uint32_t reco
     backlog->newest = record;
     if (!backlog->unsent)
         backlog->unsent = record;
-    review(world, producer, backlog);
+    reschedule_backlog(world, producer, backlog);
     return true;
 }
 
 /* Moves records into the buffer until it is full. A record that blocks for too long fails. */
-static void unblock(struct world *world, struct producer *producer)
+static void append_blocked_records(struct world *world, struct producer *producer)
 {
     struct blocked_records *blocked = &producer->blocked;
     while (blocked->oldest) {
         uint32_t record = blocked->oldest, next = record_of(world, record)->next;
-        if (!append(world, producer, record)) {
+        if (!try_append_record(world, producer, record)) {
             blocked->ever = true;
             if (world->state.now_ns < blocked->since_ns + BLOCK_MAX_NS) {
-                client_arm(world, &blocked->timer_ns, blocked->since_ns + BLOCK_MAX_NS,
-                           timer_event(producer, RAFT_NONE, BLOCKED_TIMER));
+                client_arm_timer(world, &blocked->timer_ns, blocked->since_ns + BLOCK_MAX_NS,
+                                 timer_event(producer, RAFT_NONE, BLOCKED_TIMER));
                 return;
             }
             record_of(world, record)->next = 0;
@@ -269,8 +280,8 @@ static void unblock(struct world *world, struct producer *producer)
 /* ---- requests ---- */
 
 /* Adds the backlog's next batch to the request that ends with *last. Returns the batch's size. */
-static uint64_t take_batch(struct world *world, struct producer *producer,
-                           struct record_queue *backlog, uint32_t *last)
+static uint64_t add_batch_to_request(struct world *world, struct producer *producer,
+                                     struct record_queue *backlog, uint32_t *last)
 {
     uint64_t bytes = BATCH_HEADER_BYTES;
     uint32_t record = backlog->unsent;
@@ -290,7 +301,7 @@ static uint64_t take_batch(struct world *world, struct producer *producer,
         backlog->batch_room = 0;
     backlog->unsent = first_unsent(world, record);
     while (producer->client.plan->acks == ACKS_NONE && backlog->oldest != record)
-        finish(world, producer, backlog, PRODUCE_ACKED, backlog->known.leader);
+        finish_oldest_record(world, producer, backlog, PRODUCE_ACKED, backlog->known.leader);
     return bytes;
 }
 
@@ -304,10 +315,10 @@ static void send_request(struct world *world, struct producer *producer, uint32_
     uint64_t bytes = 0;
     do {
         backlog = pipeline->first_ready;
-        unlist_ready(pipeline, backlog);
-        bytes += take_batch(world, producer, backlog, &last);
+        remove_from_ready_list(pipeline, backlog);
+        bytes += add_batch_to_request(world, producer, backlog, &last);
         if (is_ready(world, producer, backlog))
-            list_ready(pipeline, backlog);
+            add_to_ready_list(pipeline, backlog);
     } while (backlog != end && !is_out_of_turn(world, pipeline->first_ready) &&
              bytes + batch_buffer_bytes(producer->client.plan) <= REQUEST_BYTES_MAX);
     struct request request = {.first = first,
@@ -318,10 +329,11 @@ static void send_request(struct world *world, struct producer *producer, uint32_
         pipeline->requests[link->requests++] = request;
         link->sent++;
     }
-    pipeline_carry(world, &request, broker, ANSWER_REQUEST);
+    pipeline_transmit(world, &request, broker, ANSWER_REQUEST);
 }
 
-/* After a disconnect, one request stands for the dial, and the others wait until it succeeds. */
+/* Returns true if another request may be sent. After a disconnect, one request simulates the dial,
+ * and the others wait until it succeeds. */
 static bool has_room(const struct network_client *client, uint32_t broker)
 {
     const struct broker_link *link = &client->links[broker];
@@ -337,7 +349,7 @@ static uint64_t timeout_ns(const struct producer *producer, uint32_t broker)
                : NS_MAX;
 }
 
-static void drain(struct world *world, struct producer *producer, uint32_t broker)
+static void send_ready_batches(struct world *world, struct producer *producer, uint32_t broker)
 {
     struct pipeline *pipeline = &producer->pipelines[broker];
     uint64_t due_ns = producer->client.links[broker].retry_ns;
@@ -348,17 +360,17 @@ static void drain(struct world *world, struct producer *producer, uint32_t broke
         due_ns = timeout_ns(producer, broker);
     }
     if (due_ns < pipeline->timer_ns)
-        client_arm(world, &pipeline->timer_ns, due_ns, timer_event(producer, broker, 0));
+        client_arm_timer(world, &pipeline->timer_ns, due_ns, timer_event(producer, broker, 0));
 }
 
-/* Sends all that may be sent. Each event of a producer ends with this. */
+/* Sends every request that may be sent now. Call it at the end of each producer event. */
 static void run_sender(struct world *world, struct producer *producer)
 {
-    unblock(world, producer);
+    append_blocked_records(world, producer);
     for (uint32_t broker; (broker = raft_set_next(&producer->changed, 0));) {
         raft_set_remove(&producer->changed, broker);
-        drain(world, producer, broker);
-        unblock(world, producer);
+        send_ready_batches(world, producer, broker);
+        append_blocked_records(world, producer);
     }
 }
 
@@ -383,8 +395,8 @@ struct blockage producer_blockage(const struct world *world, uint32_t record)
 
 /* ---- answers ---- */
 
-/* The record is sent again. Only a broker that does not lead makes the producer doubt its metadata.
- * A dial that fails is no try of the records: only the connection backs off. */
+/* Queues the record for a retry. Only a NOT_LEADER answer triggers a metadata refresh here. After a
+ * failed dial only the connection backs off, not the partition. */
 static void on_failed(struct world *world, struct producer *producer, uint32_t record,
                       uint32_t broker, enum produce_answer answer)
 {
@@ -399,8 +411,8 @@ static void on_failed(struct world *world, struct producer *producer, uint32_t r
     if (answer != ANSWER_NOT_LEADER)
         return;
     if (backlog->hinted.leader && backlog->hinted.epoch > backlog->known.epoch)
-        learn(producer, backlog, backlog->hinted);
-    refresh_want(world, &producer->client);
+        update_leader(producer, backlog, backlog->hinted);
+    request_metadata_refresh(world, &producer->client);
 }
 
 /* A broker stores records in order, so an acknowledgement covers the earlier ones too. */
@@ -422,15 +434,15 @@ static void complete_record(struct world *world, struct producer *producer, uint
                                           .value = record});
     if (answer == ANSWER_ACKED) {
         while (backlog->oldest && backlog->oldest <= record)
-            finish(world, producer, backlog, PRODUCE_ACKED, broker);
+            finish_oldest_record(world, producer, backlog, PRODUCE_ACKED, broker);
         backlog->failures = 0;
     } else if (pending) {
         on_failed(world, producer, record, broker, answer);
     }
-    review(world, producer, backlog);
+    reschedule_backlog(world, producer, backlog);
 }
 
-/* The oldest request leaves the pipeline, with its answers or without. */
+/* Removes the oldest request from the pipeline. Unless it was `answered`, its records fail. */
 static void complete_request(struct world *world, struct producer *producer, uint32_t broker,
                              bool answered)
 {
@@ -447,7 +459,7 @@ static void complete_request(struct world *world, struct producer *producer, uin
     raft_set_add(&producer->changed, broker);
 }
 
-static void take_back_requests(struct world *world, struct producer *producer, uint32_t broker)
+static void fail_all_requests(struct world *world, struct producer *producer, uint32_t broker)
 {
     struct broker_link *link = &producer->client.links[broker];
     while (link->requests > 0)
@@ -461,21 +473,21 @@ static void backlogs_disconnect(struct world *world, uint32_t number, uint32_t b
     struct producer *producer = producer_of(world, number);
     if (timeout_ns(producer, broker) <= world->state.now_ns)
         pipeline_time_out(world, producer, broker);
-    take_back_requests(world, producer, broker);
+    fail_all_requests(world, producer, broker);
     run_sender(world, producer);
 }
 
-/* A real producer keeps its batches until a broker has greeted it, so they can still go to a new
- * leader. */
-static void leave_dial(struct world *world, struct producer *producer,
-                       const struct record_queue *backlog)
+/* Takes back requests that still wait for a connection to the old leader. A real producer keeps its
+ * batches until the connection is ready, so they can still go to a new leader. */
+static void abandon_old_leader_dial(struct world *world, struct producer *producer,
+                                    const struct record_queue *backlog)
 {
     uint32_t broker = backlog->oldest ? record_of(world, backlog->oldest)->broker : RAFT_NONE;
     if (broker && broker != backlog->known.leader && !producer->client.links[broker].greeted)
-        take_back_requests(world, producer, broker);
+        fail_all_requests(world, producer, broker);
 }
 
-static bool backlogs_take_listed(struct world *world, uint32_t number)
+static bool backlogs_apply_metadata(struct world *world, uint32_t number)
 {
     struct producer *producer = producer_of(world, number);
     struct refresh *refresh = &producer->client.refresh;
@@ -485,12 +497,12 @@ static bool backlogs_take_listed(struct world *world, uint32_t number)
     refresh->to = RAFT_NONE;
     for (uint32_t i = 0, count = producer->client.topic->count; i < count; i++) {
         struct record_queue *backlog = &producer->backlogs[i];
-        if (unread && learn(producer, backlog, producer->client.listed[i])) {
+        if (unread && update_leader(producer, backlog, producer->client.listed[i])) {
             news = true;
-            leave_dial(world, producer, backlog);
+            abandon_old_leader_dial(world, producer, backlog);
         }
         if (backlog->unsent && !backlog->ready)
-            review(world, producer, backlog);
+            reschedule_backlog(world, producer, backlog);
     }
     run_sender(world, producer);
     return news;
@@ -521,12 +533,12 @@ void producer_tick(struct world *world, uint32_t number)
     *(blocked->oldest ? &record_of(world, blocked->newest)->next : &blocked->oldest) = record;
     blocked->newest = record;
     if (world->state.now_ns >= producer->client.refresh.stale_ns)
-        refresh_want(world, &producer->client);
+        request_metadata_refresh(world, &producer->client);
     run_sender(world, producer);
 }
 
-/* Returns true, and clears the timer, unless an earlier one has replaced it. */
-static bool take_timer(const struct world *world, uint64_t *timer_ns)
+/* Clears the timer and returns true if it is due now. Returns false for an outdated timer event. */
+static bool clear_timer_if_due(const struct world *world, uint64_t *timer_ns)
 {
     if (*timer_ns != world->state.now_ns)
         return false;
@@ -534,20 +546,21 @@ static bool take_timer(const struct world *world, uint64_t *timer_ns)
     return true;
 }
 
-static void on_due(struct world *world, struct producer *producer, uint32_t broker, uint64_t index)
+static void on_timer(struct world *world, struct producer *producer, uint32_t broker,
+                     uint64_t index)
 {
     if (broker) {
-        take_timer(world, &producer->pipelines[broker].timer_ns);
+        clear_timer_if_due(world, &producer->pipelines[broker].timer_ns);
         if (timeout_ns(producer, broker) <= world->state.now_ns)
             link_close(world, &producer->client, broker);
         raft_set_add(&producer->changed, broker);
     } else if (index == BLOCKED_TIMER) {
-        take_timer(world, &producer->blocked.timer_ns);
-    } else if (take_timer(world, &producer->backlogs[index].timer_ns)) {
+        clear_timer_if_due(world, &producer->blocked.timer_ns);
+    } else if (clear_timer_if_due(world, &producer->backlogs[index].timer_ns)) {
         struct record_queue *backlog = &producer->backlogs[index];
         while (expiry_ns(world, producer, backlog) <= world->state.now_ns)
-            finish(world, producer, backlog, PRODUCE_UNKNOWN, RAFT_NONE);
-        review(world, producer, backlog);
+            finish_oldest_record(world, producer, backlog, PRODUCE_UNKNOWN, RAFT_NONE);
+        reschedule_backlog(world, producer, backlog);
     }
     run_sender(world, producer);
 }
@@ -570,7 +583,7 @@ static void on_answer(struct world *world, struct producer *producer, const stru
         while (link->requests && producer->pipelines[broker].requests[0].stage == REQUEST_RETURNED)
             complete_request(world, producer, broker, true);
         if (producer->client.refresh.wanted)
-            refresh_take_room(world, &producer->client);
+            refresh_use_free_slot(world, &producer->client);
     }
     run_sender(world, producer);
 }
@@ -583,7 +596,7 @@ void producer_event(struct world *world, struct event *event)
     if (event->input == ANSWER_REQUEST)
         pipeline_arrive(world, producer, event);
     else if (event->input == ANSWER_DUE)
-        on_due(world, producer, event->node, event->number >> 32);
+        on_timer(world, producer, event->node, event->number >> 32);
     else
         on_answer(world, producer, event);
 }

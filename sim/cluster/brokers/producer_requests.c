@@ -9,8 +9,8 @@
 #include "sim/cluster/brokers/producer.h"
 #include "sim/cluster/world/node.h"
 
-static struct event event_of(const struct request *request, uint32_t broker,
-                             enum produce_answer what)
+static struct event produce_event(const struct request *request, uint32_t broker,
+                                  enum produce_answer what)
 {
     return (struct event){.kind = EVENT_PRODUCE,
                           .input = (uint8_t)what,
@@ -18,7 +18,7 @@ static struct event event_of(const struct request *request, uint32_t broker,
                           .number = request->first | (uint64_t)request->tries << 32};
 }
 
-static const struct request *end_of(const struct producer *producer, uint32_t broker)
+static const struct request *requests_end(const struct producer *producer, uint32_t broker)
 {
     return producer->pipelines[broker].requests + producer->client.links[broker].requests;
 }
@@ -33,7 +33,7 @@ struct request *pipeline_find(const struct producer *producer, const struct even
     return NULL;
 }
 
-static void emit_each(struct world *world, uint32_t first, struct record message)
+static void emit_for_each_record(struct world *world, uint32_t first, struct record message)
 {
     message.message = RAFT_MSG_PRODUCE;
     for (uint32_t record = first; record; record = record_of(world, record)->with) {
@@ -43,20 +43,21 @@ static void emit_each(struct world *world, uint32_t first, struct record message
     }
 }
 
-void pipeline_carry(struct world *world, const struct request *request, uint32_t broker,
-                    enum produce_answer what)
+void pipeline_transmit(struct world *world, const struct request *request, uint32_t broker,
+                       enum produce_answer what)
 {
     bool asks = what == ANSWER_REQUEST;
     if (asks)
-        emit_each(world, request->first, (struct record){.kind = RECORD_SENT, .peer = broker});
+        emit_for_each_record(world, request->first,
+                             (struct record){.kind = RECORD_SENT, .peer = broker});
     const struct produced *first = record_of(world, request->first);
     struct client_message message = {
         .client = first->client,
         .label = {.kind = asks ? RAFT_MSG_PRODUCE : RAFT_MSG_PRODUCE_REPLY,
                   .from = asks ? RAFT_NONE : broker,
                   .to = asks ? broker : RAFT_NONE},
-        .arrives = event_of(request, broker, what),
-        .fails = event_of(request, broker, ANSWER_NOTHING)};
+        .arrives = produce_event(request, broker, what),
+        .fails = produce_event(request, broker, ANSWER_NOTHING)};
     if (what != ANSWER_NOTHING)
         message.lost = (struct record){.kind = RECORD_LOST,
                                        .message = message.label.kind,
@@ -67,7 +68,7 @@ void pipeline_carry(struct world *world, const struct request *request, uint32_t
                                        .value = request->first};
     uint64_t key = chance_draw(network_client_of(world, first->client)->key, first->sequence);
     uint64_t tries = (uint64_t)request->tries + request->losses;
-    link_carry(world, &message, chance_draw(key, tries * 2 + asks), request->losses);
+    link_send(world, &message, chance_draw(key, tries * 2 + asks), request->losses);
 }
 
 void pipeline_retransmit(struct world *world, const struct producer *producer,
@@ -75,30 +76,30 @@ void pipeline_retransmit(struct world *world, const struct producer *producer,
 {
     request->losses++;
     if (request->stage == REQUEST_SENT)
-        pipeline_carry(world, request, broker, ANSWER_REQUEST);
+        pipeline_transmit(world, request, broker, ANSWER_REQUEST);
     else
-        pipeline_carry(world, request, broker,
-                       producer->pipelines[broker].broken ? ANSWER_NOTHING : ANSWER_ACKED);
+        pipeline_transmit(world, request, broker,
+                          producer->pipelines[broker].broken ? ANSWER_NOTHING : ANSWER_ACKED);
 }
 
-/* The broker reads a request when the one before has reached this stage. */
+/* Returns the stage that a request must reach before the broker reads the next one. */
 static enum produce_stage unmuting_stage(const struct world *world)
 {
     return world->state.brokers->rules->epochs ? REQUEST_ANSWERED : REQUEST_HANDLED;
 }
 
-static void advance(struct world *world, const struct producer *producer, uint32_t broker,
-                    struct request *request, enum produce_stage stage)
+static void set_request_stage(struct world *world, const struct producer *producer, uint32_t broker,
+                              struct request *request, enum produce_stage stage)
 {
     const struct request *next = request + 1;
     request->stage = stage;
     request->losses = 0;
-    if (stage == unmuting_stage(world) && next < end_of(producer, broker) &&
+    if (stage == unmuting_stage(world) && next < requests_end(producer, broker) &&
         next->stage == REQUEST_QUEUED)
-        queue_push(&world->queue, world->state.now_ns, event_of(next, broker, ANSWER_REQUEST));
+        queue_push(&world->queue, world->state.now_ns, produce_event(next, broker, ANSWER_REQUEST));
 }
 
-static void handle(struct world *world, struct node *node, uint32_t first)
+static void handle_produce_request(struct world *world, struct node *node, uint32_t first)
 {
     for (uint32_t record = first; record && node->state.running;
          record = record_of(world, record)->with) {
@@ -127,26 +128,27 @@ void pipeline_arrive(struct world *world, struct producer *producer, struct even
     if (!request)
         return;
     if (!node->state.running || pipeline->broken) {
-        emit_each(world, request->first,
-                  (struct record){.kind = RECORD_LOST, .peer = event->node, .detail = LOSS_DOWN});
-        pipeline_carry(world, request, event->node, ANSWER_NOTHING);
+        emit_for_each_record(
+            world, request->first,
+            (struct record){.kind = RECORD_LOST, .peer = event->node, .detail = LOSS_DOWN});
+        pipeline_transmit(world, request, event->node, ANSWER_NOTHING);
         return;
     }
-    link_accept(&producer->client, event->node);
+    link_mark_connected(&producer->client, event->node);
     request->stage = REQUEST_ARRIVED;
     if (request != &unkept && request != pipeline->requests &&
         request[-1].stage < unmuting_stage(world)) {
         request->stage = REQUEST_QUEUED;
         if (world->state.tcp && request[-1].stage == REQUEST_SENT)
-            pipeline_carry(world, request, event->node, ANSWER_NOTHING);
+            pipeline_transmit(world, request, event->node, ANSWER_NOTHING);
         return;
     }
     if (node_defers(world, node, event))
         return;
-    link_greet(&producer->client, event->node);
+    link_mark_ready(&producer->client, event->node);
     if (request != &unkept)
-        advance(world, producer, event->node, request, REQUEST_HANDLED);
-    handle(world, node, request->first);
+        set_request_stage(world, producer, event->node, request, REQUEST_HANDLED);
+    handle_produce_request(world, node, request->first);
 }
 
 /* A request carries its timeout, so the broker stops waiting at about the same time
@@ -157,9 +159,9 @@ void pipeline_time_out(struct world *world, const struct producer *producer, uin
     const struct pipeline *pipeline = &producer->pipelines[broker];
     const struct request *next = &pipeline->requests[1];
     struct node *node = &world->nodes[broker];
-    if (next < end_of(producer, broker) && pipeline->requests[0].stage == REQUEST_HANDLED &&
+    if (next < requests_end(producer, broker) && pipeline->requests[0].stage == REQUEST_HANDLED &&
         next->stage == REQUEST_QUEUED && !pipeline->broken && node->state.holds == 0)
-        handle(world, node, next->first);
+        handle_produce_request(world, node, next->first);
 }
 
 static void answer_if_done(struct world *world, struct producer *producer, uint32_t broker)
@@ -167,16 +169,17 @@ static void answer_if_done(struct world *world, struct producer *producer, uint3
     struct request *request = producer->pipelines[broker].requests;
     while (request->stage > REQUEST_HANDLED)
         request++;
-    for (; request < end_of(producer, broker) && request->stage == REQUEST_HANDLED; request++) {
+    for (; request < requests_end(producer, broker) && request->stage == REQUEST_HANDLED;
+         request++) {
         while (request->awaited) {
             const struct produced *produced = record_of(world, request->awaited);
             if (produced->answer == ANSWER_REQUEST || produced->answer == ANSWER_DUE)
                 return;
             request->awaited = produced->with;
         }
-        pipeline_carry(world, request, broker, ANSWER_ACKED);
+        pipeline_transmit(world, request, broker, ANSWER_ACKED);
         link_answered(world, &producer->client, broker);
-        advance(world, producer, broker, request, REQUEST_ANSWERED);
+        set_request_stage(world, producer, broker, request, REQUEST_ANSWERED);
     }
 }
 
@@ -188,14 +191,14 @@ void producer_answer(struct world *world, uint32_t record, uint32_t broker,
     struct produced *produced = record_of(world, record);
     struct producer *producer = producer_of(world, produced->client);
     if (produced->acks == ACKS_NONE && answer != ANSWER_ACKED)
-        pipeline_carry(world, &(struct request){.first = record, .tries = 1}, broker,
-                       ANSWER_NOTHING);
+        pipeline_transmit(world, &(struct request){.first = record, .tries = 1}, broker,
+                          ANSWER_NOTHING);
     if (produced->acks == ACKS_NONE || produced->broker != broker || produced->answer != ANSWER_DUE)
         return;
     produced->answer = (uint8_t)answer;
     if (answer == ANSWER_NOT_LEADER)
         backlog_of(producer, produced->partition)->hinted =
-            leader_told(world, broker, produced->partition);
+            leader_reported_by(world, broker, produced->partition);
     world_emit(world, (struct record){.kind = RECORD_SENT,
                                       .message = RAFT_MSG_PRODUCE_REPLY,
                                       .node = broker,
@@ -217,6 +220,6 @@ void producers_reset(struct world *world, uint32_t broker)
         if (count == 0)
             continue;
         pipeline->broken = true;
-        pipeline_carry(world, &pipeline->requests[count - 1], broker, ANSWER_NOTHING);
+        pipeline_transmit(world, &pipeline->requests[count - 1], broker, ANSWER_NOTHING);
     }
 }

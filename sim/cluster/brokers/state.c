@@ -1,6 +1,6 @@
 #include "sim/cluster/brokers/state.h"
 
-/* The first chain of a page gives all the others. */
+/* Erases a page's chain hashes before it is packed: they can be recomputed from the first one. */
 static void erase_chains(void *rows)
 {
     struct replica_record *records = rows;
@@ -18,7 +18,8 @@ static void restore_chains(void *rows)
 const struct row_type replica_record_type = {sizeof(struct replica_record), erase_chains,
                                              restore_chains};
 
-/* A late request or answer still needs the rest of a record that has left its backlog. */
+/* Clears the fields that finished records no longer need, so that a page packs better. A late
+ * request or answer may still read the other fields. */
 static void erase_finished(void *rows)
 {
     struct produced *records = rows;

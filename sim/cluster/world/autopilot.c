@@ -1,7 +1,7 @@
 #include "sim/cluster/world/autopilot.h"
 
-/* How often the leader looks at the members, and how long it waits before it repeats a proposal. */
-#define LOOK_NS (100 * NS_PER_MS)
+/* How often the leader checks the members, and how long it waits before it repeats a proposal. */
+#define POLL_NS (100 * NS_PER_MS)
 #define RETRY_NS NS_PER_S
 /* hashicorp/raft-autopilot: DefaultReconcileInterval, counted from the leader's election, and the
  * default of server_stabilization_time. */
@@ -15,7 +15,8 @@ static bool are_connected(const struct cluster_state *cluster, uint32_t a, uint3
 }
 
 /* Gossip probes a silent node through other members, so one broken link does not make it dead. */
-static bool is_heard(const struct cluster_state *cluster, uint32_t leader, uint32_t id)
+static bool is_reachable_by_gossip(const struct cluster_state *cluster, uint32_t leader,
+                                   uint32_t id)
 {
     if (are_connected(cluster, leader, id))
         return true;
@@ -30,12 +31,12 @@ static bool is_last_voter(const struct raft_members *members, uint32_t id)
     return raft_set_has(&members->voters, id) && raft_set_count(&members->voters) == 1;
 }
 
-static bool changes_members(const struct node *node)
+static bool supports_membership_changes(const struct node *node)
 {
     return !(node->state.backend.lacks >> RAFT_CONFIGURE & 1);
 }
 
-static void mark_gone(struct world *world, uint32_t id, enum departure why)
+static void mark_for_removal(struct world *world, uint32_t id, enum departure why)
 {
     struct seat *seat = &world->nodes[id].seat;
     if (!seat->gone)
@@ -50,7 +51,8 @@ static void observe_members(struct world *world, uint32_t leader, bool elected)
     const struct cluster_state *cluster = &world->state;
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
         struct seat *seat = &world->nodes[id].seat;
-        bool heard = is_heard(cluster, leader, id), member = members_have(&cluster->members, id);
+        bool heard = is_reachable_by_gossip(cluster, leader, id),
+             member = members_have(&cluster->members, id);
         if (elected || heard || !member)
             seat->heard_ns = cluster->now_ns;
         if (elected || !member || !are_connected(cluster, leader, id))
@@ -60,8 +62,8 @@ static void observe_members(struct world *world, uint32_t leader, bool elected)
     }
 }
 
-/* One round removes fewer than half of the voters, and leaves at least min_voters
- * (raft-autopilot, adjudicateRemoval). */
+/* Marks dead members for removal. One round removes fewer than half of the voters, and leaves at
+ * least min_voters (raft-autopilot, adjudicateRemoval). */
 static void reconcile(struct world *world, const struct host_options *host)
 {
     const struct cluster_state *cluster = &world->state;
@@ -77,12 +79,13 @@ static void reconcile(struct world *world, const struct host_options *host)
             removable--;
             voters--;
         }
-        mark_gone(world, id, DEPARTURE_DEAD);
+        mark_for_removal(world, id, DEPARTURE_DEAD);
     }
 }
 
-/* A node that returns is a learner first, so that it counts for no quorum while it catches up. */
-static enum raft_change_kind change_for(const struct world *world, uint32_t id)
+/* Returns the membership change that the node needs. A returning node is added as a learner first,
+ * so that it does not count for the quorum while it catches up. */
+static enum raft_change_kind needed_change(const struct world *world, uint32_t id)
 {
     const struct raft_members *members = &world->state.members;
     const struct node *node = &world->nodes[id];
@@ -97,16 +100,17 @@ static enum raft_change_kind change_for(const struct world *world, uint32_t id)
     return promote ? RAFT_ADD_VOTER : RAFT_KEEP;
 }
 
-/* The leader removes itself last: after that it can propose nothing. */
-static struct raft_step next_step(const struct world *world, uint32_t leader)
+/* Returns the next membership change. The leader removes itself last, because it can propose
+ * nothing after that. */
+static struct raft_step next_membership_step(const struct world *world, uint32_t leader)
 {
     for (uint32_t id = 1; id <= world->state.node_count; id++)
-        if (id != leader && change_for(world, id) != RAFT_KEEP)
-            return (struct raft_step){(uint8_t)change_for(world, id), id};
-    return (struct raft_step){(uint8_t)change_for(world, leader), leader};
+        if (id != leader && needed_change(world, id) != RAFT_KEEP)
+            return (struct raft_step){(uint8_t)needed_change(world, id), id};
+    return (struct raft_step){(uint8_t)needed_change(world, leader), leader};
 }
 
-static void lead(struct world *world, const struct node *leader)
+static void run_autopilot(struct world *world, const struct node *leader)
 {
     struct autopilot *autopilot = &world->autopilot;
     const struct cluster_state *cluster = &world->state;
@@ -121,7 +125,8 @@ static void lead(struct world *world, const struct node *leader)
         autopilot->reconcile_ns = cluster->now_ns + RECONCILE_NS;
         reconcile(world, &leader->state.host);
     }
-    struct raft_change change = {.count = 1, .steps = {next_step(world, leader->state.id)}};
+    struct raft_change change = {.count = 1,
+                                 .steps = {next_membership_step(world, leader->state.id)}};
     bool pending =
         autopilot->proposed_at == cluster->members_from && cluster->now_ns < autopilot->retry_ns;
     if (change.steps[0].kind == RAFT_KEEP || pending || leader->transferee)
@@ -135,7 +140,7 @@ static void lead(struct world *world, const struct node *leader)
 void autopilot_start(struct world *world)
 {
     if (!world->autopilot.scheduled)
-        queue_push(&world->queue, world->state.now_ns + LOOK_NS,
+        queue_push(&world->queue, world->state.now_ns + POLL_NS,
                    (struct event){.kind = EVENT_AUTOPILOT});
     world->autopilot.scheduled = true;
 }
@@ -143,8 +148,8 @@ void autopilot_start(struct world *world)
 void autopilot_event(struct world *world)
 {
     uint32_t leader = cluster_leader(&world->state);
-    if (leader && changes_members(&world->nodes[leader]))
-        lead(world, &world->nodes[leader]);
+    if (leader && supports_membership_changes(&world->nodes[leader]))
+        run_autopilot(world, &world->nodes[leader]);
     world->autopilot.scheduled = false;
     for (uint32_t id = 1; id <= world->state.node_count; id++)
         if (world->nodes[id].state.running)
@@ -160,11 +165,11 @@ bool autopilot_leave(struct world *world, struct node *node)
             node->seat.left_at = cluster->members_from;
         return false;
     }
-    if (is_last_voter(&cluster->members, id) || !changes_members(node))
+    if (is_last_voter(&cluster->members, id) || !supports_membership_changes(node))
         return false;
     for (uint32_t peer = 1; peer <= cluster->node_count; peer++)
         if (peer != id && are_connected(cluster, id, peer))
-            mark_gone(world, id, DEPARTURE_LEAVES);
+            mark_for_removal(world, id, DEPARTURE_LEAVES);
     return true;
 }
 

@@ -10,11 +10,11 @@
 void autopilot_start(struct world *world);
 void autopilot_event(struct world *world);
 
-/* A node that got SIGTERM announces that it leaves. Returns true while it has to wait for its
- * removal. */
+/* Announces that a node that got SIGTERM leaves the cluster. Returns true while the node must wait
+ * for its removal. */
 bool autopilot_leave(struct world *world, struct node *node);
 
-/* An operator adds or removes the node: autopilot must not undo that. */
+/* Stops managing a node that an operator adds or removes, so that autopilot does not undo that. */
 void autopilot_forget(struct world *world, uint32_t id);
 
 #endif

@@ -57,7 +57,8 @@ static uint64_t link_rate(const struct world *world, size_t link)
     return world->state.scenario->classes[world->state.scenario->link_classes[link]].bandwidth;
 }
 
-/* Rates are 10^3 to 10^12 bits a second, so the remainder is scaled in two steps. */
+/* Returns the time to send `bytes` at `rate` bits per second. Rates reach 10^12, so the remainder
+ * is scaled in two steps to avoid overflow. */
 static uint64_t sending_ns(uint64_t bytes, uint64_t rate)
 {
     uint64_t seconds = min_u64(8 * bytes / rate, NS_MAX / NS_PER_S);

@@ -1,4 +1,4 @@
-/* How large messages are, and how long they queue where the scenario limits the bandwidth. */
+/* Computes the sizes of messages, and how long they queue if the scenario limits the bandwidth. */
 #ifndef SIM_CLUSTER_WORLD_BANDWIDTH_H
 #define SIM_CLUSTER_WORLD_BANDWIDTH_H
 
@@ -7,13 +7,13 @@
 void bandwidth_open(struct world *world);
 void bandwidth_free(struct world *world);
 
-/* The command that got the latest id has this size. */
+/* Records the size of the most recently created command. */
 void command_has_size(struct world *world, uint64_t bytes);
-/* The size of a message that leaves its node now, with the commands in it. */
+/* Returns the size of a message that is being sent now, including the commands in it. */
 uint64_t message_bytes(const struct world *world, const struct raft_message *label);
 
-/* Queues the bytes at the sender, on the link and at the receiver, and sets fate->queued_ns. False:
- * it is a packet, and one of the three buffers is full. */
+/* Queues the bytes at the sender, on the link and at the receiver, and sets fate->queued_ns.
+ * Returns false if this is a TCP packet and one of the three buffers is full. */
 bool bandwidth_take(struct world *world, const struct raft_message *label, uint64_t bytes,
                     struct fate *fate);
 

@@ -6,7 +6,8 @@
 
 /* ---- messages ---- */
 
-/* An append's entries count even if its body leaves them to the ledger. */
+/* Returns the size of the message's body. An append's entries count even if they are kept in the
+ * ledger instead of the body. */
 static uint64_t body_bytes(const struct raft_message *label)
 {
     uint64_t entries = label->kind == RAFT_MSG_APPEND ? label->entry_count : 0;
@@ -30,7 +31,8 @@ struct packet *messages_pop(struct message_list *list)
     return message;
 }
 
-/* A wait that is short beside the election timeout is only latency. */
+/* Records that the message was stalled, unless it waited less than a tenth of the shortest election
+ * timeout. */
 static void emit_stall(struct world *world, const struct packet *message)
 {
     uint64_t waited_ns = world->state.now_ns - message->sent_ns;
@@ -38,7 +40,7 @@ static void emit_stall(struct world *world, const struct packet *message)
         world_emit(world, stall_record(world, message));
 }
 
-static bool is_of_client(const struct packet *message, struct client_message *client)
+static bool read_client_message(const struct packet *message, struct client_message *client)
 {
     if (message->label.from && message->label.to)
         return false;
@@ -50,7 +52,7 @@ void message_lose(struct world *world, struct packet *message, enum loss_reason 
 {
     const struct raft_message *label = &message->label;
     struct client_message client;
-    if (is_of_client(message, &client)) {
+    if (read_client_message(message, &client)) {
         net_lose_client(world, &client, reason);
         if (label->to)
             queue_push(&world->queue, world->state.now_ns, client.fails);
@@ -69,7 +71,7 @@ void message_lose(struct world *world, struct packet *message, enum loss_reason 
 static void deliver(struct world *world, struct packet *message)
 {
     struct client_message client;
-    if (is_of_client(message, &client)) {
+    if (read_client_message(message, &client)) {
         queue_push(&world->queue, world->state.now_ns, client.arrives);
         packet_free(world, message);
         return;
@@ -80,8 +82,8 @@ static void deliver(struct world *world, struct packet *message)
                (struct event){.kind = EVENT_DELIVER, .node = message->label.to, .packet = message});
 }
 
-/* A message keeps the worst of the stalls that it waited through. */
-static void suffer(struct packet *message, struct holdup stall)
+/* Stores the stall in the message, unless the message has already waited through a worse one. */
+static void keep_worst_stall(struct packet *message, struct holdup stall)
 {
     if (stall.losses > message->stall.losses || message->stall.reason == STALL_NONE)
         message->stall = stall;
@@ -94,53 +96,54 @@ void connection_write(struct connection *connection, enum end_name name, struct 
     message->stream_end = end->tcp.written;
     message->connection = connection->id;
     end->loses_next |= message->first_packet_lost;
-    suffer(message, end->stall);
+    keep_worst_stall(message, end->stall);
     messages_push(&end->messages, message);
 }
 
 /* ---- packets ---- */
 
-static void note_stall(struct connection_end *end, enum stall_reason reason)
+static void mark_messages_stalled(struct connection_end *end, enum stall_reason reason)
 {
     end->stall.reason = (uint8_t)reason;
     if (reason != STALL_BANDWIDTH && end->stall.losses < UINT8_MAX)
         end->stall.losses++;
     for (struct packet *message = end->messages.first; message; message = message->next)
-        suffer(message, end->stall);
+        keep_worst_stall(message, end->stall);
 }
 
-/* Does an end wait only because it does not know that its oldest bytes have arrived? */
+/* Returns true if all that the end sent has arrived, but it still waits for an acknowledgement. */
 static bool lacks_ack(const struct connection_end *end, const struct connection_end *peer)
 {
     return end->tcp.acked < peer->tcp.received && end->tcp.sent == peer->tcp.received;
 }
 
-/* A packet behind others that are still on their way holds up only the messages from it on. */
-static void note_gap(struct connection_end *end, struct tcp_range data)
+/* Marks the messages in or after a lost packet as stalled. Earlier messages are not delayed. */
+static void mark_stalled_after_gap(struct connection_end *end, struct tcp_range data)
 {
     for (struct packet *message = end->messages.first; message; message = message->next)
         if (message->stream_end > data.from && message->stall.reason == STALL_NONE)
             message->stall = (struct holdup){.reason = STALL_PACKET, .losses = 1};
 }
 
-static void note_loss(struct connection *connection, const struct wire *wire)
+static void record_packet_loss(struct connection *connection, const struct wire *wire)
 {
     struct connection_end *from = &connection->ends[!wire->to], *to = &connection->ends[wire->to];
     struct tcp_range data = wire->tcp.data;
     if (wire->tcp.kind == TCP_SYN || wire->tcp.kind == TCP_SYN_ACK)
-        note_stall(&connection->ends[SENDER], STALL_DIAL);
+        mark_messages_stalled(&connection->ends[SENDER], STALL_DIAL);
     else if (data.to > 0 && data.from <= to->tcp.received)
-        note_stall(from, data.to <= to->tcp.received || from->stall.reason == STALL_ACK
-                             ? STALL_ACK
-                             : STALL_PACKET);
+        mark_messages_stalled(from, data.to <= to->tcp.received || from->stall.reason == STALL_ACK
+                                        ? STALL_ACK
+                                        : STALL_PACKET);
     else if (data.to > 0 && from->stall.reason == STALL_NONE)
-        note_gap(from, data);
+        mark_stalled_after_gap(from, data);
     if (wire->tcp.kind == TCP_DATA && lacks_ack(to, from))
-        note_stall(to, STALL_ACK);
+        mark_messages_stalled(to, STALL_ACK);
 }
 
-/* For actions with `kinds`: the first message in the packet; RAFT_MSG_KINDS: none. */
-static uint8_t kind_in(const struct connection_end *end, struct tcp_range data)
+/* Returns the kind of the first message in this byte range, or RAFT_MSG_KINDS if there is none.
+ * Actions with `kinds` match packets by it. */
+static uint8_t first_message_kind(const struct connection_end *end, struct tcp_range data)
 {
     const struct packet *message = end->messages.first;
     while (message && message->stream_end <= data.from)
@@ -149,13 +152,14 @@ static uint8_t kind_in(const struct connection_end *end, struct tcp_range data)
                                                                      : RAFT_MSG_KINDS;
 }
 
-static struct packet *wrap(struct world *world, const struct connection *connection,
-                           const struct wire *wire, struct fate *fate)
+static struct packet *build_packet(struct world *world, const struct connection *connection,
+                                   const struct wire *wire, struct fate *fate)
 {
     /* Draws are keyed by the kind, so this number must stay when kinds of message are added. */
     enum { KIND_OF_BARE_PACKETS = 25 };
     const struct connection_end *from = &connection->ends[!wire->to];
-    uint8_t kind = world->state.sender_count ? kind_in(from, wire->tcp.data) : RAFT_MSG_KINDS;
+    uint8_t kind =
+        world->state.sender_count ? first_message_kind(from, wire->tcp.data) : RAFT_MSG_KINDS;
     fate->bare = kind == RAFT_MSG_KINDS;
     struct raft_message label = {
         .kind = fate->bare ? KIND_OF_BARE_PACKETS : kind,
@@ -178,30 +182,31 @@ static void transmit(struct world *world, struct connection *connection, const s
                         .number = chance_draw(connection->id, from->packets++)};
     if (from->loses_next) {
         from->loses_next = false;
-        note_loss(connection, wire);
-    } else if (net_packet(world, wrap(world, connection, wire, &fate), connection->near, &fate,
-                          &from->arrives_ns)) {
+        record_packet_loss(connection, wire);
+    } else if (net_packet(world, build_packet(world, connection, wire, &fate), connection->near,
+                          &fate, &from->arrives_ns)) {
         if (fate.queued_ns > NS_PER_MS && wire->tcp.data.to > 0 && !from->stall.reason)
-            note_stall(from, STALL_BANDWIDTH);
+            mark_messages_stalled(from, STALL_BANDWIDTH);
     } else if (fate.refusal == DISCONNECT_NONE) {
-        note_loss(connection, wire);
+        record_packet_loss(connection, wire);
     } else if (wire->tcp.kind != TCP_RESET) {
         struct wire reset = {.to = !wire->to, .failure = fate.refusal, .tcp.kind = TCP_RESET};
         uint64_t rtt_ns =
             round_trip_ns(world->state.scenario, from->node, connection->ends[wire->to].node);
         queue_push(&world->queue, world->state.now_ns + rtt_ns,
                    (struct event){.kind = EVENT_DELIVER,
-                                  .packet = wrap(world, connection, &reset, &fate)});
+                                  .packet = build_packet(world, connection, &reset, &fate)});
     }
 }
 
-static void note_failure(struct connection *connection, enum disconnect failure)
+static void record_first_failure(struct connection *connection, enum disconnect failure)
 {
     if (connection->failure == DISCONNECT_NONE)
         connection->failure = failure;
 }
 
-/* Returns the end's next deadline; now, if it has just given up. */
+/* Sends one end's packets. Returns its next deadline, or the current time if it has just timed
+ * out. */
 static uint64_t flush_end(struct world *world, struct connection *connection, enum end_name name)
 {
     struct tcp *tcp = &connection->ends[name].tcp;
@@ -210,7 +215,7 @@ static uint64_t flush_end(struct world *world, struct connection *connection, en
         transmit(world, connection, &wire);
     if (tcp->state != TCP_CLOSED)
         return tcp_deadline_ns(tcp);
-    note_failure(connection, DISCONNECT_TIMEOUT);
+    record_first_failure(connection, DISCONNECT_TIMEOUT);
     return world->state.now_ns;
 }
 
@@ -227,7 +232,7 @@ uint64_t connection_flush(struct world *world, struct connection *connection)
     return next_ns;
 }
 
-static bool is_silent(const struct world *world, const struct connection_end *end)
+static bool is_unreachable(const struct world *world, const struct connection_end *end)
 {
     return end->moved || (end->node && world->nodes[end->node].unpowered > 0);
 }
@@ -243,12 +248,12 @@ void connection_receive(struct world *world, struct connection *connection, cons
 {
     struct connection_end *end = &connection->ends[wire->to], *peer = &connection->ends[!wire->to];
     uint64_t received = end->tcp.received, acked = end->tcp.acked;
-    if (is_silent(world, end)) {
-        note_loss(connection, wire);
+    if (is_unreachable(world, end)) {
+        record_packet_loss(connection, wire);
         return;
     }
     if (wire->tcp.kind == TCP_RESET) {
-        note_failure(connection, wire->failure);
+        record_first_failure(connection, wire->failure);
     } else if (end->tcp.state == TCP_CLOSED || !net_listens(world, end->node)) {
         send_reset(world, connection, wire->to,
                    wire->tcp.kind == TCP_SYN ? DISCONNECT_REFUSED : DISCONNECT_RESET);
@@ -271,8 +276,8 @@ void connection_close(struct world *world, struct connection *connection, enum e
 {
     struct connection_end *end = &connection->ends[name];
     bool was_open = end->tcp.state == TCP_OPEN;
-    note_failure(connection, failure);
+    record_first_failure(connection, failure);
     tcp_close(&end->tcp);
-    if (was_open && failure == DISCONNECT_RESET && !is_silent(world, end))
+    if (was_open && failure == DISCONNECT_RESET && !is_unreachable(world, end))
         send_reset(world, connection, name, DISCONNECT_RESET);
 }

@@ -1,5 +1,5 @@
-/* One connection in the world: two ends of TCP, the links between them, and the messages that were
- * written and have not arrived. */
+/* Simulates one TCP connection: its two ends, the packets between them, and the messages that were
+ * written but have not arrived. Call connection_flush after writing or receiving. */
 #ifndef SIM_CLUSTER_WORLD_CONNECTION_H
 #define SIM_CLUSTER_WORLD_CONNECTION_H
 
@@ -14,23 +14,23 @@ struct message_list {
 
 void messages_push(struct message_list *list, struct packet *message);
 struct packet *messages_pop(struct message_list *list);
-/* The message will not arrive. Takes it. LOSS_CONNECTION becomes the fault behind it, if there is
- * one. */
+/* Records the message as lost and takes ownership of it. LOSS_CONNECTION is replaced by the
+ * underlying fault, if there is one. */
 void message_lose(struct world *world, struct packet *message, enum loss_reason reason);
 
 /* Requests go from the sender to the receiver, replies back. Either may be the one that dials. */
 enum end_name { SENDER, RECEIVER };
 
 struct connection_end {
-    uint32_t node; /* RAFT_NONE: a client */
+    uint32_t node; /* RAFT_NONE if this end is a client */
     struct tcp tcp;
     struct message_list messages; /* written here, and not yet read at the other end */
-    struct holdup stall;          /* what holds up the first of them */
-    uint64_t packets;             /* sent so far */
-    uint64_t arrives_ns;          /* when the last of them arrives */
+    struct holdup stall;          /* the reason why the first of these messages is delayed */
+    uint64_t packets;             /* number of packets sent so far */
+    uint64_t arrives_ns;          /* when the last packet sent arrives */
     uint64_t read_ns;             /* when bytes last arrived here in order */
-    bool loses_next;              /* the loss of its next packet has been drawn already */
-    bool moved;                   /* its node has another address now: packets to it vanish */
+    bool loses_next;              /* the next packet is already determined to be lost */
+    bool moved; /* the node has changed its address, so packets to this end vanish */
 };
 
 struct connection {
@@ -38,13 +38,13 @@ struct connection {
     const struct raft_set *near; /* where the client is, if an end is one */
     struct connection_end ends[2];
     enum end_name dialer;
-    enum disconnect failure; /* why the end that closed first did */
+    enum disconnect failure; /* the reason why the first end closed */
 };
 
 /* The body of a packet. */
 struct wire {
     enum end_name to;
-    enum disconnect failure; /* of a reset */
+    enum disconnect failure; /* for a reset, its reason */
     struct tcp_packet tcp;
 };
 
@@ -53,15 +53,16 @@ static inline bool end_is_closed(const struct connection *connection, enum end_n
     return connection->ends[name].tcp.state == TCP_CLOSED;
 }
 
-/* Takes the message. Nothing leaves before connection_flush. */
+/* Queues the message and takes ownership of it. Nothing is sent until connection_flush. */
 void connection_write(struct connection *connection, enum end_name name, struct packet *message);
-/* Sends what both ends may send now. Returns when to call it again; NS_MAX: never. */
+/* Sends what both ends may send now. Returns when to call it again, or NS_MAX for never. */
 uint64_t connection_flush(struct world *world, struct connection *connection);
-/* A packet arrives. Each message that it completes becomes an event of this instant. */
+/* Handles an arriving packet, and schedules immediate delivery of each message that it
+ * completes. */
 void connection_receive(struct world *world, struct connection *connection,
                         const struct wire *wire);
-/* Closes one end. DISCONNECT_RESET sends the other a reset, if the machine has power; after a
- * timeout the other end gets one only for its next packet. */
+/* Closes one end. With DISCONNECT_RESET it sends a reset to the other end, if the machine has
+ * power. After a timeout, the other end gets a reset only in reply to its next packet. */
 void connection_close(struct world *world, struct connection *connection, enum end_name name,
                       enum disconnect failure);
 

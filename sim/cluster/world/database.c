@@ -6,11 +6,12 @@
 
 enum { COMMIT_SYNCS = 2 };
 
-/* Keeps these draws apart from those of the log's syncs (disk.c). */
+/* These offsets separate the database's random draws from those of the log's syncs (disk.c). */
 #define DATABASE_DRAWS (UINT64_C(1) << 42)
 #define SELECT_DRAWS (UINT64_C(1) << 43)
 
-/* Real processes, users' libraries and brokers have their own state machines. */
+/* The delay does not apply to real processes, users' libraries and brokers, which have their own
+ * state machines. */
 void database_start(struct world *world, struct node *node)
 {
     const struct host_options *host = &node->state.host;
@@ -32,7 +33,8 @@ static void wake_after(struct world *world, const struct node *node, uint64_t ns
                               .number = node->state.incarnation});
 }
 
-/* The empty entry of a new leader writes nothing to the database. */
+/* Returns true if applying the entries up to `to` writes to the database. A new leader's empty
+ * entry does not. */
 static bool changes_data(const struct node *node, uint64_t to)
 {
     for (uint64_t index = to; index > node->state.applied; index--)
@@ -41,8 +43,9 @@ static bool changes_data(const struct node *node, uint64_t to)
     return false;
 }
 
-/* These syncs delay no heartbeat, so they skip the hook that makes rare elections likely. */
-static uint64_t sync_ns(struct world *world, const struct node *node, uint32_t sync)
+/* Draws the duration of a database sync. These syncs delay no heartbeat, so they bypass the
+ * sampling hook that makes rare elections more likely. */
+static uint64_t draw_sync_ns(struct world *world, const struct node *node, uint32_t sync)
 {
     const struct distribution *fsync = &world->state.scenario->fsync;
     uint64_t number = DATABASE_DRAWS + sync;
@@ -55,8 +58,8 @@ static uint64_t sync_ns(struct world *world, const struct node *node, uint32_t s
 static void begin_commit(struct world *world, struct node *node)
 {
     struct database *database = &node->database;
-    uint64_t first_ns = sync_ns(world, node, database->syncs++);
-    uint64_t both_ns = add_ns(first_ns, sync_ns(world, node, database->syncs));
+    uint64_t first_ns = draw_sync_ns(world, node, database->syncs++);
+    uint64_t both_ns = add_ns(first_ns, draw_sync_ns(world, node, database->syncs));
     uint64_t instant_ns = node->state.host.apply_syncs ? 0 : FAST_COMMIT_NS;
     database->dirty = false;
     if (node->state.disk.lies > 0 || (node->state.disk.stalls == 0 && both_ns <= instant_ns)) {
@@ -67,7 +70,8 @@ static void begin_commit(struct world *world, struct node *node)
     wake_after(world, node, first_ns);
 }
 
-/* When a write ends and both new commands and committed entries wait, Go's select takes either. */
+/* Returns true if the leader's loop is busy with a slow log write, so that it cannot pass on
+ * committed entries. When a write ends and new commands wait too, Go's select picks at random. */
 static bool loop_is_writing(const struct world *world, const struct node *node)
 {
     const struct disk *disk = &node->state.disk;
@@ -80,7 +84,7 @@ static bool loop_is_writing(const struct world *world, const struct node *node)
 }
 
 /* Returns the last entry up to `index` that the database has committed. */
-static uint64_t store(struct world *world, struct node *node, uint64_t index)
+static uint64_t commit_before_apply(struct world *world, struct node *node, uint64_t index)
 {
     struct database *database = &node->database;
     if (database->stored_to > node->state.applied)
@@ -104,7 +108,7 @@ uint64_t database_accepts(struct world *world, struct node *node, uint64_t index
     if (database_is_committing(node) || index <= node->state.applied)
         return 0;
     if (node->state.host.apply_syncs)
-        return store(world, node, index);
+        return commit_before_apply(world, node, index);
     if (interval_ns > 0 && !database->dirty && changes_data(node, index)) {
         database->dirty = true;
         wake_after(world, node,
@@ -126,7 +130,7 @@ void database_event(struct world *world, struct event *event)
     } else if (node->state.disk.stalls > 0) {
         database->overdue = true;
     } else if (--database->syncs_left > 0) {
-        wake_after(world, node, sync_ns(world, node, database->syncs++));
+        wake_after(world, node, draw_sync_ns(world, node, database->syncs++));
     } else {
         database->timer_from_ns = world->state.now_ns;
         node_continue_apply(world, node, database->apply_to);

@@ -11,11 +11,11 @@
 
 #include "sim/cluster/world/world.h"
 
-/* Called when a node starts. */
+/* Resets the node's database state. Call it when the node starts. */
 void database_start(struct world *world, struct node *node);
 
-/* Hands over the committed entries up to `index`. Returns the last one that may be applied now, or
- * 0. */
+/* Offers the committed entries up to `index` to the database. Returns the last index that may be
+ * applied now, or 0. */
 uint64_t database_accepts(struct world *world, struct node *node, uint64_t index);
 
 static inline bool database_is_committing(const struct node *node)
@@ -28,7 +28,7 @@ static inline bool database_blocks_reads(const struct node *node)
     return database_is_committing(node) && !node->state.host.apply_syncs;
 }
 
-/* EVENT_DATABASE. */
+/* Handles EVENT_DATABASE, which starts a commit or ends one of its syncs. */
 void database_event(struct world *world, struct event *event);
 /* Continues a commit that waited for the end of a disk stall. */
 void database_disk_changed(struct world *world, struct node *node);

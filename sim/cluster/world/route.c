@@ -7,12 +7,13 @@
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/node.h"
 
-/* Of what is no message: the request for a stream, a keep-alive, an empty answer. */
-enum { NOTICE_BYTES = 40 };
+/* The size of a write that is not a Raft message: a stream request, keep-alive or empty answer. */
+enum { CONTROL_BYTES = 40 };
 
-/* A route stays awake so long after a loss that left a small window: only packets make it grow. */
+/* After a loss has left a small congestion window, packets are simulated for this long, because
+ * only they make the window grow again. */
 #define REGROW_NS NS_PER_S
-#define SEGMENT_LIFETIME_NS (120 * NS_PER_S) /* MSL, RFC 9293 */
+#define SEGMENT_LIFETIME_NS (120 * NS_PER_S) /* maximum segment lifetime, RFC 9293 */
 
 /* A connection, and what the program uses it for. */
 struct socket {
@@ -20,37 +21,37 @@ struct socket {
     struct connection connection;
     uint32_t channel;
     bool opened;         /* the dial has succeeded */
-    bool retired;        /* the dialer has given it up; the other end may not know */
-    bool attached;       /* a stream: the sender has seen the request for it */
-    bool pipelines;      /* it has left the pool for good, and closes when its leader is deposed */
-    bool calling;        /* a call is under way, */
-    uint64_t term;       /* made in this term; */
-    bool followed;       /* a second one was sent behind it, and stands for both; */
-    bool owes_answer;    /* the receiver has handled it; */
-    uint64_t answer_end; /* it ends when the sender has read up to here; 0: not answered */
-    uint64_t behind_ns;  /* a call at this instant follows one that left while the route was calm */
-    uint64_t since_ns;   /* its timeout counts from here, at the earliest */
-    uint64_t extra_ns;   /* the call has so much longer, because it carries a snapshot */
+    bool retired;        /* the dialer has abandoned the socket; the other end may not know */
+    bool attached;       /* for a stream, the sender has received the request to open it */
+    bool pipelines;      /* taken from the pool as a pipeline; closes when its leader is deposed */
+    bool calling;        /* a call is in flight */
+    uint64_t term;       /* the term in which the call was made */
+    bool followed;       /* a second call is pipelined behind it, and one answer ends both */
+    bool owes_answer;    /* the receiver has handled the call but not answered it */
+    uint64_t answer_end; /* stream offset at which the answer ends, or 0 if unanswered */
+    uint64_t behind_ns;  /* a call made at this time is pipelined behind a fast-path call */
+    uint64_t since_ns;   /* earliest time from which the socket's timeout counts */
+    uint64_t extra_ns;   /* extra timeout for a call that carries a snapshot */
 };
 
 struct channel {
-    struct message_list waiting; /* for a call to end, or for the back-off */
-    struct socket *writing;      /* a stream: the sender writes here */
-    struct socket *answering;    /* replies go here: the last request came by it */
-    uint64_t term;               /* of a leader's channel */
-    uint32_t failures;           /* in a row */
-    enum disconnect failure;     /* the last that was recorded, until a dial succeeds */
-    uint64_t retry_ns;           /* no dial and no call before this */
-    uint64_t beat_ns;            /* the next keep-alive or heartbeat; 0: not planned */
+    struct message_list waiting; /* messages that wait for a call or the back-off to end */
+    struct socket *writing;      /* for a stream, the socket that the sender writes to */
+    struct socket *answering;    /* the socket of the last request, on which replies are sent */
+    uint64_t term;               /* the term in which a leader uses this channel */
+    uint32_t failures;           /* number of consecutive failures */
+    enum disconnect failure;     /* the last failure recorded; cleared when a dial succeeds */
+    uint64_t retry_ns;           /* earliest time for the next dial or call */
+    uint64_t beat_ns;            /* time of the next keep-alive or heartbeat, or 0 */
 };
 
 struct awake {
-    uint32_t nodes[2];                /* by enum end_name; RAFT_NONE: a client */
-    const struct client_plan *client; /* or NULL */
-    struct socket *sockets;           /* the last used first */
-    struct socket *handling;          /* the receiver is handling a request of this one now */
-    uint64_t timer_ns;                /* of the EVENT_ROUTE that counts; NS_MAX: none */
-    uint64_t uptime_ns[2];            /* of the machines at time 0 */
+    uint32_t nodes[2];                /* indexed by enum end_name; RAFT_NONE for a client */
+    const struct client_plan *client; /* the sending client, or NULL if the sender is a node */
+    struct socket *sockets;           /* most recently used first */
+    struct socket *handling;          /* the socket whose request the receiver is handling now */
+    uint64_t timer_ns;                /* time of the valid EVENT_ROUTE, or NS_MAX */
+    uint64_t uptime_ns[2];            /* uptime of the two machines at time 0 */
     uint64_t calmed_ns;               /* when the route last became calm */
     struct channel channels[CHANNELS_MAX];
 };
@@ -72,14 +73,14 @@ static const struct client_plan *client_of(const struct world *world, const stru
                                      : &world->state.scenario->clients[row - world->state.stride];
 }
 
-static uint64_t draw(const struct world *world, const struct route *route, uint32_t channel,
-                     uint64_t number)
+static uint64_t channel_draw(const struct world *world, const struct route *route, uint32_t channel,
+                             uint64_t number)
 {
     uint64_t from = route->number / world->state.stride, to = route->number % world->state.stride;
     return chance_draw(rng_key(world->seed, RNG_CHANNEL, from << 8 | channel, to), number);
 }
 
-static void arm(struct world *world, struct route *route, uint64_t at_ns)
+static void arm_timer(struct world *world, struct route *route, uint64_t at_ns)
 {
     if (at_ns >= route->awake->timer_ns)
         return;
@@ -87,9 +88,9 @@ static void arm(struct world *world, struct route *route, uint64_t at_ns)
     queue_push(&world->queue, at_ns, (struct event){.kind = EVENT_ROUTE, .number = route->number});
 }
 
-void route_poke(struct world *world, struct route *route)
+void route_schedule_service(struct world *world, struct route *route)
 {
-    arm(world, route, world->state.now_ns);
+    arm_timer(world, route, world->state.now_ns);
 }
 
 /* ---- sockets ---- */
@@ -120,8 +121,8 @@ static struct socket *socket_new(struct world *world, struct route *route, uint3
     return socket;
 }
 
-/* A round trip with a step at each end. It is spent before the handshake instead of after it, so
- * the SYN's own way is added. */
+/* Returns the time for a new connection's negotiation: a round trip and a step at each end. It is
+ * simulated before the handshake instead of after it, so the SYN's one-way latency is added. */
 static uint64_t negotiation_ns(const struct world *world, const struct route *route,
                                uint32_t channel)
 {
@@ -129,7 +130,7 @@ static uint64_t negotiation_ns(const struct world *world, const struct route *ro
     const struct distribution *step =
         scenario->has_election_step ? &scenario->election_step : &scenario->step_time;
     const uint32_t *nodes = route->awake->nodes;
-    uint64_t key = draw(world, route, channel, world->state.now_ns);
+    uint64_t key = channel_draw(world, route, channel, world->state.now_ns);
     return round_trip_ns(scenario, nodes[SENDER], nodes[RECEIVER]) * 3 / 2 +
            distribution_sample(step, chance_draw(key, 0)) +
            distribution_sample(step, chance_draw(key, 1));
@@ -162,13 +163,13 @@ static void unlink_socket(struct awake *awake, const struct socket *socket)
     *at = socket->next;
 }
 
-static void lose_all(struct world *world, struct message_list *list)
+static void lose_all_messages(struct world *world, struct message_list *list)
 {
     while (list->count > 0)
         message_lose(world, messages_pop(list), LOSS_CONNECTION);
 }
 
-static void free_all(struct world *world, struct message_list *list)
+static void free_all_messages(struct world *world, struct message_list *list)
 {
     while (list->count > 0)
         packet_free(world, messages_pop(list));
@@ -178,7 +179,7 @@ static void socket_free(struct world *world, struct awake *awake, struct socket 
 {
     unlink_socket(awake, socket);
     for (enum end_name name = SENDER; name <= RECEIVER; name++) {
-        free_all(world, &socket->connection.ends[name].messages);
+        free_all_messages(world, &socket->connection.ends[name].messages);
         tcp_close(tcp_of(socket, name));
     }
     for (uint32_t i = 0; i < CHANNELS_MAX; i++)
@@ -202,7 +203,8 @@ static bool holds_messages(const struct socket *socket)
     return ends[SENDER].messages.count > 0 || ends[RECEIVER].messages.count > 0;
 }
 
-/* Real appends share their entries, but each one here is a copy: bound their memory too. */
+/* Returns true if the queue is at its limit. Bytes are limited too, because each simulated append
+ * copies its entries, while real ones share them. */
 static bool is_full(const struct channel_rule *rule, const struct message_list *queue)
 {
     enum { BODY_BYTES_MAX = 16 << 20 };
@@ -232,9 +234,10 @@ static void write_message(struct world *world, struct socket *socket, enum end_n
 
 /* ---- the life of a socket ---- */
 
-/* A failure is recorded once, however often it repeats, and so is its end. */
-static void emit_change(struct world *world, struct awake *awake, uint32_t index,
-                        enum disconnect failure)
+/* Records that the channel has disconnected or reconnected. Repeats of the same state are
+ * skipped. */
+static void emit_connection_change(struct world *world, struct awake *awake, uint32_t index,
+                                   enum disconnect failure)
 {
     struct channel *channel = &awake->channels[index];
     enum end_name end = dialer_of(world, index);
@@ -249,19 +252,21 @@ static void emit_change(struct world *world, struct awake *awake, uint32_t index
                                       .detail = (uint8_t)failure});
 }
 
-static bool leads_in(const struct world *world, const struct awake *awake, uint64_t term)
+static bool sender_leads_in_term(const struct world *world, const struct awake *awake,
+                                 uint64_t term)
 {
     const struct node *node = &world->nodes[awake->nodes[SENDER]];
     return node->state.role == RAFT_LEADER && node->state.term == term;
 }
 
-/* Does its call count against the channel's limit? One of an earlier term runs out by itself. */
+/* Returns true if the socket has a call of the channel's current term in flight. Calls of earlier
+ * terms do not count against the channel's limit. */
 static bool is_current_call(const struct awake *awake, const struct socket *socket)
 {
     return socket->calling && socket->term == awake->channels[socket->channel].term;
 }
 
-static void retire(struct world *world, struct awake *awake, struct socket *socket)
+static void retire_socket(struct world *world, struct awake *awake, struct socket *socket)
 {
     const struct channel_rule *rule = rule_of(world, socket->channel);
     struct channel *channel = &awake->channels[socket->channel];
@@ -274,12 +279,12 @@ static void retire(struct world *world, struct awake *awake, struct socket *sock
     }
     socket->retired = true;
     socket->calling = false;
-    emit_change(world, awake, socket->channel, socket->connection.failure);
+    emit_connection_change(world, awake, socket->channel, socket->connection.failure);
     if (socket->channel >= COMMON_CHANNELS)
         node_disconnected(world, awake->nodes[SENDER], awake->nodes[RECEIVER]);
 }
 
-/* When the dialer gives it up; NS_MAX: it waits for nothing. */
+/* Returns when the dialer times the socket out, or NS_MAX if it waits for nothing. */
 __attribute__((always_inline)) static inline uint64_t
 expires_ns(const struct world *world, const struct awake *awake, const struct socket *socket)
 {
@@ -299,7 +304,7 @@ expires_ns(const struct world *world, const struct awake *awake, const struct so
     return holds_messages(socket) ? max_u64(read_ns, ends[SENDER].read_ns) + timeout_ns : NS_MAX;
 }
 
-/* Can the channel use it for its next message? */
+/* Returns true if the channel can use this socket for its next message. */
 static bool is_free_for(const struct world *world, const struct socket *socket, uint32_t channel)
 {
     return !socket->retired && !socket->calling &&
@@ -307,8 +312,8 @@ static bool is_free_for(const struct world *world, const struct socket *socket, 
                                            rule_of(world, socket->channel)->pooled));
 }
 
-static struct socket *free_socket(const struct world *world, const struct awake *awake,
-                                  uint32_t channel)
+static struct socket *find_idle_socket(const struct world *world, const struct awake *awake,
+                                       uint32_t channel)
 {
     struct socket *found = NULL;
     for (struct socket *socket = awake->sockets; socket; socket = socket->next)
@@ -317,8 +322,8 @@ static struct socket *free_socket(const struct world *world, const struct awake 
     return found;
 }
 
-/* The sender has no more use for it: that is no failure. */
-static void discard(struct world *world, struct socket *socket)
+/* Closes a socket that the sender no longer needs, without counting a failure. */
+static void discard_socket(struct world *world, struct socket *socket)
 {
     connection_close(world, &socket->connection, SENDER, DISCONNECT_RESET);
     socket->retired = true;
@@ -334,14 +339,14 @@ static void end_call(struct world *world, struct awake *awake, struct socket *so
         rule_of(world, socket->channel)->pipelined && is_current_call(awake, socket);
     socket->calling = false;
     awake->channels[socket->channel].failures = 0;
-    emit_change(world, awake, socket->channel, DISCONNECT_NONE);
+    emit_connection_change(world, awake, socket->channel, DISCONNECT_NONE);
     if (idle >= POOL_MAX && !socket->pipelines)
-        discard(world, socket);
+        discard_socket(world, socket);
 }
 
-/* A deposed leader whose pipeline is full sees the order to stop only when an answer comes. If new
- * entries wait too, Go's select chooses either: half of the time it sends one more append, which
- * its follower takes for a sign of life (replication.go, pipelineReplicate). */
+/* Closes a deposed leader's pipeline. If it is full, the leader sees the stop signal only when an
+ * answer comes. If new entries wait too, Go's select picks at random: half of the time it sends one
+ * more append, which the follower treats as leader contact (replication.go, pipelineReplicate). */
 static void end_pipeline(struct world *world, struct awake *awake, struct socket *socket)
 {
     struct channel *channel = &awake->channels[socket->channel];
@@ -352,8 +357,9 @@ static void end_pipeline(struct world *world, struct awake *awake, struct socket
     for (const struct packet *append = channel->waiting.first; append; append = append->next)
         has_entries |= append->label.entry_count > 0;
     const struct route *route = route_of_connection(world, socket->connection.id);
-    if (!was_full || !has_entries || draw(world, route, socket->channel, world->state.now_ns) & 1) {
-        discard(world, socket);
+    if (!was_full || !has_entries ||
+        channel_draw(world, route, socket->channel, world->state.now_ns) & 1) {
+        discard_socket(world, socket);
         return;
     }
     socket->calling = true;
@@ -363,19 +369,21 @@ static void end_pipeline(struct world *world, struct awake *awake, struct socket
         write_message(world, socket, SENDER, messages_pop(&channel->waiting));
 }
 
-/* The sender closes the stream that it had, and what waited there is lost. */
-static void attach(struct world *world, struct channel *channel, struct socket *socket)
+/* Makes this socket the channel's stream. The old stream is closed, and its queued messages are
+ * lost. */
+static void attach_stream(struct world *world, struct channel *channel, struct socket *socket)
 {
     if (channel->writing)
         connection_close(world, &channel->writing->connection, SENDER, DISCONNECT_RESET);
     channel->writing = socket;
     socket->attached = true;
-    tcp_write(tcp_of(socket, SENDER), NOTICE_BYTES);
+    tcp_write(tcp_of(socket, SENDER), CONTROL_BYTES);
 }
 
-/* Acts on what TCP and the time have done to it. */
-__attribute__((always_inline)) static inline void tend(struct world *world, struct awake *awake,
-                                                       struct socket *socket)
+/* Updates the socket after TCP state changes and timeouts: opens it, ends its call, or retires
+ * it. */
+__attribute__((always_inline)) static inline void
+update_socket(struct world *world, struct awake *awake, struct socket *socket)
 {
     const struct channel_rule *rule = rule_of(world, socket->channel);
     struct channel *channel = &awake->channels[socket->channel];
@@ -386,13 +394,13 @@ __attribute__((always_inline)) static inline void tend(struct world *world, stru
         socket->since_ns = world->state.now_ns;
         if (rule->mode == CHANNEL_PLAIN)
             channel->failures = 0;
-        emit_change(world, awake, socket->channel, DISCONNECT_NONE);
+        emit_connection_change(world, awake, socket->channel, DISCONNECT_NONE);
     }
     if (rule->mode == CHANNEL_STREAM && !socket->attached && sender->received > 0)
-        attach(world, channel, socket);
+        attach_stream(world, channel, socket);
     if (socket->calling && socket->answer_end && sender->received >= socket->answer_end)
         end_call(world, awake, socket);
-    if (socket->pipelines && !leads_in(world, awake, socket->term))
+    if (socket->pipelines && !sender_leads_in_term(world, awake, socket->term))
         end_pipeline(world, awake, socket);
     if (expires_ns(world, awake, socket) <= world->state.now_ns)
         connection_close(world, connection, connection->dialer,
@@ -401,15 +409,15 @@ __attribute__((always_inline)) static inline void tend(struct world *world, stru
         channel->writing = NULL;
     bool closed = end_is_closed(connection, connection->dialer) ||
                   (rule->mode == CHANNEL_PLAIN && sender->state == TCP_CLOSED);
-    /* Nobody reads a connection in the pool: only its next call finds it reset, and fails. */
+    /* An idle pooled connection is not read, so only its next call notices a reset, and fails. */
     if (closed && !socket->retired && (socket->calling || !rule->pooled))
-        retire(world, awake, socket);
+        retire_socket(world, awake, socket);
 }
 
-/* A retired socket stays while a packet of its dialer is under way, or the sender writes to it. A
- * failed dial stays no longer than TCP lets a packet live, or thousands would pile up on a link
- * that takes an hour. */
-static uint64_t gone_ns(const struct awake *awake, const struct socket *socket)
+/* Returns when the socket may be freed, or NS_MAX. A retired socket stays while a packet from its
+ * dialer is in flight, or the sender writes to it. A failed dial stays at most one segment
+ * lifetime, or thousands would pile up on a link with an hour of latency. */
+static uint64_t socket_release_ns(const struct awake *awake, const struct socket *socket)
 {
     if (!socket->retired || awake->channels[socket->channel].writing == socket)
         return NS_MAX;
@@ -417,30 +425,32 @@ static uint64_t gone_ns(const struct awake *awake, const struct socket *socket)
     return socket->opened ? ns : min_u64(ns, socket->since_ns + SEGMENT_LIFETIME_NS);
 }
 
-/* ---- channels: each function returns when it has more to do; NS_MAX: not by itself ---- */
+/* ---- channels: a returned time is when the channel next has work, or NS_MAX ---- */
 
-/* The first keep-alive after now. They fall on a grid, so a calm route need not send them. */
+/* Returns the time of the next keep-alive. The times are on a fixed grid, so the fast path can skip
+ * keep-alives. */
 static uint64_t keepalive_ns(const struct world *world, const struct route *route, uint32_t channel)
 {
     uint64_t period_ns = rule_of(world, channel)->keepalive_ns;
-    uint64_t phase_ns = draw(world, route, channel, 0) % period_ns;
+    uint64_t phase_ns = channel_draw(world, route, channel, 0) % period_ns;
     return world->state.now_ns + period_ns - (world->state.now_ns + phase_ns) % period_ns;
 }
 
-static uint64_t keep_stream(struct world *world, struct route *route, uint32_t index)
+static uint64_t maintain_stream(struct world *world, struct route *route, uint32_t index)
 {
     struct awake *awake = route->awake;
     struct channel *channel = &awake->channels[index];
     if (channel->writing && channel->beat_ns <= world->state.now_ns) {
-        tcp_write(tcp_of(channel->writing, SENDER), NOTICE_BYTES);
+        tcp_write(tcp_of(channel->writing, SENDER), CONTROL_BYTES);
         channel->beat_ns = keepalive_ns(world, route, index);
     }
     uint64_t next_ns = channel->writing ? channel->beat_ns : NS_MAX;
-    if (free_socket(world, awake, index) || !world->nodes[awake->nodes[RECEIVER]].state.running)
+    if (find_idle_socket(world, awake, index) ||
+        !world->nodes[awake->nodes[RECEIVER]].state.running)
         return next_ns;
     if (world->state.now_ns < channel->retry_ns)
         return min_u64(next_ns, channel->retry_ns);
-    tcp_write(tcp_of(dial(world, route, index), RECEIVER), NOTICE_BYTES);
+    tcp_write(tcp_of(dial(world, route, index), RECEIVER), CONTROL_BYTES);
     channel->retry_ns = world->state.now_ns + rule_of(world, index)->retry_min_ns;
     return next_ns;
 }
@@ -467,8 +477,9 @@ static void begin_call(const struct world *world, struct awake *awake, struct so
     socket->since_ns = world->state.now_ns;
 }
 
-/* The leader pipelines only to a follower that has answered in this term. */
-static void pipeline(struct world *world, struct awake *awake, uint32_t index)
+/* Sends the waiting appends behind the call in flight. A leader pipelines only to a follower that
+ * has answered in this term. */
+static void send_pipelined(struct world *world, struct awake *awake, uint32_t index)
 {
     struct channel *channel = &awake->channels[index];
     struct socket *socket = awake->sockets;
@@ -489,16 +500,17 @@ static uint64_t send_waiting(struct world *world, struct route *route, uint32_t 
     struct awake *awake = route->awake;
     struct channel *channel = &awake->channels[index];
     if (rule->pipelined && channel->waiting.count > 0)
-        pipeline(world, awake, index);
+        send_pipelined(world, awake, index);
     while (channel->waiting.count > 0 && may_call(world, awake, index)) {
         if (world->state.now_ns < channel->retry_ns)
             return channel->retry_ns;
-        struct socket *socket = free_socket(world, awake, index);
-        /* A leader's last words leave if they need not wait: they may commit its own removal. */
-        bool deposed = rule->of_leader && !leads_in(world, awake, channel->term) &&
+        struct socket *socket = find_idle_socket(world, awake, index);
+        /* A deposed leader's last messages are still sent if they need not wait, because they may
+         * commit its own removal. */
+        bool deposed = rule->of_leader && !sender_leads_in_term(world, awake, channel->term) &&
                        channel->waiting.last->sent_ns < world->state.now_ns;
         if (deposed || (!socket && !net_listens(world, awake->nodes[dialer_of(world, index)]))) {
-            lose_all(world, &channel->waiting);
+            lose_all_messages(world, &channel->waiting);
             break;
         }
         socket = socket ? socket : dial(world, route, index);
@@ -507,32 +519,34 @@ static uint64_t send_waiting(struct world *world, struct route *route, uint32_t 
         do
             write_message(world, socket, SENDER, messages_pop(&channel->waiting));
         while (rule->of_leader && channel->waiting.count > 0);
-        tend(world, awake, socket);
+        update_socket(world, awake, socket);
     }
     return NS_MAX;
 }
 
-static uint64_t beat_after(const struct world *world, const struct route *route, uint32_t index,
-                           uint64_t from_ns)
+static uint64_t next_heartbeat_ns(const struct world *world, const struct route *route,
+                                  uint32_t index, uint64_t from_ns)
 {
     uint64_t beat_ns = rule_of(world, index)->beat_ns;
-    return from_ns + chance_between(draw(world, route, index, from_ns), beat_ns, 2 * beat_ns);
+    return from_ns +
+           chance_between(channel_draw(world, route, index, from_ns), beat_ns, 2 * beat_ns);
 }
 
-/* hashicorp/raft sends heartbeats beside its appends. They change nothing while appends are
- * answered, so a calm route carries only those that the core sends to a silent follower. */
-static uint64_t keep_beating(struct world *world, struct route *route, uint32_t index)
+/* Sends the heartbeats that hashicorp/raft sends in addition to appends. They change nothing while
+ * appends are answered, so the fast path carries only those that the core sends to a silent
+ * follower. */
+static uint64_t send_due_heartbeat(struct world *world, struct route *route, uint32_t index)
 {
     struct awake *awake = route->awake;
     struct channel *channel = &awake->channels[index];
     const struct node *node = &world->nodes[awake->nodes[SENDER]];
-    if (!leads_in(world, awake, channel->term) || node->state.holds > 0 || node->state.blocked ||
-        !members_have(node->state.view->members, awake->nodes[RECEIVER]) ||
+    if (!sender_leads_in_term(world, awake, channel->term) || node->state.holds > 0 ||
+        node->state.blocked || !members_have(node->state.view->members, awake->nodes[RECEIVER]) ||
         channel->waiting.count > 0 || !may_call(world, awake, index))
         return NS_MAX;
     if (channel->beat_ns == 0)
         channel->beat_ns =
-            beat_after(world, route, index, max_u64(world->state.now_ns, channel->retry_ns));
+            next_heartbeat_ns(world, route, index, max_u64(world->state.now_ns, channel->retry_ns));
     if (world->state.now_ns < channel->beat_ns)
         return channel->beat_ns;
     channel->beat_ns = 0;
@@ -540,7 +554,7 @@ static uint64_t keep_beating(struct world *world, struct route *route, uint32_t 
              &(struct raft_message){.kind = RAFT_MSG_HEARTBEAT,
                                     .from = node->state.id,
                                     .to = awake->nodes[RECEIVER],
-                                    .bytes = NOTICE_BYTES,
+                                    .bytes = CONTROL_BYTES,
                                     .term = node->state.term},
              "");
     return NS_MAX;
@@ -556,9 +570,10 @@ bool route_has_heartbeat(const struct world *world, const struct route *route)
            (planned || channel->waiting.count > 0 || !may_call(world, route->awake, index));
 }
 
-/* ---- calm and awake ---- */
+/* ---- entering and leaving the fast path ---- */
 
-/* A route whose round trip comes near a timeout may fail without any fault. */
+/* Returns true if the round trip is so close to a timeout that the route may fail without a
+ * fault. */
 static bool is_too_slow(const struct world *world, uint32_t from, uint32_t to)
 {
     uint64_t rtt_ns = round_trip_ns(world->state.scenario, from, to);
@@ -579,8 +594,9 @@ static bool is_healthy(const struct world *world, const struct route *route)
            !is_too_slow(world, from, to);
 }
 
-/* Makes a connection that was only assumed to be open. */
-static void establish(struct world *world, struct route *route, uint32_t index, uint64_t rtt_ns)
+/* Creates the open socket for a connection that the fast path only assumed to exist. */
+static void create_assumed_socket(struct world *world, struct route *route, uint32_t index,
+                                  uint64_t rtt_ns)
 {
     struct socket *socket = socket_new(world, route, index);
     socket->opened = true;
@@ -593,7 +609,7 @@ static void establish(struct world *world, struct route *route, uint32_t index, 
     }
 }
 
-/* When the last message that this end sent on a calm route arrives, at the latest. */
+/* Returns the latest arrival time of the messages that this end sent on the fast path. */
 static uint64_t last_arrival_ns(const struct world *world, const struct route *route,
                                 enum end_name name)
 {
@@ -604,12 +620,13 @@ static uint64_t last_arrival_ns(const struct world *world, const struct route *r
 }
 
 /* Brings TCP up to date with what a connection carried while its route was calm. */
-static void catch_up(struct world *world, struct route *route, uint32_t index, uint64_t rtt_ns)
+static void replay_fast_path_traffic(struct world *world, struct route *route, uint32_t index,
+                                     uint64_t rtt_ns)
 {
     const struct channel_rule *rule = rule_of(world, index);
     const struct calm_traffic *sent = route->traffic[index];
     struct awake *awake = route->awake;
-    struct socket *socket = free_socket(world, awake, index);
+    struct socket *socket = find_idle_socket(world, awake, index);
     uint64_t now_ns = world->state.now_ns, way_ns = rtt_ns / 2;
     uint64_t keepalives = rule->keepalive_ns ? (now_ns - awake->calmed_ns) / rule->keepalive_ns : 0;
     if (sent[SENDER].count > 0)
@@ -625,7 +642,8 @@ static void catch_up(struct world *world, struct route *route, uint32_t index, u
         tcp_skip_round_trips(tcp, sent[name].count + (name == SENDER ? keepalives : 0),
                              with_reply ? sent[!name].gap_ns + way_ns : rtt_ns);
     }
-    /* A fault that begins now still meets the acknowledgement of the last message. */
+    /* Recreate the pending acknowledgement of the last message, so that a fault that begins now can
+     * still affect it. */
     for (enum end_name name = SENDER; name <= RECEIVER; name++) {
         struct tcp *tcp = tcp_of(socket, name), *peer = tcp_of(socket, !name);
         uint64_t arrives_ns =
@@ -634,14 +652,15 @@ static void catch_up(struct world *world, struct route *route, uint32_t index, u
         if (sent[name].count == 0 || sent[!name].last_ns >= arrives_ns ||
             now_ns >= arrives_ns + (peer->replies ? TCP_ACK_DELAY_NS : 0))
             continue;
-        tcp_write(tcp, NOTICE_BYTES);
+        tcp_write(tcp, CONTROL_BYTES);
         if (tcp_output(tcp, sent[name].last_ns, &packet))
             tcp_receive(peer, arrives_ns, &packet);
     }
 }
 
-/* Keep-alives and heartbeats go on as if those of the calm time had been sent. */
-static void resume_beats(struct world *world, struct route *route, uint32_t index, uint64_t rtt_ns)
+/* Resumes keep-alives and heartbeats as if they had also been sent on the fast path. */
+static void resume_heartbeats(struct world *world, struct route *route, uint32_t index,
+                              uint64_t rtt_ns)
 {
     const struct channel_rule *rule = rule_of(world, index);
     struct channel *channel = &route->awake->channels[index];
@@ -651,7 +670,7 @@ static void resume_beats(struct world *world, struct route *route, uint32_t inde
         channel->writing->since_ns = max_u64(route->traffic[index][SENDER].last_ns, before_ns);
     }
     while (rule->beat_ns && channel->beat_ns && channel->beat_ns < world->state.now_ns)
-        channel->beat_ns = beat_after(world, route, index, channel->beat_ns + rtt_ns);
+        channel->beat_ns = next_heartbeat_ns(world, route, index, channel->beat_ns + rtt_ns);
 }
 
 static struct awake *awake_new(const struct world *world, const struct route *route)
@@ -679,20 +698,20 @@ void route_wake(struct world *world, struct route *route)
     for (uint32_t open = route->open; open; open &= open - 1) {
         uint32_t i = (uint32_t)__builtin_ctz(open);
         if (route->assumed >> i & 1)
-            establish(world, route, i, rtt_ns);
-        catch_up(world, route, i, rtt_ns);
-        resume_beats(world, route, i, rtt_ns);
+            create_assumed_socket(world, route, i, rtt_ns);
+        replay_fast_path_traffic(world, route, i, rtt_ns);
+        resume_heartbeats(world, route, i, rtt_ns);
     }
     route->calling = false;
     /* No packet may overtake a message that left while the route was calm. */
     for (struct socket *socket = awake->sockets; socket; socket = socket->next)
         for (enum end_name name = SENDER; name <= RECEIVER; name++)
             socket->connection.ends[name].arrives_ns = last_arrival_ns(world, route, name);
-    route_poke(world, route);
+    route_schedule_service(world, route);
 }
 
-bool route_takes_calmly(const struct world *world, struct route *route, uint32_t channel,
-                        const struct raft_message *label)
+bool route_try_fast_path(const struct world *world, struct route *route, uint32_t channel,
+                         const struct raft_message *label)
 {
     const struct channel_rule *rule = rule_of(world, channel);
     const struct awake *asleep = route->asleep;
@@ -702,7 +721,7 @@ bool route_takes_calmly(const struct world *world, struct route *route, uint32_t
         return false;
     uint64_t bytes = message_bytes(world, label);
     if (bytes > TCP_PAYLOAD_MAX) {
-        struct socket *socket = asleep ? free_socket(world, asleep, channel) : NULL;
+        struct socket *socket = asleep ? find_idle_socket(world, asleep, channel) : NULL;
         uint64_t window = socket ? tcp_of(socket, SENDER)->window : TCP_WINDOW_FIRST;
         if (bytes > window * TCP_PAYLOAD_MAX)
             return false;
@@ -711,12 +730,12 @@ bool route_takes_calmly(const struct world *world, struct route *route, uint32_t
     return true;
 }
 
-bool route_recovers(const struct world *world, const struct route *route)
+bool route_is_recovering(const struct world *world, const struct route *route)
 {
     return route->awake && is_healthy(world, route);
 }
 
-void route_review(struct world *world, struct route *route)
+void route_check_health(struct world *world, struct route *route)
 {
     if (route->awake)
         return;
@@ -739,12 +758,13 @@ void route_clear(struct world *world, struct route *route)
     while (awake->sockets)
         socket_free(world, awake, awake->sockets);
     for (uint32_t i = 0; i < CHANNELS_MAX; i++)
-        free_all(world, &awake->channels[i].waiting);
+        free_all_messages(world, &awake->channels[i].waiting);
     free(awake);
     route->awake = route->asleep = NULL;
 }
 
-/* Has all arrived that one end wrote, and has its window had time to grow again since a loss? */
+/* Returns true if all that this end wrote has arrived, and its window has recovered from any
+ * loss. */
 static bool is_idle(const struct world *world, struct socket *socket, enum end_name name)
 {
     const struct tcp *tcp = tcp_of(socket, name);
@@ -754,36 +774,40 @@ static bool is_idle(const struct world *world, struct socket *socket, enum end_n
            tcp->written == tcp_of(socket, !name)->received;
 }
 
-/* Would the channel's next message leave at once, and change nothing but the bytes sent? */
-static bool is_open(const struct world *world, const struct awake *awake, uint32_t index)
+/* Returns true if the channel's next message would be sent at once, without changing other
+ * state. */
+static bool channel_is_ready(const struct world *world, const struct awake *awake, uint32_t index)
 {
     const struct channel_rule *rule = rule_of(world, index);
-    const struct socket *socket = free_socket(world, awake, index);
+    const struct socket *socket = find_idle_socket(world, awake, index);
     return socket && (rule->mode == CHANNEL_STREAM || awake->channels[index].failures == 0) &&
            (!rule->pipelined || socket->pipelines);
 }
 
-/* A calm route sends no heartbeats of its own. That changes nothing only if the core's appends are
- * more frequent, the heartbeats have a connection, and handling them keeps no node busy. */
-static bool needs_beats(const struct world *world, const struct awake *awake, uint32_t index)
+/* Returns true if the channel's heartbeats must be simulated. The fast path omits them, which is
+ * safe only if the core's appends are more frequent, the heartbeats have a connection, and handling
+ * them keeps no node busy. */
+static bool needs_heartbeats(const struct world *world, const struct awake *awake, uint32_t index)
 {
     const struct raft_options *options = &world->nodes[awake->nodes[SENDER]].state.options;
     uint64_t beat_ns = rule_of(world, index)->beat_ns;
-    if (!beat_ns || awake->client || !leads_in(world, awake, awake->channels[index].term))
+    if (!beat_ns || awake->client ||
+        !sender_leads_in_term(world, awake, awake->channels[index].term))
         return false;
-    return options->heartbeat * timer_unit_ns(options) > beat_ns || !is_open(world, awake, index) ||
-           world->state.stepper_count > 0 ||
+    return options->heartbeat * timer_unit_ns(options) > beat_ns ||
+           !channel_is_ready(world, awake, index) || world->state.stepper_count > 0 ||
            distribution_high(&world->state.scenario->step_time) > beat_ns / 100;
 }
 
-/* The usual reason why a route stays awake, and the quickest to see. */
+/* A stopped node is the usual reason why a route cannot take the fast path, so it is checked
+ * first. */
 static bool both_ends_run(const struct world *world, const struct awake *awake)
 {
     return awake->client || (world->nodes[awake->nodes[SENDER]].state.running &&
                              world->nodes[awake->nodes[RECEIVER]].state.running);
 }
 
-static bool may_calm(const struct world *world, const struct route *route)
+static bool can_enter_fast_path(const struct world *world, const struct route *route)
 {
     const struct awake *awake = route->awake;
     if (!both_ends_run(world, awake))
@@ -794,22 +818,23 @@ static bool may_calm(const struct world *world, const struct route *route)
     for (uint32_t i = 0; i < CHANNELS_MAX; i++) {
         const struct channel *channel = &awake->channels[i];
         bool streams = !awake->client && rule_of(world, i)->mode == CHANNEL_STREAM;
-        if (channel->waiting.count > 0 || needs_beats(world, awake, i) ||
+        if (channel->waiting.count > 0 || needs_heartbeats(world, awake, i) ||
             (streams ? !channel->writing : channel->retry_ns > world->state.now_ns))
             return false;
     }
     return is_healthy(world, route);
 }
 
-static void calm_down(struct world *world, struct route *route)
+static void enter_fast_path(struct world *world, struct route *route)
 {
     struct awake *awake = route->awake;
     route->open = route->assumed = 0;
     for (uint32_t i = 0; i < CHANNELS_MAX; i++) {
-        emit_change(world, awake, i, DISCONNECT_NONE);
-        route->open |= (uint8_t)(is_open(world, awake, i) << i);
+        emit_connection_change(world, awake, i, DISCONNECT_NONE);
+        route->open |= (uint8_t)(channel_is_ready(world, awake, i) << i);
         if (!awake->client && world->state.scenario->connections.dial_ahead &&
-            world->state.scenario->connections.kept_open >> i & 1 && !free_socket(world, awake, i))
+            world->state.scenario->connections.kept_open >> i & 1 &&
+            !find_idle_socket(world, awake, i))
             route->assumed |= (uint8_t)(1U << i);
     }
     for (struct socket *socket = awake->sockets; socket; socket = socket->next) {
@@ -824,7 +849,7 @@ static void calm_down(struct world *world, struct route *route)
     route->calm = true;
 }
 
-/* Most channels have nothing waiting and no timers of their own. */
+/* Services only the channels with waiting messages or timers, and returns when one is next due. */
 static uint64_t service_channels(struct world *world, struct route *route)
 {
     const struct connections *connections = &world->state.scenario->connections;
@@ -836,38 +861,39 @@ static uint64_t service_channels(struct world *world, struct route *route)
     for (; busy; busy &= busy - 1) {
         uint32_t i = (uint32_t)__builtin_ctz(busy);
         if ((timed & connections->streams) >> i & 1)
-            next_ns = min_u64(next_ns, keep_stream(world, route, i));
+            next_ns = min_u64(next_ns, maintain_stream(world, route, i));
         if ((timed & connections->beating) >> i & 1)
-            next_ns = min_u64(next_ns, keep_beating(world, route, i));
+            next_ns = min_u64(next_ns, send_due_heartbeat(world, route, i));
         if (awake->channels[i].waiting.count > 0)
             next_ns = min_u64(next_ns, send_waiting(world, route, i));
     }
     return next_ns;
 }
 
-/* Does all that is due. It looks at states, not at changes, so it may be called at any time. */
-static void service(struct world *world, struct route *route)
+/* Does all of the route's due work. It depends only on the current state, so it may be called at
+ * any time. */
+static void service_route(struct world *world, struct route *route)
 {
     struct awake *awake = route->awake;
     for (struct socket *socket = awake->sockets; socket; socket = socket->next)
-        tend(world, awake, socket);
+        update_socket(world, awake, socket);
     uint64_t next_ns = service_channels(world, route);
     for (struct socket *socket = awake->sockets, *next = NULL; socket; socket = next) {
         next = socket->next;
-        if (gone_ns(awake, socket) <= world->state.now_ns) {
-            lose_all(world, &socket->connection.ends[SENDER].messages);
-            lose_all(world, &socket->connection.ends[RECEIVER].messages);
+        if (socket_release_ns(awake, socket) <= world->state.now_ns) {
+            lose_all_messages(world, &socket->connection.ends[SENDER].messages);
+            lose_all_messages(world, &socket->connection.ends[RECEIVER].messages);
             socket_free(world, awake, socket);
             continue;
         }
         next_ns = min_u64(next_ns, connection_flush(world, &socket->connection));
         next_ns = min_u64(next_ns, expires_ns(world, awake, socket));
-        next_ns = min_u64(next_ns, gone_ns(awake, socket));
+        next_ns = min_u64(next_ns, socket_release_ns(awake, socket));
     }
-    if (may_calm(world, route))
-        calm_down(world, route);
+    if (can_enter_fast_path(world, route))
+        enter_fast_path(world, route);
     else
-        arm(world, route, next_ns);
+        arm_timer(world, route, next_ns);
 }
 
 void route_timer(struct world *world, struct route *route)
@@ -875,7 +901,7 @@ void route_timer(struct world *world, struct route *route)
     if (route->awake->timer_ns != world->state.now_ns)
         return;
     route->awake->timer_ns = NS_MAX;
-    service(world, route);
+    service_route(world, route);
 }
 
 /* ---- messages ---- */
@@ -893,7 +919,7 @@ static void begin_term(struct world *world, struct awake *awake, uint64_t term)
         struct channel *channel = &awake->channels[i];
         if (!rule_of(world, i)->of_leader)
             continue;
-        lose_all(world, &channel->waiting);
+        lose_all_messages(world, &channel->waiting);
         *channel = (struct channel){
             .term = term, .answering = channel->answering, .failure = channel->failure};
     }
@@ -956,14 +982,14 @@ static void send_reply(struct world *world, struct awake *awake, struct packet *
     answer_call(socket);
 }
 
-/* Messages of one instant leave in one packet. */
+/* Sending is deferred to route_timer, so that messages of the same instant share a packet. */
 void route_send(struct world *world, struct route *route, struct packet *message)
 {
     if (world->state.scenario->connections.replies >> message->label.kind & 1)
         send_reply(world, route->awake, message);
     else
         send_request(world, route->awake, message);
-    route_poke(world, route);
+    route_schedule_service(world, route);
 }
 
 void route_receive(struct world *world, struct route *route, const struct packet *packet)
@@ -977,7 +1003,7 @@ void route_receive(struct world *world, struct route *route, const struct packet
     connection_receive(world, &socket->connection, &wire);
     if (tcp_of(socket, RECEIVER)->received > received)
         route->awake->channels[socket->channel].answering = socket;
-    service(world, route);
+    service_route(world, route);
 }
 
 void route_handling(struct route *route, const struct packet *request)
@@ -1000,9 +1026,9 @@ void route_handled(struct world *world, struct route *route, const struct packet
     if (rule_of(world, socket->channel)->replies &&
         (node->state.disk.count > 0 || node->state.queued))
         return; /* the reply waits for the disk or the host */
-    tcp_write(tcp_of(socket, RECEIVER), NOTICE_BYTES);
+    tcp_write(tcp_of(socket, RECEIVER), CONTROL_BYTES);
     answer_call(socket);
-    route_poke(world, route);
+    route_schedule_service(world, route);
 }
 
 /* ---- faults ---- */
@@ -1022,13 +1048,13 @@ void route_stop(struct world *world, struct route *route, enum end_name name)
     for (uint32_t i = 0; i < CHANNELS_MAX; i++) {
         struct channel *channel = &awake->channels[i];
         if (name == SENDER) {
-            lose_all(world, &channel->waiting);
+            lose_all_messages(world, &channel->waiting);
             channel->writing = NULL;
         }
         if (dialer_of(world, i) == name)
             channel->retry_ns = channel->failures = 0;
     }
-    route_poke(world, route);
+    route_schedule_service(world, route);
 }
 
 void route_move(struct route *route, enum end_name name)
@@ -1039,10 +1065,10 @@ void route_move(struct route *route, enum end_name name)
 
 void route_hang_up(struct world *world, struct route *route, uint32_t channel)
 {
-    struct socket *socket = free_socket(world, route->awake, channel);
+    struct socket *socket = find_idle_socket(world, route->awake, channel);
     if (socket && socket->opened)
-        discard(world, socket);
-    route_poke(world, route);
+        discard_socket(world, socket);
+    route_schedule_service(world, route);
 }
 
 void route_reset(struct world *world, struct route *route, enum end_name name, uint64_t kinds)
@@ -1058,7 +1084,7 @@ void route_reset(struct world *world, struct route *route, enum end_name name, u
         connection_close(world, &socket->connection, SENDER, DISCONNECT_RESET);
         connection_close(world, &socket->connection, RECEIVER, DISCONNECT_RESET);
     }
-    route_poke(world, route);
+    route_schedule_service(world, route);
 }
 
 static const struct packet *older(const struct packet *oldest, const struct message_list *list,

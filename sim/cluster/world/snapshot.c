@@ -3,14 +3,14 @@
 #include "sim/cluster/world/bandwidth.h"
 #include "sim/cluster/world/disk.h"
 
-/* A node hands entries over to the ledger each time that it has applied SHARE_EVERY more. The last
- * SHARE_LAG stay in its log, where slow followers get them without unpacking. */
+/* A node moves entries to the ledger each time it has applied SHARE_EVERY more. The last SHARE_LAG
+ * entries stay in its log, where slow followers get them without unpacking. */
 enum { SHARE_EVERY = 4096, SHARE_LAG = 1024 };
 
-/* Tells a leader the outcome of its snapshot, as etcd's ReportSnapshot does. A leader that is
- * fetched from does not wait for one. */
-static void report(struct world *world, uint32_t from, uint32_t to, uint64_t term,
-                   enum raft_input_kind outcome)
+/* Reports to a leader whether its snapshot arrived, like etcd's ReportSnapshot. Backends whose
+ * followers fetch need no report. */
+static void report_snapshot_status(struct world *world, uint32_t from, uint32_t to, uint64_t term,
+                                   enum raft_input_kind outcome)
 {
     const struct node_state *leader = &world->nodes[from].state;
     if (leader->role == RAFT_LEADER && leader->term == term && !leader->backend.fetches)
@@ -19,7 +19,8 @@ static void report(struct world *world, uint32_t from, uint32_t to, uint64_t ter
                        .kind = EVENT_INPUT, .input = (uint8_t)outcome, .node = from, .number = to});
 }
 
-/* See `hold` of the options. A copy of a snapshot may arrive after the snapshot itself. */
+/* Ends a snapshot transfer and, if it arrived, postpones compaction by the `hold` option. A
+ * duplicate may arrive too, so the count stops at 0. */
 static void end_transfer(struct world *world, struct node *leader, bool arrived)
 {
     leader->snapshots.sending -= leader->snapshots.sending > 0;
@@ -27,7 +28,7 @@ static void end_transfer(struct world *world, struct node *leader, bool arrived)
         leader->snapshots.held_ns = world->state.now_ns + leader->state.host.snapshot.hold_ns;
 }
 
-static bool holds_log(const struct world *world, const struct node *node)
+static bool postpones_compaction(const struct world *world, const struct node *node)
 {
     return node->state.host.snapshot.hold_ns &&
            (node->snapshots.sending > 0 || world->state.now_ns < node->snapshots.held_ns);
@@ -40,26 +41,28 @@ static void observe_transfer(void *state, const struct cluster_state *cluster,
     bool arrived = record->kind == RECORD_DELIVERED;
     uint32_t from = arrived ? record->peer : record->node,
              to = arrived ? record->node : record->peer;
-    struct record told = {.node = from, .peer = to, .term = record->term, .index = record->index};
+    struct record transfer_record = {
+        .node = from, .peer = to, .term = record->term, .index = record->index};
     if (cluster->nodes[from]->backend.lacks >> RAFT_COMPACT & 1 || record->index == 0)
-        return; /* index 0: a later chunk of KRaft's */
+        return; /* index 0 marks a later chunk of a KRaft snapshot */
     if (record->kind != RECORD_SENT)
         end_transfer(world, &world->nodes[from], arrived);
     if (record->kind == RECORD_SENT) {
         world->nodes[from].snapshots.sending++;
-        told.kind = RECORD_SNAPSHOT_SENT;
-        told.value = snapshot_bytes(cluster->nodes[from]);
-        world_emit(world, told);
+        transfer_record.kind = RECORD_SNAPSHOT_SENT;
+        transfer_record.value = snapshot_bytes(cluster->nodes[from]);
+        world_emit(world, transfer_record);
     } else if (arrived) {
-        report(world, from, to, record->term, RAFT_SNAPSHOT_ARRIVED);
+        report_snapshot_status(world, from, to, record->term, RAFT_SNAPSHOT_ARRIVED);
     } else {
-        told.kind = RECORD_SNAPSHOT_FAILED;
-        world_emit(world, told);
-        report(world, from, to, record->term, RAFT_SNAPSHOT_LOST);
+        transfer_record.kind = RECORD_SNAPSHOT_FAILED;
+        world_emit(world, transfer_record);
+        report_snapshot_status(world, from, to, record->term, RAFT_SNAPSHOT_LOST);
     }
 }
 
-/* No snapshot is sent before the first is stored, so a shorter run pays for no subscription. */
+/* Subscribes to snapshot messages. This waits until the first snapshot is stored, because none is
+ * sent earlier and shorter runs then avoid the cost. */
 static void watch_transfers(struct world *world)
 {
     if (world->any_snapshots)
@@ -71,20 +74,20 @@ static void watch_transfers(struct world *world)
                                             .messages = RAFT_MSG_BIT(SNAPSHOT)});
 }
 
-/* The index at which the node begins its next snapshot; UINT64_MAX: never. */
-static uint64_t next_snapshot(const struct node *node)
+/* Returns the index at which the node begins its next snapshot, or UINT64_MAX for never. */
+static uint64_t next_snapshot_index(const struct node *node)
 {
     uint64_t every = node->state.host.snapshot.every;
     return every && !(node->state.backend.lacks >> RAFT_COMPACT & 1) ? node->snapshots.index + every
                                                                      : UINT64_MAX;
 }
 
-/* A node with a snapshot may send one of all that it has applied at any time, so the ledger has to
- * keep up with it. */
-static void set_due(struct node *node)
+/* Sets the applied index at which snapshots_applied must next run. A node that has a snapshot may
+ * send all that it has applied at any time, so the ledger must then follow every entry. */
+static void update_due_index(struct node *node)
 {
     struct snapshots *snapshots = &node->snapshots;
-    snapshots->due = snapshots->index ? 0 : min_u64(snapshots->share_at, next_snapshot(node));
+    snapshots->due = snapshots->index ? 0 : min_u64(snapshots->share_at, next_snapshot_index(node));
 }
 
 void snapshots_start(const struct world *world, struct node *node)
@@ -93,10 +96,10 @@ void snapshots_start(const struct world *world, struct node *node)
         (struct snapshots){.index = node->state.disk.durable.first - 1,
                            .begun_ns = world->state.now_ns,
                            .share_at = node->state.backend.share ? SHARE_EVERY : UINT64_MAX};
-    set_due(node);
+    update_due_index(node);
 }
 
-static void load_disk(struct world *world, struct node *node, uint64_t takes_ns)
+static void mark_disk_busy(struct world *world, struct node *node, uint64_t takes_ns)
 {
     node->snapshots.loads_until_ns = world->state.now_ns + takes_ns;
     world->state.snapshot_sync_ns = max_u64(world->state.snapshot_sync_ns,
@@ -112,7 +115,7 @@ uint64_t snapshots_sync_ns(const struct world *world, const struct node *node)
 
 static void wake_after(struct world *world, struct node *node, uint64_t takes_ns)
 {
-    load_disk(world, node, takes_ns);
+    mark_disk_busy(world, node, takes_ns);
     node->snapshots.ready_ns = world->state.now_ns + takes_ns;
     if (takes_ns > 0)
         queue_push(&world->queue, node->snapshots.ready_ns,
@@ -131,14 +134,14 @@ void snapshots_applied(struct world *world, struct node *node)
         disk_share(&node->state.disk, ledger, applied - SHARE_LAG);
         snapshots->share_at = applied + SHARE_EVERY;
     }
-    if (!snapshots->making && applied >= next_snapshot(node) &&
+    if (!snapshots->making && applied >= next_snapshot_index(node) &&
         world->state.now_ns - snapshots->begun_ns >= node->state.host.snapshot.interval_ns) {
         snapshots->begun_ns = world->state.now_ns;
         snapshots->making = true;
         snapshots->index = applied;
         wake_after(world, node, node->state.host.snapshot.make_ns);
     }
-    set_due(node);
+    update_due_index(node);
 }
 
 bool snapshots_store(struct world *world, struct node *node, struct raft_input *input)
@@ -150,7 +153,7 @@ bool snapshots_store(struct world *world, struct node *node, struct raft_input *
         return false;
     snapshots->making = false;
     watch_transfers(world);
-    uint64_t keep = holds_log(world, node) ? index : node->state.host.snapshot.keep;
+    uint64_t keep = postpones_compaction(world, node) ? index : node->state.host.snapshot.keep;
     uint64_t forgotten = index - min_u64(index, keep);
     world_emit(world, (struct record){.kind = RECORD_SNAPSHOT_MADE,
                                       .node = node->state.id,
@@ -167,13 +170,13 @@ bool snapshots_delay(struct world *world, struct node *node, struct event *event
     if (!host->restore_blocks || !host->snapshot.restore_ns ||
         event->number == node->state.incarnation)
         return false;
-    event->number = node->state.incarnation; /* a process that starts meanwhile begins again */
-    load_disk(world, node, host->snapshot.restore_ns);
+    event->number = node->state.incarnation; /* a restarted process must restore again */
+    mark_disk_busy(world, node, host->snapshot.restore_ns);
     queue_push(&world->queue, world->state.now_ns + host->snapshot.restore_ns, *event);
     return true;
 }
 
-/* A snapshot that the node is making or restoring is older, and is given up. */
+/* Any snapshot that the node is still making or restoring is older, so it is abandoned. */
 void snapshots_receive(struct world *world, struct node *node, const struct raft_write *write)
 {
     struct snapshots *snapshots = &node->snapshots;
@@ -183,7 +186,7 @@ void snapshots_receive(struct world *world, struct node *node, const struct raft
     snapshots->index = write->snapshot->index;
     wake_after(world, node,
                node->state.host.restore_blocks ? 0 : node->state.host.snapshot.restore_ns);
-    set_due(node);
+    update_due_index(node);
 }
 
 bool snapshots_restore(struct world *world, struct node *node)

@@ -1,11 +1,11 @@
 #include "sim/cluster/world/steps.h"
 
-#define OF_ELECTIONS                                                                               \
+#define ELECTION_MESSAGES                                                                          \
     (RAFT_MSG_BIT(PREVOTE) | RAFT_MSG_BIT(PREVOTE_REPLY) | RAFT_MSG_BIT(VOTE) |                    \
      RAFT_MSG_BIT(VOTE_REPLY) | RAFT_MSG_BIT(TIMEOUT_NOW) | RAFT_MSG_BIT(BEGIN_EPOCH) |            \
      RAFT_MSG_BIT(END_EPOCH))
 
-/* Steps are looked at for one election timeout from here on, so the rest of a run pays nothing. */
+/* Turns on step costs for one election timeout from now, so that the rest of the run stays fast. */
 static void observe_election(void *state, const struct cluster_state *cluster,
                              const struct record *record)
 {
@@ -28,7 +28,7 @@ uint64_t step_cost_ns(struct world *world, const struct event *event, uint64_t b
     if (!scenario->has_election_step)
         return distribution_sample(&scenario->step_time, bits);
     world->costly_steps = world->state.now_ns < world->costly_until_ns;
-    if (event->kind != EVENT_DELIVER || !(OF_ELECTIONS >> event->packet->label.kind & 1))
+    if (event->kind != EVENT_DELIVER || !(ELECTION_MESSAGES >> event->packet->label.kind & 1))
         return 0;
     return distribution_sample(&scenario->election_step, bits);
 }

@@ -2,12 +2,12 @@
 
 #include "sim/cluster/faults.h"
 
-/* rafthttp dials a peer that does not answer every 100 ms, from its own start on. It gives a stream
- * up when it has read nothing for 5 s (ConnReadTimeout). */
+/* etcd's rafthttp redials an unreachable peer every 100 ms, counted from its own start. It closes a
+ * stream after reading nothing for 5 s (ConnReadTimeout). */
 #define DIAL_NS (100 * NS_PER_MS)
 #define READ_TIMEOUT_NS (5 * NS_PER_S)
 
-static uint64_t dialed_ns(const struct world *world, uint32_t id, uint32_t peer)
+static uint64_t first_dial_ns(const struct world *world, uint32_t id, uint32_t peer)
 {
     uint64_t from_ns = world->nodes[id].started_ns, to_ns = world->nodes[peer].started_ns;
     uint64_t dials = to_ns > from_ns ? (to_ns - from_ns + DIAL_NS - 1) / DIAL_NS : 0;
@@ -17,18 +17,19 @@ static uint64_t dialed_ns(const struct world *world, uint32_t id, uint32_t peer)
 bool peer_is_connected(const struct world *world, uint32_t id, uint32_t peer)
 {
     return id != peer && world->nodes[peer].state.running && link_up(&world->state, id, peer) &&
-           link_up(&world->state, peer, id) && world->state.now_ns >= dialed_ns(world, id, peer);
+           link_up(&world->state, peer, id) &&
+           world->state.now_ns >= first_dial_ns(world, id, peer);
 }
 
-static bool silences(const struct deed *deed, uint32_t peer)
+static bool makes_peer_unreachable(const struct deed *deed, uint32_t peer)
 {
     if (deed->action->effects & (EFFECT(PAUSES) | EFFECT(KEEPS_DOWN)))
         return raft_set_has(&deed->hit, peer);
     return deed->action->effects & (EFFECT(CUTS_LINKS) | EFFECT(PARTITIONS));
 }
 
-/* etcd's ActiveSince: since when the node has held the peer to be connected; NS_MAX: it does not.
- * It notices at once that a process has ended, but a silence only after the read timeout. */
+/* Returns since when the node considers the peer connected (etcd's ActiveSince), or NS_MAX if it
+ * does not. The node notices a process exit at once, but silence only after the read timeout. */
 static uint64_t active_since_ns(const struct world *world, uint32_t id, uint32_t peer)
 {
     const struct cluster_state *cluster = &world->state;
@@ -37,7 +38,7 @@ static uint64_t active_since_ns(const struct world *world, uint32_t id, uint32_t
     if (!world->nodes[peer].state.running && world->nodes[peer].unpowered == 0)
         return NS_MAX;
     for (const struct deed *deed = NULL; (deed = fault_next(cluster, &query, deed));) {
-        if (!silences(deed, peer) || !fault_bears_on_link(cluster, deed, query))
+        if (!makes_peer_unreachable(deed, peer) || !fault_bears_on_link(cluster, deed, query))
             continue;
         uint64_t end_ns = fault_end_for_ns(cluster, deed, &query);
         if (deed->resets || min_u64(end_ns, cluster->now_ns) - deed->began_ns >= READ_TIMEOUT_NS)
@@ -46,8 +47,8 @@ static uint64_t active_since_ns(const struct world *world, uint32_t id, uint32_t
     return since_ns <= cluster->now_ns ? since_ns : NS_MAX;
 }
 
-/* Of peers that were there at the same time, chance decides whose connection opened first. */
-static uint32_t connected_longest(const struct world *world, const struct node *node)
+/* Returns the voter that has been connected longest. Near ties are broken at random. */
+static uint32_t longest_connected_voter(const struct world *world, const struct node *node)
 {
     const struct raft_set *voters = &node->state.view->members->voters;
     uint32_t id = node->state.id, best = RAFT_NONE;
@@ -64,8 +65,8 @@ static uint32_t connected_longest(const struct world *world, const struct node *
     return best;
 }
 
-/* Of the connected voters with the longest log, the first. */
-static uint32_t longest_log(const struct world *world, const struct node *node)
+/* Returns the connected voter with the longest log. Ties go to the lowest id. */
+static uint32_t voter_with_longest_log(const struct world *world, const struct node *node)
 {
     uint32_t best = RAFT_NONE;
     for (uint32_t id = 1; id <= world->state.node_count; id++)
@@ -78,6 +79,6 @@ static uint32_t longest_log(const struct world *world, const struct node *node)
 
 uint32_t successor_of(const struct world *world, const struct node *node)
 {
-    return node->state.host.hands_to_oldest ? connected_longest(world, node)
-                                            : longest_log(world, node);
+    return node->state.host.hands_to_oldest ? longest_connected_voter(world, node)
+                                            : voter_with_longest_log(world, node);
 }

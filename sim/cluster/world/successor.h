@@ -1,13 +1,14 @@
-/* To whom a leader hands over when it gets SIGTERM. */
+/* Chooses the node to which a leader transfers its leadership when it gets SIGTERM. */
 #ifndef SIM_CLUSTER_WORLD_SUCCESSOR_H
 #define SIM_CLUSTER_WORLD_SUCCESSOR_H
 
 #include "sim/cluster/world/world.h"
 
-/* Can the two nodes talk now, and has the first dialed the second since that one started? */
+/* Returns true if the peer is up and reachable, and node `id` has dialed it since it started. */
 bool peer_is_connected(const struct world *world, uint32_t id, uint32_t peer);
 
-/* The voter that the node chooses by its `hand_over_to`; RAFT_NONE: it is connected to none. */
+/* Returns the voter chosen by the node's `hand_over_to` option, or RAFT_NONE if none is
+ * connected. */
 uint32_t successor_of(const struct world *world, const struct node *node);
 
 #endif

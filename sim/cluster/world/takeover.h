@@ -1,7 +1,7 @@
-/* A new leader that takes commands only some time after its first commit. With `new_leader_waits`
- * it first hears from every member: Nomad's establishLeadership starts autopilot, and
- * getLeaderForRPC holds the commands meanwhile. With `new_leader_drains` it waits for what it has
- * forwarded: Vault's postUnseal needs the lock that each ForwardRequest holds. */
+/* Simulates hosts whose new leader accepts commands only some time after its first commit. With
+ * `new_leader_waits` it first polls every member: Nomad's establishLeadership starts autopilot, and
+ * getLeaderForRPC holds the commands meanwhile. With `new_leader_drains` it waits for the requests
+ * that it has forwarded: Vault's postUnseal needs the lock that each ForwardRequest holds. */
 #ifndef SIM_CLUSTER_WORLD_TAKEOVER_H
 #define SIM_CLUSTER_WORLD_TAKEOVER_H
 
@@ -12,11 +12,11 @@ static inline bool has_takeover(const struct host_options *host)
     return host->takeover_ns > 0 || host->awaits_proxied;
 }
 
-/* A node that has_takeover has started. */
+/* Resets the node's takeover state. Call it when a node starts for which has_takeover is true. */
 void takeover_start(struct world *world, struct node *node);
 
-/* EVENT_PROPOSE. True: the node does not propose the command now. The event comes again if the
- * leader is not ready; a command that went to a silent leader is lost. */
+/* Call it for EVENT_PROPOSE. Returns true if the node must not propose the command now. The event
+ * is rescheduled if the leader is not ready; a command forwarded to a silent leader is lost. */
 bool takeover_holds(struct world *world, struct node *node, const struct event *event,
                     uint64_t command);
 

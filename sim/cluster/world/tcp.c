@@ -3,7 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Linux's defaults, by their names in include/net/tcp.h and in sysctl net.ipv4. */
+/* These are Linux's defaults. Each comment gives the name in include/net/tcp.h or sysctl
+ * net.ipv4. */
 #define RTO_MIN_NS (200 * NS_PER_MS) /* tcp_rto_min_us */
 #define RTO_MAX_NS (120 * NS_PER_S)  /* TCP_RTO_MAX */
 #define SYN_TIMEOUT_NS NS_PER_S      /* TCP_TIMEOUT_INIT */
@@ -16,7 +17,7 @@ enum {
     WINDOW_MAX = (4 << 20) / TCP_PAYLOAD_MAX, /* tcp_wmem */
 };
 
-static void begin(struct tcp *tcp, enum tcp_state state)
+static void init_end(struct tcp *tcp, enum tcp_state state)
 {
     must(tcp->state == TCP_CLOSED);
     *tcp = (struct tcp){.state = state,
@@ -31,18 +32,18 @@ static void begin(struct tcp *tcp, enum tcp_state state)
 
 void tcp_dial(struct tcp *tcp, uint64_t now_ns)
 {
-    begin(tcp, TCP_DIALING);
+    init_end(tcp, TCP_DIALING);
     tcp->timeout_ns = now_ns;
 }
 
 void tcp_listen(struct tcp *tcp)
 {
-    begin(tcp, TCP_LISTENING);
+    init_end(tcp, TCP_LISTENING);
 }
 
 void tcp_establish(struct tcp *tcp, uint64_t rtt_ns)
 {
-    begin(tcp, TCP_OPEN);
+    init_end(tcp, TCP_OPEN);
     tcp->rtt_ns = rtt_ns;
 }
 
@@ -55,8 +56,9 @@ void tcp_close(struct tcp *tcp)
 
 /* ---- timers ---- */
 
-/* RFC 6298, section 2, as Linux has it (tcp_rtt_estimator): a round trip that got shorter hardly
- * raises the deviation, and the margin rises at once but falls by a quarter a round trip. */
+/* Updates the round-trip estimate like Linux's tcp_rtt_estimator (RFC 6298, section 2). A shorter
+ * sample hardly raises the deviation. The margin rises at once, but falls by only a quarter per
+ * round trip. */
 static void measure_rtt(struct tcp *tcp, uint64_t sample_ns)
 {
     bool shorter = sample_ns < tcp->rtt_ns;
@@ -73,19 +75,19 @@ static void measure_rtt(struct tcp *tcp, uint64_t sample_ns)
     }
 }
 
-static uint64_t whole_jiffies(uint64_t ns)
+static uint64_t round_up_to_jiffies(uint64_t ns)
 {
     return (ns + JIFFY_NS - 1) / JIFFY_NS * JIFFY_NS;
 }
 
-/* When a timer fires that is set now. Each level of Linux's timer wheel has 64 slots, eight times
- * as wide as those of the level below, and a timer fires when its slot has passed (calc_wheel_index
- * in kernel/time/timer.c): up to 4 ms late, from 252 ms on up to 32 ms, from 2 s on up to 256 ms.
- */
-static uint64_t timer_ns(const struct tcp *tcp, uint64_t now_ns, uint64_t wait_ns)
+/* Returns when a timer that is set now for `wait_ns` really fires. Each level of Linux's timer
+ * wheel has 64 slots, eight times as wide as those of the level below, and a timer fires when its
+ * slot has passed (calc_wheel_index in kernel/time/timer.c). So it is up to 4 ms late, up to 32 ms
+ * for waits from 252 ms, and up to 256 ms for waits from 2 s. */
+static uint64_t timer_expiry_ns(const struct tcp *tcp, uint64_t now_ns, uint64_t wait_ns)
 {
     uint64_t slot_ns = JIFFY_NS;
-    wait_ns = whole_jiffies(wait_ns);
+    wait_ns = round_up_to_jiffies(wait_ns);
     while (wait_ns >= 63 * slot_ns)
         slot_ns *= 8;
     return now_ns + wait_ns + slot_ns - (tcp->uptime_ns + now_ns + wait_ns) % slot_ns;
@@ -93,24 +95,26 @@ static uint64_t timer_ns(const struct tcp *tcp, uint64_t now_ns, uint64_t wait_n
 
 static uint64_t rto_ns(const struct tcp *tcp)
 {
-    uint64_t first_ns = min_u64(whole_jiffies(tcp->rtt_ns + tcp->margin_ns), RTO_MAX_NS);
+    uint64_t first_ns = min_u64(round_up_to_jiffies(tcp->rtt_ns + tcp->margin_ns), RTO_MAX_NS);
     return min_u64(first_ns << tcp->timeouts, RTO_MAX_NS);
 }
 
 static void restart_timeout(struct tcp *tcp, uint64_t now_ns)
 {
-    tcp->timeout_ns = tcp->acked < tcp->sent ? timer_ns(tcp, now_ns, rto_ns(tcp)) : NS_MAX;
+    tcp->timeout_ns = tcp->acked < tcp->sent ? timer_expiry_ns(tcp, now_ns, rto_ns(tcp)) : NS_MAX;
     tcp->probe_ns = NS_MAX;
 }
 
-/* What is left of the timeout, counted from the oldest packet (tcp_rto_delta_us). */
+/* Returns the remaining retransmission timeout, counted from the oldest packet
+ * (tcp_rto_delta_us). */
 static uint64_t rto_left_ns(const struct tcp *tcp, uint64_t now_ns)
 {
     return max_u64(tcp->segments[tcp->first].sent_ns + rto_ns(tcp), now_ns) - now_ns;
 }
 
-/* RFC 8985, section 7.2 (tcp_schedule_loss_probe). The acknowledgement of a single packet may be a
- * delayed one. The probe takes the place of the timeout, for they share one timer. */
+/* Schedules a tail loss probe (RFC 8985, section 7.2; tcp_schedule_loss_probe). A single packet
+ * waits longer, because its acknowledgement may be delayed. The probe replaces the retransmission
+ * timeout, because they share one timer. */
 static void schedule_probe(struct tcp *tcp, uint64_t now_ns, bool advanced)
 {
     size_t out = tcp->end - tcp->first;
@@ -118,13 +122,13 @@ static void schedule_probe(struct tcp *tcp, uint64_t now_ns, bool advanced)
     if (out == 0 || tcp_is_recovering(tcp))
         return;
     uint64_t left_ns = advanced ? rto_ns(tcp) : rto_left_ns(tcp, now_ns);
-    tcp->probe_ns = timer_ns(tcp, now_ns, left_ns ? min_u64(wait_ns, left_ns) : wait_ns);
+    tcp->probe_ns = timer_expiry_ns(tcp, now_ns, left_ns ? min_u64(wait_ns, left_ns) : wait_ns);
     tcp->timeout_ns = NS_MAX;
 }
 
 void tcp_skip_round_trips(struct tcp *tcp, uint64_t count, uint64_t rtt_ns)
 {
-    enum { REMEMBERED = 48 }; /* an older one has less than 0.2 % of its weight left */
+    enum { REMEMBERED = 48 }; /* older samples have less than 0.2 % of their weight left */
     if (tcp->rtt_ns == rtt_ns && tcp->deviation_ns == 0)
         return;
     for (uint64_t i = 0; i < min_u64(count, REMEMBERED); i++) {
@@ -143,7 +147,7 @@ void tcp_skip_acknowledgements(struct tcp *tcp)
 
 /* ---- losses and the window ---- */
 
-static void mark(struct tcp *tcp, struct tcp_segment *segment, unsigned state)
+static void set_segment_state(struct tcp *tcp, struct tcp_segment *segment, unsigned state)
 {
     tcp->counts[segment->state]--;
     tcp->counts[state]++;
@@ -186,7 +190,7 @@ static void detect_losses(struct tcp *tcp, uint64_t arrived)
         if (segment->number >= arrived && !segment->resent)
             return;
         if (segment->number < arrived && segment->state == SEGMENT_IN_FLIGHT) {
-            mark(tcp, segment, SEGMENT_LOST);
+            set_segment_state(tcp, segment, SEGMENT_LOST);
             begin_recovery(tcp);
         }
     }
@@ -206,18 +210,19 @@ static void on_timeout(struct tcp *tcp, uint64_t now_ns)
     restart_timeout(tcp, now_ns);
 }
 
-/* RFC 8985, section 7.3 (tcp_send_loss_probe): new data if there is any, else the last packet
- * again. While a probe is out or a loss is repaired, the timer only becomes the timeout again. */
+/* Sends a tail loss probe: new data if there is any, else the last packet again (RFC 8985, section
+ * 7.3; tcp_send_loss_probe). During another probe or loss recovery, it only rearms the
+ * retransmission timeout. */
 static void on_probe(struct tcp *tcp, uint64_t now_ns)
 {
     if (tcp->acked < tcp->probe_end || tcp_is_recovering(tcp)) {
-        tcp->timeout_ns = timer_ns(tcp, now_ns, max_u64(rto_left_ns(tcp, now_ns), 1));
+        tcp->timeout_ns = timer_expiry_ns(tcp, now_ns, max_u64(rto_left_ns(tcp, now_ns), 1));
         tcp->probe_ns = NS_MAX;
         return;
     }
     restart_timeout(tcp, now_ns);
     if (tcp->sent == tcp->written)
-        mark(tcp, &tcp->segments[tcp->end - 1], SEGMENT_LOST);
+        set_segment_state(tcp, &tcp->segments[tcp->end - 1], SEGMENT_LOST);
     tcp->probe_end = min_u64(tcp->written, tcp->sent + TCP_PAYLOAD_MAX);
     tcp->send_now = true;
 }
@@ -243,7 +248,7 @@ static void receive_ack(struct tcp *tcp, uint64_t now_ns, const struct tcp_packe
         struct tcp_segment *segment = &tcp->segments[i];
         if (segment->state == SEGMENT_SACKED || !acknowledges(packet, segment->data))
             continue;
-        mark(tcp, segment, SEGMENT_SACKED);
+        set_segment_state(tcp, segment, SEGMENT_SACKED);
         packets++;
         any_resent |= segment->resent;
         oldest_ns = min_u64(oldest_ns, segment->sent_ns);
@@ -254,7 +259,7 @@ static void receive_ack(struct tcp *tcp, uint64_t now_ns, const struct tcp_packe
     for (; tcp->first < tcp->end && tcp->segments[tcp->first].data.to <= packet->ack; tcp->first++)
         tcp->counts[SEGMENT_SACKED]--;
     tcp->acked = max_u64(tcp->acked, packet->ack);
-    /* The wait for an acknowledgement that was lost counts as round trip. */
+    /* The time spent waiting because of a lost acknowledgement counts as round-trip time. */
     if (packets > 0 && !any_resent)
         measure_rtt(tcp, now_ns - oldest_ns);
     else if (advances)
@@ -268,8 +273,8 @@ static void receive_ack(struct tcp *tcp, uint64_t now_ns, const struct tcp_packe
     }
 }
 
-/* Joins the bytes with all that they touch. */
-static void store(struct tcp *tcp, struct tcp_range data)
+/* Adds a received byte range, and merges it with all ranges that it overlaps or touches. */
+static void add_received_range(struct tcp *tcp, struct tcp_range data)
 {
     size_t kept = 0;
     for (size_t i = 0; i < tcp->ahead_count; i++) {
@@ -295,10 +300,10 @@ static void receive_data(struct tcp *tcp, uint64_t now_ns, const struct tcp_pack
     /* Linux also echoes a duplicate of the very last bytes, but not one of earlier bytes. */
     if (packet->data.from <= tcp->received && tcp->received <= packet->data.to)
         tcp->echo_ns = max_u64(tcp->echo_ns, packet->sent_ns);
-    store(tcp, packet->data);
+    add_received_range(tcp, packet->data);
     tcp->reply_by_ns = now_ns + TCP_ACK_DELAY_NS;
     bool delays = expected && tcp->replies && tcp->ack_ns == NS_MAX;
-    tcp->ack_ns = delays ? timer_ns(tcp, now_ns, TCP_ACK_DELAY_NS) : now_ns;
+    tcp->ack_ns = delays ? timer_expiry_ns(tcp, now_ns, TCP_ACK_DELAY_NS) : now_ns;
 }
 
 static void end_handshake(struct tcp *tcp, uint64_t rtt_ns)
@@ -345,7 +350,8 @@ void tcp_receive(struct tcp *tcp, uint64_t now_ns, const struct tcp_packet *pack
 
 /* ---- sending ---- */
 
-/* SYNs leave after 0, 1, 2, 3, 4, 5, 7, 11 .. s, their answers after 0, 1, 3, 7 .. s. */
+/* Outputs a SYN or SYN-ACK if one is due. SYNs are sent after 0, 1, 2, 3, 4, 5, 7, 11 .. s, and
+ * SYN-ACKs after 0, 1, 3, 7 .. s. */
 static bool output_handshake(struct tcp *tcp, uint64_t now_ns, struct tcp_packet *packet)
 {
     uint32_t linear = tcp->state == TCP_DIALING ? SYN_LINEAR : 0;
@@ -357,14 +363,14 @@ static bool output_handshake(struct tcp *tcp, uint64_t now_ns, struct tcp_packet
         return false;
     }
     tcp->timeouts++;
-    tcp->timeout_ns = timer_ns(tcp, now_ns, SYN_TIMEOUT_NS << doublings);
+    tcp->timeout_ns = timer_expiry_ns(tcp, now_ns, SYN_TIMEOUT_NS << doublings);
     *packet = (struct tcp_packet){.kind = tcp->state == TCP_DIALING ? TCP_SYN : TCP_SYN_ACK,
                                   .sent_ns = now_ns,
                                   .echo_ns = tcp->echo_ns};
     return true;
 }
 
-/* The oldest lost segment, joined with the small ones behind it (tcp_retrans_collapse). */
+/* Resends the oldest lost segment, merged with the small ones after it (tcp_retrans_collapse). */
 static struct tcp_segment *resend(struct tcp *tcp, uint64_t now_ns)
 {
     size_t at = tcp->first;
@@ -378,7 +384,7 @@ static struct tcp_segment *resend(struct tcp *tcp, uint64_t now_ns)
         tcp->end--;
         memmove(next, next + 1, (tcp->end - at - 1) * sizeof *next);
     }
-    mark(tcp, segment, SEGMENT_IN_FLIGHT);
+    set_segment_state(tcp, segment, SEGMENT_IN_FLIGHT);
     segment->resent = true;
     tcp->resent_ns = now_ns;
     if (at == tcp->first)
@@ -410,7 +416,8 @@ static struct tcp_segment *send_new(struct tcp *tcp, uint64_t now_ns)
     return segment;
 }
 
-/* The bytes that may leave now, lost ones first; empty: none. */
+/* Sends the next segment, lost ones first, and returns its bytes. The range is empty if nothing may
+ * be sent. */
 static struct tcp_range transmit(struct tcp *tcp, uint64_t now_ns)
 {
     bool any_lost = tcp->counts[SEGMENT_LOST] > 0;

@@ -9,10 +9,10 @@
 
 #include "sim/base/base.h"
 
-/* Of an Ethernet packet of 1500 bytes, with timestamps. */
+/* These sizes are for a 1500-byte Ethernet packet with TCP timestamps. */
 enum { TCP_PAYLOAD_MAX = 1448, TCP_HEADER_BYTES = 52, TCP_SACKS_MAX = 3 };
-enum { TCP_WINDOW_FIRST = 10 };           /* TCP_INIT_CWND */
-#define TCP_ACK_DELAY_NS (40 * NS_PER_MS) /* TCP_DELACK_MIN */
+enum { TCP_WINDOW_FIRST = 10 };           /* Linux: TCP_INIT_CWND */
+#define TCP_ACK_DELAY_NS (40 * NS_PER_MS) /* Linux: TCP_DELACK_MIN */
 
 /* Bytes of the stream: [from, to). */
 struct tcp_range {
@@ -23,9 +23,9 @@ enum tcp_packet_kind { TCP_DATA, TCP_SYN, TCP_SYN_ACK, TCP_RESET };
 
 struct tcp_packet {
     enum tcp_packet_kind kind;
-    struct tcp_range data;                 /* empty: only an acknowledgement */
-    uint64_t ack;                          /* its sender has received all bytes before this one, */
-    struct tcp_range sacks[TCP_SACKS_MAX]; /* and these */
+    struct tcp_range data;                 /* empty in a pure acknowledgement */
+    uint64_t ack;                          /* all bytes before this one were received */
+    struct tcp_range sacks[TCP_SACKS_MAX]; /* further ranges that were received */
     uint64_t sent_ns, echo_ns;             /* the timestamps of RFC 7323 */
 };
 
@@ -34,60 +34,61 @@ enum tcp_state { TCP_CLOSED, TCP_LISTENING, TCP_DIALING, TCP_ACCEPTING, TCP_OPEN
 /* Bytes that left in one packet and are not acknowledged in order yet. */
 struct tcp_segment {
     struct tcp_range data;
-    uint64_t sent_ns, number; /* of its last transmission */
+    uint64_t sent_ns, number; /* time and number of the last transmission */
     enum { SEGMENT_IN_FLIGHT, SEGMENT_LOST, SEGMENT_SACKED, SEGMENT_STATES } state;
     bool resent;
 };
 
-/* {0} is closed. */
+/* One end of a connection. A zeroed value is closed. */
 struct tcp {
     enum tcp_state state;
-    uint64_t uptime_ns; /* of its machine at time 0, which sets the phase of its timers */
+    uint64_t uptime_ns; /* the machine's uptime at time 0, which sets the phase of timers */
 
     /* Sending: acked <= sent <= written. */
     uint64_t acked, sent, written;
     struct tcp_segment *segments; /* [first, end) hold the bytes from acked to sent */
     size_t first, end, room;
     uint64_t transmissions;
-    uint64_t resent_ns; /* the last retransmission; 0: none */
+    uint64_t resent_ns; /* time of the last retransmission, or 0 */
     uint32_t counts[SEGMENT_STATES];
     uint32_t window, threshold; /* congestion window and end of slow start, in packets */
     uint32_t credit;            /* packets acknowledged since the window last grew */
     bool window_was_full;
     bool send_now;      /* one packet may leave although the window is full */
     uint64_t probe_end; /* a tail loss probe is out until `acked` reaches this */
-    uint64_t recover;   /* a loss is being repaired until `acked` reaches this */
-    bool fast_recovery; /* and no timeout has happened since */
+    uint64_t recover;   /* loss recovery lasts until `acked` reaches this */
+    bool fast_recovery; /* the current recovery has had no timeout */
 
     /* The retransmission timer. */
-    uint64_t rtt_ns, deviation_ns; /* smoothed */
-    uint64_t margin_ns;            /* the timeout is the round trip and this */
-    uint64_t margin_end;           /* it may fall again once `acked` has passed this */
-    uint32_t timeouts;             /* since the last measured round trip */
-    uint64_t timeout_ns, probe_ns; /* deadlines, one at a time; NS_MAX: none */
+    uint64_t rtt_ns, deviation_ns; /* smoothed round-trip time and its deviation */
+    uint64_t margin_ns;            /* the timeout is rtt_ns plus this margin */
+    uint64_t margin_end;           /* the margin may shrink again once `acked` has passed this */
+    uint32_t timeouts;             /* timeouts since the last measured round trip */
+    uint64_t timeout_ns, probe_ns; /* deadlines, or NS_MAX; at most one is set */
 
     /* Receiving. */
-    uint64_t received;       /* in order: the program can read up to here */
-    struct tcp_range *ahead; /* out of order, the latest last; no two touch */
+    uint64_t received;       /* bytes received in order, which the program can read */
+    struct tcp_range *ahead; /* ranges received out of order, latest last; no two touch */
     size_t ahead_count, ahead_room;
     uint64_t echo_ns;
-    uint64_t ack_ns;      /* when an acknowledgement must leave; NS_MAX: none is owed */
-    uint64_t reply_by_ns; /* data that leaves before this is a reply */
-    bool replies;         /* so acknowledgements wait for the next reply */
+    uint64_t ack_ns;      /* when an acknowledgement must be sent, or NS_MAX */
+    uint64_t reply_by_ns; /* data sent before this time counts as a reply */
+    bool replies;         /* this end sends replies, so it delays acknowledgements to join them */
 };
 
-/* Each of the three begins with a closed end. */
+/* tcp_dial, tcp_listen and tcp_establish each require a closed end. */
 void tcp_dial(struct tcp *tcp, uint64_t now_ns);
 void tcp_listen(struct tcp *tcp);
-/* An end of a connection that has been open and healthy for some time. */
+/* Opens the end without a handshake, as if it had been open and healthy for some time. */
 void tcp_establish(struct tcp *tcp, uint64_t rtt_ns);
-/* Drops what was not acknowledged and frees its memory. `received` stays. */
+/* Closes the end, drops unacknowledged data and frees its memory. `received` is kept. */
 void tcp_close(struct tcp *tcp);
 
-/* For a connection whose packets are not simulated for a while. All that it sent has arrived, and
- * counts as acknowledged from now on; */
+/* Marks all sent bytes as acknowledged. Call it when they have arrived and the connection's packets
+ * are no longer simulated. */
 void tcp_skip_acknowledgements(struct tcp *tcp);
-/* and later: it has sent so many packets meanwhile, and each was acknowledged after this time. */
+/* Updates the round-trip estimate when packet simulation resumes, as if `count` packets had each
+ * been acknowledged after `rtt_ns`. */
 void tcp_skip_round_trips(struct tcp *tcp, uint64_t count, uint64_t rtt_ns);
 
 static inline bool tcp_is_recovering(const struct tcp *tcp)
@@ -95,18 +96,19 @@ static inline bool tcp_is_recovering(const struct tcp *tcp)
     return tcp->acked < tcp->recover;
 }
 
-/* Bytes may be written before the handshake has ended. */
+/* Queues bytes for sending, which is allowed even before the handshake has ended. */
 static inline void tcp_write(struct tcp *tcp, uint64_t bytes)
 {
     tcp->written += bytes;
 }
 
 void tcp_receive(struct tcp *tcp, uint64_t now_ns, const struct tcp_packet *packet);
-/* The next packet to send now; false: none. Call it until then after each other call, and at the
- * deadline. The end closes when it has retransmitted too often. */
+/* Fills in the next packet to send now, or returns false if there is none. Call it until it returns
+ * false after every other call, and at the deadline. The end closes after too many
+ * retransmissions. */
 bool tcp_output(struct tcp *tcp, uint64_t now_ns, struct tcp_packet *packet);
 
-/* NS_MAX: it waits for nothing. */
+/* Returns when tcp_output must next be called, or NS_MAX if no timer is set. */
 static inline uint64_t tcp_deadline_ns(const struct tcp *tcp)
 {
     if (tcp->state == TCP_CLOSED)
@@ -114,7 +116,8 @@ static inline uint64_t tcp_deadline_ns(const struct tcp *tcp)
     return min_u64(tcp->ack_ns, min_u64(tcp->timeout_ns, tcp->probe_ns));
 }
 
-/* False: tcp_output has nothing to do before the deadline. */
+/* Returns true if new or lost data waits to be sent. Otherwise tcp_output has nothing to do before
+ * the deadline. */
 static inline bool tcp_has_unsent(const struct tcp *tcp)
 {
     return tcp->state == TCP_OPEN && (tcp->sent < tcp->written || tcp->counts[SEGMENT_LOST] > 0);

@@ -14,8 +14,8 @@ static void clear_routes(struct world *world)
     world->route_count = 0;
 }
 
-static void wake_disturbed(void *state, const struct cluster_state *cluster,
-                           const struct record *record)
+static void wake_unhealthy_routes(void *state, const struct cluster_state *cluster,
+                                  const struct record *record)
 {
     struct world *world = state;
     (void)cluster;
@@ -23,7 +23,7 @@ static void wake_disturbed(void *state, const struct cluster_state *cluster,
         return;
     for (size_t i = 0; i < world->route_count; i++)
         if (world->routes[i].calm)
-            route_review(world, &world->routes[i]);
+            route_check_health(world, &world->routes[i]);
 }
 
 void transport_open(struct world *world)
@@ -38,7 +38,7 @@ void transport_open(struct world *world)
     for (size_t i = 0; i < world->route_count; i++)
         memset(&world->routes[i], 0, offsetof(struct route, traffic));
     cluster_subscribe(&world->state, KINDS(RECORD_ACTION_BEGIN, RECORD_LINKS),
-                      (struct subscription){.observe = wake_disturbed, .state = world});
+                      (struct subscription){.observe = wake_unhealthy_routes, .state = world});
 }
 
 void transport_free(struct world *world)
@@ -68,15 +68,15 @@ bool transport_is_calm(struct world *world, const struct raft_message *label)
     uint32_t channel = connections->channel_of[label->kind];
     bool reply = is_reply(world, label);
     if (!route->calm)
-        route_review(world, route);
+        route_check_health(world, route);
     if (!route->calm || !(route->open >> channel & 1))
         return false;
     if (reply)
         route->calling = false;
     else if (connections->may_wait >> label->kind & 1 &&
-             !route_takes_calmly(world, route, channel, label))
+             !route_try_fast_path(world, route, channel, label))
         return false;
-    route_carry(route, channel, reply ? RECEIVER : SENDER, world->state.now_ns);
+    route_count_fast_message(route, channel, reply ? RECEIVER : SENDER, world->state.now_ns);
     return true;
 }
 
@@ -89,7 +89,8 @@ bool transport_has_heartbeat(const struct world *world, const struct raft_messag
     return separate && route->awake && route_has_heartbeat(world, route);
 }
 
-static void hand_over(struct world *world, struct route *route, struct packet *message, bool lost)
+static void send_as_packets(struct world *world, struct route *route, struct packet *message,
+                            bool lost)
 {
     route_wake(world, route);
     message->first_packet_lost = lost;
@@ -101,7 +102,7 @@ static void hand_over(struct world *world, struct route *route, struct packet *m
 
 void transport_send(struct world *world, struct packet *message, bool lost)
 {
-    hand_over(world, route_for(world, &message->label), message, lost);
+    send_as_packets(world, route_for(world, &message->label), message, lost);
 }
 
 void transport_send_client(struct world *world, const struct client_message *message,
@@ -113,7 +114,7 @@ void transport_send_client(struct world *world, const struct client_message *mes
     enum end_name from = label->to ? SENDER : RECEIVER;
     uint32_t channel = world->state.scenario->connections.channel_of[label->kind];
     if (!route->calm)
-        route_review(world, route);
+        route_check_health(world, route);
     if (route->calm) {
         /* The first request waits for the handshake, which a node that is down refuses. */
         if (from == SENDER && !(route->open >> channel & 1) && net_listens(world, node)) {
@@ -121,14 +122,14 @@ void transport_send_client(struct world *world, const struct client_message *mes
             route->open = route->assumed = (uint8_t)(1U << channel);
         }
         uint64_t *arrives_ns = &route->arrives_ns[from];
-        route_carry(route, channel, from, world->state.now_ns);
+        route_count_fast_message(route, channel, from, world->state.now_ns);
         *arrives_ns = max_u64(*arrives_ns, world->state.now_ns + takes_ns);
         queue_push(&world->queue, *arrives_ns, message->arrives);
         return;
     }
     struct raft_message with_body = *label;
     with_body.body_size = sizeof *message;
-    hand_over(world, route, packet_new(world, &with_body, message), false);
+    send_as_packets(world, route, packet_new(world, &with_body, message), false);
 }
 
 /* This and the next two are not inlined, which keeps the delivery over a calm route short. */
@@ -174,29 +175,29 @@ bool transport_recovers(const struct world *world)
 {
     bool any = false;
     for (size_t i = 0; i < world->route_count && !any; i++)
-        any = route_recovers(world, &world->routes[i]);
+        any = route_is_recovering(world, &world->routes[i]);
     return any;
 }
 
 /* ---- processes and faults ---- */
 
-/* Streams are dialed before any message is sent. A peer that never ran is left out until it does.
- */
+/* Dials the node's streams, which open before any message is sent. Peers that have never started
+ * are skipped. */
 void transport_start(struct world *world, uint32_t id)
 {
     for (uint32_t peer = 1;
          world->state.scenario->connections.streams && peer < world->state.stride; peer++) {
         struct route *routes[] = {route_of(world, id, peer), route_of(world, peer, id)};
         for (size_t i = 0; i < 2 && peer != id && world->nodes[peer].state.incarnation > 0; i++) {
-            route_review(world, routes[i]);
+            route_check_health(world, routes[i]);
             if (routes[i]->awake)
-                route_poke(world, routes[i]);
+                route_schedule_service(world, routes[i]);
         }
     }
 }
 
-/* Returns false for a route that was never used. */
-static bool wake(struct world *world, struct route *route)
+/* Starts packet simulation on the route. Returns false if the route was never used. */
+static bool wake_if_used(struct world *world, struct route *route)
 {
     if (route->calm)
         route_wake(world, route);
@@ -207,9 +208,9 @@ void transport_stop(struct world *world, uint32_t id)
 {
     world->nodes[id].exits++;
     for (uint32_t row = 1; row < world->route_count / world->state.stride; row++) {
-        if (wake(world, route_of(world, row, id)))
+        if (wake_if_used(world, route_of(world, row, id)))
             route_stop(world, route_of(world, row, id), RECEIVER);
-        if (row < world->state.stride && wake(world, route_of(world, id, row)))
+        if (row < world->state.stride && wake_if_used(world, route_of(world, id, row)))
             route_stop(world, route_of(world, id, row), SENDER);
     }
 }
@@ -232,14 +233,14 @@ void transport_unanswered(struct world *world, const struct raft_message *label,
     if (!rule->negotiates || ns < rule->timeout_ns || is_reply(world, label))
         return;
     struct route *route = route_for(world, label);
-    if (wake(world, route))
+    if (wake_if_used(world, route))
         route_hang_up(world, route, channel);
 }
 
 void transport_reset(struct world *world, uint32_t from, uint32_t to, uint64_t kinds)
 {
-    if (wake(world, route_of(world, from, to)))
+    if (wake_if_used(world, route_of(world, from, to)))
         route_reset(world, route_of(world, from, to), SENDER, kinds);
-    if (wake(world, route_of(world, to, from)))
+    if (wake_if_used(world, route_of(world, to, from)))
         route_reset(world, route_of(world, to, from), RECEIVER, kinds);
 }

@@ -7,7 +7,7 @@ static void end_run(struct world *world)
         world->until_met = world->stream.stopped = true;
 }
 
-/* Has every item of the timeline begun? Those with an effect of `except` need not have. */
+/* Returns true if every timeline item has begun, ignoring those with an effect in `except`. */
 static bool timeline_has_begun(const struct world *world, uint64_t except)
 {
     const struct scenario *scenario = world->state.scenario;
@@ -20,9 +20,10 @@ static bool timeline_has_begun(const struct world *world, uint64_t except)
     return true;
 }
 
-/* An outage before the timeline's last fault is not the failover that the scenario is about. */
-static void see_failover(void *state, const struct cluster_state *cluster,
-                         const struct record *record)
+/* Ends the run when a working leader returns after the timeline's last fault has begun. An earlier
+ * outage is not the failover that the scenario is about. */
+static void observe_failover(void *state, const struct cluster_state *cluster,
+                             const struct record *record)
 {
     struct world *world = state;
     (void)cluster;
@@ -33,9 +34,9 @@ static void see_failover(void *state, const struct cluster_state *cluster,
     world->until.served = true;
 }
 
-/* Each action and each change of the working leader starts the wait again. */
-static void see_change(void *state, const struct cluster_state *cluster,
-                       const struct record *record)
+/* Restarts the wait for "recovered" at each action and each change of the working leader. */
+static void restart_recovery_wait(void *state, const struct cluster_state *cluster,
+                                  const struct record *record)
 {
     struct world *world = state;
     const struct scenario *scenario = cluster->scenario;
@@ -54,8 +55,8 @@ void until_begin(struct world *world)
     world->until = (struct until){0};
     if (scenario->until_failover)
         cluster_subscribe(&world->state, KINDS(RECORD_SERVING),
-                          (struct subscription){.observe = see_failover, .state = world});
-    /* Without actions there is nothing to recover from, and with chaos no end to them. */
+                          (struct subscription){.observe = observe_failover, .state = world});
+    /* A run cannot recover if it has no actions, or if it has chaos, whose actions never stop. */
     bool ends = scenario->recovered_ns > 0 && scenario->item_count > 0;
     for (uint32_t i = 0; ends && i < scenario->item_count; i++)
         ends = !scenario->items[i].chaos;
@@ -63,7 +64,7 @@ void until_begin(struct world *world)
         cluster_subscribe(
             &world->state,
             KINDS(RECORD_SERVING, RECORD_ACTION_BEGIN, RECORD_ACTION_END, RECORD_ACTION_SKIPPED),
-            (struct subscription){.observe = see_change, .state = world});
+            (struct subscription){.observe = restart_recovery_wait, .state = world});
 }
 
 void until_event(struct world *world)
