@@ -1,5 +1,5 @@
-# The GitHub action and its examples, by running the scripts of action.yml. The action's tree is a
-# copy in which setup is a stand-in: nothing is installed.
+# Tests the GitHub action and its examples by running the scripts in action.yml. They run in a copy of the action whose
+# setup script is a stub, so nothing is installed.
 . tests/cli/lib/claims.sh
 RAFTSIM=$(realpath "$RAFTSIM")
 top=$PWD
@@ -8,20 +8,24 @@ cd "$folder" || exit 1
 mkdir -p action/scripts/ci scenarios deploy base/deploy
 cp "$top/action.yml" action
 cp "$top/scripts/ci/"{raftsim-check,build-key} action/scripts/ci
-stand_in() { printf '#!/bin/sh\n%s\n' "$2" >"$1" && chmod +x "$1"; } # file, script
+# Writes an executable shell script. Arguments: file, script text.
+stand_in() { printf '#!/bin/sh\n%s\n' "$2" >"$1" && chmod +x "$1"; }
 stand_in action/scripts/setup 'echo setup ran'
 
-workflow() # file, event
+# Runs the raftsim steps of a GitHub workflow. Arguments: workflow file, event name.
+workflow()
 {
     RUNNER_TEMP=$PWD/temp GITHUB_OUTPUT=outputs GITHUB_ACTION_PATH=$PWD/action GITHUB_STEP_SUMMARY=step.md \
         python3 "$top/tests/cli/lib/workflow.py" "$@"
 }
-action() # inputs
+# Runs the action as on a push. Arguments: its inputs, as YAML "key: value" pairs.
+action()
 {
     printf -- '- uses: OWNER/raftsim@main\n  with: {%s}\n' "$1" >steps.yml
     workflow steps.yml push
 }
-example() { awk -v n="$1" '/^```/ { inside = /yaml/ && ++seen == n } inside' "$top/docs/ci.md"; } # number
+# Prints the Nth YAML block of docs/ci.md. Arguments: N.
+example() { awk -v n="$1" '/^```/ { inside = /yaml/ && ++seen == n } inside' "$top/docs/ci.md"; }
 
 plan mine '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
     "timeline": [{"at": "3s", "do": "crash", "node": "leader"}], "sweep": {"seeds": "1..40"}}'
@@ -33,11 +37,13 @@ plan scenarios/quorum-lost '{"duration": "9s", "cluster": {"nodes": 3},
 expect "the action runs" 0 action "scenarios: mine.json"
 holds "  setup first" said '^setup ran$'
 
-# A tree whose build counts how often it runs.
+# Give the action a fake Makefile that adds a line to the file "builds" on every build.
 mkdir -p action/{raft,sim,scripts/compile,reports/pages/{picture,report}}
 touch action/{raft/raft.h,scripts/compile/build.mk,scripts/compile/embed,scripts/compile/find-libraries,reports/pages/report/page.html}
 printf 'build/raftsim:\n\techo >>../builds && mkdir -p build && cp %s $@\n' "$RAFTSIM" >action/Makefile
-builds() # count: after one more run on a new machine that has the cache
+# Runs the action as on a new machine that has only the cache, then checks the total number of builds.
+# Arguments: the expected number.
+builds()
 {
     rm -rf action/build
     (unset RAFTSIM && action "scenarios: mine.json") && [ "$(wc -l <builds)" -eq "$1" ]
@@ -92,7 +98,9 @@ mkdir repository && cd repository && ln -s ../action . || exit 1
 example 2 >../steps.yml
 raftsim() { "$RAFTSIM" "$@"; }
 gitlab() { RAFTSIM_SOURCE=action JUNIT=junit/raftsim.xml sh -c "$(sed -n '/^  script:/{n;s/^ *- //p}' "$top/scripts/ci/gitlab.yml")"; }
-pipelines() # name, exit status
+# Checks that the guide's steps, the GitHub workflow and the GitLab job all exit with one status.
+# Arguments: claim, exit status.
+pipelines()
 {
     expect "$1: the guide's steps" "$2" workflow ../steps.yml push
     expect "  the complete workflow" "$2" workflow "$top/scripts/ci/github.yml" push

@@ -1,4 +1,4 @@
-# Without -v, explain shows the best fix with its evidence and warnings.
+# Tests that explain without -v shows the best fix with its evidence and warnings.
 . tests/cli/lib/claims.sh
 
 explained() { "$program" explain "$@" --seeds 2 --jobs 1 >"$folder/out"; }

@@ -1,7 +1,9 @@
-# The short advice names the best setting, ignores spelling, and is not rated worse by compare.
+# Tests explain's short advice: it names the best setting, it is the same for equivalent scenarios, and compare does not
+# rate it as worse.
 . tests/cli/lib/claims.sh
 
-explain() # items of the timeline, flags ...
+# Runs explain on a three-node etcd cluster. Arguments: timeline items, flags.
+explain()
 {
     plan s '{"duration": "30s", "cluster": {"nodes": 3, "step": "1ms", "raft": {"preset": "etcd-3.6"}},
         "network": {"latency": "1ms"}, "disk": {"fsync": "2ms"}, "timeline": ['"$1"']}'
@@ -23,7 +25,9 @@ holds "compare does not rate the advice for shipped scenarios as worse" \
 
 fixes() { explain "$1" --format json && jq -c '.ordinary, (.advice[] | [.does, .own_names, .helps])' "$folder/out"; }
 alike() { fixes "$1" >"$folder/first" && fixes "$2" | diff "$folder/first" -; }
-spellings() # name, the rest of one item, the rest of its equivalent
+# Checks that two ways to write the same fault get the same advice.
+# Arguments: name, the first fault, the second (each is a timeline item without its opening brace and "at").
+spellings()
 {
     local crash='{"at": "22s", "do": "crash", "node": "leader"}'
     holds "$1 get the same advice" alike "$crash"', {"at": "5s", '"$2}" "$crash"', {"at": "5s", '"$3}"

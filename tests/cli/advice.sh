@@ -1,4 +1,4 @@
-# Which settings explain and tune may advise.
+# Tests which settings explain and tune may advise.
 . tests/cli/lib/claims.sh
 
 sed -n '/^<!-- file etcd.log/,/^\$ /{/^etcd[123]  | /p}' docs/logs.md >"$folder/etcd.log"
@@ -28,7 +28,8 @@ holds "without that advice" lacks "elector.timeout="
 
 # ---- the cause first ----
 
-incident() # preset, nodes, timeline, flags ...: n1 leads at first
+# Runs explain on a Raft cluster in which n1 is the first leader. Arguments: preset, node count, timeline items, flags.
+incident()
 {
     printf '{"duration": "60s", "network": {"rtt": "2ms", "order": "fifo"}, "disk": {"fsync": "2ms"},
  "cluster": {"nodes": %s, "raft": {"preset": "%s"}}, "clients": [{"propose": {"every": "1s"}}],
@@ -137,7 +138,9 @@ holds "of a long run, the beginning is searched" advised 1 "Run 7 voters" "durat
 incident etcd-3.5 3 "$crash"', {"at": "9s", "do": "isolate", "node": "n1", "for": "700ms"}' "${hurry[@]}"
 tells "a short cut forbids a timeout that it would outlast" "not tried Shorter server timeouts are not advised." "would be too short, because the scenario's \"isolate\" fault"
 
-kafka() # cluster, topic, timeline, flags ...
+# Runs explain on a Kafka cluster with one topic and a producer.
+# Arguments: cluster keys, topic keys, timeline items, flags.
+kafka()
 {
     plan kafka '{"duration": "60s", "network": {"transport": "tcp", "latency": "1ms"}, "elector": {"rules": "kraft"},
  "cluster": {'"$1"', "raft": {"preset": "kraft-3.9"}}, "topics": [{"name": "t", '"$2"'}],
@@ -193,7 +196,8 @@ holds "a seed that never elects a leader counts as leaderless throughout" says_l
 holds "no advice shortens a timeout where a live leader was deposed, nor lengthens the outage" \
     python3 tests/cli/lib/harmless_advice.py "$program" "$folder"
 
-same_advice() # scenario: with one worker and with five
+# Succeeds if explain gives the same advice with one worker and with five. Arguments: scenario.
+same_advice()
 {
     "$program" explain -v "$1" --seeds 8 --format json --jobs 1 >"$folder/one" &&
         "$program" explain -v "$1" --seeds 8 --format json --jobs 5 >"$folder/five" &&

@@ -1,8 +1,10 @@
-# Scenarios as people type, save and name them: the same run, or a sentence that names the cause.
+# Tests scenarios as people type, save and name them. Each variant must give the same run, or an error that names the
+# cause.
 . tests/cli/lib/claims.sh
 
 trace() { "$program" run "$@" --format golden 2>"$folder/err" | head -n 1; }
-same_run() # words of `raftsim run` twice, with -- between them
+# Succeeds if two runs have the same trace hash. Arguments: those of the first `raftsim run`, "--", those of the second.
+same_run()
 {
     local one=()
     while [ "$1" != -- ]; do one+=("$1") && shift; done
@@ -33,7 +35,7 @@ refused "a flag's missing unit is named both ways" '--at: missing unit: write "1
 printf '{"cluster": {"nodes": 3}, "duration": "9s", "expect": {"term.last": "<= 5 %%"}}' >"$folder/share.json"
 not_run "percent of what is no fraction" 'term.last is not a fraction' "$folder/share.json"
 
-# Files as editors and Windows save them.
+# Check the encodings in which editors and Windows save files.
 (printf '\xef\xbb\xbf' && sed 's/$/\r/' "$plan") >"$folder/windows.json"
 holds "a byte order mark and carriage returns change nothing" same_run "$plan" -- "$folder/windows.json"
 for encoding in UTF-16 UTF-16LE; do
@@ -43,7 +45,7 @@ done
 (echo '```json' && cat "$plan" && echo '```') >"$folder/fence.json"
 not_run "a Markdown fence is named" "fence.json:1:1: invalid JSON: remove this Markdown code fence" "$folder/fence.json"
 
-# The schema takes what the program takes.
+# The JSON schema must accept the same values as raftsim.
 if python3 -c 'from jsonschema import Draft202012Validator' 2>"$folder/err"; then
     "$program" schema >"$folder/schema.json"
     holds "an editor finds no fault in what the program takes" python3 - "$folder" <<'END_PYTHON'
@@ -67,7 +69,7 @@ for bound in (">= 99.9 %", "<= 100 ms", "== null", "> 3"):
 END_PYTHON
 fi
 
-# The smallest scenario, and one that says more.
+# The smallest scenario runs for 30 s; a scenario with "until" sets its own end.
 printf '{"cluster": {"nodes": 3}}' >"$folder/small.json"
 expect "the smallest scenario passes" 0 "$program" run "$folder/small.json"
 holds "and runs for 30 s" said "^small: .*, seed 1, 30 s$"
@@ -76,7 +78,7 @@ holds "whose duration is the same" said "^small: .*, seed 1, 30 s$"
 printf '{"cluster": {"nodes": 1}, "until": {"record": "became_leader"}}' >"$folder/until.json"
 expect "what says more runs until its own end" 0 "$program" run "$folder/until.json"
 
-# Names instead of paths.
+# A scenario can be given by name instead of by path.
 program=$(realpath "$program")
 holds "a scenario is found by its name" same_run scenarios/split-vote.json -- split-vote
 holds "and by that of its folder and itself" same_run scenarios/incidents/i1-no-transport.json -- \

@@ -1,9 +1,11 @@
-# sweep, merge, compare and tune fit one screen without hiding a failure; -v prints the rest.
+# Tests that sweep, merge, compare and tune fit one screen without hiding a failure, and that -v prints the rest.
 . tests/cli/lib/claims.sh
 program=$(realpath "$program")
-cd "$folder" && ln -s "$program" raftsim || exit 1 # long paths would wrap the suggested commands
+# Use a short path to raftsim, because a long one would wrap the suggested commands.
+cd "$folder" && ln -s "$program" raftsim || exit 1
 
-fits_screen() # arguments of raftsim
+# Runs raftsim and succeeds if its output fits 40 lines and suggests -v. Arguments: those of raftsim.
+fits_screen()
 {
     ./raftsim "$@" >out
     wc -l out

@@ -1,4 +1,4 @@
-# Scenarios and actions can be found and understood from `raftsim list` alone.
+# Tests that a user can find and understand scenarios and actions with `raftsim list` alone.
 . tests/cli/lib/claims.sh
 
 count=$(find scenarios -name '*.json' | wc -l)

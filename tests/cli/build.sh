@@ -1,4 +1,4 @@
-# The Makefile and scripts/checks/check, in a small tree of their own.
+# Tests the Makefile and scripts/checks/check in a small temporary source tree.
 . tests/cli/lib/claims.sh
 unset WERROR BUILD CC CFLAGS OPTIMIZE
 
@@ -73,7 +73,8 @@ ln -s "$(PATH=/usr/bin:$PATH command -v clang)" bin/cc
 expect "a clang that is called cc gets flags that it takes" 0 make CC=bin/cc BUILD=clang WERROR=1
 rm bin/cc
 
-without() # tools, command ...
+# Runs a command as if some tools were not installed. Arguments: space-separated tools, command.
+without()
 {
     rm -f bin/*
     for tool in $1; do

@@ -1,4 +1,5 @@
-# The fast path of tcp changes no result, and connections behave as those of real servers did.
+# Tests that the fast path for TCP connections ("calm routes") changes no result, and that simulated connections behave
+# like those of real servers.
 . tests/cli/lib/claims.sh
 
 if at_full_speed; then
@@ -12,7 +13,9 @@ if at_full_speed; then
         python3 -B tests/drawn/calm_routes.py "$program" "$folder" 138 138
 fi
 
-mean_within() # metric, least, most, scenario, flags ...: over 100 seeds
+# Succeeds if a metric's mean over 100 seeds is within bounds.
+# Arguments: metric, minimum, maximum, scenario name, flags.
+mean_within()
 {
     "$program" sweep "$folder/$4.json" --runs 100 --jobs 1 --format csv "${@:5}" | python3 -c '
 import csv, statistics, sys
@@ -24,7 +27,9 @@ sys.exit(not float(least) <= mean <= float(most))' "$1" "$2" "$3"
 
 # ---- flapping links: the bounds are the 99 % intervals of 20 and 35 real runs ----
 
-flapping() # name, preset, down, up, for, timeout of the client
+# Writes a scenario in which the leader's links go down and up repeatedly.
+# Arguments: name, preset, time down, time up, total time, client timeout.
+flapping()
 {
     plan "$1" '{"duration": "17s", "cluster": {"nodes": 3, "raft": {"preset": "'"$2"'"}},
         "network": {"transport": "tcp", "latency": {"uniform": ["500us", "2ms"]}}, "disk": {"fsync": "0s"},

@@ -1,8 +1,10 @@
-# One judge of a change: `compare --strict` and `baseline check` give the same answer, by what
-# clients got first, and pass only on evidence.
+# Tests that `compare --strict` and `baseline check` give the same verdict on a change. Both look at the effect on
+# clients first, and pass only with enough evidence.
 . tests/cli/lib/claims.sh
 
-both() # name, exit status, scenario, seeds, flags; leaves the output of compare
+# Checks that `baseline check` and `compare` exit with the same status, and keeps compare's output.
+# Arguments: claim, exit status, scenario name, seed count, flags.
+both()
 {
     "$program" baseline save "$folder/$3.json" --runs "$4" >"$folder/out"
     expect "$1: baseline check" "$2" "$program" baseline check "$folder/$3.json" "${@:5}"

@@ -1,4 +1,5 @@
-# A comment for a pull request shows what changed, and a comparison's page begins with what decided.
+# Tests that a pull request comment shows what changed, and that a comparison's page begins with the result that decided
+# the verdict.
 . tests/cli/lib/claims.sh
 
 crash='"timeline": [{"at": "9s", "do": "crash", "node": "leader"}]'
@@ -11,15 +12,19 @@ plan kafka '{"duration": "60s", "network": {"transport": "tcp"},
 printf 'heartbeat-interval: 100\nelection-timeout: 1000\npre-vote: true\n' >"$folder/old.yaml"
 printf 'heartbeat-interval: 100\nelection-timeout: 2000\n' >"$folder/new.yaml"
 
-comment() # command, scenario, flags ...: leaves the part that is not folded in out
+# Runs a command with --summary, and saves the comment without its <details> blocks in $folder/out.
+# Arguments: command, scenario name, flags.
+comment()
 {
     rm -f "$folder/comment.md"
     "$program" "$1" "$folder/$2.json" "${@:3}" --summary "$folder/comment.md" >"$folder/terminal" 2>"$folder/err"
     sed '/^<details/,/^<\/details/d; s/&#95;/_/g; s/&#91;/[/g; s/&#93;/]/g' "$folder/comment.md" >"$folder/out"
 }
-lists() { diff <(printf -- '- %s\n' "$@") <(grep '→' "$folder/out"); } # exactly these changes
+# Succeeds if the comment lists exactly the given changes.
+lists() { diff <(printf -- '- %s\n' "$@") <(grep '→' "$folder/out"); }
 one_table() { [ "$(grep -c '^|---' "$folder/out")" -eq 1 ] && [ "$(wc -l <"$folder/out")" -le 25 ]; }
-first() { grep -o "$1" "$folder/page/index.html" | head -n 1 | grep -- "$2"; } # pattern, what its first match has
+# Succeeds if the first match of a pattern on the page contains some text. Arguments: pattern, text.
+first() { grep -o "$1" "$folder/page/index.html" | head -n 1 | grep -- "$2"; }
 tile='class="tile"><h2>[^<]*'
 chart='href="[^"]*\.svg"'
 

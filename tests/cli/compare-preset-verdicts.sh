@@ -1,4 +1,4 @@
-# `compare --preset` passes good changes and stops bad ones.
+# Tests that `compare --preset` passes good changes and fails bad ones.
 . tests/cli/lib/deployments.sh
 etcd_file two 2
 etcd_file three 3

@@ -1,4 +1,4 @@
-# The formats and refusals of `compare --preset`, and differences that are not simulated.
+# Tests the output formats and errors of `compare --preset`, and how it treats settings that are not simulated.
 . tests/cli/lib/deployments.sh
 etcd_file three 3
 etcd_file one 1
@@ -67,7 +67,9 @@ expect "more replicas of a topic that is not simulated pass" 0 kafka_change few-
 holds "  but are not called the same" lacks "THE SAME"
 expect "  fewer are not judged" 6 kafka_change more-copies few-copies --runs 1
 
-compose() # name, the extra variables of each broker ...
+# Writes the Docker Compose file NAME.yaml for Kafka.
+# Arguments: name, then the extra environment variables of each broker.
+compose()
 {
     local id=0 variables
     echo 'services:' >"$1.yaml"

@@ -1,8 +1,9 @@
-# Connections in the scenarios that raftsim draws, shrinks, writes and tunes.
+# Tests TCP connections in the scenarios that explore, shrink, new and tune work with.
 . tests/cli/lib/claims.sh
 
 tcp_faults() { said block-dial && said new-address && said reset-connection; }
-in_file() # file, a Python expression about its JSON, `it`
+# Succeeds if a Python expression is true of a JSON file. Arguments: file, expression (the JSON is `it`).
+in_file()
 {
     python3 -c "import json, sys; it = json.load(open(sys.argv[1])); sys.exit(None if $2 else str(it))" "$1"
 }

@@ -1,10 +1,11 @@
-# What explain, run, the pictures and list say about connections.
+# Tests what explain, run, the pictures and list report about TCP connections.
 . tests/cli/lib/claims.sh
 
-# The pages wrap their sentences.
+# Succeeds if the first ten lines of output match a pattern. Joins them first, because raftsim wraps sentences.
 first_lines() { head -n 10 "$folder/out" | tr -s ' \n' ' ' | grep -qE -- "$1"; }
 json() { python3 -c "import json, sys; it = json.load(open('$folder/out')); sys.exit(not ($1))"; }
-scenario() # preset, keys of the network, timeline
+# Writes the scenario it.json. Arguments: preset, network keys, timeline items.
+scenario()
 {
     plan it '{"duration": "14s", "cluster": {"nodes": 3, "raft": {"preset": "'"$1"'"}},
         "network": {'"$2"' "latency": "1ms"}, "timeline": ['"$3"']}'
@@ -116,7 +117,9 @@ for command in run explain "sweep --seeds 1..2" "tune --seeds 1..2 --budget 1s" 
 done
 ask report --runs 2 --out "$folder/report"
 holds "so does the report" grep -qr --include='*.html' "$caveat a one-way cut" "$folder/report"
-judged() # name, says_like or lacks, then as for scenario
+# Runs a scenario and checks whether the output has the caveat.
+# Arguments: claim, says_like or lacks, preset, network keys, timeline items.
+judged()
 {
     scenario "${@:3}"
     ask run

@@ -1,4 +1,5 @@
-# Consumers in scenarios, verdicts, gates and explanations. n2 coordinates g2, but not g0.
+# Tests Kafka consumers in scenarios, verdicts, CI gates and explanations. In the scenario below, n2 is the coordinator
+# of group g2, but not of g0.
 . tests/cli/lib/claims.sh
 
 plan groups '{"duration": "40s", "cluster": {"nodes": 3, "raft": {"preset": "kafka"}},
@@ -9,7 +10,9 @@ plan groups '{"duration": "40s", "cluster": {"nodes": 3, "raft": {"preset": "kaf
 file=$folder/groups.json
 one=offsets.topic.replication.factor=1
 
-run_has() # claim, Python about the light, the harms and the metrics `m`, changes ...
+# Runs the scenario and checks a Python condition on `light`, `harms` and the metrics `m`.
+# Arguments: claim, condition, values for --set.
+run_has()
 {
     local change flags=()
     for change in "${@:3}"; do flags+=(--set "$change"); done

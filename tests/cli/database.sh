@@ -1,16 +1,18 @@
-# etcd's database: applies and reads wait for the two syncs of each commit.
+# Tests the model of etcd's database: applies and reads wait for the two disk syncs of each database commit.
 . tests/cli/lib/claims.sh
 
-# One member, so only its disk takes time. A command is applied at 5.41 s, the timer fires at 5.5 s,
-# and the commit lasts until 6.3 s. The client sends one request, at 5.6 s.
-single() # name, kind of request, further actions
+# Writes a scenario with one member, so that only its disk takes time. A command is applied at 5.41 s, the database's
+# commit timer fires at 5.5 s, and the commit lasts until 6.3 s. The client sends one request at 5.6 s.
+# Arguments: name, request kind (propose or read), more timeline items.
+single()
 {
     plan "$1" '{"duration": "10s", "cluster": {"nodes": 1, "raft": {"preset": "etcd-3.6"}},
         "network": {"latency": "0s"}, "disk": {"fsync": "400ms"},
         "clients": [{"'"$2"'": {"every": "100ms", "from": "5500ms", "until": "5650ms"}, "timeout": "4s"}],
         "timeline": [{"at": "5010ms", "do": "propose", "node": "n1"}'"${3:+, $3}"']}'
 }
-has_metrics() # condition on m, scenario, flags ...
+# Runs a scenario and checks a Python condition on its metrics `m`. Arguments: condition, scenario file, flags.
+has_metrics()
 {
     "$program" run "${@:2}" --format json | python3 -c '
 import json, sys
@@ -18,7 +20,8 @@ m = json.load(sys.stdin)["metrics"]
 print({name: value for name, value in m.items() if name in sys.argv[1]})
 sys.exit(not eval(sys.argv[1]))' "$1"
 }
-waits() # claim, ms, scenario, flags ...
+# Checks how long the client waits for its answer. Arguments: claim, milliseconds, scenario name, flags.
+waits()
 {
     holds "$1" has_metrics "round(m['client.outage_ms'] or m['read.slowest_ms'] or 0) == $2" "$folder/$3.json" "${@:4}"
 }

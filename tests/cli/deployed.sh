@@ -1,7 +1,9 @@
-# Raft settings taken from the file that a system is deployed with.
+# Tests reading Raft settings from a system's own configuration file.
 . tests/cli/lib/claims.sh
 
-reads() # name, preset, what the page then says of the timers, the file's text
+# Checks that a settings file is read correctly.
+# Arguments: claim, preset, text that `run -v` must print, contents of the file.
+reads()
 {
     printf '%b' "$4" >"$folder/deployed"
     plan mine "{\"cluster\": {\"nodes\": 3, \"raft\": {\"preset\": \"$2\", \"settings\": \"deployed\"}},
@@ -10,7 +12,8 @@ reads() # name, preset, what the page then says of the timers, the file's text
     "$program" run -v "$folder/mine.json" | tr -s '\n ' ' ' >"$folder/page"
     holds "  as $3" grep -qF "$3" "$folder/page"
 }
-wrong() # name, what the sentence holds, preset, the file's text
+# Checks that a settings file is refused. Arguments: claim, part of the error, preset, contents of the file.
+wrong()
 {
     printf '%b' "$4" >"$folder/deployed"
     plan mine "{\"cluster\": {\"nodes\": 3, \"raft\": {\"preset\": \"$3\", \"settings\": \"deployed\"}}}"
@@ -58,10 +61,11 @@ wrong "a system without settings" "has no configurable settings" nats 'election-
 plan mine '{"cluster": {"nodes": 3, "raft": {"settings": "deployed"}}}'
 refused "a file without a preset" '"settings" requires a "preset"' run "$folder/mine.json"
 
-# The question of a pull request.
+# Compare an old and a new settings file, as the CI job of a pull request does.
 printf 'heartbeat-interval: 100\nelection-timeout: 1000\n' >"$folder/old.yaml"
 printf 'heartbeat-interval: 100\nelection-timeout: 5000\n' >"$folder/new.yaml"
-with() # name, exit status, the old file, the new one, flags
+# Compares two settings files and checks the exit status. Arguments: claim, exit status, old file, new file, flags.
+with()
 {
     expect "$1" "$2" "$program" compare scenarios/leader-crash.json --runs 200 \
         --settings "$folder/$3" --settings "$folder/$4" "${@:5}"
@@ -77,14 +81,14 @@ expect "three runs cannot pass a change" 6 "$program" compare scenarios/leader-c
     --settings "$folder/old.yaml" --settings "$folder/new.yaml"
 holds "  and the verdict says so" said '^TOO FEW RUNS'
 
-# What is kept of a run says all: the file may change or go.
+# A results file must store the settings' values, because the settings file may later change or be deleted.
 expect "a sweep keeps the values, not the file's name" 0 "$program" sweep scenarios/leader-crash.json \
     --runs 400 --set cluster.raft.settings="$folder/old.yaml" --store "$folder/runs.db"
 cp "$folder/new.yaml" "$folder/old.yaml"
 expect "so a changed file is another scenario" 2 "$program" sweep scenarios/leader-crash.json \
     --runs 20 --set cluster.raft.settings="$folder/old.yaml" --store "$folder/runs.db"
 
-# The same names are flags of `new`.
+# `raftsim new` accepts the same setting names as flags.
 expect "new takes the flags of the preset's system" 0 "$program" new --election-timeout 5000 \
     --heartbeat-interval=250 --preset etcd-3.5
 holds "  as raft options" said '"tick": "250ms", "election_ticks": 20'
@@ -96,8 +100,10 @@ refused "a value that the system refuses" "accepts whole numbers from 1 to 10" n
 reads "a switch without a value is on" etcd-3.4 "pre-vote = true (line 1)" 'ExecStart=etcd --pre-vote --data-dir /x\n'
 reads "  also at the end of a list" etcd-3.4 "pre-vote = true (line 2)" 'args:\n- --pre-vote\n'
 
-# No change of the deployed file passes the gate unseen.
-gate() # name, exit status, scenario, the old file's text, the new one's
+# `compare --settings` must notice every change to a settings file.
+
+# Compares two versions of a settings file. Arguments: claim, exit status, scenario, old contents, new contents.
+gate()
 {
     printf '%b' "$4" >"$folder/old"
     printf '%b' "$5" >"$folder/new"

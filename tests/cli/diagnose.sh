@@ -1,19 +1,24 @@
-# Logs of real clusters explained: causes, what stays open, and files that are no such logs.
+# Tests diagnose on logs in the formats of real systems: the causes that it finds, the questions that it leaves open,
+# and the files that it refuses.
 . tests/cli/lib/claims.sh
 
 a=1111111111111111 b=2222222222222222 c=3333333333333333
-logged() # member, time, text ...: a line as etcd 3.4 writes it
+# Appends a line in etcd 3.4's format to a member's log. Arguments: member, time, text.
+logged()
 {
     printf '2026-12-17 %s I | raft: %s\n' "$2" "${*:3}" >>"$folder/$1.log"
 }
-started() # member, id
+# Replaces a member's log with the lines of a fresh start. Arguments: member, its Raft id.
+started()
 {
     rm -f "$folder/$1.log"
     printf '2026-12-17 20:23:59.000000 I | embed: name = %s\n' "$1" >>"$folder/$1.log"
     logged "$1" 20:24:00.000000 "newRaft $2 [peers: [], term: 1, commit: 0, applied: 0, lastindex: 3, lastterm: 1]"
     logged "$1" 20:24:00.100000 "$2 switched to configuration voters=(1229782938247303441 2459565876494606882 3689348814741910323)"
 }
-elected() # member, id, voter, its id, time, term: the member wins with that vote
+# Logs an election that a member wins with one other member's vote.
+# Arguments: winner, its id, voter, its id, time, term.
+elected()
 {
     logged "$1" "$5.100000" "$2 became candidate at term $6"
     logged "$1" "$5.100100" "$2 [logterm: 1, index: 3] sent MsgVote request to $4 at term $6"
@@ -22,7 +27,8 @@ elected() # member, id, voter, its id, time, term: the member wins with that vot
     logged "$1" "$5.105100" "$2 became leader at term $6"
     logged "$3" "$5.110000" "raft.node: $4 elected leader $2 at term $6"
 }
-lost_stream() # member, time, peer, reason
+# Logs that a member lost its connection to a peer. Arguments: member, time, peer id, error.
+lost_stream()
 {
     printf '2026-12-17 %s E | rafthttp: failed to read %s on stream Message (%s)\n' "$2" "$3" "$4" >>"$folder/$1.log"
 }
@@ -230,18 +236,22 @@ holds "the member that was cut off is a follower on every seed" grep -q '"isolat
 
 # ---- hashicorp/raft: lines without terms, pre-votes that are logged as candidacies ----
 
-server() # number, seconds, text
+# Appends a line in hashicorp/raft's format to a server's log. Arguments: server number, seconds, text.
+server()
 {
     printf '2026-12-17T09:20:%sZ [INFO]  %s\n' "$2" "$3" >>"$folder/s$1.log"
 }
-wins() # number, seconds, term, the leader that it lost
+# Logs that a server times out and wins an election.
+# Arguments: server number, seconds, term, address of the previous leader (optional).
+wins()
 {
     server "$1" "$2.000" "$raft heartbeat timeout reached, starting election: last-leader-addr=${4-}"
     server "$1" "$2.000" "$raft entering candidate state: node=\"Node at 10.0.0.$1:1 [Candidate]\" term=$3"
     server "$1" "$2.002" "$raft pre-vote successful, starting election: term=$3 tally=2"
     server "$1" "$2.005" "$raft entering leader state: leader=\"Node at 10.0.0.$1:1 [Leader]\""
 }
-s1_leads() # what raft's lines begin with
+# Starts new logs in which s1 is elected. Arguments: the logger name that begins each Raft line.
+s1_leads()
 {
     raft=$1
     rm -f "$folder"/s[123].log
@@ -279,16 +289,19 @@ expect "followers that were down earlier and came back do not count as down" 6 "
 
 # ---- the state at the end ----
 
-ends() # name, a test by jq of the JSON's "end", logs ...
+# Checks the "end" object of diagnose's JSON. Arguments: claim, jq condition, log files.
+ends()
 {
     "$program" diagnose "${@:3}" --format json >"$folder/end.json"
     holds "$1" jq -e ".end | $2" "$folder/end.json"
 }
-probed() # member, time, peer, error
+# Logs a failed health check of a peer. Arguments: member, time, peer id, error.
+probed()
 {
     logged "$1" "$2" "health check for peer $3 could not connect: $4"
 }
-nobody_answers() # error: all three campaign, and each fails to reach the others
+# Writes logs in which all three members campaign and cannot reach each other. Arguments: the connection error.
+nobody_answers()
 {
     local member peer
     for member in m1:$a m2:$b m3:$c; do

@@ -1,4 +1,4 @@
-# What `make docs` refuses, tried on the README of a small tree.
+# Tests the mistakes that `make docs` catches, using the README of a small temporary tree.
 . tests/cli/lib/claims.sh
 
 tree=$folder/tree
@@ -8,7 +8,8 @@ cp scenarios/split-vote.json "$tree/scenarios"
 ln -s "$PWD"/{Makefile,raft,sim} "$tree"
 printf '# The `--set` flag, again\n## Twice\n## Twice\n```\n# Fenced\n```\n' >"$tree/docs/a.md"
 : >"$tree/reports/out/made.html"
-docs() # lines of the README
+# Writes the arguments as the lines of the README, then runs the documentation check on it.
+docs()
 {
     printf '%s\n' "$@" >"$tree/README.md"
     "$tree/scripts/docs/readme" "$program" compare README.md

@@ -1,4 +1,4 @@
-# What must hold for every scenario, tried on random and shipped ones. tests/drawn has the generator.
+# Tests properties that must hold for every scenario, on random and shipped ones. The generator is in tests/drawn.
 . tests/cli/lib/claims.sh
 
 holds "run, plot and explain crash on no drawn scenario; most are accepted, with every action and preset" \
@@ -20,7 +20,7 @@ if at_full_speed; then
         python3 -B tests/drawn/tuned.py "$program" "$folder/tuned" 1 12
     holds "longer timeouts never turn a fault that was not survived into a green run" \
         python3 -B tests/drawn/longer_timeouts.py "$program" "$folder/timeouts" 1 60
-    # This judge shares no code with raftsim, and reads only requests and replies.
+    # This checker shares no code with raftsim, and judges a run only by its clients' requests and replies.
     python3 -B tests/drawn/outside_judge.py "$program" "$folder/judged" 1 100 || echo "not ok the outside judge ends"
     holds "each shipped scenario has the same hash as block-style YAML and as JSON with comments" \
         python3 -B tests/cli/lib/rewritten.py "$program" "$folder/shipped"

@@ -1,8 +1,9 @@
-# The rules that find a bug at the step that makes it: each is broken by a library with that bug, and
-# by none that only differs from the paper.
+# Tests the safety rules that catch a bug at the step where it happens. A library with the bug must break the rule; a
+# correct library that only differs from the Raft paper must not.
 . tests/cli/lib/libraries.sh
 
-passes() # what the library does, sed script
+# Checks that a modified library breaks no rule. Arguments: what the library does, sed script that modifies it.
+passes()
 {
     library other "$2"
     expect "a library may $1" 0 "$program" sweep tests/mutants/storm.json --runs 6 --backend "$folder/libother.so" \

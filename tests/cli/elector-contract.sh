@@ -1,9 +1,11 @@
-# Each rule of the contract for electors catches a planted mistake, and valid policies pass.
+# Tests that each rule of the elector contract catches a planted bug, and that valid election policies pass.
 . tests/cli/lib/claims.sh
 . tests/cli/lib/elector_mistakes.sh
 example=examples/own-elector/elector.py
 
-finds() # mistake, rule, scenario, words in the first ten lines, more flags ...
+# Checks that a planted bug breaks the expected rule.
+# Arguments: bug name, rule, scenario name, text expected in the first ten lines of the failure, flags.
+finds()
 {
     expect "the mistake $1 is caught" 3 "$program" test "scenarios/elector/elector-$3.json" --runs 4 \
         --elector "$(with_mistake "$1")" "${@:5}"

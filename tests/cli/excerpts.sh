@@ -1,4 +1,4 @@
-# diagnose on one member's log, cut anywhere: it says only what the lines prove.
+# Tests that diagnose, given an excerpt of one member's log, states only what the lines prove.
 . tests/cli/lib/claims.sh
 
 a=1111111111111111 b=2222222222222222 c=3333333333333333
@@ -8,7 +8,8 @@ hclog() { printf '2026-12-17T09:20:%sZ [INFO]  %s\n' "$1" "$2" >>"$log"; }
 kafka() { printf '[2026-12-17 09:20:%s] INFO [RaftManager id=1] %s\n' "$1" "$2" >>"$log"; }
 afresh() { : >"$log"; }
 says_only() { says "$1" && if says_like "$2"; then cat "$folder/out" && false; fi; }
-claim() # name, words that the answer has, a pattern that it has not
+# Runs diagnose on the log and checks its answer. Arguments: claim, required text, forbidden pattern (optional).
+claim()
 {
     "$program" diagnose -v --advice-seeds 1 "$log" >"$folder/out" 2>"$folder/err"
     holds "$1" says_only "$2" "${3:-^$}"
@@ -16,7 +17,8 @@ claim() # name, words that the answer has, a pattern that it has not
 
 # ---- there is no leader ----
 
-nomad_campaigns() # seconds, votes needed: two peers refuse
+# Logs a campaign in which both peers refuse the connection. Arguments: seconds, votes needed (empty if not logged).
+nomad_campaigns()
 {
     hclog "$1.000" 'nomad.raft: entering candidate state: node="Node at 10.0.0.3:1 [Candidate]" term=5'
     for peer in 1 2; do
@@ -24,7 +26,9 @@ nomad_campaigns() # seconds, votes needed: two peers refuse
     done
     [ -z "$2" ] || hclog "$1.002" "nomad.raft: pre-vote campaign failed, waiting for election timeout: votesNeeded=$2"
 }
-nomad_loses() # votes needed, seconds of its campaigns ...
+# Starts a new log in which a Nomad server loses its leader and campaigns in vain.
+# Arguments: votes needed, then the second of each campaign.
+nomad_loses()
 {
     afresh
     hclog 10.000 "nomad.raft: heartbeat timeout reached, starting election: last-leader-addr=10.0.0.1:1"
@@ -255,7 +259,8 @@ consul east 01 "consul: New leader elected: east"
 consul east 50 "agent: Coordinate update error: No cluster leader"
 claim "its own later failure outweighs that announcement" "no leader" "east is the leader|east leader since"
 
-starts_and_wins() # term
+# Starts a new log in which the only server starts and wins an election. Arguments: term.
+starts_and_wins()
 {
     afresh
     hclog 00.000 'raft: initial configuration: index=1 servers="[{Suffrage:Voter ID:x Address:10.0.0.3:1}]"'

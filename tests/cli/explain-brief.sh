@@ -1,7 +1,7 @@
-# Without -v, explain fits a screen, names a fault once, and hides no failure, caveat or warning.
+# Tests that explain without -v fits one screen, names each fault once, and hides no failure, caveat or warning.
 . tests/cli/lib/claims.sh
 
-# Short paths keep the suggested commands as long as a user's.
+# Use a short path to raftsim, so that the suggested commands are as short as a user would see them.
 ln -s "$(realpath "$program")" "$folder/raftsim"
 explain() { (cd "$folder" && COLUMNS=80 ./raftsim explain --runs 1 --jobs 1 "$@" >out 2>err); }
 starter() { "$program" new --preset "$1" --fault "$2" >"$folder/s.json" && explain s.json; }
@@ -39,7 +39,8 @@ steps() { explain gone.json "$@" && sed -n '/^HOW TO GET/,/^$/p' "$folder/out"; 
 holds "the recovery steps and their warnings are the same as with -v" [ "$(steps -v)" = "$(steps)" ]
 tells "and include the dangerous one" "--force-new-cluster"
 
-after() # items of the timeline
+# Runs explain on a three-node etcd cluster over TCP. Arguments: timeline items.
+after()
 {
     plan s '{"duration": "24s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},
         "network": {"transport": "tcp"}, "timeline": ['"$1"']}'
@@ -73,7 +74,9 @@ explain slow-start.json
 tells "a long startup comes before a normal failover" "The election at startup took 20.3 s" \
     "no two voters could reach each other" "later lost its leader once, for 1.37 s"
 
-after_broker_crash() # a second fault
+# Runs explain on a Kafka cluster in which b1 crashes and a second fault follows.
+# Arguments: the second fault's timeline item.
+after_broker_crash()
 {
     plan kafka '{"duration": "60s", "network": {"latency": "2ms"}, "elector": {"rules": "kraft"},
      "cluster": {"nodes": ["b1", "b2", "b3", "c1", "c2", "c3"], "brokers": ["b1", "b2", "b3"], "raft": {"preset": "kraft-4.0"}},

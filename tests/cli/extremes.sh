@@ -1,4 +1,4 @@
-# Valid scenarios at the edges of what is allowed: none may crash raftsim.
+# Tests that valid but extreme scenarios do not crash raftsim.
 . tests/cli/lib/claims.sh
 
 plan early '{"duration": "3s", "cluster": {"nodes": 3, "startup": "1s"}, "topics": [{"name": "t", "partitions": 1}],

@@ -1,9 +1,13 @@
-# Both gates pass a fix or a harmless change, and stop a change that puts records at risk.
+# Tests that both CI gates, `test` and `compare --strict`, pass a fix or a harmless change, and fail a change that puts
+# records at risk.
 . tests/cli/lib/claims.sh
 
-fact() { holds "$1" jq -e "$2" "$folder/out"; } # name, filter
+# Checks a jq condition on the last output. Arguments: claim, condition.
+fact() { holds "$1" jq -e "$2" "$folder/out"; }
 saved() { plan "$1" "$2" && "$program" baseline save "$folder/$1.json" --runs 24 >/dev/null 2>&1; }
-gates() # name, exit status, scenario, flags ...: the output of compare is kept
+# Checks that `test` and `compare --strict` exit with the same status, and keeps compare's output.
+# Arguments: claim, exit status, scenario name, flags.
+gates()
 {
     expect "$1" "$2" "$program" test "$folder/$3.json" --runs 24 "${@:4}"
     expect "  and compare agrees" "$2" "$program" compare "$folder/$3.json" --strict --runs 24 "${@:4}"
@@ -67,7 +71,8 @@ fact "  and are better" '.verdict == "better"'
 expect "a lighter load is still another experiment" 2 "$program" baseline check "$folder/broker.json" \
     --set 'clients[0].produce.every=1s'
 
-variant() { saved "$1" "$(jq "$3" "$folder/$2.json")"; } # name, original, filter
+# Writes a modified copy of a scenario and saves its baseline. Arguments: new name, original's name, jq filter.
+variant() { saved "$1" "$(jq "$3" "$folder/$2.json")"; }
 variant pair broker '.duration = "40s" | .timeline[0].do = "isolate" | .clients[0].produce.timeout = "2s" |
     .clients += [.clients[0] | .produce.acks = 0]'
 first='clients[0].produce' second='clients[1].produce'

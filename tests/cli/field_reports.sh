@@ -1,8 +1,10 @@
-# Reports of people whose cluster had no leader: explain names the cause and the cure that the
-# maintainers of their system gave.
+# Tests explain on outages that users of real systems reported. It must name the same cause and fix as the system's
+# maintainers did.
 . tests/cli/lib/claims.sh
 
-report() # what was reported, scenario, cause, words of the cure ...
+# Checks the cause and the fix that explain prints.
+# Arguments: description of the outage, scenario name, cause, phrases of the fix.
+report()
 {
     "$program" explain -v "scenarios/$2.json" --seeds 8 >"$folder/out" 2>"$folder/err"
     holds "$1: the cause" says "$3"

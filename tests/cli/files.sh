@@ -1,4 +1,4 @@
-# Files that raftsim writes or shares with other programs, and limits that the system sets.
+# Tests how raftsim writes files, shares them with other programs, and handles the operating system's resource limits.
 . tests/cli/lib/claims.sh
 program=$(realpath "$program")
 cd "$folder" || exit 1
@@ -35,7 +35,8 @@ holds "and leaves nothing" test -z "$(find . -name 'big*')"
 expect "broken safety matters more than a file that cannot be written" 3 "$program" run unsafe.json --trace /dev/full
 expect "also in a suite" 3 "$program" test --quick unsafe.json --junit /dev/full
 
-if at_full_speed; then # the sanitizers reserve more memory than any limit allows
+# Skip these under the sanitizers, which reserve more memory than the limit allows.
+if at_full_speed; then
     plan large '{"duration": "1s", "cluster": {"nodes": 3}, "topics": [{"name": "t", "partitions": 1000000}]}'
     expect "a run that needs more memory than it may have exits 70" 70 sh -c "ulimit -v 100000; '$program' run large.json"
     holds "with those words" test "$(cat err)" = "raftsim: out of memory"
@@ -64,14 +65,16 @@ expect "nor does a scenario that was shrunk into another folder" 0 "$program" ru
 
 # ---- stores and other programs ----
 
-sql() # Python statements; db is a connection to fast.db
+# Runs Python statements in which `db` is a connection to fast.db. Arguments: the statements.
+sql()
 {
     python3 -c "
 import os, sqlite3, sys, time
 db = sqlite3.connect('fast.db', isolation_level=None)
 $1"
 }
-reading() # holds a read transaction in the background until the file "done" exists
+# Holds a read transaction on fast.db in the background until the file "done" exists.
+reading()
 {
     rm -f held && mkfifo held
     sql "db.execute('BEGIN'); db.execute('SELECT * FROM run').fetchall(); open('held', 'w').close()

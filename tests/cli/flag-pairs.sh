@@ -1,4 +1,4 @@
-# Flags that work alone also work in pairs. tests/README.md has the command that tries all pairs.
+# Tests that flags that work alone also work in pairs. This tries a sample; see tests/README.md to try all pairs.
 . tests/cli/lib/claims.sh
 
 holds "every flag has test values, and no pair of flags crashes or fails to write its output" \

@@ -1,8 +1,9 @@
-# Flags mean the same in every command, and a mistake with one gets a hint.
+# Tests that a flag means the same in every command, and that a misused flag gets a hint.
 . tests/cli/lib/claims.sh
 
 crash=scenarios/leader-crash.json
-all_have() # flag, command ...
+# Succeeds if the help of every command lists the flag. Arguments: flag, commands.
+all_have()
 {
     local command
     for command in "${@:2}"; do

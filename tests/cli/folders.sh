@@ -1,4 +1,4 @@
-# Output folders: raftsim replaces only its own files, and never leaves a part of one.
+# Tests output folders: raftsim must replace only its own files, and must never leave a partly written file.
 . tests/cli/lib/claims.sh
 program=$(realpath "$program")
 cd "$folder" || exit 1
@@ -6,9 +6,11 @@ plan a '{"duration": "6s", "cluster": {"nodes": 3}, "timeline": [{"at": "2s", "d
 plan bad '{"duration": "3s", "cluster": {"nodes": 3}, "expect": {"leaders.count": "== 0"}}'
 
 contents() { (cd "$1" && find . -type f ! -path './.raftsim-stage/*' ! -name .raftsim-names -exec cksum {} + | sort -k 3); }
-outputs() { contents "$1" | grep -v -e /runs.db -e /.raftsim-files; } # a store is added to in place
+# Prints the checksums of a folder's files, except the manifest and runs.db, which is updated in place.
+outputs() { contents "$1" | grep -v -e /runs.db -e /.raftsim-files; }
 no_charts() { PATH=/none "$program" "$@"; }
-gnuplot_that() # folder, shell commands
+# Creates a folder with a fake gnuplot. Arguments: folder, the shell commands that the fake runs.
+gnuplot_that()
 {
     mkdir "$1" && printf '#!/bin/sh\n%s\n' "$2" >"$1/gnuplot" && chmod +x "$1/gnuplot"
 }
@@ -20,7 +22,9 @@ gnuplot_that kills "$half; kill -KILL \$PPID"
 
 # ---- every command, every name ----
 
-refuses_each_name() # folder of earlier output, arguments ...
+# Puts a user's file in place of each output file in turn, and succeeds if raftsim always refuses to overwrite it.
+# Arguments: folder with earlier output, raftsim's arguments.
+refuses_each_name()
 {
     local name count=0
     for name in $(cd "$1" && find . -type f ! -name .raftsim-names); do
@@ -33,7 +37,9 @@ refuses_each_name() # folder of earlier output, arguments ...
     done
     [ "$count" -gt 3 ]
 }
-stays_whole() # exit status, folder with a gnuplot, arguments ...
+# Succeeds if a failing gnuplot leaves the output folder "o" unchanged.
+# Arguments: exit status, folder with the fake gnuplot, raftsim's arguments.
+stays_whole()
 {
     PATH=$PWD/$2 "$program" "${@:3}" --out o
     [ $? -eq "$1" ] && diff before <(outputs o) && { [ "$2" = kills ] || [ ! -e o/.raftsim-stage ]; }
@@ -53,7 +59,8 @@ while read -r status line; do
     holds "  or deleted if they are not written again" test -z "$(find unlisted -name '*.png' -o -name '*.pdf' -o -name '*.svg')"
     expect "  a write that fails is reported" $((status ? status : 74)) without_space "${words[@]}"
     holds "  and changes no file" diff before <(outputs o)
-    [ "${words[0]}" != test ] || continue # which draws no charts
+    # Skip the gnuplot checks for `test`, which draws no charts.
+    [ "${words[0]}" != test ] || continue
     holds "  nor does a gnuplot that fails" stays_whole 74 fails "${words[@]}"
     holds "  or writes half a picture" stays_whole 74 truncates "${words[@]}"
     holds "  or SIGINT" stays_whole 130 interrupts "${words[@]}"

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Names and descriptions that others wrote are text: they move no cursor, forge no line, run no command
-# and leave no folder.
+# Tests that raftsim treats untrusted names and descriptions as plain text. They must not move the cursor, forge an
+# output line, run a command, or put a file outside the output folder.
 . tests/cli/lib/claims.sh
 
 program=$(realpath "$program")
@@ -45,7 +45,8 @@ holds "JUnit, Markdown, pages and scripts have none either" \
     is_text j.xml s.md page/index.html page/*.gp page/*.svg drawn/*.gp drawn/*.svg reports/out/*.gp
 
 "$program" run "$odd" -v >out
-again() { # the printed command, as a shell takes it
+# Runs the "again" command that raftsim printed, and succeeds if it replays seed 1.
+again() {
     sed -n '/^again/,/^why/p' out | sed '$d; s/^again//' >again.sh
     bash again.sh | grep -q 'seed 1 '
 }

@@ -1,7 +1,9 @@
-# A baseline judges a heavier load, and adds seeds when it has too few.
+# Tests that a baseline can still judge a scenario whose load has grown, and that seeds are added when there are too
+# few.
 . tests/cli/lib/claims.sh
 
-check() { expect "$1" "$2" "$program" baseline check "$folder/etcd.json" "${@:3}"; } # name, exit status, flags
+# Runs `baseline check` on etcd.json. Arguments: claim, exit status, flags.
+check() { expect "$1" "$2" "$program" baseline check "$folder/etcd.json" "${@:3}"; }
 client='{"propose": {"every": "200ms"}}'
 plan etcd '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},
  "clients": ['"$client"'], "sweep": {"seeds": "1..100"},
@@ -28,7 +30,8 @@ holds "  which reports the added seeds" jq -e '.checks[0].pairs > 5' "$folder/ou
 expect "  and compare agrees" 0 "$program" compare "$folder/etcd.json" --strict "${close[@]}"
 tells "  and says that it added seeds" "Seeds were added"
 
-variant() # name, filter
+# Writes a modified copy of etcd.json and saves its baseline. Arguments: name, jq filter.
+variant()
 {
     plan "$1" "$(jq "$2" "$folder/etcd.json")"
     expect "$1 has a baseline" 0 "$program" baseline save "$folder/$1.json"

@@ -1,21 +1,25 @@
-# The gates, `compare --settings` and `baseline check`: every harm is found, the worst comes first,
-# and what the runs cannot tell does not pass.
+# Tests the CI gates `compare --settings` and `baseline check`. They must find every harm, list the worst first, and not
+# pass when the runs are inconclusive.
 . tests/cli/lib/claims.sh
 echo '# raftsim: defaults' >"$folder/defaults"
 
-gate() # name, exit status, scenario, flags
+# Runs compare as a gate, with default settings files on both sides.
+# Arguments: claim, exit status, scenario name, flags.
+gate()
 {
     expect "$1" "$2" "$program" compare "$folder/$3.json" --settings "$folder/defaults" \
         --settings "$folder/defaults" "${@:4}"
 }
-json() # Python that is to be true of `page`
+# Asserts a Python condition on the last JSON output, which is called `page`.
+json()
 {
     python3 -c "
 import json
 page = json.load(open('$folder/out'))
 assert $1, [page.get(key) for key in ('harms', 'checks', 'not_judged')]"
 }
-opens_with() # pattern of the first verdict, [file]
+# Succeeds if the first verdict line matches a pattern. Arguments: pattern, file (default: the last output).
+opens_with()
 {
     grep -m 1 -E '^(\*\*)?(B IS|B HAS|B DIFFERS|BOTH|THE SAME|MIXED|CANNOT|NOT JUDGED|No change)' \
         "${2:-$folder/out}" | grep -- "$1"
@@ -27,11 +31,14 @@ kafka='"cluster": {"nodes": 6, "controllers": 3, "raft": {"preset": "kraft-4.3"}
     "topics": [{"name": "t", "partitions": 1, "min_insync_replicas": 2, "flush_each_record": true}]'
 producer='"clients": [{"produce": {"topic": "t", "every": "500ms", "acks": "all"}}]'
 proposer='"clients": [{"propose": {"every": "200ms"}}]'
-rarely='"every": {"exponential": "20s"}, "from": "5s", "until": "6s"' # in 5 % of the seeds
+# With this schedule, a fault fires in about 5 % of the seeds.
+rarely='"every": {"exponential": "20s"}, "from": "5s", "until": "6s"'
 
 # ---- each harm, in 5 % of 400 seeds ----
 
-case_of() # harm: writes its scenario, and sets `change`, which causes the harm and none graver
+# Writes the scenario for a harm, and sets `change` to a --set value that causes this harm and no worse one.
+# Arguments: harm name.
+case_of()
 {
     local body
     case $1 in
@@ -77,11 +84,11 @@ case_of() # harm: writes its scenario, and sets `change`, which causes the harm 
         change=elector.timeout=5s
         body="\"duration\": \"14s\", $kafka, \"chaos\": [{$rarely, \"do\": \"crash\", \"node\": \"n1\", \"for\": \"1h\"}],
             \"clients\": [{\"produce\": {\"topic\": \"t\", \"every\": \"500ms\", \"from\": \"4s\", \"timeout\": \"500ms\", \"give_up\": \"3500ms\"}}]" ;;
-    replica-out-of-sync) # only the third replica is on the broker that is fenced
+    replica-out-of-sync) # Only the third replica is on the fenced broker.
         change='topics[0].replication_factor=3'
         body="\"duration\": \"12s\", ${kafka/\"partitions\"/\"replication_factor\": 2, \"partitions\"},
             \"chaos\": [{$rarely, \"do\": \"heartbeat-stop\", \"node\": \"n3\", \"for\": \"1h\"}]" ;;
-    requests-failed) # a delayed answer misses the client's timeout only if the commit is slow too
+    requests-failed) # A delayed answer misses the client's timeout only if the commit is slow too.
         change=disk.fsync=20ms
         body="\"duration\": \"25s\", $etcd, \"disk\": {\"fsync\": \"1ms\"},
             \"clients\": [{\"propose\": {\"every\": \"100ms\"}, \"timeout\": \"300ms\", \"at\": \"n1\"}],
@@ -91,7 +98,7 @@ case_of() # harm: writes its scenario, and sets `change`, which causes the harm 
         body="\"duration\": \"18s\", $etcd, \"disk\": {\"fsync\": \"1ms\"},
             \"clients\": [{\"propose\": {\"every\": \"200ms\"}, \"timeout\": \"5s\", \"at\": \"n1\"}],
             \"chaos\": [{$rarely, \"do\": \"delay\", \"kinds\": [\"call_reply\"], \"add\": \"960ms\", \"for\": \"1h\"}]" ;;
-    step-unfinished) # only a leader that tries to hand over can fail to
+    step-unfinished) # A handover can fail only if the leader attempts one.
         change=cluster.raft.stop_hands_over=true
         body="\"duration\": \"25s\", \"network\": {\"latency\": \"1ms\"},
             \"cluster\": {\"nodes\": 3, \"raft\": {\"preset\": \"etcd-3.5\", \"stop_hands_over\": false}},
@@ -101,20 +108,21 @@ case_of() # harm: writes its scenario, and sets `change`, which causes the harm 
         change=cluster.raft.pre_vote=false
         body="\"duration\": \"25s\", $etcd,
             \"chaos\": [{$rarely, \"do\": \"isolate\", \"node\": \"follower\", \"for\": \"1h\"}]" ;;
-    fault-not-fired) # a second leader is elected only if the forced campaign needs no pre-vote, or gets one
+    fault-not-fired) # The pause waits for a second leader, and pre-vote can block the campaign that elects it.
         change=cluster.raft.pre_vote=true
         body="\"duration\": \"8s\", \"network\": {\"latency\": \"1ms\"},
             \"cluster\": {\"nodes\": 3, \"raft\": {\"preset\": \"etcd-3.4\", \"check_quorum\": false, \"snapshot\": {\"every\": 100}}},
             \"timeline\": [{\"at\": \"7s\", \"do\": \"campaign\", \"node\": \"follower\"},
                 {\"when\": {\"record\": \"became_leader\", \"count\": 2}, \"do\": \"pause\", \"node\": \"follower\", \"for\": \"1ms\"}],
-            \"chaos\": [{$rarely, \"do\": \"drop\", \"kinds\": [\"prevote\", \"snapshot\"], \"for\": \"1h\"}]" ;; # without pre-vote, too, the drop has a kind that it could hit
+            \"chaos\": [{$rarely, \"do\": \"drop\", \"kinds\": [\"prevote\", \"snapshot\"], \"for\": \"1h\"}]" ;; # "snapshot" gives the drop a possible target even without pre-vote.
     *) return 1 ;;
     esac
     plan "$1" "{$body, \"sweep\": {\"seeds\": \"1..400\"}}"
 }
 
 for harm in $("$program" list harms | awk '/^  [a-z]/ { print $1 }'); do
-    [ "$harm" != wrong-model ] || continue # all seeds have it, or none: see meant.sh
+    # Skip wrong-model, which affects either all seeds or none. meant.sh tests it.
+    [ "$harm" != wrong-model ] || continue
     if ! case_of "$harm"; then
         echo "not ok the harm $harm has a case in this file"
         continue

@@ -1,10 +1,10 @@
-# `test`, `baseline` and the CI step test the files that they were given: no others, and no fewer.
+# Tests that `test`, `baseline` and the CI step run exactly the scenario files that they were given.
 . tests/cli/lib/claims.sh
 check=$PWD/scripts/ci/raftsim-check
 program=$(realpath "$program")
 cd "$folder" || exit 1
 
-# A small installation, and a project outside it.
+# Create a small installation of raftsim, and a user's project outside it.
 shipped=$(pwd -P)/usr/share/raftsim/scenarios
 mkdir -p usr/bin usr/tests "$shipped"/{library,incidents} project
 cp "$program" usr/bin/raftsim

@@ -1,15 +1,17 @@
-# What etcd and the programs on hashicorp/raft do around Raft. Each rule is shown with its preset,
-# and again with its option switched off.
+# Tests the behaviour that etcd and the programs built on hashicorp/raft add to Raft. Each behaviour is checked with its
+# preset, and again with its option turned off.
 . tests/cli/lib/claims.sh
 
-cluster() # name, preset, nodes, timeline
+# Writes a scenario with one client that writes every 100 ms. Arguments: name, preset, node count, timeline items.
+cluster()
 {
     plan "$1" '{"duration": "19s", "cluster": {"nodes": '"$3"', "raft": {"preset": "'"$2"'"}},
         "network": {"latency": "1ms"}, "disk": {"fsync": "0s"},
         "clients": [{"propose": {"every": "100ms", "from": "5s", "ask": "any"}, "timeout": "1s"}],
         "timeline": ['"$4"']}'
 }
-mean_within() # metric, least, most, scenario, flags ...: over 60 seeds
+# Succeeds if a metric's mean over 60 seeds is within bounds. Arguments: metric, minimum, maximum, scenario name, flags.
+mean_within()
 {
     "$program" sweep "$folder/$4.json" --runs 60 --jobs 1 --format csv "${@:5}" | python3 -c '
 import csv, statistics, sys
@@ -46,7 +48,8 @@ holds "a leader that chooses the longest log passes the hung member over" \
 holds "etcd knows after 5 s of silence that a member hangs" \
     mean_within transfers.aborted 0 0 hung --set 'timeline[1].at=11500ms'
 
-successors() # flags ...: who leads at the end, in 20 seeds
+# Runs returned.json on 20 seeds, and prints the nodes that are the last leader in any of them. Arguments: flags.
+successors()
 {
     for seed in {1..20}; do
         "$program" run "$folder/returned.json" --seed "$seed" --trace "$folder/trace" "$@" >/dev/null

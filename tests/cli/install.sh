@@ -1,7 +1,9 @@
-# Installed, raftsim needs nothing of its checkout.
+# Tests that an installed raftsim works without its source tree.
 . tests/cli/lib/claims.sh
 
-outside() # name, exit status, words of raftsim ...: as installed, in a folder of its own
+# Runs the installed raftsim outside the source tree and checks its exit status.
+# Arguments: claim, exit status, raftsim's arguments.
+outside()
 {
     local name=$1 status=$2
     shift 2
@@ -34,7 +36,9 @@ works()
         python3 -B -c 'import links, sys; sys.exit("\n".join(links.dead_links()) or 0)'
     holds "  bash completes commands" completes bash "swe" sweep
 }
-completes() # shell, what is typed after raftsim, all that must be offered
+# Succeeds if tab completion offers exactly the expected words.
+# Arguments: shell, text typed after "raftsim", expected words.
+completes()
 {
     local share=$folder/root/share offered
     cd "$folder/elsewhere" || return
@@ -54,7 +58,7 @@ contents() { (cd "$folder/root" && find . | sort); }
 mkdir -p "$folder/root/bin" "$folder/root/share/man/man1" "$folder/root/include"
 touch "$folder/root/bin/other"
 contents >"$folder/before"
-# `make` would build again with other flags, so the scripts are called as its targets do.
+# Call the scripts behind make's targets directly, because `make` would rebuild raftsim with other flags.
 expect "make install" 0 scripts/package/install "$RAFTSIM" "$folder/root"
 works "the program"
 
@@ -72,7 +76,7 @@ done
 if command -v groff >/dev/null; then
     holds "the manual pages have no error" test -z "$(cat "$folder"/root/share/man/man?/raftsim* | groff -k -man -Tutf8 -z -wmac 2>&1)"
     groff -k -man -Tutf8 -P-cbou -rLL=78n "$folder"/root/share/man/man?/raftsim* 2>/dev/null |
-        LC_ALL=C tr -d '\200-\277' >"$folder/manual" # one byte for each character
+        LC_ALL=C tr -d '\200-\277' >"$folder/manual" # Keep one byte per UTF-8 character.
     holds "the manual pages fit 80 columns" fits "$folder/manual"
 fi
 

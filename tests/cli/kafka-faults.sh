@@ -1,13 +1,16 @@
-# Kafka's standard faults harm weak clusters, and spare sound ones.
+# Tests that the standard faults harm badly configured Kafka clusters, but not well configured ones.
 . tests/cli/lib/claims.sh
 
-cluster() # roles, replicas, min ISR, offsets replicas
+# Writes server.properties.
+# Arguments: process roles, replication factor, min ISR, replication factor of the offsets topic.
+cluster()
 {
     printf '%s\n' node.id=1 controller.quorum.voters=1@a:9093,2@b:9093,3@c:9093 "process.roles=$1" \
         "default.replication.factor=$2" "min.insync.replicas=$3" \
         "offsets.topic.replication.factor=$4" >"$folder/server.properties"
 }
-row() # fault, flags ...
+# Writes row.json, the starter scenario for one fault on that cluster. Arguments: fault, flags of `new`.
+row()
 {
     "$program" new --preset kraft --settings "$folder/server.properties" --fault "$@" >"$folder/row.json"
 }
@@ -38,7 +41,7 @@ row controller-partition
 holds "other partitions' failovers do not excuse a consumer that waits for the fault to end" \
     jq -e 'any(.harms[]; .name == "not-survived")' "$folder/out"
 
-# A group stops for good only if it loses both its coordinator and the leader of a partition.
+# A consumer group stops permanently only if it loses both its coordinator and the leader of a partition.
 cluster broker 3 2 1
 for shape in 3 7 "4 --zones 3" "5 --zones 2" "9 --zones 3"; do
     read -ra flags <<<"$shape"

@@ -1,35 +1,44 @@
-# Logs of Kafka explained: fenced brokers, partitions at the end, and the controllers' outages.
+# Tests diagnose on Kafka logs: fenced brokers, the final state of partitions, and outages of the controller quorum.
 . tests/cli/lib/claims.sh
 
 id=Zm9vYmFyYmF6cXV4MTIzNA
-logged() # file, time after 10:00, logger, text ...
+# Appends a line in Kafka's format to NAME.log. Arguments: name, time as MM:SS,mmm after 10:00, logger, text.
+logged()
 {
     printf '[2026-03-04 10:%s] INFO [%s] %s (kafka)\n' "$2" "$3" "${*:4}" >>"$folder/$1.log"
 }
-decided() { logged c "$1" "QuorumController id=9" "${@:2}"; } # time, text ...
+# Appends a line to the controller's log. Arguments: time, text.
+decided() { logged c "$1" "QuorumController id=9" "${@:2}"; }
 timed_out() { decided "$1" "Fencing broker $2 at epoch 7 because its session has timed out."; }
 unfenced() { decided "$1" "The request from broker $2 to unfence has been granted because it has caught up."; }
-registration() # replicas, ISR, leader, leader epoch, partition epoch
+# Prints a PartitionRegistration as Kafka logs it. Arguments: replicas, ISR, leader, leader epoch, partition epoch.
+registration()
 {
     echo "PartitionRegistration(replicas=[$1], directories=[], isr=[$2], removingReplicas=[]," \
         "addingReplicas=[], elr=[], lastKnownElr=[], leader=$3, leaderRecoveryState=RECOVERED," \
         "leaderEpoch=$4, partitionEpoch=$5)"
 }
-created() # time, partition, replicas
+# Logs that the controller created a partition. Arguments: time, partition, replicas.
+created()
 {
     decided "$1" "Replayed PartitionRecord for new partition $2 with topic ID $id and $(registration "$3" "$3" "${3%%,*}" 0 0)."
 }
-leads() # broker, time, partition, leader epoch, partition epoch, ISR
+# Logs that a broker became a partition's leader.
+# Arguments: broker, time, partition, leader epoch, partition epoch, ISR.
+leads()
 {
     logged "b$1" "$2" "Broker id=$1" "Leader $3 with topic id Some($id) starts at leader epoch $4 from offset 5" \
         "with partition epoch $5, high watermark 5, ISR [$6], adding replicas [] and removing replicas [] ."
 }
-follows() # broker, time, partition, leader epoch, partition epoch, leader: as Kafka 3.9 writes it
+# Logs, as Kafka 3.9 does, that a broker became a follower.
+# Arguments: broker, time, partition, leader epoch, partition epoch, leader.
+follows()
 {
     logged "b$1" "$2" "Broker id=$1" "Follower $3 starts at leader epoch $4 from offset 5 with partition epoch $5" \
         "and high watermark 5. Current leader is $6. Previous leader Some($6) and previous leader epoch was $4."
 }
-begin() # a controller, and pay-0 on the brokers 0, 1 and 2, of which two must be in sync
+# Starts new logs with one controller and the partition pay-0 on brokers 0, 1 and 2, with min.insync.replicas=2.
+begin()
 {
     rm -f "$folder"/*.log
     logged c 00:00,000 "RaftManager id=9" "Completed transition to Leader(localId=9, epoch=1) from CandidateState(epoch=1)"
@@ -41,7 +50,8 @@ begin() # a controller, and pay-0 on the brokers 0, 1 and 2, of which two must b
     follows 2 00:01,100 pay-0 0 0 0
 }
 diagnose() { "$program" diagnose -v "$@" >"$folder/out" 2>"$folder/err"; }
-gives() # name, filter of jq, its result, logs ...
+# Checks a part of diagnose's JSON. Arguments: claim, jq filter, expected result, log files and flags.
+gives()
 {
     "$program" diagnose --format json "${@:4}" 2>"$folder/err" | jq -c "$2" >"$folder/out"
     tells "$1" "$3"
@@ -165,10 +175,13 @@ expect "and their page stays short" 0 test "$(wc -l <"$folder/out")" -lt 50
 
 # ---- controllers ----
 
-entered() { logged "n$1" "$2" "RaftManager id=$1" "Completed transition to $3 from $4"; } # node, time, new, old
+# Logs a controller's state transition. Arguments: node, time, new state, old state.
+entered() { logged "n$1" "$2" "RaftManager id=$1" "Completed transition to $3 from $4"; }
 follower() { echo "FollowerState(fetchTimeoutMs=2000, epoch=$1, leader=$2, voters=[1, 2, 3])"; }
 prospective() { echo "ProspectiveState(epoch=$1, leaderId=OptionalInt[$2])"; }
-outage() # node 1 leads, falls silent at 10:01:00, and is replaced by node 2; node 3 was cut off long before
+# Starts new logs in which node 1 leads, goes silent at 10:01:00 and is replaced by node 2. Node 3 is briefly cut off
+# long before that.
+outage()
 {
     rm -f "$folder"/*.log
     entered 1 00:00,000 "Leader(localId=1, epoch=1)" "CandidateState(epoch=1)"
@@ -183,7 +196,8 @@ outage() # node 1 leads, falls silent at 10:01:00, and is replaced by node 2; no
     entered 2 01:02,000 "Leader(localId=2, epoch=2)" "CandidateState(epoch=2)"
     entered 3 01:02,100 "$(follower 2 2)" "$(follower 1 1)"
 }
-resigned() # when it resigned, when it followed
+# Logs that node 1 resigns and then follows node 2. Arguments: time of resigning, time of following.
+resigned()
 {
     logged n1 "$1" "RaftManager id=1" "Did not receive fetch request from the majority of the voters within 3000ms."
     entered 1 "$1" "ResignedState(localId=1, epoch=1)" "Leader(localId=1, epoch=1)"

@@ -1,4 +1,4 @@
-# KRaft's pages say "epoch" for "term", but the user's names and text stay as they are.
+# Tests that output about KRaft says "epoch" instead of "term", but leaves the user's own names and text unchanged.
 . tests/cli/lib/claims.sh
 
 plan a '{"name": "short term outage", "description": "a term of ours", "duration": "40s",

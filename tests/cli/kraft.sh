@@ -1,7 +1,6 @@
-# KRaft's quorum: when a scenario runs it, and the words in which it is explained.
+# Tests when a scenario runs on the KRaft backend, and that the explanations use KRaft's vocabulary.
 . tests/cli/lib/claims.sh
 
-# The pages wrap their sentences.
 split=scenarios/kraft-split-vote.json
 ask() { "$program" "$1" "$split" -v "${@:2}" >"$folder/out" 2>"$folder/err"; }
 
@@ -57,7 +56,8 @@ eligible.leader.replicas.version=0 elector.elr=false
 END
 refused "a producer's setting needs a producer" "has no producer" run scenarios/leader-crash.json --set acks=1
 
-# A resumed leader parks one follower's fetch twice at one instant. The hash is that of commit fec8326.
+# After its pause, the leader parks the same follower's fetch twice at one instant. The expected trace hash comes from
+# commit fec8326.
 plan twice '{"cluster": {"nodes": 3}, "topics": [{"name": "t", "partitions": 6}], "timeline": [
   {"at": "12603ms", "do": "pause", "node": "n2", "for": "2200ms"}, {"at": "14804ms", "do": "slow", "node": "n2", "add": "1ms"}]}'
 "$program" run -v "$folder/twice.json" >"$folder/out"

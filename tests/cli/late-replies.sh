@@ -1,12 +1,15 @@
-# Pauses and slow disks in the programs on hashicorp/raft, and outages in which only replies stop.
+# Tests pauses and slow disks in programs built on hashicorp/raft, and outages in which a leader only stops replying to
+# clients.
 . tests/cli/lib/claims.sh
 
-metrics() # claim, jq condition on the metrics, scenario, flags ...
+# Runs a scenario and checks a jq condition on its metrics. Arguments: claim, condition, scenario name, flags.
+metrics()
 {
     "$program" run "$folder/$3.json" --format json "${@:4}" >"$folder/out"
     holds "$1" jq -en "input.metrics | $2" "$folder/out"
 }
-cluster() # name, preset, action
+# Writes a three-node scenario with one fault at 20.05 s. Arguments: name, preset, the fault's keys.
+cluster()
 {
     plan "$1" '{"duration": "32s", "cluster": {"nodes": 3, "raft": {"preset": "'"$2"'"}},
         "network": {"latency": "1ms"}, "disk": {"fsync": "0s"},

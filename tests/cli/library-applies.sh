@@ -1,8 +1,10 @@
-# A library's own state machine, voters and log lines: correct reports pass, and a wrong one is named.
+# Tests a user's library that reports its applied entries, voters and log lines. Correct reports must pass, and a wrong
+# one must be named.
 . tests/cli/lib/libraries.sh
 
-# The minimal library with a state machine that applies each entry as it is committed.
-machine() # when it reports entry i, the value that it reports
+# Prints a sed script that makes the minimal library report each entry as applied once it is committed.
+# Arguments: C code to put before the report of entry i (such as an "if"), the value to report (optional).
+machine()
 {
     printf '%s\n' 's/1 << RAFTSIM_SNAPSHOTS,/1 << RAFTSIM_SNAPSHOTS | 1 << RAFTSIM_APPLY,/' \
         "s/^    if \\(index > node->state.commit\\)/    for (uint64_t i = (node->state.commit > node->base ? node->state.commit : node->base) + 1; i <= index; i++) {\\
@@ -11,7 +13,8 @@ machine() # when it reports entry i, the value that it reports
         $1 node->host->apply(node->sim, i, ${2:-value});\\
     }\\n&/"
 }
-run() { "$program" run "$folder/$1.json" --backend "$folder/lib$2.so" "${@:3}"; } # scenario, library
+# Runs a scenario on a library. Arguments: scenario name, library name, flags.
+run() { "$program" run "$folder/$1.json" --backend "$folder/lib$2.so" "${@:3}"; }
 plan restart '{"duration": "3s", "cluster": {"nodes": 3}, "clients": [{"propose": {"every": "100ms"}}],
  "timeline": [{"at": "1ms", "do": "campaign", "node": "n1"}, {"at": "1s", "do": "crash", "node": "n2", "for": "500ms"}]}'
 
@@ -88,7 +91,9 @@ tells "  has the lines of that call shown" "n1: last words"
 
 # ---- programs ----
 
-script() # name, Python that may change `reply` before it is printed
+# Writes NAME.py, a copy of minimal.py that reports its applied entries.
+# Arguments: name, Python code that may change `reply` before it is printed.
+script()
 {
     sed "s/\"name\": \"minimal.py\"/&, \"takes\": [\"apply\"]/; /^    print(json.dumps/i\\
     if question[\"call\"] != \"hello\":\\

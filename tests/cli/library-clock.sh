@@ -1,4 +1,5 @@
-# A preset does not move the clock of a user's library, and an early campaign is noted.
+# Tests that a preset does not advance the clock of a user's library, and that a campaign before the election timeout
+# gets a note.
 . tests/cli/lib/libraries.sh
 
 plan etcd '{"duration": "6s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}}'
@@ -21,7 +22,8 @@ holds "  with a note" says_like 'Note: n[123] campaigned [0-9.]+ ms after it sta
 "$program" run "$folder/etcd.json" --backend "$folder/libhasty.so" --format json >"$folder/out"
 holds "  also in JSON" jq -e '.notes | any(.name == "early-campaign")' "$folder/out"
 
-unnoted() # claim, flags ...
+# Checks that a run of the minimal library gets no note about an early campaign. Arguments: claim, flags.
+unnoted()
 {
     "$program" run "$folder/etcd.json" "${minimal[@]}" "${@:2}" >"$folder/out"
     holds "$1" lacks election_min

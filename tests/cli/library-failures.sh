@@ -1,7 +1,8 @@
-# Verdicts that are fair to a Raft library: its crashes and floods are named as such, it may wait for
-# its disk, and options that it ignores are reported.
+# Tests the verdicts on a user's Raft library: crashes and message floods are reported as such, a library may block on
+# its disk, and the options that it ignores are listed.
 . tests/cli/lib/libraries.sh
-export ASAN_OPTIONS=${ASAN_OPTIONS-}:detect_leaks=0 # a node that crashed is not freed
+# Turn off leak detection, because a node that crashed is never freed.
+export ASAN_OPTIONS=${ASAN_OPTIONS-}:detect_leaks=0
 
 in_step() { printf 's/^    node->now_ns = input->now_ns;/& %s/' "$1"; }
 library minimal ''
@@ -49,7 +50,8 @@ expect "a crash of a node that is asked for a change before it is a member is fo
 # ---- failures that are alike ----
 
 ways() { test "$(grep -c '^    rule library-failed' "$folder/out")" = "$1"; }
-gives_up() # arguments of printf
+# Tests a library that calls fail() with a formatted message. Arguments: sprintf's format and arguments, as C code.
+gives_up()
 {
     library gives-up "s/^#include <stdlib.h>/#include <stdio.h>\\n&/
 $(in_step "unsigned long long now = input->now_ns; char why[400]; \\

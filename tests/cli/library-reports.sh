@@ -1,5 +1,5 @@
-# What a Raft library reports and asks for: every correct way to report passes, and a wrong one breaks
-# its rule.
+# Tests the state that a Raft library reports and the features that it requests. Every correct way to report must pass,
+# and a wrong one must break the matching rule.
 . tests/cli/lib/libraries.sh
 
 in_state() { printf 's/^    \\*state = .*/&\\n    struct node *node = (struct node *)self;\\n    %s/' "$1"; }
@@ -7,7 +7,7 @@ library minimal ''
 
 # ---- commits ----
 
-# It hands out only what its own disk holds, also after a snapshot of the leader.
+# This library reports entries as committed only once they are on its own disk, even after a snapshot from the leader.
 library late "s/^    uint64_t now_ns, heard_leader_ns;/&\\n    uint64_t handed;/
 $(in_state 'uint64_t to = state->commit < node->stored ? state->commit : node->stored;\
     state->commit = state->applied = node->handed = to > node->handed ? to : node->handed;')
@@ -23,7 +23,7 @@ plan behind '{"duration": "3s", "cluster": {"nodes": 3}, "disk": {"fsync": "2ms"
 expect "a follower may apply the leader's snapshot once it is durable" 0 "$program" run "$folder/behind.json" \
     --backend "$folder/liblate.so"
 
-# A change of members counts once it is applied, as in etcd.
+# This edit makes a membership change take effect when it is applied, as in etcd.
 applied='s/index <= node->last; index\+\+/index <= node->state.commit; index++/
 s/members_index = node->last/members_index = node->state.commit/
 s/^        node->state.commit = node->state.applied = index;/&\n    update_members(node);/'
@@ -80,7 +80,7 @@ plan quiet '{"duration": "10s", "cluster": {"nodes": 3}}'
 expect "a leader that appends nothing does not work" 4 "$program" run "$folder/quiet.json" --backend "$folder/libidle.so"
 holds "  and the verdict says why" says 'was elected but appended no empty entry'
 
-# n3 ignores its leader, and so campaigns again and again.
+# With this edit, n3 ignores its leader and therefore keeps campaigning.
 deaf='s/^    if \(kind == RAFTSIM_PREVOTE\) \{/    if (from_leader \&\& node->start.id == 3 \&\& node->last > 0)\n        return;\n&/'
 plan early '{"duration": "20s", "cluster": {"nodes": 3}, "timeline": [{"at": "1s", "do": "isolate", "node": "n3", "for": "1s"}]}'
 library refusing "$deaf
@@ -104,8 +104,9 @@ refused "a snapshot interval is refused for a library that does not take it" 'do
 refused "and what describes the snapshots of raftsim for any" 'supports only "every" and "keep"' run \
     "$folder/compacts.json" --backend "$folder/libminimal.so" --set cluster.raft.snapshot.make=1s
 
-# The only voter stores commit index 1 with its second entry, and 2 without a write.
-starter() # name, the rest of its greeting: a program that prints each start
+# Writes NAME.py, a Raft program that prints each "start" call to stderr. It saves commit index 1 together with its log
+# entries, and later index 2 without any write. Arguments: name, additional keys for its answer to "hello".
+starter()
 {
     cat >"$folder/$1.py" <<PYTHON
 #!/usr/bin/env python3
@@ -136,7 +137,7 @@ holds "one that takes none gets no new key" complained '"check_quorum":true,"ran
 
 # ---- tcp ----
 
-# It fails on an append that is not newer than the last one of its sender.
+# With this edit, the library fails if a sender's appends arrive out of order or twice.
 ordered='s/^    uint64_t now_ns, heard_leader_ns;/&\n    uint64_t count, seen[NODES_MAX + 1];/
 s/^    memcpy\(body \+ 1, .*/&\n    body->transfer = ++node->count;/
 s/^    uint64_t before = message->index;/&\n    if (body->transfer <= node->seen[message->peer])\n        node->host->fail(node->sim, "out of order");\n    node->seen[message->peer] = body->transfer;/'

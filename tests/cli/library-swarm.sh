@@ -1,12 +1,15 @@
-# The swarm of `test library`: it raises no false alarm, finds bugs that need a certain cluster or
-# option, and each failure can be replayed.
+# Tests the swarm (the random scenarios) of `test library`. It must raise no false alarm and must find bugs that need a
+# particular cluster or option, and each failure must be replayable.
 . tests/cli/lib/libraries.sh
 program=$(realpath "$program")
 
-swarm() { "$program" test swarm --backend "$folder/lib$1.so" --runs "${@:2}"; } # library, runs, flags
+# Runs the swarm on a library. Arguments: library name, run count, flags.
+swarm() { "$program" test swarm --backend "$folder/lib$1.so" --runs "${@:2}"; }
 inside() { (cd "$folder" && "$@"); }
-command_of() { sed -z 's/\\\n *//g' "$folder/page" | sed -n "s/^    $1  *//p" | head -n 1; } # label
-failures() { sed '/^SHRUNK/,/^EOF$/d' "$1" | grep -v ' workers\?, \| runs, '; } # time may end the shrinking
+# Prints the first suggested command with the given label, such as "why", from $folder/page.
+command_of() { sed -z 's/\\\n *//g' "$folder/page" | sed -n "s/^    $1  *//p" | head -n 1; }
+# Prints a test's output without the parts that vary between runs: timings, and the time-limited shrinking.
+failures() { sed '/^SHRUNK/,/^EOF$/d' "$1" | grep -v ' workers\?, \| runs, '; }
 
 limits='s/^    size_t size = sizeof\(struct body\) \+ count/    if (node->start.max_entries \&\& count > node->start.max_entries)\n        count = node->start.max_entries;\n&/
 s/1 << RAFTSIM_SNAPSHOTS/& | 1 << RAFTSIM_APPEND_LIMITS/'
@@ -22,8 +25,11 @@ expect "  and leads as the only voter" 0 \
     env -C "$folder" "$(realpath "$program")" test --schedule 6 --set cluster.nodes=1 --backend "$PWD/$example/minimal.py"
 mkdir -p "$folder/own/scenarios/library"
 cp scenarios/library/storm-of-cuts.json "$folder/own/scenarios/library"
-ln -s "$PWD/scenarios/cold-start.json" "$folder/own/scenarios/library" # so the folder gets no swarm
-own_runs() # seeds, name of the folder, flags
+# With this extra scenario in the folder, `test` does not add the swarm.
+ln -s "$PWD/scenarios/cold-start.json" "$folder/own/scenarios/library"
+# Succeeds if `test` runs the storm scenario on the expected number of seeds.
+# Arguments: seed count, scenario folder, flags.
+own_runs()
 {
     env -C "$folder/own" "$program" test "${@:2}" -v --backend "$folder/liblimited.so" | grep -q "storm.* $1 seeds"
 }
@@ -90,13 +96,13 @@ library retired 's/if \(votes \|\| node->changed_at > node->state.commit\)/if (v
 expect "so is a node that does not campaign while its demotion is uncommitted" 4 "$program" test voters-demoted \
     --runs 10 --backend "$folder/libretired.so"
 
-# After a rejection it is sent entries that it has, as in most libraries.
+# With this edit, a follower that rejects an append is sent entries that it already has, as in most libraries.
 library eager "$limits
 s/before > node->last \\? node->last : before - 1/node->state.commit/
 s/commit_to\\(node, body->commit < stored .*/commit_to(node, body->commit < node->last ? body->commit : node->last);/"
 expect "a follower that commits beyond a limited append is found" 3 "$program" test storm-with-small-appends \
     --runs 20 --backend "$folder/libeager.so"
-# Its leader must not read beyond its own log when it is told of entries that it does not have.
+# The first edit keeps the leader from reading past its log when a follower acknowledges entries that the leader lacks.
 library boastful "$limits
 s/before = node->next\\[peer\\] - 1/before = node->next[peer] > node->last ? node->last : node->next[peer] - 1/
 s/before > node->last \\? node->last : before - 1/node->state.commit/
@@ -110,7 +116,8 @@ expect "a read that waits for the next heartbeat is found" 1 "$program" test rea
     --backend "$folder/libpatient.so"
 holds "  by its time" said 'read.latency_ms@calm'
 
-# It compacts after every step, and waits for an entry with which to probe a new member.
+# This edit compacts the log after every step. The "waiting" variant below then sends nothing to a new member until
+# there is a new entry.
 compacts='s/^    show_progress\(node\);/    take_snapshot(node);\n&/'
 joins() { "$program" test members-join-quietly --runs 3 --backend "$folder/lib$1.so"; }
 library compacts "$compacts"

@@ -1,9 +1,10 @@
-# One command tests a Raft library: what it finds, skips and lists first; the rules that break after
-# the first one; followers that do not catch up.
+# Tests `raftsim test` on a Raft library: what it finds, skips and lists first, rules that break after the first
+# violation, and followers that do not catch up.
 . tests/cli/lib/claims.sh
 example=examples/own-raft
 
-library() # name, sed script: the minimal library with that change
+# Builds libNAME.so from the minimal library after editing its source. Arguments: name, sed script.
+library()
 {
     sed -E "$2" $example/minimal.c >"$folder/$1.c"
     "${CC:-cc}" -shared -fPIC -I$example -o "$folder/lib$1.so" "$folder/$1.c"
@@ -73,7 +74,8 @@ refused "so is one that does not exist" 'did you mean "log-matching"' shrink sto
 
 # ---- catching up ----
 
-lag() # what it shows, timeline, bounds, exit status
+# Runs a scenario with a check on followers.lag_ms. Arguments: claim, timeline items, bounds, exit status (default: 0).
+lag()
 {
     plan lag '{"duration": "5s", "cluster": {"nodes": 3, "raft": {"flavor": "etcd"}},
         "clients": [{"propose": {"every": "100ms"}}],

@@ -1,11 +1,13 @@
-# The limits of docs/scenario.md: input just above one is refused with that number.
+# Tests the limits in docs/scenario.md: input just above a limit must be refused with an error that states the limit.
 . tests/cli/lib/claims.sh
 program=$(realpath "$program")
 cd "$folder" || exit 1
 plan small '{"duration": "1s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}}'
 
-repeated() { seq "$1" | sed "s/.*/$2/" | paste -sd "${3-,}"; } # count, text with & for the number, separator
-above() # name, words of the refusal, the rest of a scenario
+# Prints a text several times, with & replaced by 1, 2, 3 and so on. Arguments: count, text, separator (default: comma).
+repeated() { seq "$1" | sed "s/.*/$2/" | paste -sd "${3-,}"; }
+# Checks that a scenario is refused. Arguments: claim, part of the error, additional JSON keys.
+above()
 {
     printf '{"duration": "1s", "cluster": {"nodes": 20}, %s}' "$3" >above.json
     refused "$1" "$2" run above.json

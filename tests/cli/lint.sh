@@ -1,12 +1,14 @@
-# `make lint` in a small repository of its own: which files are new, and what is found in them.
+# Tests `make lint` in a small temporary repository: which files it checks, and what it finds in them.
 . tests/cli/lib/claims.sh
 
 tree=$folder/tree
 in_tree() { git -C "$tree" -c user.name=test -c user.email=test@example.org "$@"; }
 lint() { (cd "${1:-$tree}" && scripts/checks/lint -std=c11) >"$folder/out" 2>"$folder/err"; }
-finds() { ! lint && said "$1" && said "$2"; } # file, what is wrong
+# Succeeds if lint fails and reports the expected problem. Arguments: file, text of the problem.
+finds() { ! lint && said "$1" && said "$2"; }
 ends_with() { [ "$(tail -n 1 "$folder/out")" = "$1" ]; }
-is_clean() { lint "$@" && ends_with '1 passed, 0 failed'; } # scripts/checks/lint itself is the new file
+# Succeeds if lint passes with exactly one checked file, which is the lint script itself.
+is_clean() { lint "$@" && ends_with '1 passed, 0 failed'; }
 
 wrong_c='int lint_me(int a) { return a == 1 || a == 1; }'
 mkdir -p "$tree/scripts/checks" "$tree/tests"

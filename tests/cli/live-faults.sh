@@ -1,5 +1,5 @@
-# What raftsim live can do to a server: its options and its disk. The server is a script
-# that logs as etcd does. Times are only claimed as lower bounds.
+# Tests the options and disk faults that `raftsim live` can apply to a server. The server is a script that logs like
+# etcd. Times are checked only against lower bounds.
 . tests/cli/lib/claims.sh
 . tests/cli/lib/live.sh
 
@@ -7,15 +7,19 @@
 
 fake_etcd broken '' 'exit 3'
 broken=(--server "etcd=$folder/broken")
-options() # keys of cluster.raft, other keys
+# Writes the scenario options.json. Arguments: keys of cluster.raft, other top-level keys (optional).
+options()
 {
     plan options "{\"duration\": \"9s\", \"cluster\": {\"nodes\": 3, \"raft\": {$1}}, ${2:-\"seed\": 1}}"
 }
-gets_to_start() # flags ...
+# Succeeds if live accepts options.json and gets as far as starting the (broken) server. Arguments: flags.
+gets_to_start()
 {
     "$program" live "$folder/options.json" "${broken[@]}" "$@" 2>&1 | tee /dev/stderr | grep -q '^raftsim live: '
 }
-fitted() # name, the flags that are advised
+# Checks that live refuses options.json and suggests flags, and that it accepts those flags.
+# Arguments: claim, the expected flags.
+fitted()
 {
     refused "$1" "The scenario would run with $2" live "$folder/options.json" "${broken[@]}"
     holds "and those flags are accepted" eval "gets_to_start $(sed 's/.*The scenario would run with//' "$folder/err")"
@@ -56,11 +60,12 @@ if ! "$program" live "$folder/stalls.json" --keep "$folder/stalled" >"$folder/ou
 fi
 holds "the syncs of built-in nodes hang in a stall" grep -q '"disk_hung"' "$folder/stalled/trace.jsonl"
 
-# A restarted process logs a term when a sync of its own has ended.
+# After a restart, this fake server syncs a file and then logs a new term. That line shows when the sync ended.
 # shellcheck disable=SC2016 # the script expands it
 fake_etcd syncs 'restarted || exec sleep 600
 sleep 0.3; touch file; sync file; log "a$id became follower at term 7"; exec sleep 600'
-synced() # name, the least time of n1's sync in ms, keys
+# Checks that n1's sync ends no earlier than a given time. Arguments: claim, time in ms, scenario keys, flags.
+synced()
 {
     rm -f "$folder/syncs.order"
     scenario synced "\"until\": {\"record\": \"term\", \"node\": \"n1\"}, $3"
@@ -68,7 +73,7 @@ synced() # name, the least time of n1's sync in ms, keys
         --keep "$folder/synced" "${@:4}" >"$folder/out" 2>"$folder/err"
     holds "$1" jq -en "$(times_ms "$folder/synced" term)[0] | debug | $2 <= . and . < 30000"
 }
-# Syncs before time 0 do not wait, so n1 starts again after it.
+# Syncs before time 0 are not delayed, so restart n1 just after time 0.
 again='{"at": "1ms", "do": "restart", "node": "n1"}'
 fault() { echo "{\"at\": \"$1\", \"do\": \"$2\", \"node\": \"n1\", \"for\": \"$3\"${4:+, $4}}"; }
 synced "a server's sync takes disk.fsync" 700 "\"disk\": {\"fsync\": \"400ms\"}, \"timeline\": [$again]"

@@ -1,5 +1,5 @@
-# Membership changes in a live run of the etcd in PATH. A test cannot control a real etcd's timers, so
-# this one belongs to `make cli-long`.
+# Tests membership changes in a live run of the etcd in PATH. It runs only in `make cli-long`, because a test cannot
+# control a real etcd's timers.
 . tests/cli/lib/claims.sh
 . tests/cli/lib/live.sh
 

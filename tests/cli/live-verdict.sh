@@ -1,10 +1,12 @@
-# What live concludes from stand-ins for Vault and etcd, and what it says of its own changes.
+# Tests what `raftsim live` concludes from fake Vault, etcd and Kafka servers, and how it reports the settings that it
+# changed.
 . tests/cli/lib/claims.sh
 . tests/cli/lib/live.sh
 
 json() { python3 -c "import json; r = json.load(open('$folder/out')); assert $1, r"; }
 words() { tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; }
-on_preset() # name, preset, further keys
+# Writes a three-node scenario with instant disk syncs. Arguments: name, preset, additional JSON keys.
+on_preset()
 {
     plan "$1" "{\"duration\": \"60s\", \"cluster\": {\"nodes\": 3, \"raft\": {\"preset\": \"$2\"}},
 \"disk\": {\"fsync\": \"0s\"}, $3}"
@@ -30,7 +32,8 @@ holds "the JSON has them, but not the user's own" \
 
 # ---- the order of starts ----
 
-first_of() # seed
+# Runs live and prints the number of the node that started first. Arguments: seed.
+first_of()
 {
     rm -f "$folder/idle.order"
     "${brief[@]}" --seed "$1" >/dev/null
@@ -39,7 +42,7 @@ first_of() # seed
 holds "each node starts first for some seed" \
     [ "$(for seed in $(seq 10); do first_of "$seed"; done | sort -u | wc -l)" -eq 3 ]
 
-# This stand-in for Java waits for its peers, and notes how many processes it has seen.
+# This fake java waits for the other two controllers to start, and records how many had started by then.
 mkdir -p "$folder/kafka/bin"
 touch "$folder/kafka/"{kafka_2.13-4.3.1,log4j-slf4j2-impl}.jar
 cat >"$folder/kafka/bin/java" <<'SCRIPT'
@@ -97,7 +100,7 @@ open("listens", "w").close()
 while True:
     threading.Thread(target=answer, args=[server.accept()[0]]).start()
 PYTHON
-# SIGTERM goes to the whole group, so the child must ignore it.
+# SIGTERM goes to the whole process group, so the Python child must ignore it.
 # shellcheck disable=SC2016 # the script expands it
 fake_etcd transfers 'trap "log \"a1 [term 2] starts to transfer leadership to a2\"" TERM
 [ "$id" != 1 ] || { log "a1 became candidate at term 2"; log "a1 became leader at term 2"; }

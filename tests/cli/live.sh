@@ -1,5 +1,5 @@
-# raftsim live, on the built-in core and on a script that logs as etcd does. No claim is about time:
-# runs end when what they wait for has happened.
+# Tests `raftsim live` on the built-in core and on a script that logs like etcd. No check depends on timing: each run
+# ends when the event that it waits for has happened.
 . tests/cli/lib/claims.sh
 . tests/cli/lib/live.sh
 
@@ -10,7 +10,8 @@ etcd=(--set cluster.raft.preset=etcd-3.6 --server)
 # ---- refusals, before anything starts ----
 
 fake_etcd idle 'exec sleep 600'
-impossible() # name, sentence, keys, flags ...
+# Checks that live refuses a scenario. Arguments: claim, part of the error, scenario keys, flags.
+impossible()
 {
     scenario impossible "$3"
     refused "$1" "$2" live "$folder/impossible.json" "${@:4}"
@@ -56,8 +57,9 @@ holds "unless nodes dial ahead, as live ones do" json "r['episodes'][1]['vote_ms
 vote_ms --set network.connections.dial_ahead=true --set 'timeline[1]={"at": "500ms", "do": "restart", "node": "follower"}'
 holds "also after a restart" json "r['episodes'][1]['vote_ms'] == 2"
 
-# Followers campaign only when the timeline says so, however late the machine is. Candidates retry.
-scripted() # name, keys
+# Writes a scenario with election timeouts so long that followers campaign only when the timeline says so, even on a
+# slow machine. Candidates still retry. Arguments: name, additional JSON keys.
+scripted()
 {
     plan "$1" '{"duration": "60s", "network": {"transport": "tcp"}, "cluster": {"nodes": 3, "raft": {"preset": "paper",
 "election_timeout": ["1h", "2h"], "candidate_timeout": ["2s", "3s"]}}, '"$2}"
@@ -99,7 +101,7 @@ holds "all harms were checked" json "r['live']['harms_not_checked'] == []"
 holds "the faults are kept as they happened" grep -qP '\tbegin\tcrash\tn[123]\t' "$folder/kept/faults.tsv"
 holds "and each node's log" [ "$(cat "$folder"/kept/n[123].log | grep -c 'becomes leader')" -ge 2 ]
 
-# No node dials before all listen: that failure would count as one of the six.
+# Nodes must not dial before all are listening, or a failed dial would count as one of the six disconnections.
 scripted refusals '"timeline": [{"at": "0s", "do": "block-dial", "from": "n1", "by": "certificate"},
 {"at": "0s", "do": "block-dial", "from": "n2", "by": "cluster-id"},
 {"at": "0s", "do": "block-dial", "from": "n3", "by": "version"}, {"at": "1ms", "do": "campaign", "node": "all"}],
@@ -110,7 +112,7 @@ holds "a wrong certificate is named" words "refused a connection from n1: bad ce
 holds "a wrong cluster id is named" words "refused a connection from n2: another cluster id"
 holds "a wrong version is named" words "refused a connection from n3: another protocol version"
 
-# Here the nodes' own timers elect. A late machine may depose a leader before its fault does.
+# Here the nodes' own timers start elections. On a slow machine, a leader may be deposed before its fault begins.
 scenario faults '"clients": [{"propose": {"every": "10ms"}}], "timeline": [
 {"when": {"record": "serving"}, "do": "isolate", "node": "leader", "optional": true},
 {"when": {"record": "serving", "count": 3}, "do": "heal"},
@@ -137,7 +139,7 @@ mapfile -t measured < <(python3 -c "import json
 for one in json.load(open('$folder/out'))['live']['times']['set']: print('--set=' + one)")
 expect "the simulation takes those times as flags" 0 "$program" run leader-crash "${measured[@]}" --set 'expect={}'
 
-# A planted fault: the file that a node synced is gone when it starts again.
+# Simulate a disk that loses synced data by repeatedly deleting the nodes' log files.
 scenario forgets '"chaos": [{"every": "300ms", "do": "restart", "node": "all"}]'
 mkdir "$folder/disk"
 while sleep 0.1; do find "$folder/disk" -name raft.wal -delete 2>/dev/null; done &
@@ -154,7 +156,7 @@ holds "it counts the runs on both sides" says ": 2 real runs of the built-in cor
 
 # ---- harms ----
 
-# The client waits, and with timeouts of an hour nobody campaigns, however late the machine is.
+# With election timeouts of an hour, no node campaigns, even on a slow machine, so the client is never served.
 scenario leaderless '"clients": [{"propose": {"every": "50ms"}}]'
 leaderless=(live "$folder/leaderless.json" --set duration=500ms --set 'cluster.raft.election_timeout=["1h", "2h"]')
 expect "--strict fails a real run that has a harm" 1 "$program" "${leaderless[@]}" --strict --format json
@@ -217,7 +219,9 @@ holds "name them too" json "r['harms_not_checked'] == ['data-lost', 'followers-b
 fake_etcd stays 'touch "$0.$id"; while sleep 1; do :; done'
 scenario long '"seed": 1'
 gone() { ! pgrep -f "$folder/(stays|long)" >/dev/null; }
-ends_by() # signal, status, flags ...
+# Sends a signal to a live run, and succeeds if it exits as expected and leaves no process.
+# Arguments: signal, exit status, flags.
+ends_by()
 {
     rm -f "$folder"/stays.*
     python3 -c 'import os, signal, sys; signal.signal(signal.SIGINT, signal.SIG_DFL); os.execv(sys.argv[1], sys.argv[1:])' \

@@ -1,5 +1,5 @@
-# Logs in the forms in which people have them: containers, envelopes, and files of no use.
-# FORMS=all puts every real history into every form, which takes a minute.
+# Tests diagnose on logs as users collect them: in archives, wrapped by log collectors, and next to unusable files. Set
+# FORMS=all to try every recorded history in every form, which takes a minute.
 . tests/cli/lib/claims.sh
 
 for archive in tests/logs/*.tar.xz; do tar -C "$folder" -xf "$archive"; done

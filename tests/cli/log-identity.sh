@@ -1,4 +1,4 @@
-# diagnose keeps dates, clocks and the identity of members.
+# Tests that diagnose gets dates, time zones and the identities of members right.
 . tests/cli/lib/claims.sh
 
 tell() { "$program" diagnose -v --advice-seeds 1 "$@" >"$folder/out" 2>&1; }

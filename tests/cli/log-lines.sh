@@ -1,4 +1,4 @@
-# The lines that no rule reads: errors are quoted, and every line is counted.
+# Tests how diagnose treats log lines that it does not recognise: it must quote errors and count every line.
 . tests/cli/lib/claims.sh
 
 for system in etcd kafka nomad; do

@@ -1,4 +1,4 @@
-# The default page of diagnose fits a screen, and keeps the answer, every step and every warning.
+# Tests that diagnose's default output fits one screen, and still has the answer, every recovery step and every warning.
 . tests/cli/lib/claims.sh
 
 for archive in tests/logs/*.tar.xz; do tar -C "$folder" -xf "$archive"; done

@@ -1,4 +1,4 @@
-# The lanes of diagnose, on the page and in the terminal, show what its sentences say.
+# Tests that diagnose's per-member timelines (lanes), in HTML and in the terminal, agree with its text.
 . tests/cli/lib/claims.sh
 
 agree() { python3 tests/cli/lib/lanes.py "$program" "$folder/page.html"; }
@@ -16,7 +16,8 @@ if at_full_speed; then
 fi
 
 ids=(- 1111111111111111 2222222222222222 3333333333333333)
-logged() # member's number, seconds, text
+# Appends a line in etcd's format to a member's log. Arguments: member number, seconds, text.
+logged()
 {
     printf '2026-12-17 09:00:%s I | %s\n' "$2" "$3" >>"$folder/m$1.log"
 }

@@ -1,4 +1,4 @@
-# raftsim does not suggest a loose limit, and warns when a starter has one.
+# Tests that raftsim does not suggest an overly generous limit, and warns when a starter scenario has one.
 . tests/cli/lib/claims.sh
 
 expect "a run with short timeouts passes" 0 "$program" run scenarios/split-vote.json

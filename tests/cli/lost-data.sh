@@ -1,4 +1,4 @@
-# The metric data.lost, the harm data-lost, sweeps and `test` agree on whether data was lost.
+# Tests that the metric data.lost, the harm data-lost, `sweep` and `test` agree on whether data was lost.
 . tests/cli/lib/claims.sh
 
 plan lost '{"duration": "15s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},
@@ -6,7 +6,9 @@ plan lost '{"duration": "15s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-
     "timeline": [{"at": "4050ms", "do": "disk-lie", "node": "all", "for": "4s"},
                  {"at": "7050ms", "do": "crash", "node": "all", "for": "2s"}]}'
 file=$folder/lost.json
-loses() # count, flags ...
+# Succeeds if the run loses the expected number of writes, and reports data-lost only if it loses any.
+# Arguments: number, flags.
+loses()
 {
     "$program" run "$file" --format json "${@:2}" | jq -c '[.metrics["data.lost"], any(.harms[]; .name == "data-lost")]' |
         jq -e --argjson count "$1" 'debug == [$count, $count > 0]'

@@ -1,8 +1,9 @@
-# The values of --matrix keep their units.
+# Tests that the values of --matrix keep their units.
 . tests/cli/lib/claims.sh
 
 plan a '{"duration": "1s", "cluster": {"nodes": 3, "raft": {"snapshot": {"every": 5}}}}'
-gives() # path, range, values
+# Succeeds if a --matrix range expands to the expected values. Arguments: setting, range, space-separated values.
+gives()
 {
     "$program" compare "$folder/a.json" --runs 1 --matrix "$1=$2" --format json |
         grep -o "\"$1=[^\"]*" | awk -F= '!seen[$2]++ { print $2 }' | xargs | tee /dev/stderr | grep -qxF "$3"

@@ -1,5 +1,5 @@
-# raftsim says when a run is not what its author meant: a fault that could hit nothing, an operator's
-# step that never completes, and the notes below the verdict.
+# Tests that raftsim warns when a run does not do what its author meant: a fault that cannot affect anything, an
+# operator's step that never completes, and the notes below the verdict.
 . tests/cli/lib/claims.sh
 
 etcd='"duration": "20s", "network": {"latency": "1ms"}, "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}'
@@ -10,7 +10,8 @@ kafka='"duration": "50s", "network": {"latency": "1ms"}, "topics": [{"name": "t"
 producer='"clients": [{"produce": {"topic": "t", "every": "1s", "from": "5s"}}]'
 
 json() { python3 -c "import json; got = json.load(open('$folder/out')); assert $1, got"; }
-has_harms() # names with blanks between, scenario, flags ...: the run passes, with exactly these
+# Succeeds if a run passes with exactly the expected harms. Arguments: space-separated harms, scenario keys, flags.
+has_harms()
 {
     plan case "{$2}"
     "$program" run "$folder/case.json" --format json "${@:3}" >"$folder/out" &&
@@ -105,7 +106,9 @@ green "a reassignment and its rollback" "$kafka, \"timeline\": [$(move 10s 1 2 4
 
 # ---- steps that never complete ----
 
-after_crash() # node, step, more of the crash
+# Prints a timeline with a crash at 6 s and an operator's step at 19 s.
+# Arguments: node to crash, the step's keys, more keys for the crash (optional).
+after_crash()
 {
     printf '"timeline": [{"at": "6s", "do": "crash", "node": "%s"%s}, {"at": "19s", %s}]' "$1" "${3-}" "$2"
 }
@@ -158,7 +161,8 @@ plan zones '{"duration": "8s", "network": {"latency": "1ms"}, "sweep": {"seeds":
     "timeline": [{"at": "4s", "do": "crash", "node": "leader"}]}'
 zones=$folder/zones.json note="n4 is not in any zone"
 both() { "$program" "$@" 2>&1; }
-noted() # command ...: in its text, and in its JSON
+# Checks that a command prints the note in both text and JSON. Arguments: those of raftsim.
+noted()
 {
     both "$@" >"$folder/out"
     tells "$1 notes a node in no zone" "$note"

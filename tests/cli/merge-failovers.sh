@@ -1,4 +1,4 @@
-# A sweep with --until-failover stores fewer metrics. Its shards merge like any others.
+# Tests that the shards of a sweep with --until-failover can be merged, although they store fewer metrics.
 . tests/cli/lib/claims.sh
 plan crash '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
 "timeline": [{"at": "3s", "do": "crash", "node": "leader"}]}'

@@ -1,4 +1,4 @@
-# Round trips and disk times from the histograms of a real cluster.
+# Tests reading round-trip times, disk sync times and leader changes from a real cluster's Prometheus metrics.
 . tests/cli/lib/claims.sh
 
 fsync=etcd_disk_wal_fsync_duration_seconds
@@ -54,7 +54,8 @@ done
 holds "a histogram may be named" same "$folder/inline.json" "$folder/file.json" \
     --set "disk.fsync={\"histogram\": [\"$folder/metrics.txt\", \"$fsync\"]}"
 
-wrong() # name, what the sentence holds, the histogram
+# Checks that a histogram is refused. Arguments: claim, part of the error, the histogram's JSON.
+wrong()
 {
     plan wrong "{\"cluster\": {\"nodes\": 3, \"step\": {\"histogram\": $3}}}"
     refused "$1" "$2" run "$folder/wrong.json"
@@ -78,7 +79,7 @@ refused "measured and chosen round trips" "expected --rtt or --metrics, got both
 # ---- leader changes ----
 
 changes=etcd_server_leader_changes_seen_total
-started='process_start_time_seconds 1.7e+09' # Tue, 14 Nov 2023 22:13:20 GMT
+started='process_start_time_seconds 1.7e+09' # This is Tue, 14 Nov 2023 22:13:20 GMT.
 page() { printf '%s\n' "$@" | cat - "$folder/metrics.txt"; }
 starter() { cat >"$folder/page.txt" && "$program" new --nodes 3 --metrics "$folder/page.txt" >"$folder/out" 2>"$folder/err"; }
 has() { python3 -c "import json, sys; s = json.load(open(sys.argv[1])); sys.exit(not ($1))" "$folder/out"; }
@@ -123,7 +124,9 @@ holds "an answer of Prometheus gives the same" measured 12 7200s
 cp "$folder/out" "$folder/long.json"
 spiky='disk.fsync={"histogram": {"8ms": 9950, "2s": 9950, "4s": 10000}}'
 busy='clients=[{"propose": {"every": "1s"}}]'
-rates() # verdict, measured, command, flags
+# Succeeds if comparing the simulated and the measured rate of leader changes gives the expected verdict.
+# Arguments: verdict, JSON for "measured", command, flags.
+rates()
 {
     "$program" "$3" "$folder/long.json" --set duration=30m --set "measured=$2" "${@:4}" --format json >"$folder/out"
     has "s['results']['leader_change_rate']['verdict'] == '$1'"

@@ -1,4 +1,5 @@
-# A gate finds needless elections from any cause, and their cure pays only for the longer timeout.
+# Tests that the CI gates find needless elections from any cause. Preventing such elections may excuse a longer election
+# timeout, but no other slowdown.
 . tests/cli/lib/claims.sh
 
 plan far '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "network": {"latency": "70ms"},

@@ -1,4 +1,4 @@
-# Needless elections in gates, and recurring cuts in their estimate.
+# Tests how the CI gates judge needless elections, and how recurring network cuts count in their estimated rate.
 . tests/cli/lib/claims.sh
 
 disk='{"mixture": [[200000, "2ms"], [4, "600ms"], [1, "1500ms"]]}'
@@ -32,7 +32,9 @@ tells "  and that rule is etcd's" "etcd recommends at least 10 round trips"
 expect "so do more heartbeats, with which a leader survives a usual pause" 0 "${gate[@]}" --both disk.fsync=2ms \
     --both cluster.raft.preset=paper --both clients=null --set cluster.raft.heartbeat=20ms --runs 100
 
-fault() # the rest of a timeline item, which follows the crash
+# Compares a shorter election timeout on a scenario with a crash and then a second fault.
+# Arguments: the second fault's keys.
+fault()
 {
     "${gate[@]}" --both disk.fsync=2ms --set election-timeout=500 --both 'timeline=[
         {"at": "3s", "do": "crash", "node": "leader", "for": "4s"}, {"at": "12s", '"$1"'}]' >"$folder/out"
@@ -44,7 +46,8 @@ tells "so does a pause that a heal ends" '"pause" fault delayed heartbeats by'
 fault '"do": "pause", "node": "follower", "for": "100ms"'
 holds "a brief pause does not" said "^B IS BETTER"
 
-cuts() # length
+# Estimates needless elections when the leader is isolated once per hour. Arguments: how long each isolation lasts.
+cuts()
 {
     "$program" tune "$file" --needless --budget 50ms --set disk.fsync=2ms \
         --set 'chaos=[{"every": "1h", "do": "isolate", "node": "leader", "for": "'"$1"'"}]'

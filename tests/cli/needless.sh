@@ -1,11 +1,13 @@
-# The rate of needless elections: against plain runs, against arithmetic, and where it is unknown.
+# Tests the estimated rate of needless elections against ordinary runs and hand calculations, and the cases in which it
+# must be reported as unknown.
 . tests/cli/lib/claims.sh
 
 plan etcd '{"duration": "1h", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
   "network": {"transport": "tcp", "latency": {"uniform": ["1ms", "2ms"]}}, "disk": {"fsync": "1ms"}}'
 etcd=$folder/etcd.json
 measure() { expect "$1" "$2" "$program" tune "$etcd" --needless --format json "${@:3}"; }
-rate() # Python that is to be true of the estimate
+# Succeeds if a Python condition is true. Its variables are the fields of "needless" in the last JSON output.
+rate()
 {
     python3 -c "
 import json, sys
@@ -13,7 +15,8 @@ page = json.load(open('$folder/out'))
 globals().update(page['needless'])
 sys.exit(not ($1))"
 }
-counted() # elections per month in plain runs of an hour, after the first
+# Prints the leader changes per month, as counted in ordinary one-hour runs. Arguments: flags of sweep.
+counted()
 {
     "$program" sweep "$etcd" --format csv "$@" 2>/dev/null | python3 -c "
 import csv, sys
@@ -25,7 +28,7 @@ pauses() { echo "chaos=[{\"every\": {\"exponential\": \"$1\"}, \"do\": \"pause\"
 measure "short delays" 0
 holds "cause none, and need no tilted run" rate "method == 'bound' and high < 0.001 and tilted_runs == 0"
 
-# A pause of 5 s replaces the leader, and one pause in three hits it: 720 / 24 / 3 per month.
+# A 5 s pause of the leader causes an election, and one pause in three hits the leader: 30 / 3 = 10 per month.
 measure "a long pause once a day" 1 --set "$(pauses 24h '"5s"')"
 holds "costs ten leaders per month" rate "method == 'sampled' and low < 10 < high < 20 and 'pause' in cause"
 measure "if only one pause in a million is that long" 0 \

@@ -1,9 +1,10 @@
-# Each standard fault is fair to a sound Raft cluster, and harms one that loses its quorum.
+# Tests that a healthy Raft cluster survives each standard fault, and that a cluster that loses its quorum does not.
 . tests/cli/lib/claims.sh
 
 write() { "$program" new "$@" >"$folder/new.json" 2>"$folder/err"; }
 has() { jq -e "$1" "$folder/new.json"; }
-harms() # a condition on the list of harms, flags of new ...
+# Sweeps a starter scenario and checks a jq condition on the names of its harms. Arguments: condition, flags of `new`.
+harms()
 {
     write "${@:2}" && { "$program" sweep "$folder/new.json" --runs 3 --format json || true; } |
         jq -en "input | [.harms[].name] | $1"

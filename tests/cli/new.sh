@@ -1,4 +1,4 @@
-# `raftsim new` writes the scenario that was meant, and it answers its question at the first try.
+# Tests that `raftsim new` writes the requested scenario, and that the scenario works without editing.
 . tests/cli/lib/claims.sh
 
 starter() { "$program" new "$@" >"$folder/new.json"; }

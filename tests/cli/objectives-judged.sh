@@ -1,7 +1,8 @@
-# Objectives in compare, studies, baselines, tune and explain.
+# Tests objectives in compare, parameter studies, baselines, tune and explain.
 . tests/cli/lib/claims.sh
 
-cluster() # name, election ticks, further keys
+# Writes an etcd scenario in which the leader crashes. Arguments: name, election ticks, additional JSON keys.
+cluster()
 {
     plan "$1" '{"duration": "50s", "until": {"recovered": "1s"},
         "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6", "election_ticks": '"$2"'}},

@@ -1,4 +1,4 @@
-# Objectives on stored runs, and on runs that did not test them.
+# Tests objectives on runs read from a results file, and on runs that never exercised the objective.
 . tests/cli/lib/claims.sh
 
 plan crash '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},

@@ -1,4 +1,4 @@
-# A stuck partition leader counts as a failover in objectives, in every command.
+# Tests that every command counts a stuck partition leader as a failover when it checks objectives.
 . tests/cli/lib/deployments.sh
 
 plan hung '{"duration": "60s",
@@ -9,7 +9,8 @@ plan hung '{"duration": "60s",
   "windows": {"early": ["0s", "11s"], "late": ["11s", "60s"]},
   "timeline": [{"at": "12s", "do": "disk-stall", "node": "b1", "for": "25s"}],
   "objectives": {"failover_ms": "<= 20s"}}'
-variant() { jq "$2" hung.json >"$1.json"; } # name, jq filter
+# Writes a modified copy of hung.json. Arguments: name, jq filter.
+variant() { jq "$2" hung.json >"$1.json"; }
 sweep() { "$program" sweep "$1.json" --runs 2 "${@:2}"; }
 
 # ---- the commands agree ----

@@ -1,4 +1,4 @@
-# Objectives: their syntax, their answers, and the commands that show them.
+# Tests the syntax of objectives, how they are judged, and the commands that show them.
 . tests/cli/lib/claims.sh
 
 cluster='"cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}'
@@ -13,7 +13,8 @@ plan down '{"duration": "6s", '"$cluster, $client"',
 crash=$folder/crash.json calm=$folder/calm.json down=$folder/down.json
 slow=(--set cluster.raft.election_ticks=60)
 
-is_true() # Python, about the page and the fields of its last objective
+# Succeeds if a Python condition is true. It can use `page`, the last JSON output, and the fields of its last objective.
+is_true()
 {
     python3 -c "
 import json, sys
@@ -23,7 +24,9 @@ globals().update(page['objectives'][-1])
 print(page['objectives'], page['light'])
 sys.exit(not ($1))"
 }
-answers() # name, exit status, Python, words of raftsim ...
+# Runs raftsim, then checks its exit status and a condition on its JSON (see is_true).
+# Arguments: claim, exit status, condition, raftsim's arguments.
+answers()
 {
     expect "$1" "$2" "$program" "${@:4}" --format json
     holds "  $3" is_true "$3"
@@ -107,7 +110,7 @@ holds "  and keeps its fault" grep -q '"crash"' "$folder/min.json"
 expect "explore takes a scenario with objectives" 0 "$program" explore "$crash" --runs 1
 holds "  and says that it does not check them" complained "does not check the objectives"
 
-# Seed 548 waits 6 s, which is beyond the limit that its timeouts give.
+# With seed 548 the client waits 6 s, which exceeds the default limit derived from the scenario's timeouts.
 plan lossy '{"duration": "30s", '"$cluster"', "disk": {"fsync": {"lognormal": ["2ms", 0.4]}},
   "network": {"transport": "tcp", "latency": {"lognormal": ["500us", 0.3]}, "loss": 0.06},
   "clients": [{"propose": {"every": "100ms"}, "timeout": "1s"}],

@@ -1,15 +1,19 @@
-# What reports of outages tell: lost machines, state machines that stall, snapshots that load a disk.
+# Tests the kinds of outage that users report: lost machines, stalled state machines, and snapshots that overload a
+# disk.
 . tests/cli/lib/claims.sh
 
 explained() { "$program" explain -v "$@" --seeds 3 --jobs 1 >"$folder/out"; }
-measured() # claim, expression in m (the metrics) and harms, words of run ...
+# Runs a scenario and checks a Python condition on its metrics `m` and its `harms`.
+# Arguments: claim, condition, arguments of `run`.
+measured()
 {
     "$program" run "${@:3}" --format json >"$folder/out"
     holds "$1" python3 -c "import json; page = json.load(open('$folder/out')); m = page['metrics']
 harms = [harm['name'] for harm in page['harms']]
 assert $2, (harms, {key: m.get(key) for key in ('apply.stall_ms', 'client.outage_ms', 'data.lost', 'leaders.count')})"
 }
-incident() # timeline; a client writes every 100 ms
+# Writes incident.json: three etcd nodes, n1 as first leader, and a write every 100 ms. Arguments: timeline items.
+incident()
 {
     plan incident '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
  "network": {"transport": "tcp", "latency": "1ms"}, "clients": [{"propose": {"every": "100ms"}}],
@@ -82,7 +86,8 @@ refused "live cannot stall a state machine" 'live cannot do "apply-stall"' live 
 
 incident '{"at": "3s", "do": "apply-stall", "node": "n1", "for": "2s"},
  {"at": "16s", "do": "crash", "node": ["n1", "n2"], "for": "7s"}'
-first() { says_like "$1.*$2"; } # words, words that come later
+# Succeeds if the first pattern appears before the second in the last output.
+first() { says_like "$1.*$2"; }
 measured "an outage of 7 s comes before a stall of 2 s" "harms == ['long-outage', 'apply-stalled', 'not-survived']" "$file"
 measured "  but after one of 12 s" "harms == ['apply-stalled', 'long-outage', 'not-survived']" "$file" --set 'timeline[1].for=12s'
 measured "  or five of 2 s" "harms == ['apply-stalled', 'long-outage', 'not-survived']" "$file" --set 'timeline[1].for=10ms' \

@@ -1,4 +1,4 @@
-# No flag replaces a file that the user would miss.
+# Tests that no output flag overwrites one of the user's input or results files.
 . tests/cli/lib/claims.sh
 program=$(realpath "$program")
 cd "$folder" || exit 1

@@ -1,8 +1,9 @@
-# The overview of a regression run: `test --out`, and its table in the other formats.
+# Tests the overview page that `test --out` writes, and the same table in the other formats.
 . tests/cli/lib/claims.sh
 
 mkdir "$folder/suite"
-scenario() # name, more keys
+# Writes a scenario with a leader crash into the suite folder. Arguments: name, additional JSON keys.
+scenario()
 {
     plan "suite/$1" '{"name": "'"$1"'", "duration": "12s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},
         "timeline": [{"at": "5s", "do": "crash", "node": "leader"}], '"$2"'}'
@@ -20,7 +21,9 @@ expect "a suite as JSON has its exit status" 2 "$program" test "$folder/suite" -
 holds "  and equals the file beside the page" cmp "$folder/out" "$folder/page/results.json"
 "$program" sweep "$folder/suite/limit.json" --format json >"$folder/sweep.json"
 "$program" sweep "$folder/suite/limit.json" --format csv >"$folder/sweep.csv"
-claim() # name, Python
+# Checks a Python condition on results.json, which is `page`; `rows` has its rows by scenario.
+# Arguments: claim, condition.
+claim()
 {
     holds "$1" python3 -c "
 import csv, json, os

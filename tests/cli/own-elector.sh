@@ -1,4 +1,4 @@
-# A user's partition elector: the suite finds its mistakes, and its failures are reported as its own.
+# Tests a user's partition elector: the test suite must find its bugs, and its failures must be blamed on it.
 . tests/cli/lib/claims.sh
 . tests/cli/lib/elector_mistakes.sh
 example=examples/own-elector/elector.py
@@ -7,7 +7,9 @@ down=scenarios/elector/elector-broker-stays-down.json
 if at_full_speed; then
     expect "the example passes the whole suite" 0 "$program" test --elector $example
 fi
-stuck() # mistake, the rules that catch it first, scenario, words in the first ten lines
+# Checks that a planted bug leaves a partition without a leader. Arguments: bug name, the rule to accept so that the run
+# continues, scenario name, text expected in the first ten lines.
+stuck()
 {
     expect "the mistake $1 also leaves a partition without a leader" 4 "$program" test \
         "scenarios/elector/elector-$3.json" --runs 4 --elector "$(with_mistake "$1")" --accept "$2"
@@ -46,7 +48,9 @@ refused "heartbeats that no session survives are refused" "shorter than the time
 
 # ---- a program that fails ----
 
-fails() # claim, what it does on the call "role", words
+# Checks that a misbehaving elector is reported.
+# Arguments: claim, shell command that handles the call "role", expected text, answer to other calls (optional).
+fails()
 {
     printf '#!/bin/sh\nwhile read -r line; do case $line in\n*hello*) echo %s;;\n*role*) %s;;\n*) echo %s;;\nesac; done\n' \
         "'{\"elector\": 1, \"name\": \"bad\"}'" "$2" "'${4:-{\}}'" >"$folder/bad.sh"

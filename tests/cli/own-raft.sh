@@ -1,5 +1,4 @@
-# A Raft of the user's own: libraries and programs that the command line names, and what becomes of
-# those that misbehave.
+# Tests running a user's own Raft, as a library or a program given with --backend, and what happens when it misbehaves.
 . tests/cli/lib/libraries.sh
 
 hash_of() { grep -o 'trace [0-9a-f]\+' "$folder/out"; }
@@ -42,12 +41,15 @@ done
 
 expect "it keeps its last voter" 0 "$program" run scenarios/random-members-paper.json --seed 252 --backend "$mine"
 
-on_vote() { printf 's/^    uint64_t log_term = .*/&\\n    %s/' "$1"; } # C code that runs there
+# Prints a sed script that makes the library run some C code when it handles a vote request. Arguments: the code.
+on_vote() { printf 's/^    uint64_t log_term = .*/&\\n    %s/' "$1"; }
 library endless "$(on_vote 'for (volatile int i = 1; i;) { }')"
-given_up=${ASAN_OPTIONS:+$ASAN_OPTIONS:}detect_leaks=0 # a library that is given up frees nothing
+# Turn off leak detection, because raftsim does not free a library that has failed.
+given_up=${ASAN_OPTIONS:+$ASAN_OPTIONS:}detect_leaks=0
 ASAN_OPTIONS=$given_up nice -n 19 "$program" run scenarios/leader-crash.json --backend "$folder/libendless.so" \
     >"$folder/endless" 2>&1 &
-endless=$! # spins for the 30 s that a call may take, on processor time that the other tests leave
+# That run spins until the 30 s limit for a call, at low priority. Its result is checked at the end of this file.
+endless=$!
 
 # ---- planted bugs: each is found by the rule that names it ----
 
@@ -88,7 +90,9 @@ refused "a rule that does not exist is refused" 'did you mean "read-never-stale"
 
 # ---- what a library may not do ends the run, not raftsim ----
 
-fails() # what it does, what is printed, sed script
+# Checks that a misbehaving library is reported as LIBRARY FAILED.
+# Arguments: what it does, expected message, sed script that plants the bug.
+fails()
 {
     library wrong "$3"
     expect "a library that $1 is a verdict" 3 env "ASAN_OPTIONS=$given_up" "$program" run \
@@ -150,7 +154,8 @@ refused "and takes no runs of another" "contains runs from another scenario" swe
 
 # ---- programs ----
 
-# Every call and key of the JSON lines: members, transfers, reads, snapshots sent and started from.
+# This scenario uses every call and key of the JSON protocol: membership changes, transfers, reads, sending a snapshot
+# and restarting from one.
 cp tests/own-raft/bridge.py "$folder"
 plan all '{"duration": "4s", "cluster": {"nodes": 4, "voters": 3,
                                         "raft": {"preset": "etcd-3.5", "snapshot": {"every": 40, "keep": 5}}},
@@ -162,7 +167,8 @@ plan all '{"duration": "4s", "cluster": {"nodes": 4, "voters": 3,
 expect "a library behind the JSON lines does all that it can" 0 "$program" run "$folder/all.json" --backend \
     "$folder/bridge.py"
 
-child() # name, Python for one answer: `call` was asked
+# Writes a Raft program in Python. Arguments: file name, code that handles each `call` other than "hello".
+child()
 {
     cat >"$folder/$1" <<PYTHON
 #!/usr/bin/env python3
@@ -176,8 +182,10 @@ for line in sys.stdin:
 PYTHON
     chmod +x "$folder/$1"
 }
-declare -A waiting # process ids, by name
-in_vain() # name, Python: takes the 30 s that an answer may take
+declare -A waiting # This maps each background run's name to its process id.
+# Starts a background run with a program that never answers, which takes until the 30 s limit.
+# Arguments: name, Python code that handles a call.
+in_vain()
 {
     child "$1.py" "$2"
     ASAN_OPTIONS=$given_up "$program" run scenarios/leader-crash.json --backend "$folder/$1.py" >"$folder/$1" 2>&1 &
@@ -185,7 +193,9 @@ in_vain() # name, Python: takes the 30 s that an answer may take
 }
 in_vain late 'signal.signal(signal.SIGTERM, signal.SIG_IGN); time.sleep(1000)'
 in_vain deaf 'os.close(0); os.fork(); os.fork(); time.sleep(1000)'
-program_fails() # what it does, what is printed, Python
+# Checks that a misbehaving program fails the run.
+# Arguments: what it does, expected message, Python code that handles a call.
+program_fails()
 {
     child wrong.py "$3"
     expect "a program that $1 is a verdict" 3 "$program" run scenarios/leader-crash.json --backend "$folder/wrong.py"
@@ -210,9 +220,9 @@ program_fails "ends a string nowhere" 'its answer:1:12: not JSON' "print('{\"rol
 expect "what fails over a program is shrunk" 0 "$program" shrink scenarios/leader-crash.json --budget 1s \
     --backend $example/minimal.py --set 'expect={"leaders.count": ">= 9"}' --out "$folder/small.json"
 
-# Each node in a process of its own: its memory ends with it.
+# With "one_node", each node gets its own process, so a node's memory is gone when it stops.
 sed 's/"name": "minimal.py"}/"name": "minimal.py", "one_node": True}/' $example/minimal.py >"$folder/alone.py"
-echo 'assert len(nodes) < 2' >>"$folder/alone.py" # it ends when its input does
+echo 'assert len(nodes) < 2' >>"$folder/alone.py" # This line runs when the program's input closes.
 chmod +x "$folder/alone.py"
 expect "a program may want a process for each node" 0 "$program" run scenarios/leader-crash.json --backend "$folder/alone.py"
 holds "  whose run is the same" test "$(hash_of)" = "$("$program" run scenarios/leader-crash.json \

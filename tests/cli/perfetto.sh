@@ -1,7 +1,9 @@
-# `run --format perfetto`: what the importer of https://ui.perfetto.dev demands.
+# Tests that `run --format perfetto` writes what the importer of https://ui.perfetto.dev requires.
 . tests/cli/lib/claims.sh
 
-trace_holds() # file, Python about `names` (of slices, by process and thread) and `arrows`
+# Validates a Perfetto trace, then checks a Python condition on `names` (slice names by process and thread) and
+# `arrows`. Arguments: file, condition.
+trace_holds()
 {
     python3 - "$@" <<'END'
 import collections, json, sys

@@ -1,8 +1,8 @@
-# The page of one run: what `plot` writes for browsers. What it does there is tested by `make pages`.
+# Tests the HTML page that `plot` writes for one run. `make pages` tests its behaviour in a browser.
 . tests/cli/lib/claims.sh
 
-# Python about `facts`, `records` (how many bytes they take), `arrows` (the sentences of each record and
-# of its second cause) and `page` of the page just written.
+# Checks a Python condition on the page just written. The condition can use `page` (the HTML), `facts` (its embedded
+# JSON), `records` (the size of its records in bytes) and `arrows` (pairs of sentences: a record and its second cause).
 facts()
 {
     python3 - "$folder/pictures" "$1" <<'END'
@@ -20,7 +20,8 @@ if not eval(f"({sys.argv[2]})"):
     sys.exit(f"{sys.argv[2]}: {list(facts)}")
 END
 }
-draw() # scenario, flag ...
+# Plots a scenario into an empty $folder/pictures. Arguments: scenario, flags.
+draw()
 {
     rm -rf "$folder/pictures"
     "$program" plot "$@" --out "$folder/pictures"

@@ -1,4 +1,4 @@
-# Scenarios and the files that they name may be pipes, although commands read them several times.
+# Tests that a scenario and the files that it names can be pipes, although commands read them several times.
 . tests/cli/lib/claims.sh
 program=$(realpath "$program")
 cd "$folder" || exit
@@ -7,9 +7,11 @@ plan crash '{"name": "crash", "duration": "6s", "cluster": {"nodes": 3, "raft": 
 echo 'election-timeout: 700' >etcd.yaml
 printf 'rtt_seconds_bucket{le="%s"} %s\n' 0.01 0 0.02 90 0.04 100 +Inf 100 >metrics.txt
 
-# The JSON without paths and elapsed times.
+# Prints all numbers in the JSON on stdin, except wall-clock timings.
 numbers() { jq -c '[paths(numbers) as $at | select($at | tostring | test("wall|elapsed|per_s") | not) | getpath($at)]'; }
-same_from_pipe() # file, words of raftsim ...: @ stands for the file
+# Succeeds if raftsim prints the same numbers for a file and for a pipe with its contents.
+# Arguments: file, raftsim's arguments with @ in place of the file.
+same_from_pipe()
 {
     local file=$1 wanted
     shift

@@ -1,4 +1,4 @@
-# A producer's partitions share its connections and its buffer, so one can stall the others.
+# Tests that one partition can stall a producer's other partitions, because they share its connections and its buffer.
 . tests/cli/lib/claims.sh
 
 # b1 leads two partitions, follows in two, and has no replica of the other two.
@@ -7,11 +7,13 @@ plan kill '{"duration": "45s", "network": {"transport": "tcp", "latency": "1ms"}
     "topics": [{"name": "t", "partitions": 6, "replication_factor": 2}],
     "clients": [{"produce": {"topic": "t", "every": "100ms", "from": "5s"}}],
     "timeline": [{"at": "10s", "do": "crash", "node": "b1"}]}'
-traced() # jq condition on all records, flags of run ...
+# Checks a jq condition on the list of producer records in the trace of kill.json. Arguments: condition, flags of `run`.
+traced()
 {
     "$program" run "$folder/kill.json" --format trace "${@:2}" | grep -E 'produce|acked' | jq -es "$1"
 }
-stalls() # how many partitions, for at least how many seconds, flags of run ...
+# Succeeds if exactly N partitions go at least S seconds without an acknowledgement. Arguments: N, S, flags of `run`.
+stalls()
 {
     traced '[map(select(.record == "acked")) | group_by(.partition)[] |
         [range(1; length) as $i | .[$i].at_ns - .[$i - 1].at_ns] | select(max >= '"$2"'e9)] |

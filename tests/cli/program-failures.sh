@@ -1,10 +1,11 @@
-# Every command reports a failure of the user's program as theirs, and quotes its standard error.
+# Tests that every command blames a failure of the user's program on that program, and quotes its standard error.
 . tests/cli/lib/claims.sh
 
 plan raft '{"duration": "1s", "cluster": {"nodes": 3}}'
 plan elector '{"duration": "2s", "cluster": {"nodes": 3}, "topics": [{"name": "orders", "partitions": 1, "replication_factor": 3}]}'
 
-# name, what it does at its fourth call after "hello"; it serves as a Raft and as an elector
+# Writes a program that can act as a Raft node or as an elector.
+# Arguments: file name, shell commands to run on the fourth call after "hello".
 script()
 {
     cat >"$folder/$1" <<SCRIPT
@@ -26,11 +27,13 @@ done
 SCRIPT
     chmod +x "$folder/$1"
 }
-# It closes its input first, so that any later call would raise SIGPIPE.
+# This program closes its input before it fails, so any later call to it would raise SIGPIPE in raftsim.
 script throws 'exec <&-; printf "TypeError: <oops>\033[31m\n\n    at step\nNode.js v20\n" >&2; exit 1'
 script prints 'echo "got here"'
 
-quotes() # file: raftsim's own quote is indented and escaped, unlike what the program printed
+# Succeeds if a file has raftsim's quote of the error. Unlike the program's raw output, the quote is indented and
+# escaped.
+quotes()
 {
     grep -qF '        TypeError: <oops>\u001b[31m' "$1" && grep -q '^        Node.js v20$' "$1"
 }
@@ -40,7 +43,9 @@ for kind in raft elector; do
     file=$folder/$kind.json
     flag=--backend
     [ $kind = raft ] || flag=--elector
-    reports() # exit status, where the quote is, words of raftsim ...
+    # Checks that a command reports the program's exception.
+    # Arguments: exit status, the stream with the quote (out or err), raftsim's arguments.
+    reports()
     {
         expect "$3 reports the exception of a user's $kind" "$1" "$program" "${@:3}" $flag "$folder/throws"
         holds "  with the last lines of its standard error" quotes "$folder/$2"
@@ -54,7 +59,7 @@ for kind in raft elector; do
     reports 3 out compare "$file" --runs 3 --set network.latency=2ms
     reports 3 err baseline save "$file" --runs 12
     reports 3 out explore "$file" --seeds 1..3 --out "$folder/found-$kind"
-    # These three succeed when they have described a failure.
+    # explain, shrink and plot exit with 0, because their job is to describe a failure.
     reports 0 out explain "$file" --seeds 1
     reports 0 out shrink "$file" --out "$folder/small-$kind.json"
     reports 0 err plot "$file" --out "$folder/plot-$kind"

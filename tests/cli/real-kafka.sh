@@ -1,9 +1,11 @@
-# The simulation shows what the logs of real Kafka showed (reports/reality.md).
+# Tests that the simulation reproduces behaviour seen in the logs of real Kafka (reports/reality.md).
 . tests/cli/lib/claims.sh
 
 scenario=reports/data/kafka-clients.json
 
-times_out_within() # preset, the least and most seconds after the cut
+# Isolates b1, and succeeds if its first heartbeat timeout comes within the given seconds.
+# Arguments: preset, minimum, maximum.
+times_out_within()
 {
     "$program" run "$scenario" --set "cluster.raft.preset=$1" --format trace \
         --set 'timeline=[{"at": "10s", "do": "isolate", "node": "b1"}]' | python3 -c '

@@ -1,4 +1,4 @@
-# diagnose on the logs of real clusters in tests/logs, judged by scripts/diagnose/score-diagnose.
+# Tests diagnose on the logs of real clusters in tests/logs. scripts/diagnose/score-diagnose scores its answers.
 . tests/cli/lib/claims.sh
 
 for archive in tests/logs/*.tar.xz; do
@@ -17,7 +17,8 @@ fi
 scripts/diagnose/score-diagnose "$program" --windows $windows "$folder/miswired" "${histories[@]/#/$folder/history/}" \
     >"$folder/scores" 2>&1
 
-is_right() # cluster; prints the reasons if it is not
+# Succeeds if a cluster's diagnosis was scored as right, and otherwise prints why not. Arguments: cluster name.
+is_right()
 {
     sed -n "/^$1: /,/^[^ ]/{/^ /p}" "$folder/scores"
     grep -qx "$1: right" "$folder/scores"
@@ -30,7 +31,8 @@ for history in "${histories[@]}"; do
     holds "each lost leader of $history is explained, and the leader at the end is told" is_right "$history"
 done
 
-has_none() # kind of finding; prints those that there are
+# Succeeds if the scores have no finding of one kind, and otherwise prints those findings. Arguments: kind.
+has_none()
 {
     grep -q '^| \*\*all excerpts' "$folder/scores" && ! grep -B1 "^    $1: " "$folder/scores"
 }
@@ -55,8 +57,9 @@ done | cat <(printf '2026-12-17 20:24:00.000 I | a1 %s\n' "switched to configura
 "$program" diagnose "$folder/asks.log" >"$folder/out"
 holds "a voter that is asked in five rounds of pre-votes counts once" said "a quorum is 2 of 3 voters"
 
-# The score must notice a false answer. Here the truth is changed, and the logs stay.
-falsified() # name, the reason that the score gives, file, command of sed
+# Checks that the scorer notices a wrong answer, by editing the recorded truth and leaving the logs unchanged.
+# Arguments: claim, expected reason, file to edit, sed command.
+falsified()
 {
     rm -rf "$folder/false-1"
     cp -r "$folder/history/nomad-text-8" "$folder/false-1"
@@ -68,8 +71,9 @@ falsified "another cause is scored as wrong" "cause stop, but pause" faults.tsv 
 falsified "another leader at the end is scored as wrong" "at the end is n9" trace.jsonl 's/"n2"/"n9"/g'
 falsified "another length is scored as wrong" " ms, but " trace.jsonl '/became_leader/s/,/0,/'
 
-# Here a stand-in for the program gives one answer to every log. In nomad-text-8, n1 leads first and n2 last.
-answered() # cluster, changes to an answer that tells nothing, in jq
+# Scores a fake raftsim that gives the same answer for every log. In nomad-text-8, which most calls use, n1 leads first
+# and n2 last. Arguments: cluster, jq filter that builds the answer from an empty one.
+answered()
 {
     jq -n '{answer: "", end: {has_leader: null, leader: null}, losses: []} | '"$2" >"$folder/answer.json"
     printf '#!/bin/sh\ncat "%s"\n' "$folder/answer.json" >"$folder/stand-in"

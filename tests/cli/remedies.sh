@@ -1,20 +1,23 @@
-# The ladder of remedies in diagnose and explain: its order, its evidence, and each system's words.
+# Tests the recovery steps that diagnose and explain suggest: their order, the evidence that each requires, and each
+# system's commands.
 . tests/cli/lib/claims.sh
 
 diagnose() { "$program" diagnose --advice-seeds 1 "$@" "$folder/a.log" >"$folder/out"; }
 
-# Rungs never go down, and a step that can lose data follows a check and says what it loses.
+# This jq condition requires that steps are ordered from mild to drastic, and that a step that can lose data follows a
+# check and says what it loses.
 is_ladder='def rank: . as $rung | ["look", "start", "network", "members", "force"] | index($rung);
     (map(.rung | rank) | . == sort) and
     (. as $all | all(to_entries[] | select(.value.destructive);
         (.value.text | test("This (loses|can lose)")) and
         (.value.rung as $rung | any($all[:.key][]; .what == "check" and .rung == $rung))))'
-# The steps of diagnose, with these flags, are a ladder of which the filter is true.
+# Succeeds if diagnose's steps for a.log satisfy is_ladder and a jq condition. Arguments: condition, flags.
 steps() {
     "$program" diagnose --advice-seeds 1 --format json "${@:2}" "$folder/a.log" >"$folder/json"
     jq -en "input | .end.steps | ($is_ladder) and ($1)" "$folder/json" >/dev/null
 }
-# The same for explain: a preset, a timeline for five nodes, a filter.
+# Succeeds if explain's recovery steps satisfy is_ladder and a jq condition.
+# Arguments: preset, timeline for five nodes, condition.
 explained() {
     plan lost '{"duration": "120s", "cluster": {"nodes": 5, "raft": {"preset": "'"$1"'"}}, "timeline": '"$2}"
     "$program" explain "$folder/lost.json" --seeds 1 --format json >"$folder/out"
@@ -23,7 +26,7 @@ explained() {
 harmless='all(.destructive | not)'
 forces='any(.rung == "force" and .destructive)'
 
-# A server of this module campaigns, and neither peer answers.
+# Prints the log of a hashicorp/raft server that campaigns while neither peer answers. Arguments: logger name.
 alone() {
     local voters="" head
     for i in 1 2 3; do voters+="{Suffrage:Voter ID:s$i Address:10.0.0.$i:1} "; done
@@ -55,7 +58,7 @@ alone storage.raft >"$folder/a.log"
 diagnose --gone
 holds "Vault must be unsealed afterwards" says "Unseal each one."
 
-# The leader starts again with a new address.
+# In this log, the leader restarts with a new address.
 {
     for host in 1 11; do
         head="2026-03-04T08:59:$((10 + host)).000Z [INFO]  nomad.raft:"
@@ -72,7 +75,8 @@ holds "a leader that has moved leads no more, and peers.json can mend that" step
 } >"$folder/a.log"
 holds "a server with a damaged database is replaced" steps 'any(.what == "replace" and .destructive)'
 
-# An etcd of this version loses both peers at 09:00:10, and campaigns until that minute.
+# Prints the log of an etcd member that loses both peers at 09:00:10 and keeps campaigning.
+# Arguments: etcd version, the log's last minute.
 survivor() {
     local a=aaaa111111111111 b=bbbb222222222222 c=cccc333333333333
     line() { echo "2026-03-04 09:$1.000000 I | $2"; }
@@ -109,7 +113,8 @@ sed -i '/health check/d; /MsgPreVote/d; /pre-candidate/d' "$folder/a.log"
 holds "it is if they may have a leader, after a look at its volume" \
     steps 'map(.what) == ["look", "volume", "check", "replace"]'
 
-# Of so many voters, so many exit because their data is damaged.
+# Prints the logs of etcd members that exit because their data is damaged.
+# Arguments: voter count, number of damaged members.
 damaged() {
     local ids=(aaaa111111111111 bbbb222222222222 cccc333333333333) voters
     voters=$(for id in "${ids[@]:0:$1}"; do printf "%u " "0x$id"; done)
@@ -156,7 +161,8 @@ microshift raftsim has no commands for MicroShift
 dgraph raftsim has no commands for Dgraph
 cockroach raftsim has no commands for CockroachDB
 END
-pingcap() # fields after the text
+# Prints the log of `survivor` in the format of PingCAP's programs. Arguments: fields to append to each line.
+pingcap()
 {
     survivor 3.4.21 06 | sed -E 's/^2026-03-04 (.{12})... I . [a-z]+: (.*)/[2026\/03\/04 \1 +08:00] [INFO] [server.go:7] ["\2"]'"$1/"
 }
@@ -191,7 +197,7 @@ holds "voters that are only paused are not replaced by force" \
 holds "an outage that is open at the end gets steps, however short it is so far" \
     explained tikv "${crash//15s/115s}" 'any(.what == "return")'
 
-# A controller campaigns, and its requests fail with this error.
+# Prints the log of a Kafka controller whose vote requests are rejected. Arguments: error code.
 rejected() {
     for epoch in 2 3 4; do
         local head="[2026-03-04 09:00:${epoch}0,000] INFO [RaftManager id=1]"
@@ -216,7 +222,7 @@ printf '%s\n' "[2026-03-04 09:00:01,000] ERROR Exiting Kafka due to fatal except
 holds "without meta.properties, log.dirs and the mount are checked first" \
     steps '.[1].text | test("log.dirs") and test("mounted")'
 
-# A controller of this version reaches neither of its peers.
+# Prints the log of a Kafka controller that can reach neither peer. Arguments: Kafka version.
 controller() {
     echo "[2026-03-04 09:00:00,000] INFO Kafka version: $1 (org.apache.kafka.common.utils.AppInfoParser)"
     for epoch in 2 3 4; do
@@ -237,7 +243,7 @@ done <<'END'
 3.7.0 true
 END
 
-# The scenario on which advice is tried has the preset of the logged version.
+# diagnose must try its advice on a scenario with the preset for the version in the logs.
 printf '2026-03-04 09:00:0%s\n' "0.000000 I | etcdmain: etcd Version: 3.7.4" \
     "1.000000 I | raft: 1111111111111111 became candidate at term 2" \
     "1.100000 I | raft: 1111111111111111 became leader at term 2" >"$folder/a.log"

@@ -1,4 +1,4 @@
-# The three results that follow the verdict, and a sweep as CSV.
+# Tests the three results printed after the verdict (convergence, term churn and failover), and a sweep's CSV output.
 . tests/cli/lib/claims.sh
 
 for name in leader-crash half-link cloudflare-2020 kraft-broker-crash kraft-zone-lost; do
@@ -57,7 +57,7 @@ python3 -B tests/drawn/results.py "$program" "$folder/random" 1 40 || echo "not 
 tells "the results are listed under their printed names" convergence_ms cold_start_ms not_converged first_term_share \
     leader_changes failover_ms leaderless_share partition.convergence_ms partition.reelections
 
-# n3 hears of every leader 400 ms late. n1 leads, and then hands over to n2.
+# In this scenario, messages reach n3 400 ms late. n1 leads first, and then transfers leadership to n2.
 plan far '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"election_timeout": ["2s", "3s"]}}, "network": {"latency": "1ms"},
   "timeline": [{"at": "0s", "do": "delay", "to": "n3", "add": "400ms"}, {"at": "1ms", "do": "campaign", "node": "n1"},
     {"at": "3s", "do": "transfer", "to": "n2"}]}'

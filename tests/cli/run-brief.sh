@@ -1,4 +1,4 @@
-# Without -v, run fits one screen and still shows every failure and caveat.
+# Tests that `run` without -v fits one screen and still shows every failure and caveat.
 . tests/cli/lib/claims.sh
 
 fits_screen() { fits "$folder/out" && [ "$(wc -l <"$folder/out")" -le 40 ] && said ' -v$'; }

@@ -1,9 +1,10 @@
-# Scenario files that have the same "name" stay apart in test results and in output files.
+# Tests that scenario files with the same "name" are kept apart in test results and in output files.
 . tests/cli/lib/claims.sh
 program=$(realpath "$program")
 mkdir -p "$folder"/project/{a,b,x/y,x.y}
 cd "$folder/project" || exit 1
-named() { echo '{"name": "'"$2"'", "duration": "3s", "cluster": {"nodes": '"${3:-3}"'}}' >"$1.json"; } # file, name, nodes
+# Writes a minimal scenario. Arguments: path without ".json", its "name", node count (default: 3).
+named() { echo '{"name": "'"$2"'", "duration": "3s", "cluster": {"nodes": '"${3:-3}"'}}' >"$1.json"; }
 named a/n3 twin
 named a/n5 twin 5
 named a/only only
@@ -24,7 +25,9 @@ tells "terminal rows name the file of each" "twin (a/n3.json)" "twin (a/n5.json)
 holds "but not that of a unique name" lacks "only ("
 holds "Markdown rows name it too" test "$(grep -o 'twin ([ab]/n[35].json)' s.md | sort -u | wc -l)" = 3
 
-writes() # claim, first path printed, words of raftsim ...: without gnuplot, which saves its time
+# Checks the first path that a command prints. Hides gnuplot to save time.
+# Arguments: claim, expected path, raftsim's arguments.
+writes()
 {
     holds "$1" diff <(echo "$2") <(PATH=/none "$program" "${@:3}" 2>"$folder/err" | sed -n 1p)
 }

@@ -1,4 +1,5 @@
-# The samples come from the column that fits the key, or that the scenario names. Other tables are refused.
+# Tests which column of a table raftsim reads samples from: the one that the scenario names, or else the one that fits
+# the key. A table without such a column is refused.
 . tests/cli/lib/claims.sh
 program=$(realpath "$program")
 cd "$folder" || exit
@@ -7,8 +8,10 @@ plan net '{"duration": "3s", "cluster": {"nodes": 3}, "network": {"rtt": {"empir
 data() { printf '%b' "$1" >data; }
 hash_of() { "$program" run "$@" --format json | tee out | jq -r .trace_hash; }
 is_same() { [ -n "$wanted" ] && [ "$(hash_of "$@")" = "$wanted" ]; }
-reads() { data "$2" && holds "$1" is_same net.json "${@:3}"; } # claim, text, flags: it gives the wanted samples
-rejects() { data "$3" && refused "$1" "$2" run net.json "${@:4}"; } # claim, sentence, text, flags
+# Checks that a file gives the same run as the reference samples. Arguments: claim, file contents, flags.
+reads() { data "$2" && holds "$1" is_same net.json "${@:3}"; }
+# Checks that a file is refused. Arguments: claim, part of the error, file contents, flags.
+rejects() { data "$3" && refused "$1" "$2" run net.json "${@:4}"; }
 data '0.5ms\n2ms\n31ms\n'
 cp data list
 wanted=$(hash_of net.json)

@@ -1,4 +1,5 @@
-# Files of measured delays are read as tools and spreadsheets write them, and no sample is dropped silently.
+# Tests that files of measured delays are read as tools and spreadsheets write them, and that no sample is dropped
+# silently.
 . tests/cli/lib/claims.sh
 program=$(realpath "$program")
 cd "$folder" || exit
@@ -7,8 +8,10 @@ plan net '{"duration": "3s", "cluster": {"nodes": 3}, "network": {"rtt": {"empir
 data() { printf '%b' "$@" >data; }
 hash_of_run() { "$program" run net.json --format json | jq -r .trace_hash; }
 is_same() { [ -n "$wanted" ] && [ "$(hash_of_run)" = "$wanted" ] && "$program" run -v net.json >out && says "data (3 samples)"; }
-reads() { data "${@:2}" && holds "$1" is_same; } # claim, text: it gives the wanted samples
-rejects() { data "${@:3}" && refused "$1" "$2" run net.json; } # claim, sentence, text
+# Checks that a file gives the same run as the reference samples. Arguments: claim, file contents.
+reads() { data "${@:2}" && holds "$1" is_same; }
+# Checks that a file is refused. Arguments: claim, part of the error, file contents.
+rejects() { data "${@:3}" && refused "$1" "$2" run net.json; }
 
 data '0.5ms\n2ms\n31.25ms\n'
 wanted=$(hash_of_run)

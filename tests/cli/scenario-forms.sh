@@ -1,17 +1,21 @@
-# Scenarios as people write them: comments, YAML, standard input, a system's names, all followers.
+# Tests the ways to write a scenario: comments, YAML, standard input, a system's own setting names, and the target
+# "followers".
 . tests/cli/lib/claims.sh
 
 program=$(realpath "$program")
 cd "$folder" || exit 1
 
-same_run() # words of `run`, --, other words: both run, and have one trace hash
+# Succeeds if two runs pass and have the same trace hash.
+# Arguments: those of the first `raftsim run`, "--", those of the second.
+same_run()
 {
     local first=() one other
     while [ "$1" != -- ]; do first+=("$1") && shift; done
     one=$("$program" run "${first[@]}" --format golden) && other=$("$program" run "${@:2}" --format golden) &&
         [ "${one%%$'\n'*}" = "${other%%$'\n'*}" ]
 }
-not_read() # name, ending, text for printf %b, what the sentence holds
+# Checks that a scenario file is refused. Arguments: claim, file extension, contents (for printf %b), part of the error.
+not_read()
 {
     printf '%b' "$3" >"x.$2"
     refused "$1" "$4" run "x.$2"
@@ -99,7 +103,8 @@ not_read "an alias cannot hold itself" yaml 'a: &a [*a]' 'x.yaml:1:8: this alias
 open=$(printf '[%.0s' {1..40}) close=$(printf ']%.0s' {1..40})
 not_read "YAML has JSON's limit on depth" yaml "$open$open" 'x.yaml:1:65: lists and objects are nested more than 64 deep'
 not_read "  also through an alias" yaml "a: &a $open$close\nb: $open*a$close" 'nested more than 64 deep'
-bomb() # the first value, which is then doubled 30 times
+# Prints YAML whose aliases double a value 30 times. Arguments: the value.
+bomb()
 {
     echo "- &a0 $1"
     for i in {1..30}; do echo "- &a$i [*a$((i - 1)), *a$((i - 1))]"; done
@@ -135,7 +140,8 @@ cp suite/bad.yaml lone
 refused "a folder with only such a file names it" "rename it to bad.scenario.yaml" test lone
 
 # ---- standard input ----
-piped() { "$program" "${@:2}" < <(cat "$1"); } # file, words of raftsim ...
+# Runs raftsim with a file piped to its standard input. Arguments: file, raftsim's arguments.
+piped() { "$program" "${@:2}" < <(cat "$1"); }
 for file in etcd.json windows.scenario.yaml; do
     holds "- reads $file from a pipe" cmp <(piped $file run - --format golden) <("$program" run $file --format golden)
 done

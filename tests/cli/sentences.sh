@@ -1,7 +1,7 @@
-# The sentences of explain about random runs, held against the traces of those runs.
+# Tests that explain's sentences about random runs are true, by checking them against the runs' traces.
 . tests/cli/lib/claims.sh
 
-# Sentences that no claim can judge are not checked. Lower this number when claims are added.
+# This is the most sentences that may go unchecked because no check covers them. Lower it when you add checks.
 unclaimed=216
 holds "the sentences about random runs are true, and no more than $unclaimed of them are unchecked" \
     python3 -B tests/sentences/check.py "$program" "$folder" 1 45 "$unclaimed"

@@ -1,4 +1,4 @@
-# scripts/real/servers with a fake micromamba: what it gets, skips and leaves behind.
+# Tests what scripts/real/servers downloads, skips and leaves behind, using a fake micromamba.
 . tests/cli/lib/claims.sh
 
 mkdir "$folder/bin"

@@ -1,20 +1,26 @@
-# Green means that clients were served, apart from ordinary failovers.
+# Tests that a run is green only if its clients were served, apart from waits during ordinary failovers.
 . tests/cli/lib/claims.sh
 
-judged() # claim, the run's harms with blanks between, scenario, flags of run ...
+# Checks that a run has exactly the expected harms. Arguments: claim, space-separated harms, scenario name, flags.
+judged()
 {
     "$program" run "$folder/$3.json" "${@:4}" --format json >"$folder/json"
     "$program" run "$folder/$3.json" "${@:4}" >"$folder/out"
     holds "$1" diff <(echo "$2") <(jq -r '[.harms[].name] | join(" ")' "$folder/json")
 }
-metric() { jq -e ".metrics[\"$1\"] | $2" "$folder/json"; } # name, condition
-strictly() { expect "$1" "$2" "$program" run "$folder/$3.json" --strict "${@:4}"; } # claim, status, scenario, flags
-etcd() # name, duration, clients, more keys
+# Checks a jq condition on a metric of the last `judged` run. Arguments: metric, condition.
+metric() { jq -e ".metrics[\"$1\"] | $2" "$folder/json"; }
+# Checks the exit status of a run with --strict. Arguments: claim, exit status, scenario name, flags.
+strictly() { expect "$1" "$2" "$program" run "$folder/$3.json" --strict "${@:4}"; }
+# Writes a scenario for three etcd nodes in three zones. Arguments: name, duration, clients, additional JSON keys.
+etcd()
 {
     plan "$1" '{"duration": "'"$2"'", "network": {"latency": "1ms"}, "clients": ['"$3"'],
         "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}, "zones": {"a": ["n1"], "b": ["n2"], "c": ["n3"]}}'"${4:+, $4}"'}'
 }
-kafka() # name, duration, clients, more keys
+# Writes a scenario for three Kafka brokers and one controller.
+# Arguments: name, duration, clients, additional JSON keys.
+kafka()
 {
     plan "$1" '{"duration": "'"$2"'", "network": {"latency": "1ms"}, "clients": ['"$3"'], "elector": {"rules": "kraft"},
         "cluster": {"nodes": ["b1", "b2", "b3", "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-4.3"}},

@@ -1,9 +1,10 @@
-# Commands act on what --set changes, however it is spelled.
+# Tests that commands treat all spellings of the same --set change alike.
 . tests/cli/lib/claims.sh
 program=$(realpath "$program")
 cd "$folder" || exit
 
-schedule() # number, changes ...: prints that random scenario
+# Prints one of the swarm's random scenarios. Arguments: its number, values for --set.
+schedule()
 {
     local number=$1
     shift
@@ -11,8 +12,11 @@ schedule() # number, changes ...: prints that random scenario
     "$program" test --schedule "$number" --max-events 100 "${@/#/--set=}" >&2
     jq -S 'del(.description)' "swarm-$number.json"
 }
-has() { schedule "${@:2}" >drawn && jq -e "$1" drawn; } # filter, number, changes ...
-same() { schedule 2 "${@:3}" "$1" >one && schedule 2 "${@:3}" "$2" >other && diff one other; } # two changes, earlier ones ...
+# Checks a jq condition on a random scenario. Arguments: condition, scenario number, values for --set.
+has() { schedule "${@:2}" >drawn && jq -e "$1" drawn; }
+# Succeeds if two --set values give the same random scenario.
+# Arguments: the two values, then values to set before either.
+same() { schedule 2 "${@:3}" "$1" >one && schedule 2 "${@:3}" "$2" >other && diff one other; }
 
 expect "the swarm runs with a preset that is not KRaft's" 0 "$program" test swarm --runs 6 --set cluster.raft.preset=etcd-3.6
 holds "a KRaft preset selects KRaft" has '.cluster.backend == "kraft"' 2 cluster.raft.preset=kraft

@@ -1,14 +1,16 @@
-# What `tune` and `compare` write with --out: each chart shows what the JSON says.
+# Tests that the charts that `tune` and `compare` write with --out agree with their JSON.
 . tests/cli/lib/claims.sh
 plan=scenarios/leader-crash.json
-page_has() # folder, words ...
+# Succeeds if a folder's index.html contains every phrase. Arguments: folder, phrases.
+page_has()
 {
     local words
     for words in "${@:2}"; do
         grep -qF -- "$words" "$folder/$1/index.html" || { echo "no $words"; return 1; }
     done
 }
-charted() { python3 tests/cli/lib/charted.py "$1" "$folder/out" "$folder/$2.dat"; } # chart, file
+# Succeeds if a chart's data agrees with the last JSON output. Arguments: chart kind, data file without ".dat".
+charted() { python3 tests/cli/lib/charted.py "$1" "$folder/out" "$folder/$2.dat"; }
 
 expect "a network that loses packets is tuned" 0 "$program" tune $plan --runs 50 --budget 200ms --set 'sweep.expect={}' \
     --set network.transport=tcp --set network.loss=0.06 --set cluster.raft.tick=10ms --format json --out "$folder/tune"

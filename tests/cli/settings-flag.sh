@@ -1,4 +1,4 @@
-# --settings FILE takes the Raft settings from the file with which a system is deployed.
+# Tests --settings FILE, which reads Raft settings from a system's own configuration file.
 . tests/cli/lib/claims.sh
 program=$(realpath "$program")
 cd "$folder" || exit

@@ -1,4 +1,4 @@
-# The shape in a settings file fills in what a scenario omits.
+# Tests that a settings file supplies the cluster's size, roles and replication factors if the scenario omits them.
 . tests/cli/lib/claims.sh
 program=$(realpath "$program")
 cd "$folder" || exit

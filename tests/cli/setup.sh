@@ -1,9 +1,12 @@
-# scripts/setup on systems that are made of stand-ins: nothing is installed.
+# Tests scripts/setup with fake package managers and tools, so nothing is installed.
 . tests/cli/lib/claims.sh
 
 bin=$folder/bin
-stand_in() { printf '#!/bin/sh\n%s\n' "$2" >"$bin/$1" && chmod +x "$bin/$1"; } # name, script
-system() # package manager, user id, the headers that the compiler finds
+# Writes a fake command into $bin. Arguments: name, script text.
+stand_in() { printf '#!/bin/sh\n%s\n' "$2" >"$bin/$1" && chmod +x "$bin/$1"; }
+# Fills $bin with the commands of a fake system.
+# Arguments: package manager, user id, the headers that its compiler finds.
+system()
 {
     rm -rf "$bin" "$folder/calls" && mkdir "$bin"
     for tool in sh env awk sed tr dirname fold mktemp rm tail grep; do ln -s "$(command -v $tool)" "$bin"; done

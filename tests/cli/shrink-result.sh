@@ -1,4 +1,4 @@
-# shrink writes a scenario with the same failure, whatever else is wrong with the run.
+# Tests that shrink writes a scenario with the same failure, even if the run also has other problems.
 . tests/cli/lib/claims.sh
 start=$folder/start.json min=$folder/min.json
 check='failover[crash].total_ms.max'
@@ -9,7 +9,7 @@ expect "a strict run whose slow failover ends after its duration is reduced" 0 s
 expect "  to a scenario that passes" 0 "$program" run "$min"
 expect "  and misses the original check" 1 "$program" run "$min" --set "expect.$check=<= 10s"
 
-# The search does not matter to these, so it ends at once.
+# The remaining checks do not depend on how far shrink gets, so they use a budget of 1 ms.
 for strict in true false; do
     expect "so is a run whose fault never fires, with strict=$strict" 0 \
         shrunk --set network.loss=0.45 --seed 4 --set strict=$strict --budget 1ms

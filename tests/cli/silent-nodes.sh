@@ -1,9 +1,10 @@
-# A node of a user's library that never sends, replies or campaigns is named in the first lines.
+# Tests that the first lines of output name any node of a user's library that never sends, replies or campaigns.
 . tests/cli/lib/libraries.sh
 
 plan three '{"duration": "3s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}}, "expect": {"liveness": "holds"}}'
 three=$folder/three.json
-unsent() { library "$1" "s/^    node->host->send\\(node->sim, &message\\);/    if (!($2))\\n    &/"; } # name, which messages
+# Builds a library that fails to send some messages. Arguments: name, C condition that selects those messages.
+unsent() { library "$1" "s/^    node->host->send\\(node->sim, &message\\);/    if (!($2))\\n    &/"; }
 begins() { head -n 10 "$folder/out" | tr -s ' \n' ' ' | grep -qE -- "$1"; }
 noted() { jq -e "$1"' | any(.name == "silent-node")' "$folder/out"; }
 
@@ -23,7 +24,9 @@ holds "  its disk is not blamed" lacks -E 'disk|written'
 tells "  and no setting is tried" "tried no other settings"
 holds "  or advised" lacks 'cluster.raft'
 
-names() # claim, which messages are not sent, sentence, flags ...
+# Checks that `run` begins by naming a silent node.
+# Arguments: claim, C condition for the unsent messages, expected pattern, flags.
+names()
 {
     unsent some "$2"
     "$program" run "$three" --backend "$folder/libsome.so" "${@:4}" >"$folder/out"
@@ -41,7 +44,8 @@ library idle 's/^            campaign\(node, 0\);/            reset_timer(node);
 holds "a node that never campaigns is named" begins 'n1 did not hear from a leader for 3 s but never campaigned.* at most 300 ms'
 
 library minimal ''
-excused() # claim, action
+# Checks that explain does not blame the library when a fault silences a node. Arguments: claim, timeline items.
+excused()
 {
     "$program" explain -v "$three" --backend "$folder/libminimal.so" --set "timeline=[$2]" --seeds 1 >"$folder/out"
     holds "$1" lacks 'Check that your code'

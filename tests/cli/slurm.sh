@@ -1,4 +1,4 @@
-# scripts/launch/slurm with a mock sbatch, which requires --account and runs each job at once.
+# Tests scripts/launch/slurm with a mock sbatch, which requires --account and runs each job immediately.
 . tests/cli/lib/claims.sh
 
 mkdir "$folder/bin"
@@ -27,7 +27,8 @@ fi
 MOCK
 chmod +x "$folder/bin/sbatch"
 plan small '{"duration": "3s", "cluster": {"nodes": 3}}'
-launch() # what the mock does
+# Launches a sweep of two shards. Arguments: the mock's behaviour (accept, refuse-merge or fail-shard).
+launch()
 {
     MOCK=$1 PATH=$folder/bin:$PATH SBATCH_FLAGS="--account=lab --time=5" \
         scripts/launch/slurm "$folder/small.json" 1..6 2 "$folder/shards"

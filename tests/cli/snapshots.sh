@@ -1,4 +1,4 @@
-# Followers that need a snapshot: what run, sweep, explain and compare say of them.
+# Tests what run, sweep, explain and compare report about followers that need a snapshot.
 . tests/cli/lib/claims.sh
 
 loop=scenarios/reported/snapshot-loop.json

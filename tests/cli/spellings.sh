@@ -1,4 +1,4 @@
-# Equivalent spellings of a scenario.
+# Tests that equivalent ways to write a scenario get the same verdicts and advice.
 . tests/cli/lib/claims.sh
 
 last=1

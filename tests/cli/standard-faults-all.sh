@@ -1,8 +1,10 @@
-# Every preset passes the standard faults, and each row equals a sweep of the file that `new` writes.
+# Tests that every preset passes the standard faults, and that each row of `test --preset` matches a sweep of the
+# scenario that `new` writes for that fault.
 . tests/cli/lib/claims.sh
 cd "$folder" && program=$(cd "$OLDPWD" && realpath "$program") || exit 1
 
-rows_equal_sweeps() # flags that describe the cluster ...
+# Succeeds if each fault's row has the same results as a separate sweep. Arguments: flags that describe the cluster.
+rows_equal_sweeps()
 {
     local fault count=0
     "$program" test "$@" --runs 4 --format json >table.json

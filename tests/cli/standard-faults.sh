@@ -1,11 +1,13 @@
-# `test --preset`: its screen, its files and its refusals.
+# Tests `test --preset`: its terminal output, the files that it writes, and its errors.
 . tests/cli/lib/deployments.sh
 etcd_file three 3
 etcd_file two 2
-PATH=${program%/*}:$PATH # a long path would wrap the printed commands
+# Run raftsim from PATH, because a long path would wrap the printed commands.
+PATH=${program%/*}:$PATH
 etcd() { raftsim test --preset kubeadm --runs 3 "$@"; }
 kafka() { "$program" test --preset kraft --runs 1 "$@"; }
-begins_with() { head -n 10 out | tr -s ' \n' ' ' | grep -F -- "$1"; } # the first ten lines have the words
+# Succeeds if the first ten lines of output contain the given text.
+begins_with() { head -n 10 out | tr -s ' \n' ' ' | grep -F -- "$1"; }
 json() { jq -e "$1" "${2:-out}"; }
 
 expect "three voters survive the standard faults" 0 etcd --settings three.yaml

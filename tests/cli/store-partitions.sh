@@ -1,13 +1,14 @@
-# The episodes of partitions in a store: compact, and the same in SQL as in the sweep.
+# Tests that a results file stores partition outages compactly, and that SQL queries give the same figures as the sweep.
 . tests/cli/lib/claims.sh
 
-# Half of the partitions get no record, and the last crash leaves episodes open, as expected.
+# Half of the partitions receive no record, and the last crash deliberately leaves some outages unfinished.
 plan wide '{"duration": "22s", "expected_harms": "partitions-down", "cluster": {"nodes": 5, "raft": {"preset": "kraft"}},
     "topics": [{"name": "t", "partitions": 1500, "replication_factor": 3}], "elector": {"rules": "kraft"},
     "clients": [{"produce": {"topic": "t", "every": "20ms", "acks": "all", "from": "5s"}}],
     "timeline": [{"at": "6s", "do": "crash", "node": "n1"}, {"at": "21s", "do": "crash", "node": "n2"}]}'
 
-json() # name, words of raftsim ...
+# Runs raftsim and saves the figures from its JSON in a file. Arguments: file name, raftsim's arguments.
+json()
 {
     "$program" "${@:2}" --format json | python3 -c "
 import json, sys
@@ -36,7 +37,7 @@ if command -v sqlite3 >/dev/null; then
     holds "a quoted number compares as a number, as in a table" answers \
         "SELECT count(*) FROM partition_episode WHERE number = '7' AND at_ms < '1'" 4
 
-    # A store as earlier versions wrote it, with the rows that the view gives.
+    # Rebuild the file in the format of earlier versions, in which partition_episode was a table instead of a view.
     cp "$folder/all.db" "$folder/older.db"
     sqlite3 "$folder/older.db" 'CREATE TABLE plain AS SELECT * FROM partition_episode' \
         'DROP VIEW partition_episode' 'DROP TABLE partition_block' 'DROP TABLE block_place' \

@@ -1,4 +1,5 @@
-# A report's own store omits the first elections of partitions, and no command hides that.
+# Tests that a report's own results file omits each partition's first election, and that no command treats such a file
+# as complete.
 . tests/cli/lib/claims.sh
 
 plan kafka '{"duration": "8s", "cluster": {"nodes": 3},
@@ -6,7 +7,8 @@ plan kafka '{"duration": "8s", "cluster": {"nodes": 3},
     "timeline": [{"at": "4s", "do": "crash", "node": "follower"}]}'
 kafka=$folder/kafka.json lean=$folder/page/runs.db whole=$folder/whole.db
 limit='partition[start].total_ms<=1h'
-report() { expect "$1" "$2" env PATH= "$program" report "${@:3}"; } # without gnuplot, which is slow
+# Runs `report` without gnuplot, which is slow. Arguments: claim, exit status, arguments of `report`.
+report() { expect "$1" "$2" env PATH= "$program" report "${@:3}"; }
 starts() { [ "$(sqlite3 "$1" "SELECT count(*) FROM partition_episode WHERE cause = 'start'")" = "$2" ]; }
 failovers() { sqlite3 "$1" "SELECT * FROM partition_episode WHERE cause <> 'start' AND seed <= 3"; }
 leaves_out() { lacks 'partition[start]' && complained "a report stored 3 runs without it"; }

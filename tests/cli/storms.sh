@@ -1,13 +1,15 @@
 # shellcheck shell=bash
-# Storms in `test` and `explore`: for the built-in cores, electors and libraries. The shrunk failure
-# at the end of a test, and accepted rules.
+# Tests storms (random runs with repeated faults) in `test` and `explore`, on the built-in cores, electors and
+# libraries. Also tests the shrunk failure that ends a test's output, and --accept.
 . tests/cli/lib/libraries.sh
 program=$(realpath "$program")
 
-storms() { "$program" test swarm --jobs 1 --runs "$@"; } # runs, flags
+# Runs `test swarm` on one worker. Arguments: run count, flags.
+storms() { "$program" test swarm --jobs 1 --runs "$@"; }
 inside() { (cd "$folder" && "$@"); }
 keep_shrunk() { sed -n "/<<'EOF'\$/,/^EOF\$/p" "$folder/out" >"$folder/shrunk"; }
-replay_shrunk() { sed "s/libbug/lib$1/" "$folder/shrunk" | sh; } # library
+# Replays the saved shrunk failure on a library. Arguments: library name.
+replay_shrunk() { sed "s/libbug/lib$1/" "$folder/shrunk" | sh; }
 
 for change in cluster.backend=raft cluster.backend=kraft elector.rules=fixed elector.rules=kraft; do
     expect "storms raise no alarm with $change" 0 storms 60 --strict --set $change

@@ -1,4 +1,5 @@
-# diagnose checks its story against all logs, and is not sure because of a line that it cannot read.
+# Tests that diagnose checks its conclusions against all logs, and does not become certain just because a line is
+# missing or unreadable.
 . tests/cli/lib/claims.sh
 
 a=aaaaaaaaaaaaaaa1 b=bbbbbbbbbbbbbbb2 c=ccccccccccccccc3
@@ -8,7 +9,8 @@ hclog() { printf '%s | 2026-05-11T14:30:%sZ [INFO]  %s\n' "$@" >>"$log"; }
 kafka() { printf '%s | [2026-05-11 14:30:%s] INFO %s\n' "$@" >>"$log"; }
 afresh() { : >"$log"; }
 says_only() { says "$1" && if says_like "$2"; then cat "$folder/out" && false; fi; }
-claim() # name, words that the answer has, a pattern that it must not have
+# Runs diagnose on the log and checks its answer. Arguments: claim, required text, forbidden pattern (optional).
+claim()
 {
     "$program" diagnose -v --advice-seeds 1 "$log" >"$folder/out" 2>"$folder/err"
     holds "$1" says_only "$2" "${3:-^$}"
@@ -16,7 +18,9 @@ claim() # name, words that the answer has, a pattern that it must not have
 
 # ---- a leader that never won ----
 
-claimed_leader() # the message that m3 sends
+# Starts a new log in which m1 takes m3 for the leader, although m3 logs no win.
+# Arguments: type of the message that m1 receives from m3.
+claimed_leader()
 {
     afresh
     etcd m1 01.000 "raft: $a became leader at term 2"
@@ -71,7 +75,9 @@ claim "a member that asks for votes was not" "no other leader"
 
 # ---- a missing shutdown line ----
 
-restart() # logger
+# Starts a new log in which the leader m1 is replaced and restarts without having logged a shutdown.
+# Arguments: logger name.
+restart()
 {
     afresh
     wins 1 01.000 2 "$1"
@@ -84,7 +90,9 @@ restart nomad.raft
 claim "Nomad would have logged a shutdown" "confirmed: a crashed or killed process"
 restart raft
 claim "an unknown program may have been shut down" "or was shut down" "confirmed:|confirmed "
-etcd_restart() # version
+# Starts a new log in which the etcd leader m1 is replaced and restarts without having logged a shutdown.
+# Arguments: etcd version.
+etcd_restart()
 {
     afresh
     etcd m1 01.000 "raft: $a became leader at term 2"
@@ -114,7 +122,9 @@ done
 
 # ---- misconfiguration ----
 
-listens() # the peer's host, own hosts ...
+# Starts a new log in which m1 listens for peers and campaigns.
+# Arguments: its peer's host, then the hosts that m1 listens on.
+listens()
 {
     afresh
     for host in "${@:2}"; do etcd m1 01.000 "embed: listening for peers on http://$host:2380"; done
@@ -167,7 +177,9 @@ claim "different voter lists are reported beside another obstacle" "m2 lists m1,
 
 # ---- lines and addresses that only look alike ----
 
-leads_as() # the host of all voters, the host that the first one calls itself
+# Starts a new log in which a server is elected.
+# Arguments: the host in the voter list, the host that the server logs as its own.
+leads_as()
 {
     afresh
     hclog s1 01.000 "raft: initial configuration: index=1 servers=\"[$(printf "{Suffrage:Voter ID:v%s Address:$1:900%s} " 1 1 2 2 3 3)]\""

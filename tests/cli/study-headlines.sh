@@ -1,7 +1,8 @@
-# A study's headline names the result that decides, its thresholds and its price.
+# Tests that a parameter study's headline names the deciding result, the values at which it changes, and any trade-off.
 . tests/cli/lib/claims.sh
 
-study() { PATH=/none "$program" report "$@" --out "$folder/page" >"$folder/out" 2>&1; } # Without gnuplot it is quicker.
+# Runs `report` without gnuplot, to save time. Arguments: those of `report`.
+study() { PATH=/none "$program" report "$@" --out "$folder/page" >"$folder/out" 2>&1; }
 has() { holds "$1" jq -e "$2" "$folder/page/results.json"; }
 etcd='"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "network": {"latency": "1ms"},
     "clients": [{"propose": {"every": "200ms"}}]'

@@ -1,18 +1,21 @@
-# Parameter studies: --matrix of `report` and `compare`.
+# Tests parameter studies, which are `report` and `compare` with --matrix.
 . tests/cli/lib/claims.sh
 
 plan crash '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "until": {"recovered": "2s"},
     "network": {"latency": {"uniform": ["1ms", "3ms"]}}, "clients": [{"propose": {"every": "500ms"}}],
     "timeline": [{"at": "5s", "do": "crash", "node": "leader"}]}'
 crash=$folder/crash.json
-study() # name, scenario, runs, flags; leaves what was said in out
+# Runs a study, checks its charts and width, and leaves its text in $folder/out.
+# Arguments: name, scenario, run count, flags.
+study()
 {
     "$program" report "$2" --runs "$3" --out "$folder/$1" "${@:4}" >"$folder/err" 2>"$folder/out"
     holds "$1: all that is plotted equals the JSON, the CSV and a sweep" \
         python3 -B tests/cli/lib/studied.py "$folder/$1" "$program" sweep "$2" --runs "$3"
     holds "  and the text fits 80 columns" fits
 }
-values() # of --matrix
+# Prints the values to which a --matrix argument expands.
+values()
 {
     "$program" compare "$crash" --runs 1 --matrix "$1" --format json |
         python3 -c "import json, sys; print(*(list(row['keys'].values())[0] for row in json.load(sys.stdin)['study']['rows']))"

@@ -1,8 +1,10 @@
-# A sweep and its baseline share their runs, and the scenarios of a suite share exercised settings.
+# Tests that a sweep and its baseline check share their runs, and that a setting counts as exercised if any scenario in
+# the suite exercises it.
 . tests/cli/lib/claims.sh
 
 mkdir "$folder/suite" "$folder/other"
-cluster() # name, preset, timeline
+# Writes a three-node scenario with seeds 11 to 50. Arguments: name, preset, timeline items.
+cluster()
 {
     plan "$1" '{"duration": "25s", "cluster": {"nodes": 3, "raft": {"preset": "'"$2"'"}},
         "network": {"transport": "messages", "latency": {"uniform": ["1ms", "2ms"]}},

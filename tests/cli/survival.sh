@@ -1,4 +1,5 @@
-# Did the cluster survive its fault? Long timeouts hide nothing, and healthy clusters stay green.
+# Tests the verdict on whether a cluster survived its fault. Long timeouts must not hide a failure, and healthy clusters
+# must stay green.
 . tests/cli/lib/claims.sh
 
 common='"duration": "120s", "network": {"transport": "tcp", "latency": "500us"}, "disk": {"fsync": "2ms"}'
@@ -10,7 +11,9 @@ plan kafka '{'"$common"', "cluster": {"nodes": ["b1", "b2", "b3", "c1"], "contro
 etcd=(--set cluster.raft.preset=etcd-3.6)
 
 fault() { echo "{\"do\": \"$1\", \"node\": \"$2\", \"for\": \"$3\", \"at\": \"${4:-30s}\"}"; }
-has() # name, harms (an expected one in parentheses), scenario, timeline items, flags ...
+# Checks that a run has exactly the given harms.
+# Arguments: claim, harms (in parentheses if the scenario expects them), scenario name, timeline items, flags.
+has()
 {
     "$program" run "$folder/$3.json" --set "timeline=[$4]" --format json "${@:5}" >"$folder/out" 2>"$folder/err"
     holds "$1" diff <(echo "$2") <(jq -r '[.harms[] | if .expected then "(\(.name))" else .name end] | join(" ")' "$folder/out")
@@ -53,7 +56,8 @@ expect "data that is found lost in the extra time misses an objective" 1 "$progr
 
 # ---- healthy clusters ----
 
-green() # name, scenario, timeline items
+# Checks that a strict sweep finds no harm. Arguments: description, scenario name, timeline items.
+green()
 {
     expect "$1 has no harm" 0 "$program" sweep "$folder/$2.json" --set "timeline=[$3]" --strict --runs 8
 }

@@ -1,8 +1,9 @@
-# sweep --curves writes the percentiles and worst seeds that the playground draws.
+# Tests that `sweep --curves` writes the percentiles and worst seeds that the playground draws.
 . tests/cli/lib/claims.sh
 
 curves() { "$program" sweep "$@" --curves "$folder/curves.json" --format json; }
-agree() { jq -e --slurpfile file "$folder/curves.json" "\$file[0] as \$curves | $1" "$folder/out"; } # a jq condition
+# Checks a jq condition on the last JSON output. The condition can read the curves file as $curves.
+agree() { jq -e --slurpfile file "$folder/curves.json" "\$file[0] as \$curves | $1" "$folder/out"; }
 
 expect "a sweep of leader crashes passes" 0 curves leader-crash --runs 400
 holds "  its first curve is the failover, with the sweep's own p50, p99 and maximum" agree \

@@ -1,7 +1,8 @@
-# sweep, merge and report name the harms of their runs, and are never green for a broken cluster.
+# Tests that sweep, merge and report name the harms of their runs, and are never green for a broken cluster.
 . tests/cli/lib/claims.sh
 
-sweep() { "$program" sweep "$folder/$1.json" "${@:2}"; } # plan, flag ...
+# Sweeps a scenario in $folder. Arguments: scenario name, flags.
+sweep() { "$program" sweep "$folder/$1.json" "${@:2}"; }
 report() { "$program" report "$@" --out "$folder/page" 2>&1; }
 shows() { grep -qF -- "$1" "$folder/page/index.html"; }
 json() { python3 -c "import json; got = json.load(open('$folder/out')); assert $1, got"; }
@@ -82,7 +83,8 @@ holds "are grouped by their gravest" json \
 # ---- times that the end of a run cuts short ----
 
 # The producer waits 30 s for the silent broker, of which 22 s are within the run.
-stall() # bound, flag ...
+# Sweeps a scenario in which n1 is isolated, with a check on the producer's longest stall. Arguments: bound, flags.
+stall()
 {
     sweep power --runs 3 --set duration=42s --set "sweep.expect={\"produce.stall_ms.max\": \"$1\"}" "${@:2}" \
         --set 'timeline=[{"at": "20s", "do": "isolate", "node": "n1"}]'
@@ -95,7 +97,8 @@ expect "its store misses the bound too" 1 "$program" merge "$folder/stall.db" --
 holds "and marks the maximum at the duration" json \
     "got['metrics']['produce.stall_ms']['max_at_least'] and got['metrics']['produce.stall_ms']['max'] < 25000"
 expect "a stall that ends within its bound holds it" 0 stall "<= 35s"
-bound() { sweep "$1" --set "sweep.expect={\"$2\": \"$3\"}" "${@:4}"; } # plan, metric, bound, flag ...
+# Sweeps a scenario with one check. Arguments: scenario name, metric, bound, flags.
+bound() { sweep "$1" --set "sweep.expect={\"$2\": \"$3\"}" "${@:4}"; }
 expect "an outage that never ends is undecided below its bound" 6 bound lost outage.longest_ms.p99 "<= 2h" --runs 2
 holds "and is printed as a lower bound" said "?  *outage.longest_ms.p99  *<= 2h  *at least "
 expect "and misses a bound that it outlasts" 1 bound lost outage.longest_ms.p99 "<= 40s" --runs 2
@@ -110,7 +113,8 @@ expect "and counts once" 0 sweep lost "${late[@]}" \
 
 # ---- stores of a version without harms ----
 
-make_older() # store
+# Converts a results file to the format of a version that did not record harms. Arguments: file.
+make_older()
 {
     local column
     for column in harms expected_harms unjudged judged open_states data.lost outage.open_ms; do

@@ -1,4 +1,5 @@
-# What sim/base/system.c does on every system. `make same` runs this over the POSIX fallbacks.
+# Tests the behaviour that sim/base/system.c must have on every operating system. `make same` also runs this test on the
+# POSIX fallbacks.
 . tests/cli/lib/claims.sh
 
 mkdir -p "$folder/root/bin" "$folder/root/share/raftsim/scenarios"
@@ -17,7 +18,7 @@ holds "  and says so" complained "there are no scenarios"
 expect "a sweep without --jobs runs" 0 "$program" sweep leader-crash --runs 400
 expect "a user's program runs" 0 "$program" run leader-crash --backend examples/own-raft/minimal.py
 
-# The program and its child hold the pipe on stderr: `cat` ends when both are gone.
+# The program and its child both hold the stderr pipe open, so `cat` below ends only when both have exited.
 cat >"$folder/parent" <<'END'
 #!/usr/bin/env bash
 { sleep 60 && echo "the child survived" >&2; } >/dev/null &

@@ -1,4 +1,4 @@
-# Settings with which the real system would not start: refused, told, and never advised.
+# Tests settings with which the real system would not start: raftsim must refuse or flag them, and never advise them.
 . tests/cli/lib/claims.sh
 plan crash '{"duration": "60s", "cluster": {"nodes": 3, "raft": {"preset": "tikv"}},
   "network": {"latency": {"uniform": ["1ms", "3ms"]}}, "timeline": [{"at": "30s", "do": "crash", "node": "leader"}]}'

@@ -1,7 +1,7 @@
-# Commands and formats that show the same figures agree about them.
+# Tests that commands and formats that show the same figures agree.
 . tests/cli/lib/claims.sh
 
-# The p50, p90, p99 and p99.9 of the last table's total, then its intervals.
+# Prints p50, p90, p99 and p99.9 from the last TOTAL row of a sweep's output, followed by their confidence intervals.
 sweep_total()
 {
     grep -A 1 '^  TOTAL' "$folder/out" | tail -n 2 |
@@ -16,7 +16,9 @@ report_total()
         grep -oE '[0-9.]+ to [0-9.]+' <<<"$row" | sed 's/ to//'
     } | xargs
 }
-agree() # scenario, runs
+# Checks that a sweep and its report show the same totals.
+# Arguments: scenario name, run count, scenario file (optional).
+agree()
 {
     expect "a sweep of $1" 0 "$program" sweep -v "${3:-scenarios/$1.json}" --runs "$2" --store "$folder/$1.db"
     "$program" report "$folder/$1.db" --out "$folder/$1" >/dev/null 2>&1
@@ -29,7 +31,7 @@ holds "50 failovers have intervals for p50 and p90" [ "$(sweep_total | wc -w)" -
 agree kraft-broker-crash 6
 holds "outages of partitions have no intervals" [ "$(sweep_total | wc -w)" -eq 4 ]
 
-# With these seeds the median is worse at 95 % but not at 99 %.
+# With these seeds, the median is significantly worse at 95 % confidence, but not at 99 %.
 expect "a comparison" 0 "$program" compare -v scenarios/leader-crash.json --runs 200 \
     --set cluster.raft.pre_vote=false --summary "$folder/summary.md"
 marks() { tr -d '|' <"$1" | awk '$1 ~ /^(p[0-9]+|mean)$/ && $2 ~ /^[0-9]/ { print $1, /worse/, /better/ }' | xargs; }

@@ -1,7 +1,7 @@
-# At a terminal: its width, its colours, and how far a long command is.
+# Tests output to a terminal: its width, its colours, and the progress line of long commands.
 . tests/cli/lib/claims.sh
 
-# What a quick look takes.
+# These first checks cover --quick and `list`, and need no terminal.
 expect "a quick test" 0 "$program" test --quick scenarios/split-vote.json
 holds "runs each scenario's own seed" said ", 1 run,"
 refused "a quick test of many seeds" "expected --quick or --runs, got both" \
@@ -36,7 +36,8 @@ while True:
     sys.stdout.buffer.write(part.replace(b"\r\n", b"\n"))
 sys.exit(os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]))
 END_PYTHON
-at() { python3 "$folder/at.py" "$@"; } # TERM, columns, command
+# Runs a command in a pseudo-terminal. Arguments: value of TERM, width in columns, command.
+at() { python3 "$folder/at.py" "$@"; }
 widest() { awk '{ if (length > most) most = length } END { print most + 0 }' "$folder/out"; }
 is_between() { [ "$(widest)" -ge "$1" ] && [ "$(widest)" -le "$2" ]; }
 has_control() { grep -q "$(printf '[\033\r]')" "$folder/out"; }

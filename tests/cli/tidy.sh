@@ -1,4 +1,4 @@
-# `make tidy` on a copy of the tree with planted faults of structure.
+# Tests that `make tidy` finds violations of the project's structure rules, planted in a copy of the source tree.
 . tests/cli/lib/claims.sh
 
 tree=$folder/tree
@@ -23,8 +23,8 @@ holds "two headers may not define one type name" said "batch.h and .*: each defi
 holds "a pattern that matches no file is named" said "sim/cluster/actions matches no file"
 holds "a folder that the list lacks is named" said "faults/crash.c: belongs to no layer"
 
-# A test that redefined a helper would change what its claims mean. `says` at the start of a line
-# would be no claim: its result is lost.
+# Check two mistakes in these tests themselves. Redefining a function of claims.sh would silently change what a test
+# checks. A bare call of `says` checks nothing, because its exit status is ignored.
 helpers=$(sed -nE 's/^([a-z_]+)\(\).*/\1/p' tests/cli/lib/claims.sh | paste -sd '|')
 no_test_has() { ! grep -nE "$1" tests/cli/*.sh; }
 holds "no test of the command line redefines a helper of lib/claims.sh" no_test_has "^($helpers)\(\)"

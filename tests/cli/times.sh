@@ -1,11 +1,12 @@
-# Processes take time to step, start and stop, by the scenario or by its preset.
+# Tests the time that a process takes to handle an event, to start and to stop, as set by the scenario or its preset.
 . tests/cli/lib/claims.sh
 
 plan bare '{"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "kraft-4.3"}},
 "network": {"latency": "1ms"}}'
 trace() { "$program" run "${scenario:-$folder/bare.json}" --format trace "$@" >"$folder/out" 2>"$folder/err"; }
-# The condition may use at(record, node): the times of those records in seconds.
-timed() # name, condition, flags ...
+# Runs the scenario and checks a Python condition on its trace. In the condition, at(record, node) gives the times of
+# those records in seconds. Arguments: claim, condition, flags.
+timed()
 {
     trace "${@:3}"
     holds "$1" python3 -c "import json
@@ -45,11 +46,11 @@ holds "steps of elections do not slow a producer" metric "m['produce.stall_ms'] 
 timed "a preset's step needs connections" "at('became_leader')[0] - at('became_candidate')[-1] < 0.0021"
 timed "over tcp it holds" "at('became_leader')[0] - at('became_candidate')[-1] > 0.003" --set network.transport=tcp
 
-# Real Kafka 4.3 split 14 of 24 such votes.
+# Real Kafka 4.3 had a split vote in 14 of 24 such elections.
 expect "controllers that are connected to each other split most votes" 0 "$program" sweep live-pauses --runs 200 \
     --set cluster.raft.preset=kraft-4.3 --set duration=15s --set 'chaos=[]' --set 'expect={}' \
     --set 'timeline=[{"at": "6s", "do": "pause", "node": "leader"}]' \
     --set 'sweep={"expect": {"failover.split_votes.mean": "> 0.5", "failover.split_votes.p10": "== 0"}}'
-# Real Kafka 4.3 splits about one vote in ten here; without the dial it would be seven.
+# Real Kafka 4.3 splits about one vote in ten here. Without the time to reconnect, it would be seven in ten.
 expect "a controller that must dial the former leader again seldom splits the vote" 0 "$program" sweep live-pauses \
     --runs 20 --set cluster.raft.preset=kraft-4.3 --set 'sweep={"expect": {"failover.split_votes.mean": "< 0.3"}}'

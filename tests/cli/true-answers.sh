@@ -1,8 +1,10 @@
-# explain and diagnose give no false all-clear, and keep what they know in their short answers.
+# Tests that explain and diagnose never wrongly report that all is well, and that their short answers keep the important
+# findings.
 . tests/cli/lib/claims.sh
 
 explain() { "$program" explain "$folder/s.json" --runs 2 --jobs 1 "$@" >"$folder/out"; }
-scenario() # preset, items of the timeline
+# Writes s.json, a three-node scenario with one client. Arguments: preset, timeline items.
+scenario()
 {
     plan s '{"duration": "40s", "cluster": {"nodes": 3, "raft": {"preset": "'"$1"'"}},
         "network": {"latency": "1ms"}, "disk": {"fsync": "2ms"},

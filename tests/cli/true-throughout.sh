@@ -1,4 +1,4 @@
-# A sentence must not state a setting, an intention or a later event as what happened.
+# Tests that raftsim's explanations describe what really happened, not a setting, an intention or a later event.
 . tests/cli/lib/claims.sh
 
 plan wiped '{"duration": "40s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}},

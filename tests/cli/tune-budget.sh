@@ -1,4 +1,4 @@
-# A small budget limits the work on timeouts that cannot be recommended.
+# Tests that `tune` with a small --budget does little work on timeouts that it cannot recommend.
 . tests/cli/lib/claims.sh
 
 plan lossy '{"duration": "10s", "cluster": {"nodes": 3, "raft": {"preset": "swarm", "election_ticks": 100}},

@@ -1,13 +1,17 @@
-# The targets same-as:ID and each:node.
+# Tests the fault targets "same-as:ID" and "each:node".
 . tests/cli/lib/claims.sh
 
-timeline() # name, items, [more keys]: n2 is the first leader
+# Writes an etcd scenario in which n2 is the first leader.
+# Arguments: name, timeline items, additional JSON keys (optional).
+timeline()
 {
     plan "$1" '{"duration": "60s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
       "network": {"latency": "1ms"}, "clients": [{"propose": {"every": "200ms"}}], '"${3-}"'
       "timeline": [{"at": "1ms", "do": "campaign", "node": "n2"}, '"$2"']}'
 }
-hits() # nodes in order, item, name, flags ...
+# Succeeds if a timeline item acts on the expected nodes in order.
+# Arguments: space-separated nodes, the item's index, scenario name, flags.
+hits()
 {
     local got
     got=$("$program" run "$folder/$3.json" --format trace "${@:4}" |

@@ -1,8 +1,9 @@
-# Runs that end before their duration, and the starter scenario that relies on it.
+# Tests runs that "until" ends before their duration, including the starter scenario, which relies on it.
 . tests/cli/lib/claims.sh
 
 "$program" new --preset etcd-3.5 >"$folder/new.json"
-# lasts FROM TO FLAG...: each of 5 runs of the starter lasts between so many seconds.
+# Succeeds if each of 5 runs of the starter scenario lasts a simulated time within bounds.
+# Arguments: minimum and maximum in seconds, flags.
 lasts()
 {
     rm -f "$folder/runs.db"

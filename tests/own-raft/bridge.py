@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""Runs the library libminimal.so beside this file as a program: every call and key of the JSON lines is
-used, by a node that is known to be right."""
+"""Wraps libminimal.so, which must be next to this file, as a program that speaks raftsim's JSON protocol.
+
+This exercises every call and key of the protocol with a Raft implementation that is known to be correct."""
 import ctypes as c
 import json
 import pathlib
@@ -84,7 +85,7 @@ class Library(c.Structure):
 answer: dict[str, Any] = {}
 
 
-def written(entry: Any) -> list[Any]:
+def entry_to_json(entry: Any) -> list[Any]:
     if entry.kind == EMPTY:
         return [entry.term, None]
     data = c.string_at(entry.data, entry.size)
@@ -95,7 +96,7 @@ def written(entry: Any) -> list[Any]:
 
 
 def append(_: Any, start: int, entries: Any, count: int) -> None:
-    answer["append"] = {"from": start, "entries": [written(entries[i]) for i in range(count)]}
+    answer["append"] = {"from": start, "entries": [entry_to_json(entries[i]) for i in range(count)]}
 
 
 def send(_: Any, pointer: Any) -> None:
@@ -118,25 +119,25 @@ library = Library.in_dll(c.CDLL(str(pathlib.Path(__file__).parent / "libminimal.
 
 # ---- calls become inputs ----
 
-def changes_of(changes: list[Any]) -> Any:
+def changes_from_json(changes: list[Any]) -> Any:
     return (Change * len(changes))(*[Change(CHANGES.index(kind), node) for kind, node in changes])
 
 
-def entry_of(entry: list[Any]) -> Entry:
+def entry_from_json(entry: list[Any]) -> Entry:
     if entry[1] is None:
         return Entry(entry[0], EMPTY, 0, None)
-    data = changes_of(entry[2]) if entry[1] == "members" else U64(entry[1])
+    data = changes_from_json(entry[2]) if entry[1] == "members" else U64(entry[1])
     kept.append(data)
     return Entry(entry[0], MEMBERS if entry[1] == "members" else COMMAND, c.sizeof(data), c.addressof(data))
 
 
-def ids(call: dict[str, Any], key: str) -> Any:
+def node_id_array(call: dict[str, Any], key: str) -> Any:
     return (U32 * len(call.get(key, [])))(*call.get(key, []))
 
 
 def start(call: dict[str, Any]) -> int:
-    log = (Entry * len(call["log"]))(*[entry_of(entry) for entry in call["log"]])
-    voters, learners, outgoing = ids(call, "voters"), ids(call, "learners"), ids(call, "outgoing")
+    log = (Entry * len(call["log"]))(*[entry_from_json(entry) for entry in call["log"]])
+    voters, learners, outgoing = node_id_array(call, "voters"), node_id_array(call, "learners"), node_id_array(call, "outgoing")
     index, term = call.get("snapshot", [0, 0])
     return int(library.open(c.byref(host), None, c.byref(Start(
         call["id"], call["vote"], call["term"], log, len(log), voters, len(voters), call["pre_vote"],
@@ -154,7 +155,7 @@ def step(node: int, call: dict[str, Any]) -> None:
         given.message = c.pointer(Message(KINDS.index(call["kind"]), call["from"], call["reject"], 0, call["term"],
                                           call["index"], entry_count, len(body), c.addressof(data)))
     if "changes" in call:
-        given.changes, given.change_count = changes_of(call["changes"]), len(call["changes"])
+        given.changes, given.change_count = changes_from_json(call["changes"]), len(call["changes"])
     library.step(node, c.byref(given))
 
 
@@ -162,7 +163,7 @@ nodes: dict[int, int] = {}
 for line in sys.stdin:
     question = json.loads(line)
     answer.clear()
-    kept: list[Any] = []  # what pointers point to
+    kept: list[Any] = []  # This keeps buffers alive while the library has pointers to them.
     if question["call"] == "hello":
         answer.update(version=1, name="bridge",
                       takes=CALLS[4:] + ["pre_vote", "check_quorum", "snapshot", "append_limits"])

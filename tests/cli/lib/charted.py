@@ -9,7 +9,7 @@ import sys
 
 
 def read_series(path):
-    """{name: rows}. Points without a name belong to the series before them; bands are left out."""
+    """Returns {series name: rows}. Unnamed points belong to the series before them; confidence bands are skipped."""
     series: dict[str, list[list[float]]] = {}
     last = ""
     for block in open(path).read().split("\n\n\n"):
@@ -28,6 +28,7 @@ def assert_rows(drawn, wanted):
 
 
 def failover(page, series):
+    """Checks that tune's failover chart shows each candidate's p50 and p99 from the JSON."""
     def rows(candidates, quantile):
         estimates = [(c["timeout_ms"], c["failover_ms"][quantile]) for c in candidates]
         return [[x, e["at"], e["low"] or e["at"], e["high"] or e["at"]] for x, e in estimates if e["at"]]
@@ -43,6 +44,7 @@ def failover(page, series):
 
 
 def unplanned(page, series):
+    """Checks that tune's chart of needless elections shows the limit, the measured rates and the upper bounds."""
     limit = page["allowed_a_day"] * 30
     rates = [(c["failover_ms"]["p99"]["at"], c["needless"]) for c in page["candidates"]]
 
@@ -56,7 +58,7 @@ def unplanned(page, series):
 
 
 def tails(page, series):
-    """A curve passes through each quantile of its side, between its two nearest points."""
+    """Checks that each side's curve passes through its p50 and p90: each lies between the two nearest points."""
     changes = page["comparisons"][0]["changes"]
     for side in "ab":
         (rows,) = [rows for name, rows in series.items() if name.startswith(side.upper() + ": ")]
@@ -67,6 +69,7 @@ def tails(page, series):
 
 
 def curves(page, series):
+    """Checks that each side's curve has the p50, p90, p99 and longest failover from the JSON."""
     changes = page["comparisons"][0]["changes"]
     for side in "ab":
         (rows,) = [rows for name, rows in series.items() if name.startswith(side.upper() + ": ")]

@@ -1,20 +1,26 @@
-# Small settings files, and `compare --preset` on two of them. The test goes on in its own folder.
+# Provides functions that write small settings files and run `compare --preset` on two of them. Sourcing this file
+# changes the working directory to the test's temporary folder.
 . tests/cli/lib/claims.sh
 program=$(realpath "$program")
 cd "$folder" || exit 1
 
-etcd_file() # name, voters, more lines ...
+# Writes the etcd settings file NAME.yaml. Arguments: name, voter count, extra lines.
+etcd_file()
 {
     printf '%s\n' 'name: m1' "initial-cluster: $(seq -s, "$2" | sed 's|[0-9]|m&=http://m&:2380|g')" "${@:3}" >"$1.yaml"
 }
-kafka_file() # name, replicas, min ISR, offsets replicas, more lines ...
+# Writes the Kafka settings file NAME.properties.
+# Arguments: name, replication factor, min ISR, replication factor of the offsets topic, extra lines.
+kafka_file()
 {
     printf '%s\n' process.roles=broker node.id=4 controller.quorum.voters=1@a:9093,2@b:9093,3@c:9093 \
         "default.replication.factor=$2" "min.insync.replicas=$3" "offsets.topic.replication.factor=$4" "${@:5}" >"$1.properties"
 }
 etcd_change() { "$program" compare --preset etcd-3.6 --settings "$1.yaml" --settings "$2.yaml" "${@:3}"; }
 kafka_change() { "$program" compare --preset kraft --settings "$1.properties" --settings "$2.properties" "${@:3}"; }
-in_json() # a Python condition on the output `d`, and on its `rows` by name
+# Asserts a Python condition on the last JSON output. It can use `d`, the whole output, and `rows`, its rows by fault
+# name.
+in_json()
 {
     python3 -c "import json; d = json.load(open('out')); rows = {row['fault']: row for row in d['faults']}; assert $1"
 }

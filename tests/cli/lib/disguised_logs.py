@@ -1,6 +1,6 @@
-"""Usage: disguised_logs.py PROGRAM DISGUISE HISTORY...
+"""Tests that diagnose gives the same causes when the names, times or addresses in recorded logs change.
 
-Changes the names, times or addresses in recorded histories. Fails if a cause changes or a score falls."""
+Fails if a cause changes or a score gets worse. Usage: disguised_logs.py PROGRAM DISGUISE HISTORY..."""
 import datetime
 import json
 import pathlib
@@ -22,38 +22,41 @@ def time_of(stamp):
     return datetime.datetime.fromisoformat("{}-{}-{} {}:{}:{}".format(*stamp.group(1, 3, 4, 6, 7, 8)))
 
 
-def retime(logs, change):
+def change_timestamps(logs, change):
     return {name: STAMP.sub(lambda s: change(time_of(s)).strftime(f"%Y{s[2]}%m{s[2]}%d{s[5]}%H:%M:%S"), text)
             for name, text in logs.items()}
 
 
-def seconds(logs):
+def sorted_timestamps(logs):
     return sorted({time_of(stamp) for text in logs.values() for stamp in STAMP.finditer(text)})
 
 
 def midnight(logs, _):
-    times = seconds(logs)
-    return retime(logs, lambda at: datetime.datetime(2026, 1, 1) + (at - times[len(times) // 2]))
+    """Shifts all timestamps so that the logs cross midnight."""
+    times = sorted_timestamps(logs)
+    return change_timestamps(logs, lambda at: datetime.datetime(2026, 1, 1) + (at - times[len(times) // 2]))
 
 
 def days(logs, folder):
-    """Inserts two days into each calm period outside the outages."""
+    """Shifts the timestamps to insert two days into each quiet period between outages."""
     answer = diagnose(program, sorted(folder.glob("*.log")))
-    busy = seconds({"": json.dumps(answer)})
+    busy = sorted_timestamps({"": json.dumps(answer)})
     cuts = [a + (b - a) / 2 for a, b in zip(busy, busy[1:]) if (b - a).total_seconds() >= 8]
     for loss in answer["losses"]:
-        times = seconds({"": json.dumps(loss)})
+        times = sorted_timestamps({"": json.dumps(loss)})
         length = datetime.timedelta(milliseconds=loss.get("without_leader_ms", 1e9))
         cuts = [cut for cut in cuts if not times[0] <= cut <= times[-1] + length]
     print(f"{folder.name}: {len(cuts)} gaps")
-    return retime(logs, lambda at: at + datetime.timedelta(days=2 * sum(cut < at for cut in cuts)))
+    return change_timestamps(logs, lambda at: at + datetime.timedelta(days=2 * sum(cut < at for cut in cuts)))
 
 
 def names(logs, _):
+    """Replaces the node names n1, n2, ... with long host names."""
     return {re.sub(r"n(\d)", HOST, name): re.sub(r"\bn(\d)\b", HOST, text) for name, text in logs.items()}
 
 
 def addresses(logs, _):
+    """Replaces some IP addresses with host names that spell out the same address."""
     own = r'(Node at |dial tcp |node )10\.77\.0\.(\d):'
     return {name: re.sub(own, r"\1IP-10-77-0-\2.internal:", text) for name, text in logs.items()}
 
@@ -67,7 +70,7 @@ def score(answer, folder):
     return sum(finding.verdict for finding in score_history(program, folder))
 
 
-def holds(folder):
+def diagnosis_is_unchanged(folder):
     paths = sorted(folder.glob("*.log"))
     before = diagnose(program, paths)
     with tempfile.TemporaryDirectory() as copy:
@@ -83,4 +86,4 @@ def holds(folder):
 
 program = str(pathlib.Path(sys.argv[1]).resolve())
 disguise = {one.__name__: one for one in (names, midnight, days, addresses)}[sys.argv[2]]
-sys.exit(not all([holds(pathlib.Path(folder)) for folder in sys.argv[3:]]))
+sys.exit(not all([diagnosis_is_unchanged(pathlib.Path(folder)) for folder in sys.argv[3:]]))

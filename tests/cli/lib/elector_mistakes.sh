@@ -1,4 +1,6 @@
-# Plants one mistake in the example of an elector: with_mistake NAME prints the file's path.
+# Provides with_mistake, which plants a bug in the example elector.
+
+# Writes a copy of the example elector with one bug, and prints its path. Arguments: bug name.
 with_mistake()
 {
     local edit

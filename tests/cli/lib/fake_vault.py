@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Stands in for Vault in a live run: its API for init, join, unseal and writes, and a few lines."""
+"""Imitates a Vault server for live runs. It serves init, join, unseal and writes, and prints a few Raft log lines."""
 
 import json
 import os
@@ -21,12 +21,12 @@ def log(words: str) -> None:
     os.write(1, f"2026-01-01T00:00:00.000Z [INFO]  storage.raft: {words}\n".encode())
 
 
-def remember(how: str) -> None:
+def save_and_log_state(how: str) -> None:
     Path("data").write_text(how)
     log(how)
 
 
-def is_founder() -> bool:
+def was_initialised_here() -> bool:
     return os.path.exists("data") and Path("data").read_text() == "initialised"
 
 
@@ -34,7 +34,7 @@ def unseal() -> None:
     log("using larger timeouts for raft at startup")
     log("initial configuration: index=1 servers=[]")
     log("reloaded raft config to set lower timeouts")
-    if is_founder():
+    if was_initialised_here():
         log("election won: term=3 tally=1")
 
 
@@ -46,7 +46,7 @@ class Api(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         if self.path.startswith("/challenge"):
-            if not is_founder():
+            if not was_initialised_here():
                 self.answer(503)
                 return
             voters.append(self.client_address[0])
@@ -56,7 +56,7 @@ class Api(BaseHTTPRequestHandler):
     def do_PUT(self) -> None:
         body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         if self.path == "/v1/sys/init":
-            remember("initialised")
+            save_and_log_state("initialised")
             self.answer(200, {"keys": ["the-key"], "root_token": "the-token"})
         elif self.path == "/v1/sys/storage/raft/join":
             self.join(body["leader_api_addr"])
@@ -72,13 +72,13 @@ class Api(BaseHTTPRequestHandler):
         except OSError:
             self.answer(500)
             return
-        remember("joined")
+        save_and_log_state("joined")
         self.answer(200)
 
 
 class Server(ThreadingHTTPServer):
     def server_bind(self) -> None:
-        """Binds without the look-up of its own name, for which a lab has no resolver."""
+        """Binds without looking up the host's own name, because the isolated test network has no DNS."""
         self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         self.socket.bind(self.server_address)
 

@@ -1,5 +1,7 @@
-"""harmless_advice.py PROGRAM FOLDER: explains drawn scenarios in which a leader that runs is
-deposed. Fails if any advice shortens the election timeout or lengthens the outage."""
+"""Runs explain on random scenarios in which a running leader is deposed.
+
+Fails if any advice shortens the election timeout or lengthens the outage.
+Usage: harmless_advice.py PROGRAM FOLDER"""
 
 import json
 import random
@@ -9,7 +11,7 @@ import sys
 from typing import Any
 
 SCENARIOS = 20
-# The least election timeout of each preset, as milliseconds a tick and ticks.
+# This maps each preset to its minimum election timeout, as (milliseconds per tick, ticks).
 PRESETS = {"etcd-3.4": (100, 10), "etcd-3.6": (100, 10), "raft-rs-0.7": (100, 20),
            "nomad": (1000, 1), "hashicorp-1.6": (1000, 1), "kraft-3.9": (2000, 1)}
 
@@ -21,13 +23,14 @@ def milliseconds(text: str) -> float:
 
 
 def shortens(preset: str, sets: list[str]) -> bool:
+    """Returns whether these --set values make the election timeout shorter than the preset's."""
     tick, ticks = PRESETS[preset]
     options = dict(one.removeprefix("cluster.raft.").split("=", 1) for one in sets)
     unit = milliseconds(options.get("tick", options.get("election_timeout", f"{tick}ms")))
     return unit * int(options.get("election_ticks", ticks)) < tick * ticks
 
 
-def draw_fault(chance: random.Random) -> dict[str, Any]:
+def random_leader_fault(chance: random.Random) -> dict[str, Any]:
     long = f"{chance.randint(4000, 6000)}ms"
     faults: list[dict[str, Any]] = [
         {"do": "pause", "node": "leader"},
@@ -63,7 +66,7 @@ def main() -> None:
     advised = 0
     for seed in range(SCENARIOS):
         preset = chance.choice(sorted(PRESETS))
-        timeline = [draw_fault(chance)] + [crash] * chance.randint(0, 1)
+        timeline = [random_leader_fault(chance)] + [crash] * chance.randint(0, 1)
         advice = advice_for(preset, chance.choice([3, 5]), seed, timeline)
         advised += bool(advice)
         for one in advice:

@@ -1,4 +1,4 @@
-"""interrupt.py HOW COMMAND...: signals the command once it is at work, and exits with its status.
+"""Sends a signal to a command once it is busy, and exits with its status. Usage: interrupt.py HOW COMMAND...
 
 HOW is ctrl-c, timeout (SIGTERM as timeout(1) sends it) or kill-worker. Work is measured in CPU time,
 so the command gets equally far on a busy machine."""

@@ -11,7 +11,8 @@ import zlib
 from datetime import datetime
 
 CAMPAIGNS = {"precandidate", "candidate"}
-# The looks in which a lane may end, by the member's state, unless the member is the leader.
+# This maps a member's final state in the JSON to the styles in which its lane may end. The leader is checked
+# separately.
 ENDS = {
     "unknown": {"unknown"},
     "running": {"follower", "unknown"},
@@ -23,7 +24,7 @@ ENDS = {
 }
 
 
-def facts_of(path):
+def read_page_data(path):
     with open(path, encoding="utf-8") as file:
         packed = re.findall(r'id="data"[^>]*>([^<]*)<', file.read())[0]
     return json.loads(zlib.decompress(base64.b64decode(packed)).split(b"\n")[0])
@@ -32,13 +33,13 @@ def facts_of(path):
 def disagreements(told, drawn):
     names = [member["name"] for member in told["members"]]
 
-    def look(name, at_us):
+    def lane_style_at(name, at_us):
         lane = drawn["nodes"][names.index(name)]["lane"]
         return drawn["lookNames"][([0] + [item[1] for item in lane if item[0] <= at_us])[-1]]
 
     for member in told["end"]["members"]:
         name, state = member["name"], member["state"]
-        last = look(name, drawn["end"])
+        last = lane_style_at(name, drawn["end"])
         if last not in ({"leader"} if name == told["end"]["leader"] else ENDS[state]):
             yield f"at the end {name} is {state}, but drawn as {last}"
     for loss in told["losses"]:
@@ -52,7 +53,7 @@ def disagreements(told, drawn):
             yield f"{loss['leader']} is lost at {loss['at_latest']}, but drawn as the leader"
         at = datetime.strptime(loss["at_earliest"], "%Y-%m-%dT%H:%M:%S.%f%z")
         at_us = (round(at.timestamp() * 1000) - 1 - drawn["origin"]) * 1000
-        if loss["cause"] == "exit" and at_us > 0 and look(loss["leader"], at_us) == "down":
+        if loss["cause"] == "exit" and at_us > 0 and lane_style_at(loss["leader"], at_us) == "down":
             yield f"{loss['leader']} crashed at {loss['at_earliest']}, but is drawn as down before"
 
 
@@ -62,7 +63,7 @@ def main(program, page):
     found = [] if cases else ["no logs were given"]
     for case in cases:
         told = subprocess.run(command + case.split(), stdout=subprocess.PIPE, check=False).stdout
-        found += [f"{case}: {what}" for what in disagreements(json.loads(told), facts_of(page))]
+        found += [f"{case}: {what}" for what in disagreements(json.loads(told), read_page_data(page))]
     return "\n".join(found) or 0
 
 

@@ -1,8 +1,9 @@
-# Claims as in claims.sh, about variants of the minimal Raft library and the rules that they break.
+# Extends claims.sh with functions that build variants of the minimal Raft library and check which rules they break.
 . tests/cli/lib/claims.sh
 example=examples/own-raft
 
-library() # name, sed script: the minimal library with that change
+# Builds libNAME.so from the minimal library after editing its source. Arguments: name, sed script.
+library()
 {
     sed -E "$2" $example/minimal.c >"$folder/$1.c"
     if [ -n "$2" ] && cmp -s "$folder/$1.c" $example/minimal.c; then
@@ -10,7 +11,8 @@ library() # name, sed script: the minimal library with that change
     fi
     "${CC:-cc}" -shared -fPIC -I$example -include unistd.h -include signal.h -include locale.h -o "$folder/lib$1.so" "$folder/$1.c"
 }
-breaks() # rule, scenario: within 100 seeds
+# Succeeds if libbug.so breaks a safety rule within 100 seeds. Arguments: rule, scenario file.
+breaks()
 {
     for seeds in 1..4 5..20 21..50 51..100; do
         "$program" sweep "$2" --seeds $seeds --backend "$folder/libbug.so" --format json 2>"$folder/err" |
@@ -19,7 +21,9 @@ breaks() # rule, scenario: within 100 seeds
     done
     return 1
 }
-finds() # bug, rule, sed script, scenario
+# Plants a bug in the minimal library and checks that a rule catches it.
+# Arguments: description of the bug, rule, sed script, scenario file (optional).
+finds()
 {
     library bug "$3"
     holds "$1: $2" breaks "$2" "${4:-tests/mutants/storm.json}"

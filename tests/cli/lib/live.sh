@@ -1,13 +1,16 @@
-# What the tests of raftsim live share. It follows claims.sh.
+# Provides functions for the tests of `raftsim live`. Source claims.sh first.
 : "${folder:?}"
-scenario() # name, keys beside those of a cluster of three
+# Writes a scenario for three nodes over TCP. Arguments: name, additional JSON keys.
+scenario()
 {
     plan "$1" "{\"duration\": \"60s\", \"cluster\": {\"nodes\": 3, \"raft\": {\"preset\": \"paper\"}},
 \"network\": {\"transport\": \"tcp\"},
 $2}"
 }
-# Time stands at 0 until all members have started, so a step that needs the clock follows a restart.
-fake_etcd() # name, what the member with the id $id does once its Raft runs, what it does before
+# Writes a shell script that imitates an etcd member; its number is in $id. The run's clock stays at 0 until all members
+# have started, so commands that depend on time must run after a restart.
+# Arguments: file name, commands to run after Raft has started, commands to run before (optional).
+fake_etcd()
 {
     cat >"$folder/$1" <<SCRIPT
 #!/bin/sh
@@ -22,7 +25,9 @@ $2
 SCRIPT
     chmod +x "$folder/$1"
 }
-times_ms() # folder of --keep, record: when n1 had it, as a JSON list
+# Prints the times of n1's trace records of one kind, as a JSON list of milliseconds.
+# Arguments: the --keep folder, record kind.
+times_ms()
 {
     jq -sc --arg record "$2" 'map(select(.record == $record and .node == "n1") | .at_ns / 1e6)' "$1/trace.jsonl"
 }

@@ -1,7 +1,8 @@
-"""Real histories give one answer in every form, and no other answer with less of their logs.
+"""Tests that diagnose gives the same answer for real logs in every format, and no wrong answer for partial logs.
 
-log_forms.py PROGRAM FOLDER FORMS HISTORY...: puts each history into FORMS of the forms, by turns, or
-into `all`, and prints a claim for each form. A history is a folder with a .log for each member."""
+Usage: log_forms.py PROGRAM FOLDER FORMS HISTORY...
+A HISTORY is a folder with one .log file per member. FORMS is how many formats to try per history, in rotation,
+or `all`. Prints "ok" or "not ok" for each format."""
 import csv
 import datetime
 import gzip
@@ -33,7 +34,7 @@ Files = dict[str, bytes]
 
 
 def read_log(path: pathlib.Path) -> list[Line]:
-    """Each line with a time that never goes back, as a collector would give it."""
+    """Reads a log and gives each line a timestamp that never decreases, as a log collector would."""
     texts = path.read_text(errors="replace").splitlines()
     found = [STAMP.search(text[:400 if text.startswith("{") else 40]) for text in texts]
     times = [one and datetime.datetime.fromisoformat("{}-{}-{}T{}:{}:{}.".format(*one.groups())
@@ -43,10 +44,11 @@ def read_log(path: pathlib.Path) -> list[Line]:
 
 
 def iso(line: Line) -> str:
+    """Returns the line's time in ISO 8601 format."""
     return line.at.isoformat(timespec="microseconds") + "Z"
 
 
-def since_1970(line: Line, digits: int) -> int:
+def unix_timestamp(line: Line, digits: int) -> int:
     return (line.at - datetime.datetime(1970, 1, 1)) // datetime.timedelta(microseconds=1) * int(10**digits) // 10**6
 
 
@@ -63,18 +65,20 @@ def by_time(logs: Logs) -> list[Line]:
 
 
 def each(wrap: Callable[[Line], str], name: str = "{}.log") -> Callable[[Logs], Files]:
+    """Returns a function that writes one file per member, with `wrap` applied to each line."""
     return lambda logs: {name.format(member): text_of(lines, wrap) for member, lines in logs.items()}
 
 
 def one(wrap: Callable[[Line], str], step: int = 1) -> Callable[[Logs], Files]:
+    """Returns a function that merges all logs into one file by time; step=-1 puts the newest line first."""
     return lambda logs: {"all.log": text_of(by_time(logs)[::step], wrap)}
 
 
-def whole(make: Callable[[list[Line]], Any], indent: int | None = None) -> Callable[[Logs], Files]:
+def single_json_file(make: Callable[[list[Line]], Any], indent: int | None = None) -> Callable[[Logs], Files]:
     return lambda logs: {"all.json": json.dumps(make(by_time(logs)), indent=indent).encode()}
 
 
-def table(header: list[str], row: Callable[[Line], list[Any]], step: int = 1) -> Callable[[Logs], Files]:
+def single_csv_file(header: list[str], row: Callable[[Line], list[Any]], step: int = 1) -> Callable[[Logs], Files]:
     def make(logs: Logs) -> Files:
         out = io.StringIO()
         csv.writer(out).writerows([header, *map(row, by_time(logs)[::step])])
@@ -104,42 +108,43 @@ def zip_of(files: Files) -> bytes:
 
 
 def zstd_of(content: bytes) -> bytes:
-    """A frame of raw blocks (RFC 8878), since Python has no zstd."""
+    """Wraps the content in an uncompressed zstd frame (RFC 8878), because Python has no zstd module."""
     size = 1 << 16
     return b"\x28\xb5\x2f\xfd\x00\x38" + b"".join(
         (len(content[at:at + size]) << 3 | (at + size >= len(content))).to_bytes(3, "little") + content[at:at + size]
         for at in range(0, len(content), size))
 
 
-def loki(lines: list[Line]) -> Any:
-    """A stream for each pod, the newest line first."""
+def loki_result(lines: list[Line]) -> Any:
+    """Returns the lines as a Loki query result: one stream per pod, newest line first."""
     streams: dict[str, list[list[str]]] = {}
     for line in reversed(lines):
-        streams.setdefault(line.member, []).append([str(since_1970(line, 9)), line.text])
+        streams.setdefault(line.member, []).append([str(unix_timestamp(line, 9)), line.text])
     return {"status": "success", "data": {"resultType": "streams", "result": [
         {"stream": {"container": "server", "pod": pod}, "values": values} for pod, values in streams.items()]}}
 
 
-def in_the_east(line: Line) -> str:
+def shift_time_zone(line: Line) -> str:
     def moved(found: re.Match[str]) -> str:
         at = datetime.datetime.fromisoformat(found[1].replace("/", "-")) + EAST
         return at.strftime(f"%Y{found[1][4]}%m{found[1][4]}%d{found[1][10]}%H:%M:%S") + found[2] + "+05:30" * len(found[3])
     return re.sub(r"(\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d)([.,]\d+|)(Z?)", moved, line.text, count=1)
 
 
-def pretty(line: Line) -> str:
+def pretty_json(line: Line) -> str:
     try:
         return json.dumps(json.loads(line.text), indent=2)
     except ValueError:
         return json.dumps({"time": iso(line), "log": line.text}, indent=2)
 
 
-def after_noise(make: Callable[[Logs], Files]) -> Callable[[Logs], Files]:
-    """Past the first megabyte of a file, only the lines that pass the sieve are decoded."""
+def with_filler_before(make: Callable[[Logs], Files]) -> Callable[[Logs], Files]:
+    """Prepends a megabyte of filler to each file. Past that point, diagnose decodes only lines that pass its
+    prefilter."""
     return lambda logs: {name: (b"#" * 4095 + b"\n") * 257 + content for name, content in make(logs).items()}
 
 
-def joined(logs: Logs) -> Files:
+def concatenate_logs(logs: Logs) -> Files:
     return {"all.log": b"".join(plain(logs).values())}
 
 
@@ -148,16 +153,16 @@ docker = each(lambda line: go_json({"log": line.text + "\n", "stream": "stderr",
 FORMS: dict[str, Callable[[Logs], Files]] = {
     "in another order": lambda logs: dict(reversed(plain(logs).items())),
     "given twice": lambda logs: {**plain(logs), "all.tar": tar_of(plain(logs))},
-    "joined": joined,
-    "joined, in a large file": after_noise(joined),
+    "joined": concatenate_logs,
+    "joined, in a large file": with_filler_before(concatenate_logs),
     "newest first": lambda logs: {member + ".log": text_of(lines[::-1]) for member, lines in logs.items()},
     "with CR LF": each(lambda line: line.text + "\r"),
-    "in another time zone": each(in_the_east),
+    "in another time zone": each(shift_time_zone),
     "from docker compose": compose,
-    "from docker compose, in a large file": after_noise(compose),
+    "from docker compose, in a large file": with_filler_before(compose),
     "from docker compose, newest first": one(lambda line: f"{line.member} | {iso(line)} {line.text}", -1),
     "from Docker's json-file": docker,
-    "from Docker's json-file, in a large file": after_noise(docker),
+    "from Docker's json-file, in a large file": with_filler_before(docker),
     "from the kubelet's folders": each(lambda line: f"{iso(line)} stderr F {line.text}",
                                        "pods/default_{}_0f8fad5b-d9cb-469f-a165-70867728950e/server/0.log"),
     "from kubectl --prefix": one(lambda line: f"[pod/{line.member}/server] {line.text}"),
@@ -167,26 +172,26 @@ FORMS: dict[str, Callable[[Logs], Files]] = {
     "from a journal in another time zone": one(
         lambda line: f"{(line.at + EAST).isoformat(timespec='microseconds')}+0530 {line.member} server[7]: {line.text}"),
     "from a journal as JSON": one(lambda line: json.dumps({
-        "MESSAGE": line.text, "_HOSTNAME": line.member, "__REALTIME_TIMESTAMP": str(since_1970(line, 6))})),
+        "MESSAGE": line.text, "_HOSTNAME": line.member, "__REALTIME_TIMESTAMP": str(unix_timestamp(line, 6))})),
     "from syslog": one(lambda line: f"{line.at + EAST:%b %e %H:%M:%S} {line.member} server: {line.text}"),
     "from syslog by RFC 5424": one(lambda line: f'<30>1 {iso(line)} {line.member} server 7 - [a@1 b="c"] {line.text}'),
-    "from Loki": whole(loki),
+    "from Loki": single_json_file(loki_result),
     "from logcli": one(lambda line: f'{line.at:%Y-%m-%dT%H:%M:%S}Z {{job="a", pod="{line.member}"}}  {line.text}', -1),
-    "from Grafana as JSON": whole(lambda lines: [
-        {"line": line.text, "timestamp": str(since_1970(line, 9)), "fields": {"pod": line.member}} for line in lines[::-1]]),
-    "from Grafana as CSV": table(["labels", "Time", "Line", "tsNs"], lambda line: [
-        json.dumps({"pod": line.member}), f"{line.at:%Y-%m-%d %H:%M:%S}", line.text, since_1970(line, 9)]),
-    "from Elasticsearch": whole(lambda lines: {"hits": {"hits": [{"_index": "logs", "_source": {
+    "from Grafana as JSON": single_json_file(lambda lines: [
+        {"line": line.text, "timestamp": str(unix_timestamp(line, 9)), "fields": {"pod": line.member}} for line in lines[::-1]]),
+    "from Grafana as CSV": single_csv_file(["labels", "Time", "Line", "tsNs"], lambda line: [
+        json.dumps({"pod": line.member}), f"{line.at:%Y-%m-%d %H:%M:%S}", line.text, unix_timestamp(line, 9)]),
+    "from Elasticsearch": single_json_file(lambda lines: {"hits": {"hits": [{"_index": "logs", "_source": {
         "@timestamp": iso(line), "message": line.text, "host": {"name": "node"},
         "kubernetes": {"pod": {"name": line.member}}}} for line in lines]}}, 1),
-    "from Kibana as CSV": table(["@timestamp", "host\\.name", "message"], lambda line: [
+    "from Kibana as CSV": single_csv_file(["@timestamp", "host\\.name", "message"], lambda line: [
         f"{line.at + EAST:%b %-d, %Y @ %H:%M:%S.%f}"[:-3], line.member, line.text], -1),
-    "from CloudWatch": whole(lambda lines: {"events": [
-        {"logStreamName": line.member, "timestamp": since_1970(line, 3), "message": line.text} for line in lines]}, 4),
-    "from Logs Insights": whole(lambda lines: {"results": [[
+    "from CloudWatch": single_json_file(lambda lines: {"events": [
+        {"logStreamName": line.member, "timestamp": unix_timestamp(line, 3), "message": line.text} for line in lines]}, 4),
+    "from Logs Insights": single_json_file(lambda lines: {"results": [[
         {"field": "@timestamp", "value": iso(line)[:23].replace("T", " ")}, {"field": "@message", "value": line.text},
         {"field": "@logStream", "value": line.member}] for line in lines[::-1]]}),
-    "as pretty JSON": each(pretty, "{}.json"),
+    "as pretty JSON": each(pretty_json, "{}.json"),
     "in a tar.gz": lambda logs: {"all.tar.gz": gzip.compress(tar_of(plain(logs)), 1)},
     "in a tar.xz": lambda logs: {"all.tar.xz": lzma.compress(tar_of(plain(logs)), preset=0)},
     "packed by zstd": lambda logs: {name + ".zst": zstd_of(content) for name, content in plain(logs).items()},
@@ -197,8 +202,8 @@ FORMS: dict[str, Callable[[Logs], Files]] = {
 }
 
 
-def without_lines(logs: Logs, rng: random.Random) -> Files:
-    """One member's log begins late."""
+def drop_start_of_one_log(logs: Logs, rng: random.Random) -> Files:
+    """Drops the beginning of one random member's log."""
     member = rng.choice(sorted(logs))
     return plain({**logs, member: logs[member][rng.randrange(len(logs[member])):]})
 
@@ -206,7 +211,7 @@ def without_lines(logs: Logs, rng: random.Random) -> Files:
 LESS: dict[str, Callable[[Logs, random.Random], Files]] = {
     "without one log": lambda logs, rng: dict(rng.sample(sorted(plain(logs).items()), max(1, len(logs) - 1))),
     "from one log": lambda logs, rng: dict([rng.choice(sorted(plain(logs).items()))]),
-    "with a log that begins late": without_lines,
+    "with a log that begins late": drop_start_of_one_log,
     "without a tenth of the lines": lambda logs, rng: plain(
         {member: [line for line in lines if rng.random() > 0.1] for member, lines in logs.items()}),
     "interleaved without names": lambda logs, rng: one(lambda line: line.text)(logs),
@@ -225,8 +230,9 @@ def diagnose(program: str, folder: pathlib.Path, files: Files) -> Any:
     return {"members": [], "losses": [], "campaigns": [], "answer": ran.stderr} | json.loads(ran.stdout or "{}")
 
 
-def essence(said: Any) -> Any:
-    """Joined files do not name their members, so members count by their ids."""
+def comparable_parts(said: Any) -> Any:
+    """Returns the parts of a diagnosis to compare. Members are identified by id, because joined logs lack their
+    names."""
     ids = {member["name"]: member["id"] for member in said["members"]}
     end = said.get("end") or {}
     return {"end": (end.get("has_leader"), ids.get(end.get("leader")), end.get("reason")),
@@ -237,15 +243,17 @@ def essence(said: Any) -> Any:
 
 
 def difference(full: Any, said: Any) -> Any:
-    """An envelope's time may be finer than the program's, so outages may differ by a second."""
-    wanted, got = essence(full), essence(said)
+    """Lists the differences between two diagnoses.
+
+    Outage lengths may differ by a second, because a collector's timestamps can be more precise than the server's."""
+    wanted, got = comparable_parts(full), comparable_parts(said)
     lengths = [[loss.get("without_leader_ms") or 0 for loss in pair] for pair in zip(full["losses"], said["losses"])]
     return ([(key, wanted[key], got[key]) for key in wanted if wanted[key] != got[key]]
             or [pair for pair in lengths if abs(pair[0] - pair[1]) > 1000])
 
 
-def miss_s(true: Any, loss: Any) -> float:
-    """By how much the times that are allowed of a loss miss its true begin or length."""
+def time_error_seconds(true: Any, loss: Any) -> float:
+    """Returns by how many seconds the reported ranges for an outage's start and length miss the true values."""
     wanted, got = ([datetime.datetime.fromisoformat(one[key]).timestamp() for key in ("at_earliest", "at_latest")]
                    for one in (true, loss))
     misses = [0, got[0] - wanted[1], wanted[0] - got[1]]
@@ -256,16 +264,19 @@ def miss_s(true: Any, loss: Any) -> float:
 
 
 def has_other_cause(true: Any, loss: Any) -> bool:
-    """From outside, a shutdown looks like a transfer or a crash; the sentence must then allow it."""
+    """Returns whether the reported cause is wrong.
+
+    To other members a shutdown looks like a transfer or a crash, so any text that mentions a shutdown is accepted."""
     return loss["cause"] not in (None, true["cause"]) and not (true["cause"] == "stop" and "shut down" in loss["text"])
 
 
 def contradiction(full: Any, said: Any) -> Any:
-    """Of the losses that are sure in the whole logs: those with another cause, or times over a second off."""
+    """Lists the leader losses that the full logs confirm, but that `said` gives another cause or misdates by over 1
+    s."""
     known = {loss["term"]: loss for loss in full["losses"] if loss["sure"]}
     pairs = [(known[loss["term"]], loss) for loss in said["losses"] if loss["term"] in known]
-    return [(true["term"], true["cause"], loss["cause"], loss["sure"], miss_s(true, loss)) for true, loss in pairs
-            if has_other_cause(true, loss) or miss_s(true, loss) > 1]
+    return [(true["term"], true["cause"], loss["cause"], loss["sure"], time_error_seconds(true, loss)) for true, loss in pairs
+            if has_other_cause(true, loss) or time_error_seconds(true, loss) > 1]
 
 
 def main() -> None:
@@ -281,13 +292,14 @@ def main() -> None:
             said = diagnose(program, folder, FORMS[name](logs))
             found = difference(full, said)
             if found and any(line.text.startswith("raft2") for line in by_time(logs)):
-                # Raft's lines in etcd 3.4 have whole seconds, so an envelope adds a fraction that is made up here.
+                # In etcd 3.4, Raft lines have whole seconds, and the wrapped form adds an invented fraction. Compare
+                # with logs that have the same fractions.
                 found = difference(diagnose(program, folder, each(lambda line: f"{iso(line)} {line.text}")(logs)), said)
             faults.setdefault(f"real logs give the same answer {name}", []).extend(f"{history.name}: {one}" for one in found)
             name = list(LESS)[turn % len(LESS)]
             if turn - number * count < (count + 1) // 2:
                 said = diagnose(program, folder, LESS[name](logs, random.Random(turn)))
-                # A gap inside a log cannot be noticed, so what is inferred from silence may be wrong.
+                # diagnose cannot notice lines missing from the middle of a log, so check only confirmed losses there.
                 kind = "sure loss" if "tenth" in name else "loss"
                 said["losses"] = [loss for loss in said["losses"] if loss["sure"] or kind == "loss"]
                 faults.setdefault(f"a {kind} keeps its cause and time, or becomes open, {name}", []).extend(

@@ -1,4 +1,6 @@
-"""Claims about the lines that no rule of `diagnose` reads. Usage: PROGRAM FOLDER NOMAD-JSON-LOGS"""
+"""Tests how `diagnose` counts and quotes log lines that it does not recognise.
+
+Usage: log_lines.py PROGRAM FOLDER NOMAD-JSON-LOGS"""
 import io
 import json
 import pathlib
@@ -29,10 +31,12 @@ def run(files: Files, *flags: str) -> "subprocess.CompletedProcess[str]":
 
 
 def facts(files: Files, *flags: str) -> Any:
+    """Runs diagnose on the files and returns its parsed JSON output."""
     return json.loads(run(files, "--format", "json", *flags).stdout)
 
 
 def page(files: Files, *flags: str) -> str:
+    """Runs diagnose on the files and returns its text, joined into one line."""
     return " ".join(run(files, *flags).stdout.split())
 
 
@@ -41,14 +45,17 @@ def clock(second: float) -> str:
 
 
 def etcd(second: float, level: str, words: str) -> str:
+    """Returns a log line in etcd's text format."""
     return f"2026-03-04 {clock(second)} {level} | {words}"
 
 
 def zap(second: float, level: str, words: str, **fields: str) -> str:
+    """Returns a log line in etcd's JSON format (the zap logger)."""
     return json.dumps({"level": level, "ts": f"2026-03-04T{clock(second)}Z", "msg": words, **fields}, separators=(",", ":"))
 
 
 def kafka(second: float, level: str, words: str) -> str:
+    """Returns a log line in Kafka's format."""
     return f"[2026-03-04 {clock(second).replace('.', ',')}] {level} {words}"
 
 
@@ -58,7 +65,7 @@ UNREACHED = [line for second in range(1, 9) for line in (
     etcd(second + 0.1, "W", "rafthttp: health check for peer b2 could not connect: dial tcp 10.0.0.2:2380: i/o timeout"))]
 
 
-def groups() -> None:
+def check_line_grouping() -> None:
     noise = [etcd(1 + i / 10, "W", f"store: shard {i} of 10.0.{i}.1:99 (id {i * 7919:x}f0) lags by {i}ms") for i in range(40)]
     routine = [etcd(6, "W", "auth: simple token is not cryptographically signed")] * 99
     files: Files = {"m1.log": LEADS + noise + routine + [etcd(7, "E", "store: odd"), etcd(8, "C", "store: gives up")]}
@@ -84,13 +91,13 @@ def groups() -> None:
     claim("a level within a message does not count", not quiet["unread"], quiet["unread"])
 
 
-def trace(second: float, cause: str) -> list[str]:
+def java_stack_trace(second: float, cause: str) -> list[str]:
     return [kafka(second, "ERROR", f"Request {second} went wrong (a.b.C)"), "java.lang.IllegalStateException: odd",
             "\tat a.b.C.run(C.java:1)", f"Caused by: a.b.{cause}Exception: deep", "\t... 3 more"]
 
 
-def traces() -> None:
-    files: Files = {"n1.log": trace(1, "One") + trace(2, "One") + trace(3, "Other")}
+def check_stack_traces() -> None:
+    files: Files = {"n1.log": java_stack_trace(1, "One") + java_stack_trace(2, "One") + java_stack_trace(3, "Other")}
     ran, said = run(files), facts(files)
     claim("a stack trace belongs to its line, and its cause tells groups apart",
           [one["count"] for one in said["unread"]] == [2, 1] and "Caused by: a.b.OneException" in said["unread"][0]["text"]
@@ -104,8 +111,9 @@ def traces() -> None:
     claim("the page for browsers has it as text", "&lt;b&gt;www" in html and "<b>www" not in html)
 
 
-def doubts() -> None:
+def check_errors_cast_doubt() -> None:
     def after(words: str, first: float = 9) -> Files:
+        """Returns the log of a member that cannot reach its peer, plus five errors with these words."""
         return {"m1.log": sorted(UNREACHED + [etcd(first + i / 100, "E", words) for i in range(5)])}
 
     text = page(after("gate: the request of b2 is not authorized"))
@@ -118,7 +126,7 @@ def doubts() -> None:
         claim(f"errors {name} do not", not facts(files)["end"]["in_doubt"])
 
 
-def large() -> None:
+def check_large_files() -> None:
     rng = random.Random(1)
     lines = [zap(0, "info", "a1 became leader at term 2")]
     for i in range(40000):
@@ -135,10 +143,11 @@ def large() -> None:
 
 
 def tikv(region: int, words: str) -> str:
+    """Returns a log line in TiKV's format."""
     return f'[2026/03/04 02:10:10.982 +00:00] [INFO] [raft.rs:1] ["{words}"] [term=7] [raft_id=6] [region_id={region}]'
 
 
-def counts() -> None:
+def check_line_counts() -> None:
     ignored = "[logterm: 7, index: 9, vote: 4] ignored vote from 4 [logterm: 7, index: 9]: lease is not expired"
     cases: dict[str, tuple[Files, int]] = {
         "unknown": ({"a": LEADS + [etcd(1, "I", "x"), ""]}, 2),
@@ -164,20 +173,21 @@ def counts() -> None:
         claim(f"joined records are read {name}", lines["read"] == 3 and lines["damaged"] == ("cut" in name), lines)
 
 
-def envelopes() -> None:
+def check_collector_formats() -> None:
     logs = {path.stem: path.read_text().splitlines() for path in sorted(NOMAD.glob("*.log"))}
     timed = sorted((json.loads(line)["@timestamp"], int(name[1:]), line) for name in logs for line in logs[name] if line.startswith("{"))
 
     def story(said: Any) -> Any:
+        """Returns the cause and term of each leader loss, and the warning about mixed members."""
         return [(loss["cause"], loss["term"]) for loss in said["losses"]], said["mixed_members"]
 
-    def joined(form: Callable[[str, int], str]) -> Any:
+    def diagnose_merged_log(form: Callable[[str, int], str]) -> Any:
         return facts({"all.log": [form(at, n) + line for at, n, line in timed]})
 
     def halves(line: str) -> tuple[str, str]:
         return line[:len(line) // 2], line[len(line) // 2:]
 
-    def docker(text: str, stream: str = "stderr") -> str:
+    def docker_line(text: str, stream: str = "stderr") -> str:
         return json.dumps({"log": text, "stream": stream}, separators=(",", ":"))
 
     wanted = story(facts(dict(logs)))
@@ -190,7 +200,7 @@ def envelopes() -> None:
         "services A, B, C": lambda at, n: f"{'-ABCDE'[n]} | ",
     }
     for name, form in forms.items():
-        got = story(joined(form))
+        got = story(diagnose_merged_log(form))
         claim(f"members are told apart by {name}", got == wanted, got)
     turns = [f'{{"@level":"info","@message":"entering {role} state","@timestamp":"2026-03-04T02:10:0{i}.000Z","term":{i + 2}}}'
              for i, role in enumerate(["candidate", "candidate", "leader"])]
@@ -201,7 +211,7 @@ def envelopes() -> None:
     same = facts({"n1.log": [f"{i + 1}: <<Server>> {line}" for i, line in enumerate(logs["n1"])]})
     claim("line numbers before one label are not", same["mixed_members"] is None, same["mixed_members"])
     parts: dict[str, Callable[[str, str], list[str]]] = {
-        "Docker": lambda at, line: [docker(halves(line)[0]), docker("x\n", "stdout"), docker(halves(line)[1] + "\n")],
+        "Docker": lambda at, line: [docker_line(halves(line)[0]), docker_line("x\n", "stdout"), docker_line(halves(line)[1] + "\n")],
         "CRI": lambda at, line: [f"{at} stderr P {halves(line)[0]}", f"{at} stdout F x", f"{at} stderr F {halves(line)[1]}"],
     }
     for name, split in parts.items():
@@ -211,7 +221,7 @@ def envelopes() -> None:
     claim("the journal's binary messages are read", got == wanted, got)
 
 
-def archives() -> None:
+def check_archives() -> None:
     packed = io.BytesIO()
     with zipfile.ZipFile(packed, "w") as archive:
         archive.writestr("büro/m1.log", "\n".join(LEADS + [etcd(1, "E", "odd")]))
@@ -224,7 +234,7 @@ def archives() -> None:
     claim("nor is zstd with a window of 2 GiB", "cannot read this kind of zstd" in said, said)
 
 
-def known_warnings() -> None:
+def check_known_warnings() -> None:
     late = [etcd(i, "W", f"etcdserver: failed to send out heartbeat on time (exceeded the 100ms timeout for {ms}ms)")
             for i, ms in [(1, 31), (1.1, 87), (1.2, 12), (5, 40)]]
     answer = facts({"m1.log": LEADS + late})["answer"]
@@ -247,7 +257,7 @@ def known_warnings() -> None:
     claim("every warning of the recorded logs is summarised, unread or routine", len(paths) > 30 and not lost, lost)
 
 
-def reasons() -> None:
+def check_failure_reasons() -> None:
     filler = [etcd(1, "I", "x " * 100)] * 6000
     for words, reason in {"gate: lookup m2: no such host": "does not resolve", "gate: cluster ID mismatch": "cluster ids differ"}.items():
         bare = f"2026-03-04 {clock(9)} {words}"
@@ -267,7 +277,7 @@ def reasons() -> None:
     claim("odd spaces are folded deep in a large file", said["lines"]["read"] == 1, said["lines"])
 
 
-def kafka_ids() -> None:
+def check_kafka_ids() -> None:
     logs = {path.name: path.read_text() for path in sorted(NOMAD.with_name("kafka-controllers-6").glob("*.log"))}
     new = facts({name: text.encode() for name, text in logs.items()})
     old = facts({name: text.replace("RaftManager id=", "RaftManager nodeId=").replace("QuorumController id=", "Controller ").encode()
@@ -280,5 +290,6 @@ def kafka_ids() -> None:
         claim(f"bootstrap servers are named by their hosts: {reason}", all(one in answer for one in ("q2", "q3", reason)), answer)
 
 
-for part in known_warnings, reasons, kafka_ids, groups, traces, doubts, large, counts, envelopes, archives:
+for part in (check_known_warnings, check_failure_reasons, check_kafka_ids, check_line_grouping, check_stack_traces,
+             check_errors_cast_doubt, check_large_files, check_line_counts, check_collector_formats, check_archives):
     part()

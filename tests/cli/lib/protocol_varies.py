@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""protocol_varies.py GUIDE CALLS: every call in the guide's table occurs, and each of its fields varies."""
+"""Checks that every call in the guide's table was made, and that each of its fields took more than one value.
+
+Usage: protocol_varies.py GUIDE CALLS"""
 import collections
 import json
 import re

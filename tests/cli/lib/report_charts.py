@@ -20,8 +20,8 @@ REASONS = {
 }
 
 
-def read(chart):
-    """[(name, rows)]; a cell is a number or words."""
+def read_chart(chart):
+    """Reads a chart's data file and returns a list of (series name, rows). Each cell is a number or a string."""
     blocks = (folder / f"{chart}.dat").read_text().split("\n\n\n")
     cell = lambda text: float(text) if re.fullmatch(r"[-+.e\d]+", text) else text
     return [
@@ -34,6 +34,7 @@ def read(chart):
 
 
 def same(drawn, wanted):
+    """Asserts that a plotted number equals the expected one, apart from rounding."""
     assert math.isclose(drawn, wanted, rel_tol=1e-6), (drawn, wanted)
 
 
@@ -42,7 +43,7 @@ def total(metric):
 
 
 def main_times():
-    """The name of the curve, and its times as the JSON has them."""
+    """Returns the name of the report's main curve, and its timing statistics from the JSON."""
     causes = results.get("partitions", results)["failover"]["causes"]
     if causes:
         return f"{'partitions' if 'partitions' in results else 'cause'}: {causes[0]['cause']}", causes[0]
@@ -59,8 +60,8 @@ def check_curve(rows, times):
             same(next(x for x, y in rows if y >= percent - 1e-6), times[f"{name}_ms"])
 
 
-def distribution():
-    series, (cause, times) = dict(read("distribution")), main_times()
+def check_distribution_chart():
+    series, (cause, times) = dict(read_chart("distribution")), main_times()
     check_curve(series.pop(cause), times)
     for name in "p50", "p99", "longest":
         marks = [(label, rows[0][0]) for label, rows in series.items() if label.startswith(f"{name} ")]
@@ -75,9 +76,9 @@ def distribution():
         check_curve(series["controller"], results["failover"]["causes"][0])
 
 
-def histogram():
+def check_histogram_chart():
     cause, times = main_times()
-    bins = dict(read("histogram"))[cause]
+    bins = dict(read_chart("histogram"))[cause]
     assert sum(row[3] for row in bins) == times["count"] - times["not_ended"]
     if not times.get("p50_at_least"):
         below = sum(row[3] for row in bins if row[1] <= times["p50_ms"])
@@ -85,18 +86,18 @@ def histogram():
         assert below < math.ceil(times["count"] / 2) <= up_to, (below, up_to)
 
 
-def failed_terms():
+def check_failed_terms_chart():
     wanted = {reason: total(metric) for reason, metric in REASONS.items()}
     assert sum(wanted.values()) == results["term_churn"]["failed_terms"]["total"]
     assert (folder / "failed-terms.dat").exists() == any(wanted.values())
     if any(wanted.values()):
-        (_, bars), (_, labels) = read("failed-terms")
+        (_, bars), (_, labels) = read_chart("failed-terms")
         assert sorted(row[2] for row in labels) == sorted(f"{reason}: {count:,}" for reason, count in wanted.items())
         assert [row[1] for row in bars] == sorted(filter(None, wanted.values()), reverse=True)
 
 
-def runs():
-    series = dict(read("runs"))
+def check_runs_chart():
+    series = dict(read_chart("runs"))
     dots = series.get("passed", []) + series.get("did not pass", [])
     assert sorted(seed for seed, _ in dots) == list(range(1, sweep["runs"] + 1))
     assert len(series.get("passed", [])) == sweep["verdicts"]["pass"]
@@ -108,27 +109,28 @@ def runs():
     assert [seed for seed, _ in series["has a timeline"]] == pictures
 
 
-def terms():
-    last = [rows[-1][1] for name, rows in read("terms") if name in ("one run", "")]
+def check_terms_chart():
+    last = [rows[-1][1] for name, rows in read_chart("terms") if name in ("one run", "")]
     wanted = metrics["term.last"]
     assert len(last) == min(sweep["runs"], 40) and wanted["min"] <= min(last) <= max(last) <= wanted["max"], last
     assert len(last) < sweep["runs"] or sum(last) == total("term.last")
 
 
-def phases():
-    """The bars, weighted by their shares, add up to the mean of each phase."""
-    if main_times()[1]["count"] != 400:  # whose bars hold exactly their shares
+def check_phases_chart():
+    """Checks that each phase's bars, weighted by their share of the failovers, add up to the phase's mean."""
+    if main_times()[1]["count"] != 400:  # With other counts, the shares below are not exact.
         return
-    for name, rows in read("phases"):
+    for name, rows in read_chart("phases"):
         mean = sum(share * (row[3] - row[2]) for share, row in zip([0.25, 0.25, 0.25, 0.15, 0.1], rows, strict=True))
         same(mean, metrics[f"failover[crash].{name.replace('-', '')}_ms"]["mean"])
 
 
-def brokers():
-    """kraft-zone-lost has six partitions: all have a leader at the end, and two lose theirs on the way."""
+def check_brokers_chart():
+    """Checks the brokers chart of kraft-zone-lost: two of its six partitions lose their leader, and all end with
+    one."""
     assert (folder / "brokers.dat").exists() == ("partitions" in results)
     if "partitions" in results:
-        boxes = dict(read("brokers"))["leads partitions"]
+        boxes = dict(read_chart("brokers"))["leads partitions"]
         unit = min(top - bottom for _, _, bottom, top in boxes)
         led = lambda ms: round(sum(top - bottom for start, end, bottom, top in boxes if start <= ms < end) / unit)
         lost = main_times()[1]["count"] // sweep["runs"]
@@ -137,5 +139,6 @@ def brokers():
 
 sweep, folder = json.load(open(sys.argv[1])), pathlib.Path(sys.argv[2])
 metrics, results = sweep["metrics"], sweep["results"]
-for check in distribution, histogram, failed_terms, runs, terms, phases, brokers:
+for check in (check_distribution_chart, check_histogram_chart, check_failed_terms_chart, check_runs_chart,
+              check_terms_chart, check_phases_chart, check_brokers_chart):
     check()

@@ -1,8 +1,9 @@
-"""The three results, calculated from traces alone: results.py PROGRAM SCENARIO SEEDS
+"""Recalculates convergence, term churn and failover from traces, and compares them with raftsim's output.
 
+Usage: results.py PROGRAM SCENARIO SEEDS
 Follows docs/measures.md, for scenarios whose faults are crashes, cuts and transfers. It reads what
-nodes did, and no record that raftsim derives from that, such as `serving` or `effective`. Prints a
-claim for the JSON and one for the first 14 lines, of `run` with seed 1 and of a sweep of all seeds."""
+nodes did, and no record that raftsim derives from that, such as `serving` or `effective`. Checks
+the JSON and the first 14 lines of text, both for `run` with seed 1 and for a sweep of all seeds."""
 import collections
 import json
 import os
@@ -37,8 +38,8 @@ def raft_elections(records):
     cut: set = set()
     terms: dict = collections.Counter()
     follows: dict = {}
-    leader, term = None, 0  # the last leader that worked
-    lost: tuple | None = (0, "start")  # None while it works
+    leader, term = None, 0  # These describe the last working leader.
+    lost: tuple | None = (0, "start")  # This is (time, cause), or None while the leader works.
     won, done = {}, []
     open_elections: dict = {}
     for r in records:
@@ -124,7 +125,8 @@ def producer_wait(records):
 
 
 def client_wait(records):
-    """There is one client, so every entry is its command, except a new leader's empty one."""
+    """Returns the client's longest wait. There is one client, so every entry but a leader's empty one is its
+    command."""
     since, longest, committed = None, None, 0
     empty: set = set()
     for r in records:
@@ -148,16 +150,18 @@ def measure(seed):
 
 
 def times(ns):
+    """Returns the count, median and maximum of the durations, in milliseconds."""
     ms = sorted(n / 1e6 for n in ns)
     return {"count": len(ms), "p50_ms": ms[(len(ms) - 1) // 2] if ms else None, "longest_ms": ms[-1] if ms else None}
 
 
 def count(each_run):
+    """Returns the total, mean and maximum of a per-run count, and the seed with the maximum."""
     return {"total": sum(each_run), "mean": sum(each_run) / len(each_run), "max": max(each_run),
             "max_seed": each_run.index(max(each_run)) + 1}
 
 
-def of_leaders(runs, which):
+def election_results(runs, which):
     elections = [e for run in runs for e in run[which]]
     causes = {e.cause for e in elections} - {"start"}
     return {"convergence": {**times(e.converged for e in elections if e.cause != "start" or not causes), "not_converged": 0},
@@ -167,7 +171,7 @@ def of_leaders(runs, which):
 
 
 def results(runs):
-    found = of_leaders(runs, "raft")
+    found = election_results(runs, "raft")
     all_ns, long_enough = sum(run["ns"] for run in runs), runs[0]["ns"] >= 60e9
     elections = [e for run in runs for e in run["raft"]]
     found["convergence"]["cold_start"] = times(e.converged for e in elections if e.cause == "start")
@@ -180,7 +184,7 @@ def results(runs):
     found["failover"].update(
         client_wait=times(run["wait"] for run in runs if run["wait"] is not None),
         leaderless_share=sum(e.failover for e in elections if e.cause != "start") / all_ns if long_enough else None)
-    return {**found, "partitions": of_leaders(runs, "partitions")} if topics else found
+    return {**found, "partitions": election_results(runs, "partitions")} if topics else found
 
 
 def differences(wanted, got, path="results"):
@@ -195,16 +199,19 @@ def differences(wanted, got, path="results"):
 
 
 def time_words(ms):
+    """Formats a duration as raftsim prints it."""
     return f"{ms / 1000:.3g} s" if ms >= 999.5 else f"{ms:.3g} ms"
 
 
 def times_words(t):
+    """Formats the result of times() as raftsim prints it."""
     if t["count"] == 1:
         return time_words(t["longest_ms"])
     return f"p50 {time_words(t['p50_ms'])}, longest {time_words(t['longest_ms'])} (n = {t['count']}"
 
 
 def mean_words(number):
+    """Formats a mean as raftsim prints it."""
     return f"{round(number + 1e-9, 2 if number < 1 else 1):g}"
 
 
@@ -212,8 +219,8 @@ def label(subject, cause):
     return f"{subject[:-2]} ({cause}): " if subject else f"{cause}: "
 
 
-def phrases(found, runs):
-    """What the first lines must say."""
+def expected_phrases(found, runs):
+    """Yields the phrases that the first lines of output must contain."""
     term, raft = ("epoch", "controller: ") if topics else ("term", "")
     churn, wait = found["term_churn"], found["failover"]["client_wait"]
     first, won = found["convergence"]["won_in_first_term"], found["convergence"]["won"]
@@ -237,7 +244,7 @@ def phrases(found, runs):
     yield "Failover " + "partitions (" * topics
     for subject, leaders in [(raft, found)] + [("partitions: ", lead)] * topics:
         for cause, t in leaders["failover"]["causes"].items():
-            # One run says how the process ended: a lost zone loses power.
+            # The output names the kind of crash, and a zone failure is a power loss.
             words = "power loss" if cause == "crash" and "zone" in file else cause
             yield label(subject, words) + times_words(t)
     if wait["count"]:
@@ -260,6 +267,6 @@ for command, some in ((["run", file, "--seed", "1"], measured[:1]), (sweep, meas
           differences(calculated, json.loads(raftsim(*command, "--format", "json"))["results"]))
     head = raftsim(*command).splitlines()[:14]
     said = " ".join(" ".join(head).split())
-    missing = [f"no '{words}'" for words in phrases(calculated, len(some)) if words not in said]
+    missing = [f"no '{words}'" for words in expected_phrases(calculated, len(some)) if words not in said]
     missing += [f"too wide: {line}" for line in head if len(line) > 80]
     claim(f"the first 14 lines of {command[0]} have the verdict and those results", missing and missing + head)

@@ -1,7 +1,7 @@
 """Writes each scenario of scenarios/ again, as block-style YAML and as JSON with comments and trailing
 commas, and compares the runs with the goldens: rewritten.py PROGRAM FOLDER [whole]
 
-To be quick, a long run is compared with its original's only in its first events, unless `whole` is given."""
+To save time, only the first events of a long run are compared, unless `whole` is given."""
 import json
 import pathlib
 import re
@@ -9,26 +9,26 @@ import subprocess
 import sys
 from typing import Any
 
-# Text that YAML reads as text without quotes: 5s, zone:a, <= 4s. All other text gets them.
+# This matches strings that YAML reads correctly without quotes, such as 5s, zone:a or <= 4s. Others are quoted.
 PLAIN = re.compile(r"(?!(true|false|null|[-0-9.e+]+)$)[\w<]([\w <=./@%\[\]-]|:\w)*(?<! )", re.I)
-LONG, FIRST = 15000, 3000  # events
+LONG, FIRST = 15000, 3000  # A run with more than LONG events is compared only on its FIRST events.
 
 
 class Number(str):
-    """A number as its file has it."""
+    """Holds a JSON number as its original text, so that it is written back unchanged."""
 
 
-def literal(value: Any) -> str:
+def json_scalar(value: Any) -> str:
     return value if isinstance(value, Number) else json.dumps(value, ensure_ascii=False)
 
 
-def plain(value: Any) -> str:
-    return value if isinstance(value, str) and PLAIN.fullmatch(value) else literal(value)
+def yaml_scalar(value: Any) -> str:
+    return value if isinstance(value, str) and PLAIN.fullmatch(value) else json_scalar(value)
 
 
 def yaml_lines(value: Any) -> list[str]:
     if not value or not isinstance(value, (dict, list)):
-        return [plain(value)]
+        return [yaml_scalar(value)]
     lines = []
     if isinstance(value, list):
         for first, *rest in map(yaml_lines, value):
@@ -36,19 +36,19 @@ def yaml_lines(value: Any) -> list[str]:
         return lines
     for key, member in value.items():
         if member and isinstance(member, (dict, list)):
-            lines += [f"{plain(key)}:  # {key}"] + [f"  {line}" for line in yaml_lines(member)]
+            lines += [f"{yaml_scalar(key)}:  # {key}"] + [f"  {line}" for line in yaml_lines(member)]
         else:
-            lines.append(f"{plain(key)}: {plain(member)}")
+            lines.append(f"{yaml_scalar(key)}: {yaml_scalar(member)}")
     return lines
 
 
-def commented(value: Any) -> str:
+def json_with_comments(value: Any) -> str:
     if isinstance(value, dict):
-        return '{ // "{\n' + "".join(f"{literal(key)} /* : */: {commented(member)}, # ],\n"
+        return '{ // "{\n' + "".join(f"{json_scalar(key)} /* : */: {json_with_comments(member)}, # ],\n"
                                      for key, member in value.items()) + "}"
     if isinstance(value, list):
-        return "[" + "".join(f"{commented(item)} /* é\n// */," for item in value) + "]"
-    return literal(value)
+        return "[" + "".join(f"{json_with_comments(item)} /* é\n// */," for item in value) + "]"
+    return json_scalar(value)
 
 
 def run(program: str, path: pathlib.Path, flags: list[str]) -> str:
@@ -66,7 +66,7 @@ def main() -> int:
         if not whole and int(re.findall(r"(\d+) events?", wanted)[0]) > LONG:
             flags = ["--max-events", str(FIRST)]
             wanted = run(program, path, flags)
-        for ending, text in (".scenario.yaml", "\n".join(yaml_lines(scenario))), (".json", commented(scenario)):
+        for ending, text in (".scenario.yaml", "\n".join(yaml_lines(scenario))), (".json", json_with_comments(scenario)):
             copy = folder / (path.stem + ending)
             copy.write_text(text)
             got = run(program, copy, flags)

@@ -1,6 +1,6 @@
-"""Fails unless all that a parameter study plots equals its JSON, its CSV, and a sweep of each row.
+"""Checks that a parameter study's charts agree with its JSON, its CSV, and a separate sweep of each row.
 
-usage: studied.py FOLDER SWEEP_COMMAND..."""
+Usage: studied.py FOLDER SWEEP_COMMAND..."""
 import csv
 import json
 import math
@@ -17,7 +17,7 @@ FIGURES = [("convergence", "p50"), ("convergence", "p99"), ("term_churn", "mean"
 
 
 def figure(group, name):
-    """The value and the ends of its interval, rounded as all files can give them."""
+    """Returns a statistic and its confidence bounds, rounded to the precision that all the output files share."""
     numbers = [group.get(name + "_ms", group.get(name)), *(group.get(name + "_interval") or [None, None])]
     return rounded(numbers)
 
@@ -26,7 +26,7 @@ def rounded(numbers):
     return tuple(round(float(one), 3) if one not in (None, "") and math.isfinite(float(one)) else None for one in numbers)
 
 
-def swept(row):
+def sweep_row(row):
     sets = [word for key, value in row["keys"].items() for word in ("--set", f"{key}={value}")]
     results = json.loads(subprocess.run([*sys.argv[2:], *sets, "--format", "json"], capture_output=True).stdout)["results"]
     main = results.get("partitions", results)
@@ -35,16 +35,16 @@ def swept(row):
             "term_churn": main["term_churn"].get("terms") or main["term_churn"]["leader_changes"]}
 
 
-def blocks(path):
+def read_data_blocks(path):
     for block in path.read_text().split("\n\n\n"):
         name, columns = re.findall(r'^# "(.*)": (.*)$', block, re.M)[-1]
         yield name, columns, [line.split() for line in block.splitlines() if line and line[0] != "#"]
 
 
 def check_chart(path, result, names):
-    """Each point is a figure of one row, and the bands have the ends of their intervals."""
+    """Checks that the chart's points are the rows' statistics, and that its bands match their confidence intervals."""
     points, corners = [], set()
-    for name, columns, data in blocks(path):
+    for name, columns, data in read_data_blocks(path):
         if "high" in columns:
             points += [rounded([line["bar" not in columns], *line[2:4]]) for line in data]
         elif not name and columns == "x, y":
@@ -56,7 +56,7 @@ def check_chart(path, result, names):
 
 
 for row, line in zip(rows, csv.DictReader((folder / "results.csv").open()), strict=True):
-    alone = swept(row)
+    alone = sweep_row(row)
     assert all(line[key] == value for key, value in row["keys"].items()), line
     for result, name in FIGURES:
         column = f"{result}.{name}{'' if name == 'mean' else '_ms'}"
@@ -66,7 +66,7 @@ for row, line in zip(rows, csv.DictReader((folder / "results.csv").open()), stri
 
 (curves,) = folder.glob("*-curves.dat")
 stem = curves.name.removesuffix("-curves.dat")
-for name, _, data in blocks(curves):
+for name, _, data in read_data_blocks(curves):
     (row,) = [row for row in rows if " / ".join(row["keys"].values()) == re.sub(r" (ms|nodes)\b", "", name)]
     assert rounded(line[0] for line in data) == rounded(row["percentiles_ms"]), name
 is_grid = (folder / f"{stem}-map.dat").exists()
@@ -76,5 +76,5 @@ for result in dict(FIGURES):
     for some in [[name] for name in names] if is_grid else [names] * bool(names):
         check_chart(folder / f"{base}{'-p99' * (some == ['p99'])}.dat", result, some)
 if is_grid:
-    cells = next(blocks(folder / f"{stem}-map.dat"))[2]
+    cells = next(read_data_blocks(folder / f"{stem}-map.dat"))[2]
     assert rounded(line[2] for line in cells) == rounded(row[main_result]["p50_ms"] for row in rows)

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""An elector that proposes well-formed nonsense. The variable LIVENESS chooses its brokers."""
+"""Acts as an elector that proposes well-formed but random commands.
+
+The environment variable LIVENESS selects how brokers show that they are alive."""
 import json
 import os
 import random
@@ -9,7 +11,7 @@ from typing import Any
 LIVENESS = os.environ.get("LIVENESS", "heartbeat")
 
 
-def command(chance: random.Random, replicas: list[list[int]], epochs: dict[int, int]) -> dict[str, Any]:
+def random_command(chance: random.Random, replicas: list[list[int]], epochs: dict[int, int]) -> dict[str, Any]:
     partition = chance.randrange(len(replicas))
     broker, leader = chance.choice(replicas[partition]), chance.choice([0, *replicas[partition]])
     isr = [one for one in replicas[partition] if chance.random() < 0.7]
@@ -39,7 +41,7 @@ def main() -> None:
             replicas, epochs = [one["replicas"] for one in call["partitions"]], {}
             answer = {"wake": call["now"] + 10**8}
         elif call["call"] == "time":
-            answer = {"wake": call["now"] + 3 * 10**8, "propose": [command(random.Random(line), replicas, epochs)]}
+            answer = {"wake": call["now"] + 3 * 10**8, "propose": [random_command(random.Random(line), replicas, epochs)]}
         print(json.dumps(answer), flush=True)
 
 

@@ -1,6 +1,6 @@
 """Runs a command as on a kernel without seccomp's user notification: without_seccomp.py COMMAND ...
 
-A filter on this process makes each later seccomp(2) fail with EINVAL. Exit status 77: not here."""
+A filter on this process makes each later seccomp(2) fail with EINVAL. Exits with 77 if it cannot be installed."""
 import ctypes
 import errno
 import os

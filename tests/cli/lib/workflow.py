@@ -11,8 +11,8 @@ import sys
 import textwrap
 
 
-def items(text, first_key):
-    """The items of a YAML list that begin with this key."""
+def yaml_list_items(text, first_key):
+    """Splits a YAML list into its items, each of which begins with first_key."""
     return re.split(rf"^ *- (?={first_key}:)", text, flags=re.M)[1:]
 
 
@@ -25,7 +25,7 @@ def run_action(given):
         inputs[name] = default[1].strip('"') if default else ""
     assert given.keys() <= inputs.keys(), f"the action has no input {given.keys() - inputs.keys()}"
     inputs |= given
-    for step in items(steps, "run"):
+    for step in yaml_list_items(steps, "run"):
         script = textwrap.dedent(re.findall(r"^run: \|\n((?: {8}.*\n)+)", step)[0])
         env = {name: inputs[key] for name, key in re.findall(r"(\w+): \$\{\{ inputs\.([\w-]+) \}\}", step)}
         env |= {name: os.environ["RUNNER_TEMP"] + path
@@ -41,7 +41,7 @@ def run_action(given):
 
 def main():
     status = 99
-    for step in items(re.sub(r" *#.*", "", pathlib.Path(sys.argv[1]).read_text()), "uses"):
+    for step in yaml_list_items(re.sub(r" *#.*", "", pathlib.Path(sys.argv[1]).read_text()), "uses"):
         condition = re.search(r"if: github.event_name == '(\w+)'", step)
         if "/raftsim@" not in step or (condition and condition[1] != sys.argv[2]):
             continue
