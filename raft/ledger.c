@@ -34,10 +34,10 @@ static void unpack(const unsigned char *at, struct raft_entry *entries)
 {
     struct raft_entry entry = {0};
     for (const struct raft_entry *end = entries + LEDGER_BLOCK; entries < end;) {
-        uint64_t head = varint_take(&at);
+        uint64_t head = varint_read(&at);
         if (head & 1)
-            entry.term = varint_take(&at);
-        uint64_t folded = varint_take(&at), step = folded & 1 ? ~(folded >> 1) : folded >> 1;
+            entry.term = varint_read(&at);
+        uint64_t folded = varint_read(&at), step = folded & 1 ? ~(folded >> 1) : folded >> 1;
         for (uint64_t left = head / 2; left > 0; left--) {
             entry.id += step;
             *entries++ = entry;

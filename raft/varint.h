@@ -16,7 +16,7 @@ static inline unsigned char *varint_put(unsigned char *at, uint64_t number)
     return at;
 }
 
-static inline uint64_t varint_take(const unsigned char **at)
+static inline uint64_t varint_read(const unsigned char **at)
 {
     uint64_t number = 0;
     for (unsigned shift = 0;; shift += 7) {

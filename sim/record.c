@@ -109,8 +109,9 @@ void trace_hash_open(struct trace_hash *hash)
 
 void trace_hash_fold(struct trace_hash *hash)
 {
-    hash->words[0] = trace_word(wide_hash_runs_here() ? wide_hash(hash->words, sizeof hash->words)
-                                                      : trace_hash_value(hash));
+    hash->words[0] =
+        trace_word(wide_hash_is_supported() ? wide_hash(hash->words, sizeof hash->words)
+                                            : trace_hash_value(hash));
     hash->count = 0;
 }
 

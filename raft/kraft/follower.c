@@ -89,7 +89,7 @@ void kraft_on_fetch_reply(struct kraft *kraft, const struct raft_message *reply,
     if (reply->reject || kraft->view.lead != reply->from)
         return;
     if (reply->kind == RAFT_MSG_SNAPSHOT)
-        kraft_take_chunk(kraft, reply, body);
+        kraft_on_snapshot_chunk(kraft, reply, body);
     else if (body->answer == KRAFT_SNAPSHOT_ID)
         kraft->download = (struct kraft_download){.index = reply->index};
     else if (body->answer == KRAFT_DIVERGES)

@@ -234,8 +234,8 @@ bool kraft_needs_snapshot(const struct kraft *kraft, const struct raft_message *
 void kraft_offer_snapshot(struct kraft *kraft, uint32_t to, uint64_t request);
 void kraft_on_fetch_snapshot(struct kraft *kraft, const struct raft_message *request,
                              const struct kraft_body *body);
-void kraft_take_chunk(struct kraft *kraft, const struct raft_message *chunk,
-                      const struct kraft_body *body);
+void kraft_on_snapshot_chunk(struct kraft *kraft, const struct raft_message *chunk,
+                             const struct kraft_body *body);
 
 /* ---- voters.c ---- */
 /* Applies the log's membership changes up to `index` to `members`, which must hold the members at

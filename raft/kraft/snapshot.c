@@ -86,8 +86,8 @@ void kraft_on_fetch_snapshot(struct kraft *kraft, const struct raft_message *req
 
 /* Receives one chunk. After the last one, the snapshot replaces the whole log. Kafka exits if the
  * snapshot is not ahead of the high watermark, which can only happen if a disk has lost records. */
-void kraft_take_chunk(struct kraft *kraft, const struct raft_message *chunk,
-                      const struct kraft_body *body)
+void kraft_on_snapshot_chunk(struct kraft *kraft, const struct raft_message *chunk,
+                             const struct kraft_body *body)
 {
     struct raft_snapshot *snapshot = &kraft->restored;
     uint64_t index = kraft->download.index;

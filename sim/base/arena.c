@@ -34,11 +34,11 @@ void arena_grow(struct arena *arena, size_t bytes)
         system_prefer_huge_pages(arena->next, bytes / HUGE_PAGE * HUGE_PAGE);
 }
 
-void *arena_room(struct arena *arena, void *array, size_t *room, size_t need, size_t size)
+void *arena_make_room(struct arena *arena, void *array, size_t *room, size_t need, size_t size)
 {
     if (__builtin_expect(need <= *room, 1))
         return array;
-    void *grown = arena_take(arena, need * 2, size);
+    void *grown = arena_alloc(arena, need * 2, size);
     if (*room > 0)
         memcpy(grown, array, *room * size);
     *room = need * 2;

@@ -19,7 +19,7 @@ struct arena {
 void arena_grow(struct arena *arena, size_t bytes);
 
 /* Returns zeroed memory that stays valid until the arena is closed. */
-static inline void *arena_take(struct arena *arena, size_t count, size_t size)
+static inline void *arena_alloc(struct arena *arena, size_t count, size_t size)
 {
     size_t bytes = (count * size + 7) / 8 * 8;
     if (__builtin_expect(bytes >= arena->left, 0))
@@ -30,7 +30,7 @@ static inline void *arena_take(struct arena *arena, size_t count, size_t size)
 }
 
 /* Grows an array like make_room, but in the arena. The old array's memory is not reused. */
-void *arena_room(struct arena *arena, void *array, size_t *room, size_t need, size_t size);
+void *arena_make_room(struct arena *arena, void *array, size_t *room, size_t need, size_t size);
 
 void arena_close(struct arena *arena);
 

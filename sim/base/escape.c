@@ -45,7 +45,7 @@ static bool is_unsafe(uint32_t code)
            (code & ~0x7ffU) == 0xd800;
 }
 
-size_t escape_none(const char *text)
+size_t safe_prefix_length(const char *text)
 {
     size_t at = 0;
     while (text[at]) {
@@ -58,7 +58,7 @@ size_t escape_none(const char *text)
     return at;
 }
 
-size_t escape_one(const char *text, char escape[ESCAPE_SIZE])
+size_t escape_first_char(const char *text, char escape[ESCAPE_SIZE])
 {
     uint32_t code;
     size_t size = utf8_decode(text, &code);
@@ -70,7 +70,7 @@ void escape_into(char *shown, size_t room, const char *text)
 {
     size_t count = 0;
     for (;;) {
-        size_t plain = escape_none(text);
+        size_t plain = safe_prefix_length(text);
         char escape[ESCAPE_SIZE] = "";
         must(count < room);
         size_t fits = plain < room - count ? plain : room - count - 1;
@@ -79,7 +79,7 @@ void escape_into(char *shown, size_t room, const char *text)
         text += plain;
         if (fits < plain || !*text)
             break;
-        text += escape_one(text, escape);
+        text += escape_first_char(text, escape);
         if (strlen(escape) >= room - count)
             break;
         memcpy(shown + count, escape, strlen(escape));

@@ -22,7 +22,7 @@ void last_output_set(struct last_output *output, const char *raw)
         if (!line[strspn(line, " ")])
             continue;
         escape_into(shown, sizeof shown, line);
-        size_t size = escape_none(shown); /* the cut may have split a character */
+        size_t size = safe_prefix_length(shown); /* the cut may have split a character */
         if (used + size + 1 >= sizeof output->text)
             break;
         memmove(output->text + size + 1, output->text, used + 1);

@@ -93,13 +93,13 @@ static void unpack_column(const unsigned char **at, unsigned char *words, size_t
 {
     uint32_t steps[PACKED_PAGE] = {0}, word = 0;
     for (size_t i = 0; i < PACKED_PAGE;) {
-        uint64_t token = varint_take(at);
+        uint64_t token = varint_read(at);
         uint32_t number = (uint32_t)(token / 2);
         if (token % 2 == 0) {
             steps[i++] = number % 2 ? ~(number / 2) : number / 2;
             continue;
         }
-        for (size_t distance = (size_t)varint_take(at); number > 0; number--, i++)
+        for (size_t distance = (size_t)varint_read(at); number > 0; number--, i++)
             steps[i] = steps[i - distance];
     }
     for (size_t i = 0; i < PACKED_PAGE; i++) {
@@ -212,7 +212,8 @@ static void pack_older_half(struct packed *array, const struct row_type *type)
 
 void packed_make_room(struct packed *array, const struct row_type *type)
 {
-    if (array->room >= PACKED_RECENT && array->room / 2 >= array->at_hand && !array->keeps_all) {
+    if (array->room >= PACKED_RECENT && array->room / 2 >= array->min_unpacked &&
+        !array->keeps_all) {
         pack_older_half(array, type);
         return;
     }
@@ -235,7 +236,7 @@ static void drop_pages(struct packed_pages *pages, size_t count)
         free(pages->items[--pages->count].bytes);
 }
 
-void packed_cut(struct packed *array, const struct row_type *type, uint64_t count)
+void packed_truncate(struct packed *array, const struct row_type *type, uint64_t count)
 {
     must(count <= array->count);
     if (count < array->first) {

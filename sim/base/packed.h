@@ -37,7 +37,7 @@ struct packed {
     unsigned char *recent; /* the unpacked latest rows, with capacity `room` */
     size_t room;
     struct packed_pages *pages; /* the rows before `first` */
-    uint32_t at_hand;           /* minimum number of latest rows that stay unpacked */
+    uint32_t min_unpacked;      /* minimum number of latest rows that stay unpacked */
     bool keeps_all;             /* no row is ever erased or packed */
     bool lent;                  /* `recent` belongs to an arena */
 };
@@ -47,10 +47,10 @@ void *packed_old_row(const struct packed *array, const struct row_type *type, ui
 void packed_make_room(struct packed *array, const struct row_type *type);
 
 /* Returns an empty array whose first rows are allocated in the arena, which must outlive it. */
-static inline struct packed packed_in(struct arena *arena, const struct row_type *type)
+static inline struct packed packed_in_arena(struct arena *arena, const struct row_type *type)
 {
     return (struct packed){
-        .recent = arena_take(arena, PACKED_FIRST, type->size), .room = PACKED_FIRST, .lent = true};
+        .recent = arena_alloc(arena, PACKED_FIRST, type->size), .room = PACKED_FIRST, .lent = true};
 }
 
 /* Returns the row at `index`, which must be below `count`. The pointer is valid until the array
@@ -73,7 +73,8 @@ static inline void *packed_add(struct packed *array, const struct row_type *type
 
 /* Returns the row at `index` like packed_at, but first appends zeroed rows until that row
  * exists. */
-static inline void *packed_reach(struct packed *array, const struct row_type *type, uint64_t index)
+static inline void *packed_at_or_grow(struct packed *array, const struct row_type *type,
+                                      uint64_t index)
 {
     while (array->count <= index)
         packed_add(array, type);
@@ -88,7 +89,7 @@ static inline const void *packed_next(const struct packed *array, const struct r
 }
 
 /* Truncates the array to its first `count` rows. */
-void packed_cut(struct packed *array, const struct row_type *type, uint64_t count);
+void packed_truncate(struct packed *array, const struct row_type *type, uint64_t count);
 /* Drops all rows, and keeps the memory of the recent ones. */
 void packed_clear(struct packed *array);
 void packed_close(struct packed *array);

@@ -86,7 +86,7 @@ bool path_is_folder(const char *path)
     return embedded_next(path, NULL) || (stat(path, &status) == 0 && S_ISDIR(status.st_mode));
 }
 
-bool paths_in(struct paths *paths, const char *folder, struct error *error)
+bool paths_add_entries(struct paths *paths, const char *folder, struct error *error)
 {
     DIR *stream = opendir(folder);
     struct dirent *entry;
@@ -137,8 +137,8 @@ static void add_embedded_below(struct paths *paths, const char *folder,
 }
 
 /* Links to folders are not followed, because they may form a cycle. */
-bool paths_below(struct paths *paths, const char *folder, bool (*is_wanted)(const char *path),
-                 struct error *error)
+bool paths_add_recursively(struct paths *paths, const char *folder,
+                           bool (*is_wanted)(const char *path), struct error *error)
 {
     if (embedded_next(folder, NULL)) {
         add_embedded_below(paths, folder, is_wanted);
@@ -146,11 +146,11 @@ bool paths_below(struct paths *paths, const char *folder, bool (*is_wanted)(cons
     }
     struct paths inside = {0};
     struct stat status;
-    bool read = paths_in(&inside, folder, error);
+    bool read = paths_add_entries(&inside, folder, error);
     for (size_t i = 0; read && i < inside.count; i++) {
         const char *path = inside.items[i];
         if (lstat(path, &status) == 0 && S_ISDIR(status.st_mode))
-            read = paths_below(paths, path, is_wanted, error);
+            read = paths_add_recursively(paths, path, is_wanted, error);
         else if (is_wanted(path) && !path_is_folder(path))
             paths_add(paths, path);
     }

@@ -37,10 +37,10 @@ bool path_is_regular(const char *path);
 bool path_is_folder(const char *path);
 
 /* Adds the folder's entries except hidden ones, in the same order on every machine. */
-bool paths_in(struct paths *paths, const char *folder, struct error *error);
+bool paths_add_entries(struct paths *paths, const char *folder, struct error *error);
 /* Recursively adds the files below `folder` that `is_wanted` accepts, including broken links. */
-bool paths_below(struct paths *paths, const char *folder, bool (*is_wanted)(const char *path),
-                 struct error *error);
+bool paths_add_recursively(struct paths *paths, const char *folder,
+                           bool (*is_wanted)(const char *path), struct error *error);
 
 /* Returns true if `text` ends with `ending` and is longer than it. */
 bool ends_with(const char *text, const char *ending);

@@ -51,7 +51,7 @@ static double effective_size(const struct run_hits *sums)
     return fmin(fmax(effective, min_effective_size(sums)), count);
 }
 
-struct confidence share_by_run(const struct run_hits *sums)
+struct confidence share_interval_by_run(const struct run_hits *sums)
 {
     if (sums->count == 0)
         return rate_interval(0, 0);
@@ -61,7 +61,7 @@ struct confidence share_by_run(const struct run_hits *sums)
 }
 
 /* Treats bursts as fewer independent events, each of several hits. */
-struct confidence hits_by_run(const struct run_hits *sums)
+struct confidence hits_interval_by_run(const struct run_hits *sums)
 {
     must(sums->count == sums->runs);
     if (sums->runs < 2 || sums->hits == 0)
@@ -120,8 +120,8 @@ uint64_t dependence_finish(struct dependence *dependence)
     return max_u64((uint64_t)effective, 1);
 }
 
-bool quantile_by_run(uint64_t all, uint64_t independent, uint64_t share, uint64_t of,
-                     struct ranks *ranks)
+bool quantile_ranks_by_run(uint64_t all, uint64_t independent, uint64_t share, uint64_t of,
+                           struct ranks *ranks)
 {
     must(independent <= all);
     if (!quantile_ranks(independent, share, of, TAIL_95, ranks))

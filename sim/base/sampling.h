@@ -19,11 +19,11 @@ struct run_hits {
 /* Adds a run with `hits` among `count` cases. A run without cases is ignored. */
 void run_hits_add(struct run_hits *sums, uint64_t hits, uint64_t count);
 /* Returns the confidence interval for the fraction of cases that are hits. */
-struct confidence share_by_run(const struct run_hits *sums);
+struct confidence share_interval_by_run(const struct run_hits *sums);
 /* Returns the confidence interval for the expected total of hits. Each run must have been added
  * with a count of 1. This is the Poisson interval if there is only one run, or if runs differ no
  * more than chance explains; bursts widen it. */
-struct confidence hits_by_run(const struct run_hits *sums);
+struct confidence hits_interval_by_run(const struct run_hits *sums);
 
 /* ---- quantiles ---- */
 
@@ -49,7 +49,7 @@ uint64_t dependence_finish(struct dependence *dependence);
 
 /* Finds the ranks among `all` values that bound the quantile share / of, given an effective sample
  * size of `independent`. Returns false if that size is too small. */
-bool quantile_by_run(uint64_t all, uint64_t independent, uint64_t share, uint64_t of,
-                     struct ranks *ranks);
+bool quantile_ranks_by_run(uint64_t all, uint64_t independent, uint64_t share, uint64_t of,
+                           struct ranks *ranks);
 
 #endif

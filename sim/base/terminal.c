@@ -32,7 +32,7 @@ bool terminal_has_colours(void)
     return is_terminal(STDOUT_FILENO) && !(no && *no);
 }
 
-bool terminal_rewrites(void)
+bool terminal_can_rewrite_line(void)
 {
     return is_terminal(STDERR_FILENO);
 }
@@ -41,7 +41,8 @@ bool terminal_rewrites(void)
 
 struct progress progress_begin(const char *what)
 {
-    return (struct progress){.what = what, .since_s = wall_s(), .rewrites = terminal_rewrites()};
+    return (struct progress){
+        .what = what, .since_s = wall_s(), .rewrites = terminal_can_rewrite_line()};
 }
 
 static bool is_due(const struct progress *progress)

@@ -11,7 +11,7 @@ size_t terminal_columns(void);
 /* Returns true if stdout is a terminal, TERM is not "dumb", and NO_COLOR is unset or empty. */
 bool terminal_has_colours(void);
 /* Returns true if stderr is a terminal on which a progress line can be overwritten. */
-bool terminal_rewrites(void);
+bool terminal_can_rewrite_line(void);
 
 /* Shows the progress of a long command on stderr. A terminal gets one line that is rewritten four
  * times per second; a log gets a new line every 15 seconds. */

@@ -155,12 +155,12 @@ void text_escape(struct text *text, const char *words)
 {
     for (;;) {
         char escape[ESCAPE_SIZE];
-        size_t plain = escape_none(words);
+        size_t plain = safe_prefix_length(words);
         text_bytes(text, words, plain);
         words += plain;
         if (!*words)
             return;
-        words += escape_one(words, escape);
+        words += escape_first_char(words, escape);
         text_add(text, "%s", escape);
     }
 }
@@ -191,7 +191,8 @@ static void shell_escape(struct text *text, const char *word)
     text_add(text, "$'");
     while (*word) {
         char escape[ESCAPE_SIZE];
-        size_t plain = escape_none(word), size = plain ? plain : escape_one(word, escape);
+        size_t plain = safe_prefix_length(word),
+               size = plain ? plain : escape_first_char(word, escape);
         for (; size > 0; size--, word++)
             text_add(text, plain && !strchr("'\\", *word) ? "%c" : "\\%03o",
                      (unsigned)(unsigned char)*word);
@@ -205,7 +206,7 @@ void text_shell(struct text *text, const char *word)
         text_bytes(text, word, strlen(word));
         return;
     }
-    if (word[escape_none(word)]) {
+    if (word[safe_prefix_length(word)]) {
         shell_escape(text, word);
         return;
     }

@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-static inline bool wide_hash_runs_here(void)
+static inline bool wide_hash_is_supported(void)
 {
 #ifdef __x86_64__
     return __builtin_cpu_supports("avx2");

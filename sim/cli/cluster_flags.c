@@ -56,13 +56,13 @@ static size_t find_setting(const char *preset, const char *word)
     const char *name = word + strspn(word, "-");
     size_t position = 0;
     while (position < system_setting_count() &&
-           (*word != '-' || !system_setting_is(preset, position, name, strcspn(name, "="))))
+           (*word != '-' || !system_setting_matches(preset, position, name, strcspn(name, "="))))
         position++;
     return position;
 }
 
-bool cluster_flags_take_own(struct cluster_flags *flags, int *argc, char **argv,
-                            struct error *error)
+bool cluster_flags_extract_system_flags(struct cluster_flags *flags, int *argc, char **argv,
+                                        struct error *error)
 {
     const char *word = find_preset_argument(*argc, argv);
     const struct preset *system = word ? preset_find(word) : flags->preset;

@@ -48,8 +48,8 @@ bool take_preset(void *field, const char *argument, struct error *error);
 
 /* Takes the system's own flags, such as --election-timeout, out of argv. Call it before flags_read.
  * Without --preset in argv or a default in flags->preset, it does nothing. */
-bool cluster_flags_take_own(struct cluster_flags *flags, int *argc, char **argv,
-                            struct error *error);
+bool cluster_flags_extract_system_flags(struct cluster_flags *flags, int *argc, char **argv,
+                                        struct error *error);
 /* Refuses flags that describe a cluster if --preset is missing. */
 bool cluster_flags_check(const struct cluster_flags *flags, struct error *error);
 

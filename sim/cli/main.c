@@ -112,7 +112,7 @@ static void *allocate_for_json(size_t size)
 static void exit_out_of_memory(int number)
 {
     (void)number;
-    fprintf(stderr, "%sraftsim: out of memory\n", terminal_rewrites() ? "\r\033[K" : "");
+    fprintf(stderr, "%sraftsim: out of memory\n", terminal_can_rewrite_line() ? "\r\033[K" : "");
     _Exit(MUST_STATUS);
 }
 

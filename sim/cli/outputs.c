@@ -77,12 +77,12 @@ static bool refers_to_file(void (*add_files)(struct paths *, const char *), cons
     return found;
 }
 
-bool argument_names(const char *argument, const char *path)
+bool argument_refers_to(const char *argument, const char *path)
 {
     return refers_to_file(add_argument_files, argument, path);
 }
 
-bool operand_names(const char *operand, const char *path)
+bool operand_refers_to(const char *operand, const char *path)
 {
     return refers_to_file(add_operand_files, operand, path);
 }

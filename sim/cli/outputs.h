@@ -8,10 +8,10 @@
 
 /* Returns true if the argument, FILE or KEY=FILE, refers to `path`. If FILE is a scenario, the
  * files that it refers to count too, such as settings and samples. */
-bool argument_names(const char *argument, const char *path);
+bool argument_refers_to(const char *argument, const char *path);
 /* Returns true if the operand refers to `path`. The operand may be a file, the name of a scenario
  * or a folder of scenarios. */
-bool operand_names(const char *operand, const char *path);
+bool operand_refers_to(const char *operand, const char *path);
 
 /* Returns "a scenario", "a baseline" or "a results file" if `path` is one of these, which no report
  * may overwrite. Otherwise returns NULL. */

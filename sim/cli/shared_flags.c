@@ -142,7 +142,7 @@ uint64_t seed_of(const struct seed_flag *flag, const struct scenario *scenario)
     return flag->given ? flag->seed : scenario->seed;
 }
 
-struct seeds_flag range_of(const struct seeds_flag *flag, const struct scenario *scenario)
+struct seeds_flag seed_range_of(const struct seeds_flag *flag, const struct scenario *scenario)
 {
     if (flag->given)
         return *flag;

@@ -27,7 +27,7 @@ struct seeds_flag {
 };
 /* Returns the seeds from the flag, or else the scenario's sweep.seeds, or else 1..1000 or as many
  * as its objectives need. */
-struct seeds_flag range_of(const struct seeds_flag *flag, const struct scenario *scenario);
+struct seeds_flag seed_range_of(const struct seeds_flag *flag, const struct scenario *scenario);
 
 /* struct settings_flag collects repeatable flags that change the scenario, such as --set and
  * --backend. Its `settings` points to its `items`. */

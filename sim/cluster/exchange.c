@@ -69,7 +69,7 @@ static void copy_json(char *to, size_t size, const char *json)
     }
     text_add(&spaced, "%s", *at && *at != '\n' ? cut : "");
     escape_into(to, size, text_of(&spaced));
-    to[escape_none(to)] = '\0'; /* truncation may have split a character */
+    to[safe_prefix_length(to)] = '\0'; /* truncation may have split a character */
     text_close(&spaced);
 }
 

@@ -69,7 +69,7 @@ static struct reach fault_reach(const struct cluster_state *cluster, const struc
     return reach;
 }
 
-uint64_t kinds_of_raft(void)
+uint64_t raft_message_kinds(void)
 {
     enum { TO_BROKER, TO_BACKEND };
     uint64_t kinds = 0;
@@ -79,7 +79,7 @@ uint64_t kinds_of_raft(void)
     return kinds & ~(RAFT_MSG_BIT(CALL) | RAFT_MSG_BIT(CALL_REPLY));
 }
 
-bool deed_takes(const struct deed *deed, uint64_t kinds)
+bool deed_applies_to_kinds(const struct deed *deed, uint64_t kinds)
 {
     const struct field *field = field_find(deed->action->fields, "kinds");
     uint64_t chosen = 0;
@@ -92,7 +92,7 @@ static bool matches_action_filters(const struct deed *deed, const struct fault_q
 {
     const struct action *action = deed->action;
     return (!query->effects || action_does(action, query->effects)) &&
-           (!query->kinds || deed_takes(deed, query->kinds)) &&
+           (!query->kinds || deed_applies_to_kinds(deed, query->kinds)) &&
            (!query->causes || query->causes >> action->cause & 1) &&
            (!query->item || query->item == deed->item + 1) && (!query->lasting || action->ends_by);
 }
@@ -113,8 +113,8 @@ bool fault_matches(const struct cluster_state *cluster, const struct deed *deed,
     return !query->running && (end_ns > during->from_ns || deed->began_ns >= during->from_ns);
 }
 
-bool fault_bears_on_link(const struct cluster_state *cluster, const struct deed *deed,
-                         struct fault_query query)
+bool fault_affects_link(const struct cluster_state *cluster, const struct deed *deed,
+                        struct fault_query query)
 {
     query.node = 0;
     return !action_does(deed->action, EFFECT(PARTITIONS)) || query.from == query.to ||

@@ -51,19 +51,19 @@ struct fault_query {
 
 /* Returns a mask of the message kinds that Raft nodes exchange, without broker or client
  * messages. */
-uint64_t kinds_of_raft(void);
+uint64_t raft_message_kinds(void);
 
 #define CAUSE_BIT(id) (1u << CAUSE_##id)
 
 /* Returns true if a link fault applies to one of these message kinds. */
-bool deed_takes(const struct deed *deed, uint64_t kinds);
+bool deed_applies_to_kinds(const struct deed *deed, uint64_t kinds);
 bool fault_matches(const struct cluster_state *cluster, const struct deed *deed,
                    const struct fault_query *query);
 /* Refines a match for a query with both a node and a link. Returns false if the deed is a network
  * partition that does not cut that link: an isolated node may have been reconnected to some
  * peers. */
-bool fault_bears_on_link(const struct cluster_state *cluster, const struct deed *deed,
-                         struct fault_query query);
+bool fault_affects_link(const struct cluster_state *cluster, const struct deed *deed,
+                        struct fault_query query);
 /* Returns the matching deed that began last, or NULL. */
 const struct deed *fault_find(const struct cluster_state *cluster, struct fault_query query);
 /* These two iterate over the matching deeds by start time, forwards or backwards. Pass NULL to

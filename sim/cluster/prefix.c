@@ -44,7 +44,7 @@ static uint32_t first_with(struct prefixes *prefixes, uint32_t prefix, uint64_t 
         return (uint32_t)*stray;
     if (command > prefixes->firsts.count + GAP_MAX)
         return (uint32_t)*map_put(&prefixes->strays, command, 0, add(prefixes, prefix, command));
-    uint32_t *first = packed_reach(&prefixes->firsts, &number_type, command);
+    uint32_t *first = packed_at_or_grow(&prefixes->firsts, &number_type, command);
     if (!*first)
         *first = add(prefixes, prefix, command);
     return *first;

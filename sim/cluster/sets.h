@@ -6,19 +6,19 @@
 
 enum { SET_WORDS = sizeof(struct raft_set) / sizeof(uint64_t) };
 
-static inline void set_join(struct raft_set *set, const struct raft_set *more)
+static inline void set_add_all(struct raft_set *set, const struct raft_set *more)
 {
     for (int i = 0; i < SET_WORDS; i++)
         set->bits[i] |= more->bits[i];
 }
 
-static inline void set_cut(struct raft_set *set, const struct raft_set *less)
+static inline void set_remove_all(struct raft_set *set, const struct raft_set *less)
 {
     for (int i = 0; i < SET_WORDS; i++)
         set->bits[i] &= ~less->bits[i];
 }
 
-static inline void set_keep(struct raft_set *set, const struct raft_set *kept)
+static inline void set_intersect(struct raft_set *set, const struct raft_set *kept)
 {
     for (int i = 0; i < SET_WORDS; i++)
         set->bits[i] &= kept->bits[i];

@@ -51,13 +51,13 @@ static struct raft_set nodes_across_partition(const struct deed *deed, uint32_t 
     struct raft_set far = {0}, near = {0};
     for (uint32_t i = 0; i < deed->side_count; i++) {
         if (raft_set_has(&deed->sides[i], from))
-            set_join(&near, &deed->sides[i]);
+            set_add_all(&near, &deed->sides[i]);
         if (i > 0 || deed->both)
-            set_join(&far, &deed->sides[i]);
+            set_add_all(&far, &deed->sides[i]);
     }
     if (set_empty(&near) || (!deed->both && !raft_set_has(&deed->sides[0], from)))
         return (struct raft_set){0};
-    set_cut(&far, &near);
+    set_remove_all(&far, &near);
     return far;
 }
 
@@ -67,11 +67,11 @@ struct raft_set deed_peers(const struct deed *deed, uint32_t from)
     if (deed->side_count > 0)
         peers = nodes_across_partition(deed, from);
     if (raft_set_has(&deed->from, from))
-        set_join(&peers, &deed->to);
+        set_add_all(&peers, &deed->to);
     if (deed->both && raft_set_has(&deed->to, from))
-        set_join(&peers, &deed->from);
+        set_add_all(&peers, &deed->from);
     if (raft_set_has(&deed->healed, from))
-        set_cut(&peers, &deed->healed);
+        set_remove_all(&peers, &deed->healed);
     raft_set_remove(&peers, from);
     return peers;
 }

@@ -191,8 +191,8 @@ void cluster_break(const struct cluster_state *cluster, const char *rule, uint32
     vsnprintf(judge->detail, sizeof judge->detail, format, arguments);
     va_end(arguments);
     va_start(arguments, format);
-    vsnprintf(judge->sentence, sizeof judge->sentence, in_terms_of(cluster->scenario, format).text,
-              arguments);
+    vsnprintf(judge->sentence, sizeof judge->sentence,
+              translate_raft_terms(cluster->scenario, format).text, arguments);
     va_end(arguments);
 }
 
@@ -210,7 +210,7 @@ void cluster_library_failed(const struct cluster_state *cluster, uint32_t id,
     judge->own_to = (uint16_t)min_u64(before + output->own_to, size);
 }
 
-bool only_elector_is_own(const struct scenario *scenario)
+bool only_elector_is_user_code(const struct scenario *scenario)
 {
     return scenario->elector && scenario->elector->build && !scenario->nodes[1].backend.build;
 }
@@ -224,5 +224,5 @@ const char *rule_headline(const struct scenario *scenario, const char *rule)
 {
     if (strcmp(rule, LIBRARY_FAILED) != 0)
         return "SAFETY BROKEN";
-    return only_elector_is_own(scenario) ? "ELECTOR FAILED" : "LIBRARY FAILED";
+    return only_elector_is_user_code(scenario) ? "ELECTOR FAILED" : "LIBRARY FAILED";
 }

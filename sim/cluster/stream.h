@@ -13,7 +13,7 @@
 #define LIBRARY_FAILED "library-failed"
 
 /* Returns true if the elector is the only user code, so that LIBRARY_FAILED must refer to it. */
-bool only_elector_is_own(const struct scenario *scenario);
+bool only_elector_is_user_code(const struct scenario *scenario);
 /* Returns the headline for a broken rule: "SAFETY BROKEN", "LIBRARY FAILED" or "ELECTOR FAILED". */
 const char *rule_headline(const struct scenario *scenario, const char *rule);
 

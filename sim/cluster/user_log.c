@@ -22,7 +22,7 @@ void cluster_log(const struct cluster_state *cluster, uint32_t node, const char 
     line->at_ns = cluster->now_ns;
     line->node = node;
     escape_into(line->text, sizeof line->text, text);
-    line->text[escape_none(line->text)] = '\0'; /* truncation may have split a character */
+    line->text[safe_prefix_length(line->text)] = '\0'; /* truncation may have split a character */
     stream_emit(stream, cluster,
                 (struct record){.kind = RECORD_USER_LOG,
                                 .node = node,

@@ -512,7 +512,7 @@ static bool is_setting(const char *preset, size_t position, const char *name)
     if (own && strcmp(plain_name(own), plain_name(name)) == 0)
         return true;
     return !name[strspn(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_")] &&
-           system_setting_is(preset, position, name, strlen(name));
+           system_setting_matches(preset, position, name, strlen(name));
 }
 
 static struct named parse_assignment(const char *preset, const char *item)
@@ -539,7 +539,7 @@ static struct named parse_assignment(const char *preset, const char *item)
     return named;
 }
 
-bool deployed_is_named(const struct json *json, const char *item)
+bool deployed_is_system_setting(const struct json *json, const char *item)
 {
     struct named named = parse_assignment(preset_of(json), item);
     if (named.broker || named.position < system_setting_count())

@@ -37,7 +37,7 @@ bool deployed_read_shape(const char *preset, const char *file, struct cluster_sh
 
 /* Returns true if `item` is NAME=VALUE or cluster.raft.NAME=VALUE, where NAME is a real system's
  * setting rather than a Raft option. */
-bool deployed_is_named(const struct json *json, const char *item);
+bool deployed_is_system_setting(const struct json *json, const char *item);
 /* Applies the changes at these positions of json->settings, which must name a real system's
  * settings. Its other settings keep the scenario's values. Returns false and sets `error` if a
  * change is refused. */

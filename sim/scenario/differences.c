@@ -144,9 +144,9 @@ const char *difference_system_setting(const struct scenario *undone, const struc
                                       .host = undone->nodes[1].host};
     const struct node_options to = {.raft = changed->nodes[1].options,
                                     .host = changed->nodes[1].host};
-    if (system_is_free(changed->preset))
+    if (system_allows_any_option(changed->preset))
         return NULL;
-    const struct node_options preset = system_preset(changed->preset);
+    const struct node_options preset = system_preset_options(changed->preset);
     uint32_t part = 1;
     while (part < OTHER && option_part_value(&from, part) == option_part_value(&to, part))
         part <<= 1;

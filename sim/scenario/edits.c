@@ -328,7 +328,7 @@ static void add_key_line(const struct key_edits *edits, const struct key_edit *e
 static char *add_setting_line(const struct key_edits *edits, const struct setting *setting,
                               struct text *lines)
 {
-    const struct node_options preset = system_preset(edits->sides[0]->preset);
+    const struct node_options preset = system_preset_options(edits->sides[0]->preset);
     struct text words[2] = {{0}, {0}}, item = {0};
     double values[2];
     bool only_follows = setting->follows;
@@ -362,7 +362,7 @@ static bool add_system_lines(const struct key_edits *edits, struct scenario *app
                              struct text *lines)
 {
     const char *preset = edits->sides[0]->preset, *other = edits->sides[1]->preset;
-    if (!preset || !other || strcmp(preset, other) != 0 || system_is_free(preset))
+    if (!preset || !other || strcmp(preset, other) != 0 || system_allows_any_option(preset))
         return false;
     char *owned[SYSTEM_SETTINGS_MAX];
     const char *items[SYSTEM_SETTINGS_MAX];

@@ -31,7 +31,7 @@ static size_t phrase_at(const char *at)
     return i;
 }
 
-struct wording in_terms_of(const struct scenario *scenario, const char *words)
+struct wording translate_raft_terms(const struct scenario *scenario, const char *words)
 {
     struct wording wording;
     struct text translated = {0};
@@ -57,6 +57,6 @@ void text_add_terms(struct text *text, const struct scenario *scenario, const ch
 {
     va_list arguments;
     va_start(arguments, format);
-    text_add_list(text, in_terms_of(scenario, format).text, arguments);
+    text_add_list(text, translate_raft_terms(scenario, format).text, arguments);
     va_end(arguments);
 }

@@ -30,7 +30,7 @@ static bool is_scenario(const char *path)
 
 bool scenarios_below(struct paths *paths, const char *folder, struct error *error)
 {
-    return paths_below(paths, folder, is_scenario, error);
+    return paths_add_recursively(paths, folder, is_scenario, error);
 }
 
 static void remove_last_component(struct text *path)
@@ -166,7 +166,7 @@ static void add_neighbours(struct paths *known, const char *name)
     struct error ignored;
     const char *slash = strrchr(name, '/');
     text_bytes(&folder, name, slash ? (size_t)(slash + 1 - name) : 0);
-    paths_in(&beside, slash ? text_of(&folder) : ".", &ignored);
+    paths_add_entries(&beside, slash ? text_of(&folder) : ".", &ignored);
     for (size_t i = 0; i < beside.count; i++)
         if (is_scenario(beside.items[i]))
             paths_add(known, beside.items[i] + (slash ? 0 : strlen("./")));

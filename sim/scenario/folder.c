@@ -64,7 +64,7 @@ static bool is_misnamed(const char *path)
     return misnamed;
 }
 
-struct error scenario_renaming(const char *path)
+struct error scenario_rename_hint(const char *path)
 {
     char *stem = copy_text(path_last_name(path));
     struct error sentence;
@@ -184,7 +184,7 @@ bool folder_scenarios(const char *folder, const struct settings *settings, struc
 {
     struct survey survey = {0};
     if (!scenarios_below(scenarios, folder, error) ||
-        !paths_below(misnamed, folder, is_misnamed, error))
+        !paths_add_recursively(misnamed, folder, is_misnamed, error))
         return false;
     /* A flag can name a file too, as --settings does. */
     for (uint32_t i = 0; settings && i < settings->count; i++) {

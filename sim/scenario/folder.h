@@ -17,6 +17,6 @@ bool folder_scenarios(const char *folder, const struct settings *settings, struc
 void scenario_add_inputs(struct paths *inputs, const char *path, const cJSON *root);
 
 /* Returns a message that tells the user how to rename a scenario with the wrong file ending. */
-struct error scenario_renaming(const char *path);
+struct error scenario_rename_hint(const char *path);
 
 #endif

@@ -167,7 +167,8 @@ static void count_cells(const struct sample_file *file, struct sample_column *co
 {
     for (const char *line = body; line < file->end; line = sample_next_line(line)) {
         const char *rest =
-            sample_skips(line, true) || strcmp(line, columns->name.line) == 0 ? NULL : line;
+            sample_is_blank_or_comment(line, true) || strcmp(line, columns->name.line) == 0 ? NULL
+                                                                                            : line;
         for (size_t i = 0; rest && i < file->columns; i++)
             count_cell(&columns[i], sample_next_cell(line, &rest, file->separator));
     }

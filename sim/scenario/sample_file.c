@@ -30,7 +30,7 @@ bool sample_refuse(struct sample_file *file, struct sample_cell cell, const char
     return false;
 }
 
-bool sample_skips(const char *line, bool in_table)
+bool sample_is_blank_or_comment(const char *line, bool in_table)
 {
     line += strspn(line, " \t");
     return !*line || (*line == '#' && !(in_table && isalnum((unsigned char)line[1])));

@@ -46,7 +46,7 @@ struct sample_file {
 const char *sample_next_line(const char *line);
 /* Returns true for a blank line or a comment. In a table, a spreadsheet's "#N/A" is not a
  * comment. */
-bool sample_skips(const char *line, bool in_table);
+bool sample_is_blank_or_comment(const char *line, bool in_table);
 /* Returns the next cell without its quotes and blanks, and advances `*rest`, to NULL after the last
  * cell. */
 struct sample_cell sample_next_cell(const char *line, const char **rest, char separator);

@@ -22,7 +22,7 @@ static const char *text_after(const char *line, const char *mark)
 static bool any_line(const struct sample_file *file, bool (*matches)(const char *line))
 {
     for (const char *line = file->text; line < file->end; line = sample_next_line(line))
-        if (!sample_skips(line, false) && matches(line))
+        if (!sample_is_blank_or_comment(line, false) && matches(line))
             return true;
     return false;
 }
@@ -40,7 +40,7 @@ static struct sample_cell time_in_ms(const char *line, const char *at)
 static bool skip_truncated_reply(struct sample_file *file, const char *line)
 {
     for (const char *next = sample_next_line(line); next < file->end; next = sample_next_line(next))
-        if (!sample_skips(next, false))
+        if (!sample_is_blank_or_comment(next, false))
             return sample_refuse(file, (struct sample_cell){line, line, 0},
                                  "expected a ping reply with a time and its unit");
     file->is_cut = true;
@@ -111,7 +111,7 @@ static bool read_ping(struct sample_file *file)
     uint64_t ns;
     for (const char *line = file->text; line < file->end; line = sample_next_line(line)) {
         struct sample_cell time = reply_time(line);
-        if (sample_skips(line, false))
+        if (sample_is_blank_or_comment(line, false))
             continue;
         if (duration_parse(line, &ns))
             return sample_refuse(file, time, "expected a ping reply, not a duration alone");
@@ -171,8 +171,9 @@ static bool is_fping(const char *line)
 static bool read_fping_lists(struct sample_file *file)
 {
     for (const char *line = file->text; line < file->end; line = sample_next_line(line))
-        for (const char *rest =
-                 !sample_skips(line, false) && is_fping_list(line) ? text_after(line, " : ") : NULL;
+        for (const char *rest = !sample_is_blank_or_comment(line, false) && is_fping_list(line)
+                                    ? text_after(line, " : ")
+                                    : NULL;
              rest;) {
             struct sample_cell time = sample_next_cell(line, &rest, ' ');
             if (sample_is_missing(time))
@@ -191,7 +192,7 @@ static bool read_fping_replies(struct sample_file *file)
     struct ping ping = {0};
     for (const char *line = file->text; line < file->end; line = sample_next_line(line)) {
         const char *at = fping_time(line), *sent = text_after(line, "xmt/rcv/%loss = ");
-        if (sample_skips(line, false))
+        if (sample_is_blank_or_comment(line, false))
             continue;
         ping.transmitted += sent ? strtoull(sent, NULL, 10) : 0;
         ping.failures += strstr(line, "], timed out") || strstr(line, " is unreachable");
@@ -219,7 +220,7 @@ static bool is_ioping(const char *line)
 static bool read_ioping(struct sample_file *file)
 {
     for (const char *line = file->text; line < file->end; line = sample_next_line(line)) {
-        if (sample_skips(line, false) || !is_ioping(line))
+        if (sample_is_blank_or_comment(line, false) || !is_ioping(line))
             continue;
         const char *at = text_after(line, " time="), *unit = at ? at + strspn(at, NUMBER " ") : "";
         size_t size = strcspn(unit, " \t");

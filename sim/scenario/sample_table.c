@@ -52,7 +52,7 @@ static struct line_cells count_line_cells(const char *line, char separator)
 static const char *first_line_with_number(const struct sample_file *file, char blank)
 {
     const char *line = file->text;
-    while (line < file->end && (sample_skips(line, false) ||
+    while (line < file->end && (sample_is_blank_or_comment(line, false) ||
                                 !count_line_cells(line, separator_of(line, blank)).numbers))
         line = sample_next_line(line);
     return line < file->end ? line : file->end;
@@ -60,7 +60,7 @@ static const char *first_line_with_number(const struct sample_file *file, char b
 
 static struct sample_cell without_hash(const char *line)
 {
-    const char *at = sample_skips(line, false) ? line + strspn(line, "# \t") : line;
+    const char *at = sample_is_blank_or_comment(line, false) ? line + strspn(line, "# \t") : line;
     return (struct sample_cell){line, at, strlen(at)};
 }
 
@@ -76,7 +76,7 @@ static struct sample_cell find_header(const struct sample_file *file, const char
         bool fits = cells.all == width && (width > 1 || !count_line_cells(whole.at, ' ').numbers);
         bool is_prose = width == 1 && count_line_cells(whole.at, ' ').all > 2;
         bool may_be_sample = width == 1 && strpbrk(whole.at, "0123456789") && !file->wanted.column;
-        if (sample_skips(line, false)) {
+        if (sample_is_blank_or_comment(line, false)) {
             if (fits && !is_prose && whole.size && (cells.duration_names || file->wanted.column))
                 comment = whole;
         } else if (cells.duration_names || (fits && !may_be_sample && cells.words > most)) {
@@ -171,8 +171,9 @@ bool sample_table_read(struct sample_file *file)
     for (; line < file->end; line = sample_next_line(line)) {
         if (header.size && strcmp(line, header.line) == 0)
             continue;
-        if (!(sample_skips(line, file->columns > 0) ? check_comment(file, header, line)
-                                                    : read_row(file, line)))
+        if (!(sample_is_blank_or_comment(line, file->columns > 0)
+                  ? check_comment(file, header, line)
+                  : read_row(file, line)))
             return false;
     }
     return !file->doubtful.at || file->has_comma ||

@@ -411,7 +411,7 @@ static bool apply_all(struct json *json, const struct settings *settings,
     for (uint32_t i = 0; ok && i <= settings->count; i++) {
         const char *item = i < settings->count ? settings->items[i] : NULL;
         if (item && !is_backend(item) && !is_elector(item) && !setting_is_objective(item) &&
-            deployed_is_named(json, item)) {
+            deployed_is_system_setting(json, item)) {
             waiting[count++] = i;
             continue;
         }

@@ -7,7 +7,7 @@
 static struct node_options preset_with_raft_options(const char *preset,
                                                     const struct raft_options *raft)
 {
-    struct node_options options = system_preset(preset);
+    struct node_options options = system_preset_options(preset);
     options.raft = *raft;
     return options;
 }
@@ -48,16 +48,16 @@ static uint32_t differing_parts(const struct node_options *a, const struct node_
  * fractions of a millisecond. */
 static bool can_advise(const struct setting *setting, double value)
 {
-    return is_whole(value) && value >= setting->advised_from && setting_takes(setting, value) &&
+    return is_whole(value) && value >= setting->advised_from && setting_accepts(setting, value) &&
            (!setting->effective_to || value <= setting->effective_to);
 }
 
 bool system_can_change(const char *preset, const struct node_options *from,
                        const struct node_options *to)
 {
-    if (system_is_free(preset))
+    if (system_allows_any_option(preset))
         return true;
-    const struct node_options was = system_preset(preset);
+    const struct node_options was = system_preset_options(preset);
     uint32_t changed = differing_parts(from, to), anew = changed & differing_parts(&was, to);
     if (!was.raft.tick_ns != !to->raft.tick_ns)
         return false;
@@ -73,7 +73,7 @@ bool system_can_change(const char *preset, const struct node_options *from,
 bool system_can_set(const char *preset, const struct raft_options *from,
                     const struct raft_options *to)
 {
-    if (system_is_free(preset))
+    if (system_allows_any_option(preset))
         return true;
     const struct node_options before = preset_with_raft_options(preset, from),
                               after = preset_with_raft_options(preset, to);
@@ -85,7 +85,7 @@ bool system_can_set(const char *preset, const struct raft_options *from,
 bool system_lease_follows(const char *preset, const struct raft_options *options)
 {
     const struct setting *setting =
-        system_is_free(preset) ? NULL : setting_advised(preset, ELECTION);
+        system_allows_any_option(preset) ? NULL : setting_advised(preset, ELECTION);
     return options->quorum_timeout <= options->election_max || (setting && setting->parts & LEASE);
 }
 
@@ -114,7 +114,7 @@ static bool apply_nearest_profile(struct raft_options *options, double times)
 {
     double now = (double)(options->election_base * timer_unit_ns(options)), least = INFINITY;
     for (size_t i = 0; profile_at(i); i++) {
-        const struct node_options its = system_preset(profile_at(i)->preset);
+        const struct node_options its = system_preset_options(profile_at(i)->preset);
         double factor = option_part_value(&its, ELECTION) / now,
                distance = fabs(log(factor / times));
         if ((factor - 1) * (times - 1) <= 0 || distance >= least)
@@ -133,7 +133,7 @@ static bool apply_nearest_profile(struct raft_options *options, double times)
 static double possible_factor(const char *preset, const struct setting *setting,
                               const struct raft_options *options, double times)
 {
-    const struct node_options was = system_preset(preset),
+    const struct node_options was = system_preset_options(preset),
                               now = preset_with_raft_options(preset, options);
     double value = setting_value(setting, &was, &now);
     double wanted =
@@ -156,7 +156,7 @@ bool system_scale_elections(const char *preset, struct raft_options *options, ui
 {
     double times = (double)by / (double)of;
     const struct setting *setting = NULL;
-    if (!system_is_free(preset)) {
+    if (!system_allows_any_option(preset)) {
         setting = setting_advised(preset, ELECTION);
         if (!setting)
             return false;
@@ -190,7 +190,7 @@ void system_set_heartbeat(const char *preset, struct raft_options *options, uint
     if (!setting || setting->parts != HEARTBEAT || !setting_is_time(setting) ||
         (election && election->unit == UNIT_OF_BEATS))
         return;
-    const struct node_options was = system_preset(preset);
+    const struct node_options was = system_preset_options(preset);
     double was_ns = (double)was.raft.heartbeat, value = setting_value(setting, &was, &was);
     double wanted = fmax(round(value * (double)heartbeat / was_ns), fmax(setting->least, 1));
     options->heartbeat = (uint64_t)llround(was_ns * wanted / value);
@@ -235,9 +235,9 @@ static void add_changes(const char *preset, const struct node_options *from,
     struct system_value values[SYSTEM_SETTINGS_MAX];
     struct start_check needed, present = {0};
     const char *before = "";
-    if (system_is_free(preset))
+    if (system_allows_any_option(preset))
         return;
-    const struct node_options was = system_preset(preset);
+    const struct node_options was = system_preset_options(preset);
     if (!was.raft.tick_ns != !to->raft.tick_ns)
         return;
     if (from) {
@@ -270,7 +270,7 @@ void system_add_changes(const char *preset, const struct node_options *from,
 void system_add_file_settings(const char *preset, const struct raft_options *timers,
                               struct text *text)
 {
-    if (system_is_free(preset))
+    if (system_allows_any_option(preset))
         return;
     const struct node_options options = preset_with_raft_options(preset, timers);
     add_changes(preset, NULL, &options, true, text);
@@ -279,7 +279,7 @@ void system_add_file_settings(const char *preset, const struct raft_options *tim
 void system_add_settings(const char *preset, const struct raft_options *from,
                          const struct raft_options *to, struct text *text)
 {
-    if (system_is_free(preset))
+    if (system_allows_any_option(preset))
         return;
     const struct node_options before = preset_with_raft_options(preset, from ? from : to);
     const struct node_options after = preset_with_raft_options(preset, to);

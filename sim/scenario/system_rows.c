@@ -92,19 +92,19 @@ const struct setting *setting_advised(const char *preset, uint32_t part)
     return NULL;
 }
 
-bool system_is_free(const char *preset)
+bool system_allows_any_option(const char *preset)
 {
     return !preset || preset_is_of(free_systems, preset);
 }
 
 bool system_has_settings(const char *preset)
 {
-    return system_is_free(preset) || setting_advised(preset, UINT32_MAX);
+    return system_allows_any_option(preset) || setting_advised(preset, UINT32_MAX);
 }
 
 bool system_has_timeouts(const char *preset)
 {
-    return system_is_free(preset) || setting_advised(preset, ELECTION);
+    return system_allows_any_option(preset) || setting_advised(preset, ELECTION);
 }
 
 bool system_known(const char *preset)
@@ -114,7 +114,7 @@ bool system_known(const char *preset)
 
 /* ---- parts of options ---- */
 
-struct node_options system_preset(const char *preset)
+struct node_options system_preset_options(const char *preset)
 {
     return preset_options(preset_find(preset));
 }
@@ -193,7 +193,7 @@ bool is_whole(double value)
 static double find_profile(const struct node_options *options)
 {
     for (size_t i = 0; i < countof(profiles); i++) {
-        const struct node_options its = system_preset(profiles[i].preset);
+        const struct node_options its = system_preset_options(profiles[i].preset);
         if (its.raft.tick_ns == options->raft.tick_ns &&
             its.raft.election_base == options->raft.election_base &&
             its.raft.heartbeat == options->raft.heartbeat)
@@ -211,7 +211,7 @@ double setting_value(const struct setting *setting, const struct node_options *p
     case UNIT_OF_MS:
     case UNIT_OF_DURATION:
     case UNIT_OF_TIME:
-    case UNIT_OF_TIMES:
+    case UNIT_OF_MULTIPLIER:
         if (!setting->value || (part & COMPANIONS && own > 0))
             return own / NS_PER_MS;
         return setting->value * part_ratio(options, preset, part);

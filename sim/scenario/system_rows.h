@@ -42,8 +42,8 @@ enum unit_of_setting {
     UNIT_OF_DURATION, /* a duration with a unit, such as 1.5s */
     UNIT_OF_TIME,     /* a duration with or without a unit */
     UNIT_OF_TICKS,
-    UNIT_OF_BEATS, /* the number of heartbeats per election timeout */
-    UNIT_OF_TIMES, /* a multiplier that scales several timers */
+    UNIT_OF_BEATS,      /* the number of heartbeats per election timeout */
+    UNIT_OF_MULTIPLIER, /* a multiplier that scales several timers */
     UNIT_OF_NUMBER,
     UNIT_OF_PROFILE, /* a word that selects all timers; the value is the profile's index */
     UNIT_OF_SWITCH,
@@ -62,7 +62,7 @@ struct setting {
     uint32_t parts;   /* the options that this setting controls */
     uint32_t follows; /* the part with which the default scales, or 0 for a fixed default */
     enum unit_of_setting unit;
-    enum { LESS_IS_REFUSED, LESS_IS_DEFAULT, ZERO_IS_DEFAULT, ZERO_IS_TAKEN } low;
+    enum { LESS_IS_REFUSED, LESS_IS_DEFAULT, ZERO_IS_DEFAULT, ZERO_IS_VALID } low;
     uint32_t value; /* value in the preset (times in ms), or 0 to use the time of the first part */
     uint32_t least, most;  /* accepted range; 0 means a minimum of 1, or no maximum */
     uint32_t advised_from; /* smallest value to recommend; below it the model is too optimistic */
@@ -105,7 +105,7 @@ static inline uint32_t first_part(const struct setting *setting)
     return setting->parts & -setting->parts;
 }
 
-struct node_options system_preset(const char *preset);
+struct node_options system_preset_options(const char *preset);
 /* Returns the value of one option: a time in ns, a number, or a switch as 0 or 1. */
 double option_part_value(const struct node_options *options, uint32_t part);
 /* Returns the part's value in `a` divided by its value in `b`, or 1 if that is 0. */
@@ -129,7 +129,7 @@ void setting_text(const struct setting *setting, double value, struct text *text
 /* ---- the rules (system_rules.c) ---- */
 
 /* Returns true if the value is within the setting's limits. */
-bool setting_takes(const struct setting *setting, double value);
+bool setting_accepts(const struct setting *setting, double value);
 /* Converts options to the values of the system's settings. A value is marked as given if it differs
  * from the preset's. */
 void values_of_options(const char *preset, const struct node_options *options,

@@ -34,7 +34,7 @@ static const struct rule {
 
 static uint32_t minimum_value(const struct setting *setting)
 {
-    return setting->low == ZERO_IS_TAKEN ? 0 : setting->least ? setting->least : 1;
+    return setting->low == ZERO_IS_VALID ? 0 : setting->least ? setting->least : 1;
 }
 
 static bool accepts_fractions(const struct setting *setting)
@@ -43,7 +43,7 @@ static bool accepts_fractions(const struct setting *setting)
            setting->unit == UNIT_OF_BEATS;
 }
 
-bool setting_takes(const struct setting *setting, double value)
+bool setting_accepts(const struct setting *setting, double value)
 {
     if (setting->unit == UNIT_OF_WORD) /* such a setting can only be switched on */
         return value > 0;
@@ -65,7 +65,7 @@ static bool check_value(const char *preset, const struct setting *setting,
     if (setting->unit == UNIT_OF_DURATION && value->given == GIVEN_BARE && value->number > 0)
         return refuse(error, "%s = %.10g: %s needs a unit, such as %.10gms", setting->name,
                       value->number, preset, value->number);
-    if (setting_takes(setting, value->number))
+    if (setting_accepts(setting, value->number))
         return true;
     if (setting->most || value->number > VALUE_MAX)
         snprintf(end, sizeof end, "to %u%s", setting->most ? setting->most : VALUE_MAX, unit);
@@ -170,7 +170,7 @@ enum system_start system_check(const char *preset,
 void values_of_options(const char *preset, const struct node_options *options,
                        struct system_value values[SYSTEM_SETTINGS_MAX])
 {
-    const struct node_options was = system_preset(preset);
+    const struct node_options was = system_preset_options(preset);
     bool same_way = !was.raft.tick_ns == !options->raft.tick_ns;
     for (size_t i = 0; i < system_setting_count(); i++) {
         const struct setting *setting = setting_at(i);
@@ -195,7 +195,7 @@ enum system_start system_starts(const char *preset, const struct node_options *o
 {
     struct system_value values[SYSTEM_SETTINGS_MAX];
     struct start_check check;
-    if (system_is_free(preset))
+    if (system_allows_any_option(preset))
         return SYSTEM_STARTS;
     values_of_options(preset, options, values);
     enum system_start start = system_check(preset, values, options, &check);

@@ -63,7 +63,7 @@ bool system_has_settings(const char *preset);
 /* Returns true if the system's users can change the election timeout. */
 bool system_has_timeouts(const char *preset);
 /* Returns true if all options can be changed, as with the paper preset or without a preset. */
-bool system_is_free(const char *preset);
+bool system_allows_any_option(const char *preset);
 
 enum { SYSTEM_SETTINGS_MAX = 180 };
 size_t system_setting_count(void);
@@ -83,7 +83,7 @@ const char *system_setting_at(const char *preset, size_t position);
 const char *system_setting_source(size_t position);
 /* Returns true if `word` names the setting in any usual spelling, such as election-timeout,
  * electionTimeout, ETCD_ELECTION_TIMEOUT or performance.raft_multiplier. */
-bool system_setting_is(const char *preset, size_t position, const char *word, size_t size);
+bool system_setting_matches(const char *preset, size_t position, const char *word, size_t size);
 bool system_setting_is_switch(size_t position);
 bool system_setting_is_timer(size_t position);
 /* Parses a value: "1500" and "1.5s" are 1500 ms, and "true" is 1. Returns false for invalid text.

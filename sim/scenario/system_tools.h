@@ -43,16 +43,16 @@ enum how {
     HOW_CERTIFIED,  /* what a certificate must name */
     HOW_FORCE_NAME, /* the usual name of the HOW_FORCE procedure */
     /* These texts are whole sentences that tell the operator what to do. */
-    HOW_STATUS,  /* how to find the leader */
-    HOW_MOVED,   /* how to recover after addresses changed */
-    HOW_LOGIN,   /* how to fix credentials or a shared key */
-    HOW_IDS,     /* how to compare cluster IDs */
-    HOW_LISTS,   /* how to compare member lists, and add a member without data loss */
-    HOW_REMOVE,  /* how to remove a voter, if system_commands.remove is not enough */
-    HOW_REPLACE, /* how to bring back one member with an empty data directory */
-    HOW_ANEW,    /* how to bootstrap the cluster again with empty data directories */
-    HOW_FORCE,   /* how to recover without a majority, with all steps */
-    HOW_RESTORE, /* how to restore from a backup */
+    HOW_STATUS,    /* how to find the leader */
+    HOW_MOVED,     /* how to recover after addresses changed */
+    HOW_LOGIN,     /* how to fix credentials or a shared key */
+    HOW_IDS,       /* how to compare cluster IDs */
+    HOW_LISTS,     /* how to compare member lists, and add a member without data loss */
+    HOW_REMOVE,    /* how to remove a voter, if system_commands.remove is not enough */
+    HOW_REPLACE,   /* how to bring back one member with an empty data directory */
+    HOW_BOOTSTRAP, /* how to bootstrap the cluster again with empty data directories */
+    HOW_FORCE,     /* how to recover without a majority, with all steps */
+    HOW_RESTORE,   /* how to restore from a backup */
     HOW_COUNT
 };
 

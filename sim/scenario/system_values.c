@@ -63,7 +63,7 @@ static bool matches_name(const char *word, size_t size, const char *name)
     return false;
 }
 
-bool system_setting_is(const char *preset, size_t position, const char *word, size_t size)
+bool system_setting_matches(const char *preset, size_t position, const char *word, size_t size)
 {
     const char *name = system_setting_at(preset, position);
     const char *argument = name ? strchr(name, '=') : NULL; /* as in --etcd-arg=NAME */
@@ -286,7 +286,7 @@ static bool merge_aliases(const char *preset, const struct system_value *given,
 static void compute_timers(const char *preset, struct system_value *values,
                            struct node_options *options)
 {
-    struct node_options was = system_preset(preset);
+    struct node_options was = system_preset_options(preset);
     *options = was;
     for (size_t i = 0; i < system_setting_count(); i++) {
         const struct setting *setting = setting_at(i);
@@ -295,7 +295,7 @@ static void compute_timers(const char *preset, struct system_value *values,
         if (!values[i].given)
             values[i].number = setting_default(setting, &was, options);
         if (setting->unit == UNIT_OF_PROFILE)
-            *options = was = system_preset(profile_at((size_t)values[i].number)->preset);
+            *options = was = system_preset_options(profile_at((size_t)values[i].number)->preset);
         else
             set_timers(setting, &was, options, values[i].number);
     }

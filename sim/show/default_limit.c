@@ -15,9 +15,9 @@ static bool replaces_default(const struct expectation *objective)
         ref.one_cause)
         return false;
     for (uint32_t i = 0; i < objective->bound_count; i++)
-        if (account_bounds(HARM_no_leader, objective, &objective->bounds[i]) ||
-            account_bounds(HARM_partitions_down, objective, &objective->bounds[i]) ||
-            account_bounds(HARM_clients_unserved, objective, &objective->bounds[i]))
+        if (bound_limits_harm_time(HARM_no_leader, objective, &objective->bounds[i]) ||
+            bound_limits_harm_time(HARM_partitions_down, objective, &objective->bounds[i]) ||
+            bound_limits_harm_time(HARM_clients_unserved, objective, &objective->bounds[i]))
             return true;
     return false;
 }

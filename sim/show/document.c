@@ -126,10 +126,10 @@ static void cell_as_html(struct doc *doc, const struct doc_column *column)
     text_add(&doc->text, "<%s%s>", tag, among_numbers ? " class=\"words\"" : "");
     if (cell->link.count) {
         text_add(&doc->text, "<a href=\"");
-        html_words(&doc->text, text_of(&cell->link));
+        html_escaped(&doc->text, text_of(&cell->link));
         text_add(&doc->text, "\">");
     }
-    html_words(&doc->text, text_of(&cell->words));
+    html_escaped(&doc->text, text_of(&cell->words));
     text_add(&doc->text, "%s", cell->link.count ? "</a>" : "");
     if (cell->interval.count)
         html_element(&doc->text, "small", text_of(&cell->interval));
@@ -145,7 +145,7 @@ static const struct markup {
     [DOC_TEXT] = {cell_as_text, text_escape, "\n", .caption = {"\n", "\n"}},
     [DOC_MARKDOWN] = {cell_as_markdown, markdown_cell, "|\n", .caption = {"\n**", "**\n"},
                       .paragraph = {"\n", "\n"}, .command = {"<code>", "</code>\n"}},
-    [DOC_HTML] = {cell_as_html, html_words, "</tr>\n", .caption = {"<caption>", "</caption>\n"},
+    [DOC_HTML] = {cell_as_html, html_escaped, "</tr>\n", .caption = {"<caption>", "</caption>\n"},
                   .paragraph = {"<p>", "</p>\n"}, .command = {"<pre><code>", "</code></pre>\n"}},
 };
 

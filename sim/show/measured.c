@@ -20,7 +20,7 @@ double rate_per_day(struct change_rate rate)
 
 struct confidence rate_bounds(struct change_rate rate)
 {
-    struct confidence counts = hits_by_run(&rate.changes);
+    struct confidence counts = hits_interval_by_run(&rate.changes);
     return (struct confidence){per_day(counts.low, rate.over_ms),
                                per_day(counts.high, rate.over_ms)};
 }

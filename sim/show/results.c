@@ -382,7 +382,7 @@ struct result_bounds result_count_bounds(struct result_count count, uint64_t run
     uint64_t extra = count.total - runs * count.least;
     uint64_t squares = count.squares - count.least * (count.total + extra);
     struct confidence bounds =
-        hits_by_run(&(struct run_hits){runs, extra, runs, squares, extra, runs});
+        hits_interval_by_run(&(struct run_hits){runs, extra, runs, squares, extra, runs});
     return (struct result_bounds){true, (double)count.least + bounds.low / (double)runs,
                                   (double)count.least + bounds.high / (double)runs};
 }

@@ -366,7 +366,8 @@ struct result_bounds result_quantile_bounds(struct sorted_values sorted, uint64_
                                             uint64_t percent)
 {
     struct ranks ranks;
-    if (!quantile_by_run(sorted.all, independent, percent, 100, &ranks) || ranks.low > sorted.count)
+    if (!quantile_ranks_by_run(sorted.all, independent, percent, 100, &ranks) ||
+        ranks.low > sorted.count)
         return (struct result_bounds){.known = false};
     return (struct result_bounds){true, value_at_rank(sorted, ranks.low),
                                   value_at_rank(sorted, ranks.high)};

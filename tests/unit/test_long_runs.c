@@ -24,14 +24,14 @@ TEST_EACH(a_packed_array_holds_the_same_rows_as_a_plain_array, 0, 4)
 {
     enum { STEPS = 30000 };
     struct arena arena = {0};
-    struct packed array = _i % 2 ? packed_in(&arena, &row_type) : (struct packed){0};
+    struct packed array = _i % 2 ? packed_in_arena(&arena, &row_type) : (struct packed){0};
     struct row *plain = allocate(STEPS, sizeof *plain);
     for (uint32_t step = 0; step < STEPS; step++) {
         uint64_t bits = chance_draw((uint64_t)_i, step), old = (bits >> 20) % (array.count + 1);
         struct row row = {UINT64_C(0xfffff000) + step, step % 6,
                           (uint32_t)(bits >> (_i * 15 + 16))};
         if (step == STEPS / 2)
-            packed_cut(&array, &row_type, old);
+            packed_truncate(&array, &row_type, old);
         else if (bits % 100 == 0 && old < array.count)
             *(struct row *)packed_at(&array, &row_type, old) = plain[old] = row;
         else {
@@ -57,7 +57,7 @@ TEST(arena_allocations_are_zeroed_and_do_not_overlap)
     size_t sizes[THINGS];
     for (int i = 0; i < THINGS; i++) {
         sizes[i] = i % 2 ? (size_t)1 << i / 2 : (size_t)i;
-        things[i] = arena_take(&arena, sizes[i], 1);
+        things[i] = arena_alloc(&arena, sizes[i], 1);
         ck_assert(things[i] && (uintptr_t)things[i] % 8 == 0);
         for (size_t at = 0; at < sizes[i]; at += 1 + at / 64)
             assert_quietly(things[i][at] == 0);
@@ -74,7 +74,7 @@ TEST(an_array_that_grows_in_an_arena_keeps_its_items)
     uint32_t *items = NULL;
     size_t room = 0;
     for (uint32_t i = 0; i < 5000; i++) {
-        items = arena_room(&arena, items, &room, i + 1, sizeof *items);
+        items = arena_make_room(&arena, items, &room, i + 1, sizeof *items);
         items[i] = i;
     }
     for (uint32_t i = 0; i < 5000; i++)
@@ -170,13 +170,15 @@ TEST(a_run_is_stopped_for_lack_of_progress_and_not_for_its_length)
 {
     struct pace pace = {0};
     for (uint64_t i = 1; i <= 100; i++)
-        ck_assert(pace_holds(&pace, (struct pace_point){i * PACE_EVENTS, 9, i * HOUR_NS, NS_MAX}));
+        ck_assert(pace_is_acceptable(&pace,
+                                     (struct pace_point){i * PACE_EVENTS, 9, i * HOUR_NS, NS_MAX}));
     struct pace_point stuck = {101 * PACE_EVENTS, 9, 100 * HOUR_NS + NS_PER_S, NS_MAX};
     struct pace near_the_end = pace;
-    ck_assert(!pace_holds(&pace, stuck) && pace.kind == PACE_STUCK);
+    ck_assert(!pace_is_acceptable(&pace, stuck) && pace.kind == PACE_STUCK);
     stuck.end_ns = stuck.now_ns + NS_PER_MS;
-    ck_assert(pace_holds(&near_the_end, stuck));
+    ck_assert(pace_is_acceptable(&near_the_end, stuck));
     pace = (struct pace){0};
-    ck_assert(!pace_holds(&pace, (struct pace_point){9, PACE_WAITING_MAX + 1, HOUR_NS, NS_MAX}));
+    ck_assert(
+        !pace_is_acceptable(&pace, (struct pace_point){9, PACE_WAITING_MAX + 1, HOUR_NS, NS_MAX}));
     ck_assert_int_eq(pace.kind, PACE_STORM);
 }

@@ -143,7 +143,7 @@ static bool apply_settings(const char *preset, const char *words, struct system_
             name--;
         ck_assert_int_eq(sscanf(at + name + 1, " %31[^,]", value), 1);
         const char *start = strncmp(at, "--etcd-arg=", 11) == 0 ? at + 11 : at;
-        while (!system_setting_is(preset, i, start, (size_t)(at + name - start)))
+        while (!system_setting_matches(preset, i, start, (size_t)(at + name - start)))
             ck_assert_msg(++i < system_setting_count(), "%s has no %s", preset, at);
         bool ms = strstr(value, " ms");
         value[strcspn(value, " ")] = '\0';
@@ -276,7 +276,7 @@ TEST(applying_the_advised_settings_gives_the_advised_timers)
     for (size_t i = 0; i < preset_count() * countof(sixteenths); i++) {
         const char *preset = preset_at(i / countof(sixteenths))->name;
         struct raft_options from = options_of(preset), to = from;
-        if (system_is_free(preset) ||
+        if (system_allows_any_option(preset) ||
             !system_scale_elections(preset, &to, sixteenths[i % countof(sixteenths)], 16) ||
             to.heartbeat >= to.election_min || !system_can_set(preset, &from, &to))
             continue;

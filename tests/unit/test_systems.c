@@ -168,8 +168,8 @@ TEST(a_system_inherits_only_the_values_that_it_does_not_define_itself)
     ck_assert_ptr_eq(system_program("openshift-slower"), system_program("etcd-3.4"));
     ck_assert_ptr_ne(system_program("k3s"), system_program("etcd-3.4"));
     ck_assert_str_eq(connection_style_of("pd")->name, "etcd");
-    ck_assert_uint_eq(system_preset("pd").host.snapshot.every, 100000);
-    ck_assert_uint_eq(system_preset("rke2").host.snapshot.every, 100);
+    ck_assert_uint_eq(system_preset_options("pd").host.snapshot.every, 100000);
+    ck_assert_uint_eq(system_preset_options("rke2").host.snapshot.every, 100);
 }
 
 TEST(a_program_does_not_inherit_the_interface_of_its_library)
@@ -177,5 +177,6 @@ TEST(a_program_does_not_inherit_the_interface_of_its_library)
     ck_assert_ptr_null(system_commands("rqlite").hand_over);
     ck_assert_ptr_null(system_commands("chronik-2.2.3").hand_over);
     ck_assert_ptr_null(system_remedy("pd", "", HOW_RESTORE));
-    ck_assert(system_preset("hashicorp").host.refuses && !system_preset("nomad").host.refuses);
+    ck_assert(system_preset_options("hashicorp").host.refuses &&
+              !system_preset_options("nomad").host.refuses);
 }

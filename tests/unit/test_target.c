@@ -105,7 +105,7 @@ TEST_EACH(minority_and_majority_are_each_others_rest, 0, 5)
         ck_assert(aim(&rig, key, (struct target){.kind = TARGET_MAJORITY}, &many));
         ck_assert_uint_eq(raft_set_count(&few), (uint32_t)(2 + _i) / 2);
         ck_assert_uint_eq(raft_set_count(&many), (uint32_t)(3 + _i) - (uint32_t)(2 + _i) / 2);
-        set_keep(&few, &many);
+        set_intersect(&few, &many);
         ck_assert(set_empty(&few));
     }
     rig_close(&rig);

@@ -12,8 +12,8 @@ void baseline_add_harms(cJSON *object, const struct harm_comparison *harms, bool
     cJSON_AddStringToObject(object, "light", light_name(light_of(passed, harms_remain(harms))));
     cJSON *list = cJSON_AddArrayToObject(object, "harms");
     for (uint32_t left = harms->harms[0] | harms->harms[1]; left;)
-        cJSON_AddItemToArray(list,
-                             tree_of_harm_change(harms, harms_take(&left, harms->outweighed)));
+        cJSON_AddItemToArray(
+            list, tree_of_harm_change(harms, harms_pop_most_serious(&left, harms->outweighed)));
     list = cJSON_AddArrayToObject(object, "missed");
     if (harms->rows[ROW_MISSED].runs[0] || harms->rows[ROW_MISSED].runs[1])
         cJSON_AddItemToArray(list, tree_of_harm_change(harms, ROW_MISSED));

@@ -108,7 +108,7 @@ static void count_loss_elections(const struct needless_request *request, struct 
 
 static struct confidence plain_bounds(const struct needless *needless)
 {
-    struct confidence count = hits_by_run(&needless->seen);
+    struct confidence count = hits_interval_by_run(&needless->seen);
     return needless->days > 0
                ? (struct confidence){count.low / needless->days, count.high / needless->days}
                : (struct confidence){0, INFINITY};

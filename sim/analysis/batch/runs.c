@@ -45,7 +45,7 @@ void runs_add_side(struct runs *runs, const struct scenario *plan)
     side->counted_in = allocate(side->columns.run_count, sizeof *side->counted_in);
     for (uint32_t i = 0; i < side->columns.run_count; i++)
         for (enum harm_id id = 0; id < HARM_COUNT; id++)
-            if (harm_lists(harm_at(id)->counts_in, side->columns.run[i].name))
+            if (metric_list_contains(harm_at(id)->counts_in, side->columns.run[i].name))
                 side->counted_in[i] |= 1U << id;
     if (runs->side_count == 1)
         runs->yardstick = plan;

@@ -87,9 +87,10 @@ static bool all_have_topics(const struct runs *runs)
 
 static bool is_sum_over_partitions(const char *metric)
 {
-    return harm_lists("partition.unavailable_ms partition.leaderless partition.under_replicated_ms "
-                      "partition.under_min_isr_ms",
-                      metric);
+    return metric_list_contains(
+        "partition.unavailable_ms partition.leaderless partition.under_replicated_ms "
+        "partition.under_min_isr_ms",
+        metric);
 }
 
 bool sums_are_comparable(const char *metric, const struct scenario *before,

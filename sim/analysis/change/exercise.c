@@ -55,14 +55,14 @@ static bool lacks_evidence(const struct runs *runs, const struct side *side, con
 {
     bool measured = false;
     for (uint32_t i = 0; i < side->columns.run_count; i++) {
-        if (!harm_lists(signs, side->columns.run[i].name))
+        if (!metric_list_contains(signs, side->columns.run[i].name))
             continue;
         if (side->largest[i] > 0)
             return false;
         measured = true;
     }
     for (uint32_t i = 0; i < runs->metric_count; i++)
-        if (runs->metrics[i].compared && harm_lists(signs, runs->metrics[i].name))
+        if (runs->metrics[i].compared && metric_list_contains(signs, runs->metrics[i].name))
             return false;
     return measured;
 }

@@ -147,7 +147,7 @@ static void count_seed(struct harm_comparison *comparison, const struct pair *pa
     count_row(&comparison->undecided, pair->undecided, undecided, seed);
     comparison->outweighed |= first->outweighed | second->outweighed;
     for (uint32_t left = (first->harms | second->harms) & known; left;) {
-        enum harm_id id = harms_take(&left, first->outweighed | second->outweighed);
+        enum harm_id id = harms_pop_most_serious(&left, first->outweighed | second->outweighed);
         const bool has[2] = {harms_have(first->harms, id), harms_have(second->harms, id)};
         int worse = has[0] && has[1] ? worse_side_if_both_harmed(pair, id)
                                      : worse_side_if_one_harmed(pair, id, has[1]);
@@ -319,8 +319,8 @@ uint32_t harms_row_at(const struct harm_comparison *comparison, uint32_t place)
 {
     uint32_t rows = (1U << HARM_ROWS) - 1;
     while (place-- > 0)
-        harms_take(&rows, comparison->outweighed);
-    return harms_take(&rows, comparison->outweighed);
+        harms_pop_most_serious(&rows, comparison->outweighed);
+    return harms_pop_most_serious(&rows, comparison->outweighed);
 }
 
 uint32_t harms_leading_row(const struct harm_comparison *comparison)

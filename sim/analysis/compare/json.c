@@ -89,7 +89,7 @@ static cJSON *tree_of_rates(const struct comparison *c)
             cJSON *side = cJSON_AddObjectToObject(one, which ? "b" : "a");
             tree_add_count(side, "hits", rate->sides[which].hits);
             tree_add_count(side, "count", rate->sides[which].count);
-            add_bounds(side, "", true, share_by_run(&rate->sides[which]));
+            add_bounds(side, "", true, share_interval_by_run(&rate->sides[which]));
             tree_add_count(side, "alone", rate->only[which]);
         }
         cJSON_AddStringToObject(one, "worth_99", rating_name(rate->sure));
@@ -147,7 +147,7 @@ static cJSON *tree_of_comparison(const struct compare_report *report, const stru
     cJSON_AddItemToObject(object, "lost", tree_of_movers(c, &c->lost));
     cJSON_AddItemToObject(object, "rates", tree_of_rates(c));
     for (int which = 0; which < 2 && !c->until_failover; which++) {
-        struct confidence bounds = hits_by_run(&c->unplanned[which]);
+        struct confidence bounds = hits_interval_by_run(&c->unplanned[which]);
         double days = c->simulated_days[which];
         cJSON *one = cJSON_AddObjectToObject(object, which ? "b_unplanned" : "a_unplanned");
         tree_add_count(one, "count", c->unplanned[which].hits);
@@ -249,7 +249,7 @@ static void add_verdict(cJSON *object, const struct compare_report *report)
     for (uint32_t side = 1; side < report->runs->side_count; side++)
         outweighed |= report->variants[side].change.harms.outweighed;
     for (uint32_t left = HARMS_ALL; left;)
-        add_harm_row(harms, report, harms_take(&left, outweighed));
+        add_harm_row(harms, report, harms_pop_most_serious(&left, outweighed));
     add_harm_row(cJSON_AddArrayToObject(object, "missed"), report, ROW_MISSED);
     for (uint32_t side = 1; side < report->runs->side_count; side++)
         unexercised_add_json(object, &report->variants[side].change.unexercised,

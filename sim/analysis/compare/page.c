@@ -317,8 +317,8 @@ static void rate_cell(const struct rate *rate, int which, struct doc *doc)
     else
         text_add(doc_cell(doc, percent(share * 10000).text),
                  doc_is_narrow(doc) ? " %%" : " %% [%s, %s]",
-                 percent(floor(share_by_run(&rate->sides[which]).low * 10000)).text,
-                 percent(ceil(share_by_run(&rate->sides[which]).high * 10000)).text);
+                 percent(floor(share_interval_by_run(&rate->sides[which]).low * 10000)).text,
+                 percent(ceil(share_interval_by_run(&rate->sides[which]).high * 10000)).text);
 }
 
 /* Only the first rate depends on the metric: the others are printed once, `with_runs`. */
@@ -357,7 +357,7 @@ static struct short_text daily_text(const struct comparison *c, int which)
     struct short_text text;
     uint64_t count = c->unplanned[which].hits;
     double days = c->simulated_days[which];
-    struct confidence bounds = hits_by_run(&c->unplanned[which]);
+    struct confidence bounds = hits_interval_by_run(&c->unplanned[which]);
     if (count == 0)
         snprintf(text.text, sizeof text.text, "0 (below %.12s)",
                  short_rate(count_below(0) / days).text);

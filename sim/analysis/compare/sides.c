@@ -121,7 +121,7 @@ static bool is_time_setting(const char *preset, const char *path)
 {
     struct system_value second;
     for (size_t at = 0; preset && at < system_setting_count(); at++)
-        if (system_setting_is(preset, at, path, strlen(path)))
+        if (system_setting_matches(preset, at, path, strlen(path)))
             return system_value_parse(at, "1s", &second) && second.number == 1000;
     return false;
 }

@@ -73,7 +73,7 @@ static void record_slow_wait(struct brokers_seen *seen, const struct cluster_sta
 static uint64_t *arrival_time_slot(struct brokers_seen *seen, uint64_t record)
 {
     static const struct row_type type = {.size = sizeof(uint64_t)};
-    return packed_reach(&seen->arrivals, &type, record - 1);
+    return packed_at_or_grow(&seen->arrivals, &type, record - 1);
 }
 
 static void observe_produce(struct brokers_seen *seen, const struct cluster_state *cluster,

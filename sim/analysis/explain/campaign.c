@@ -85,7 +85,7 @@ static void phrase_text(const struct explain *explain, const char *phrase, uint6
     if (*phrase == '~')
         text_add(text, " %s%s", count == 1 ? "was" : "were", phrase + 1);
     else
-        text_add(text, " %s", in_terms_of(explain->page.scenario, phrase).text);
+        text_add(text, " %s", translate_raft_terms(explain->page.scenario, phrase).text);
 }
 
 struct raft_set votes_of(const struct explain *explain, uint32_t at)
@@ -250,7 +250,7 @@ void separating_fault_text(const struct explain *explain, uint32_t at, struct te
                                       .both = explain->cluster->tcp ||
                                               scenario_is_kraft(explain->page.scenario),
                                       .effects = ~EFFECT(DUPLICATES),
-                                      .kinds = kinds_of_raft() & ~votes};
+                                      .kinds = raft_message_kinds() & ~votes};
     const struct deed *deed =
         longest_fault(explain, query, (campaign->at_ns - start->restart.at_ns) / 2);
     if (!deed || is_repeated(explain, deed))
@@ -466,8 +466,9 @@ static void failure_text(const struct explain *explain, uint32_t at, struct text
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
     if (campaign->ended)
-        text_add(text, " The campaign failed at %s because %s.", short_at(campaign->ended_ns).text,
-                 in_terms_of(explain->page.scenario, campaign_failure_words(explain, at)).text);
+        text_add(
+            text, " The campaign failed at %s because %s.", short_at(campaign->ended_ns).text,
+            translate_raft_terms(explain->page.scenario, campaign_failure_words(explain, at)).text);
     else
         text_add(text, " The campaign was still in progress when the run ended.");
 }

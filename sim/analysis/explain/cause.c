@@ -293,8 +293,8 @@ void wiped_text(const struct explain *explain, uint32_t at, struct text *text)
     struct raft_set wiped = {{0}}, spared = explain->cluster->members.voters;
     for (const struct deed *deed = NULL; at && (deed = fault_next(explain->cluster, &query, deed));)
         if (!action_destroys(deed->action))
-            set_join(&wiped, &deed->hit);
-    set_cut(&spared, &wiped);
+            set_add_all(&wiped, &deed->hit);
+    set_remove_all(&spared, &wiped);
     if (raft_set_count(&wiped) < 2)
         return;
     text_add(text, " The disks of ");

@@ -21,7 +21,7 @@ struct pending_queue {
 static struct pending_record *pending_at(struct deliveries *all, uint64_t record)
 {
     static const struct row_type type = {.size = sizeof(struct pending_record)};
-    return packed_reach(&all->records, &type, record - 1);
+    return packed_at_or_grow(&all->records, &type, record - 1);
 }
 
 /* Returns a bit mask of the followers that the leader is waiting for. These include replicas that

@@ -316,12 +316,13 @@ static void rest_line(const struct explain *explain, const uint32_t *told, uint3
     text_add(text, ".");
     for (uint32_t i = 0; i < FAILURE_COUNT; i++)
         if (failures[i])
-            text_add(text, " %s failed because %s.",
-                     failures[i] < count
-                         ? short_counted(failures[i], term ? "campaign" : "pre-vote").text
-                     : count > 1 ? "They all"
-                                 : "It",
-                     in_terms_of(explain->page.scenario, failure_words((enum failure)i)).text);
+            text_add(
+                text, " %s failed because %s.",
+                failures[i] < count
+                    ? short_counted(failures[i], term ? "campaign" : "pre-vote").text
+                : count > 1 ? "They all"
+                            : "It",
+                translate_raft_terms(explain->page.scenario, failure_words((enum failure)i)).text);
     answers_text(explain, &answers, text);
 }
 
@@ -374,9 +375,9 @@ static void campaign_row(const struct explain *explain, uint32_t at)
         text_add(doc_cell(doc, ""), "won after %s",
                  short_span(campaign->ended_ns - campaign->at_ns).text);
     else
-        doc_cell(doc, in_terms_of(explain->page.scenario, campaign->ended
-                                                              ? campaign_failure_words(explain, at)
-                                                              : "still in progress")
+        doc_cell(doc, translate_raft_terms(explain->page.scenario,
+                                           campaign->ended ? campaign_failure_words(explain, at)
+                                                           : "still in progress")
                           .text);
 }
 

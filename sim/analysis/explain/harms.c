@@ -354,7 +354,7 @@ void lesser_harms_summary(const struct explain *explain, struct text *text)
 {
     const struct account *account = &explain->run->account;
     for (uint32_t left = account->harms & ~harms_implied(account->harms); left;) {
-        enum harm_id id = harms_take(&left, account->outweighed);
+        enum harm_id id = harms_pop_most_serious(&left, account->outweighed);
         if (id == account_most_serious(account) || has_section(explain, id))
             continue;
         text_add(text, " Also, ");

@@ -46,7 +46,7 @@ void lines_print(const struct page *page, const struct lines *lines)
         bool is_term =
             strncmp(line->label, "term ", strlen("term ")) == 0; /* others may be names */
         snprintf(label, sizeof label, "  %s",
-                 is_term ? in_terms_of(page->scenario, line->label).text
+                 is_term ? translate_raft_terms(page->scenario, line->label).text
                          : shown_label(line->label));
         text_add(line->command ? doc_command(page->doc, "", COMMAND_COLUMN)
                                : doc_paragraph(page->doc, label, TEXT_COLUMN),

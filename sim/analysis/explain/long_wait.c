@@ -22,8 +22,8 @@ static bool is_unexplained(const struct run *run, const struct service_wait *wai
     if (!flow_is_of_client(wait->flow))
         return false;
     const struct client_plan *plan = &run->scenario->clients[wait->flow.number - 1];
-    uint64_t usual_ns =
-        flow_pause_ns(plan, wait->flow.kind) + 2 * health_of(run->cluster)->stall.usual_ns;
+    uint64_t usual_ns = flow_request_interval_ns(plan, wait->flow.kind) +
+                        2 * health_of(run->cluster)->stall.usual_ns;
     uint64_t length_ns = wait->to_ns - wait->from_ns;
     bool is_harm = wait->open && harms_have(run->account.harms, HARM_clients_unserved);
     if (plan->kind == CLIENT_PRODUCES || is_harm || length_ns < usual_ns + LONG_WAIT_NS)

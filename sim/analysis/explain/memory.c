@@ -141,7 +141,7 @@ static void advice_text(const struct explain *explain, const struct memory_loss 
     const struct deed *wipe = fault_before_restart(explain, loss, loss->at_ns, EFFECT(ERASES_DISK));
     struct raft_set spared = explain->cluster->members.voters;
     if (wipe)
-        set_cut(&spared, &wipe->hit);
+        set_remove_all(&spared, &wipe->hit);
     if (set_empty(&spared)) {
         text_add(text, " The disks of all voters were wiped, so only a backup has the log.");
         return;

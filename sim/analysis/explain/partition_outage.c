@@ -343,7 +343,7 @@ static void lost_leader_line(struct outage_context *ctx, struct lines *lines)
         cite_deed(explain, fault.deed, text);
     }
     fault_text(ctx, fault, text);
-    if (partition_outage_is_late(ctx->outage))
+    if (partition_failover_exceeds_outage(ctx->outage))
         text_add(text, " %s kept working as leader until at least %s.",
                  name_of(explain, episode->lost),
                  short_at(ctx->outage->to_ns - ctx->outage->length_ns).text);
@@ -946,7 +946,7 @@ static void outage_title_text(const struct explain *explain, const struct partit
                               struct text *text)
 {
     partition_names_text(explain, outage, text);
-    if (partition_outage_is_late(outage) && !outage->open)
+    if (partition_failover_exceeds_outage(outage) && !outage->open)
         text_add(text, " got a new leader after %s",
                  short_span(outage->to_ns - outage->from_ns).text);
     else if (outage->length_ns)
@@ -1064,7 +1064,7 @@ static void lost_leader_summary(const struct outage_context *ctx, struct text *t
         text_add(text, ". ");
     }
     partition_names_text(explain, outage, text);
-    if (partition_outage_is_late(outage) && !outage->open)
+    if (partition_failover_exceeds_outage(outage) && !outage->open)
         text_add(text, " got a new leader after %s, including %s without a working leader.",
                  short_span(outage->to_ns - outage->from_ns).text,
                  short_span(outage->length_ns).text);

@@ -178,7 +178,7 @@ static bool is_told(const struct partition_outage *outages, uint32_t count,
                     const struct partition_episode *episode)
 {
     for (uint32_t i = 0; i < count && i < PARTITION_OUTAGES_SHOWN; i++)
-        if (partition_outage_has(&outages[i], episode))
+        if (partition_outage_includes(&outages[i], episode))
             return true;
     return episode->cause == PARTITION_LOST_START && episode->outcome == PARTITION_ELECTED;
 }

@@ -343,7 +343,7 @@ static const struct deed *deed_of_absence(const struct explain *explain,
                                  .from = voter,
                                  .to = missing->hub,
                                  .both = true,
-                                 .kinds = kinds_of_raft()};
+                                 .kinds = raft_message_kinds()};
     for (const struct deed *deed = NULL;
          missing->hub && (deed = fault_previous(cluster, &query, deed));)
         if (deed->turns)

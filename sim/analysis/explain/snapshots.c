@@ -30,64 +30,69 @@ static uint64_t lower_limit(uint64_t a, uint64_t b)
 
 /* Returns the lowest bandwidth, in bits per second, that the snapshot shares with the leader's
  * messages to `node`, or 0 if they share no limit. */
-static uint64_t shared_bandwidth(const struct scenario *scenario, const struct shipment *shipment,
-                                 uint32_t node)
+static uint64_t shared_bandwidth(const struct scenario *scenario,
+                                 const struct snapshot_transfer *snapshot_transfer, uint32_t node)
 {
-    size_t link = (size_t)shipment->from * (scenario->node_count + 1) + shipment->to;
-    uint64_t sender = scenario->nodes[shipment->from].bandwidth;
+    size_t link =
+        (size_t)snapshot_transfer->from * (scenario->node_count + 1) + snapshot_transfer->to;
+    uint64_t sender = scenario->nodes[snapshot_transfer->from].bandwidth;
     uint64_t rest = lower_limit(scenario->classes[scenario->link_classes[link]].bandwidth,
-                                scenario->nodes[shipment->to].bandwidth);
-    return node == shipment->to ? lower_limit(sender, rest) : sender;
+                                scenario->nodes[snapshot_transfer->to].bandwidth);
+    return node == snapshot_transfer->to ? lower_limit(sender, rest) : sender;
 }
 
-static uint64_t sending_ns(const struct shipment *shipment, uint64_t bandwidth)
+static uint64_t sending_ns(const struct snapshot_transfer *snapshot_transfer, uint64_t bandwidth)
 {
-    return (uint64_t)((double)shipment->bytes * 8 / (double)bandwidth * (double)NS_PER_S);
+    return (uint64_t)((double)snapshot_transfer->bytes * 8 / (double)bandwidth * (double)NS_PER_S);
 }
 
 /* Returns a snapshot from `leader` that was using the bandwidth to `node` at `at_ns` and needs it
  * for at least half an election timeout, or NULL. */
-static const struct shipment *blocking_snapshot(const struct explain *explain, uint32_t leader,
-                                                uint32_t node, uint64_t at_ns)
+static const struct snapshot_transfer *
+blocking_snapshot(const struct explain *explain, uint32_t leader, uint32_t node, uint64_t at_ns)
 {
     const struct catch_ups *all = catch_ups_of(explain);
     uint64_t timeout_ns = explain->cluster->shortest_timeout_ns;
-    for (size_t i = all->shipment_count; i-- > 0;) {
-        const struct shipment *shipment = &all->shipments[i];
-        uint64_t bandwidth = shared_bandwidth(explain->page.scenario, shipment, node);
-        if (shipment->from == leader && shipment->sent_ns <= at_ns && at_ns <= shipment->end_ns &&
-            bandwidth && sending_ns(shipment, bandwidth) >= timeout_ns / 2)
-            return shipment;
+    for (size_t i = all->snapshot_transfer_count; i-- > 0;) {
+        const struct snapshot_transfer *snapshot_transfer = &all->snapshot_transfers[i];
+        uint64_t bandwidth = shared_bandwidth(explain->page.scenario, snapshot_transfer, node);
+        if (snapshot_transfer->from == leader && snapshot_transfer->sent_ns <= at_ns &&
+            at_ns <= snapshot_transfer->end_ns && bandwidth &&
+            sending_ns(snapshot_transfer, bandwidth) >= timeout_ns / 2)
+            return snapshot_transfer;
     }
     return NULL;
 }
 
 /* If no challenger deposed the leader, episode->by is 0, so only the bandwidth of the leader's own
  * interface can explain the loss. */
-const struct shipment *snapshot_blocking_heartbeats(const struct explain *explain, uint32_t at)
+const struct snapshot_transfer *snapshot_blocking_heartbeats(const struct explain *explain,
+                                                             uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
     if (episode->cause != CAUSE_UNPLANNED)
         return NULL;
-    const struct shipment *shipment =
+    const struct snapshot_transfer *snapshot_transfer =
         blocking_snapshot(explain, episode->lost, episode->by, episode->noticed_ns);
-    return shipment ? shipment
-                    : blocking_snapshot(explain, episode->lost, episode->by, episode->begin_ns);
+    return snapshot_transfer
+               ? snapshot_transfer
+               : blocking_snapshot(explain, episode->lost, episode->by, episode->begin_ns);
 }
 
 void blocked_heartbeats_text(const struct explain *explain, uint32_t at, struct text *text)
 {
-    const struct shipment *shipment = snapshot_blocking_heartbeats(explain, at);
-    if (!shipment)
+    const struct snapshot_transfer *snapshot_transfer = snapshot_blocking_heartbeats(explain, at);
+    if (!snapshot_transfer)
         return;
     uint64_t bandwidth =
-        shared_bandwidth(explain->page.scenario, shipment, explain->page.episodes[at].by);
+        shared_bandwidth(explain->page.scenario, snapshot_transfer, explain->page.episodes[at].by);
     text_add(text,
              " The %s from %s were queued behind a %s snapshot for %s. That transfer began at %s "
              "and needs the full bandwidth for %s.",
-             leader_heartbeat_noun(explain), name_of(explain, shipment->from),
-             size_text(shipment->bytes).text, name_of(explain, shipment->to),
-             short_at(shipment->sent_ns).text, short_span(sending_ns(shipment, bandwidth)).text);
+             leader_heartbeat_noun(explain), name_of(explain, snapshot_transfer->from),
+             size_text(snapshot_transfer->bytes).text, name_of(explain, snapshot_transfer->to),
+             short_at(snapshot_transfer->sent_ns).text,
+             short_span(sending_ns(snapshot_transfer, bandwidth)).text);
 }
 
 /* ---- snapshots that are out of date ---- */
@@ -98,20 +103,22 @@ const struct catch_up *troubled_catch_up(const struct run *run)
     return worst && (worst->end == CATCH_UP_OPEN || worst->outdated) ? worst : NULL;
 }
 
-static bool belongs_to_catch_up(const struct shipment *shipment, const struct catch_up *one)
+static bool belongs_to_catch_up(const struct snapshot_transfer *snapshot_transfer,
+                                const struct catch_up *one)
 {
-    return shipment->to == one->node && shipment->sent_ns >= one->begin_ns &&
-           shipment->sent_ns <= one->end_ns;
+    return snapshot_transfer->to == one->node && snapshot_transfer->sent_ns >= one->begin_ns &&
+           snapshot_transfer->sent_ns <= one->end_ns;
 }
 
-const struct shipment *most_outdated(const struct catch_ups *all, const struct catch_up *one)
+const struct snapshot_transfer *most_outdated(const struct catch_ups *all,
+                                              const struct catch_up *one)
 {
-    const struct shipment *most = NULL;
-    for (size_t i = 0; i < all->shipment_count; i++) {
-        const struct shipment *shipment = &all->shipments[i];
-        if (belongs_to_catch_up(shipment, one) && shipment->outdated_by &&
-            (!most || shipment->written > most->written))
-            most = shipment;
+    const struct snapshot_transfer *most = NULL;
+    for (size_t i = 0; i < all->snapshot_transfer_count; i++) {
+        const struct snapshot_transfer *snapshot_transfer = &all->snapshot_transfers[i];
+        if (belongs_to_catch_up(snapshot_transfer, one) && snapshot_transfer->outdated_by &&
+            (!most || snapshot_transfer->written > most->written))
+            most = snapshot_transfer;
     }
     return most;
 }
@@ -122,7 +129,7 @@ void catch_up_summary(const struct explain *explain, struct text *text)
     const struct catch_up *one = troubled_catch_up(run);
     if (!one)
         return;
-    const struct shipment *outdated = most_outdated(catch_ups_of(explain), one);
+    const struct snapshot_transfer *outdated = most_outdated(catch_ups_of(explain), one);
     text_add(text, " ");
     catch_up_text(run->cluster, one, text);
     if (outdated)
@@ -142,23 +149,23 @@ void catch_up_summary(const struct explain *explain, struct text *text)
 
 /* ---- the section ---- */
 
-static void shipment_text(const struct explain *explain, const struct shipment *shipment,
-                          struct text *text)
+static void shipment_text(const struct explain *explain,
+                          const struct snapshot_transfer *snapshot_transfer, struct text *text)
 {
     text_add(text, "At %s %s began to send %s a snapshot up to index %s",
-             short_at(shipment->sent_ns).text, name_of(explain, shipment->from),
-             name_of(explain, shipment->to), short_count(shipment->index).text);
-    if (shipment->end_ns == NS_MAX)
+             short_at(snapshot_transfer->sent_ns).text, name_of(explain, snapshot_transfer->from),
+             name_of(explain, snapshot_transfer->to), short_count(snapshot_transfer->index).text);
+    if (snapshot_transfer->end_ns == NS_MAX)
         text_add(text, ". The snapshot had not been restored when the run ended.");
     else
         text_add(text,
-                 shipment->restored ? ". The snapshot was restored %s later."
-                                    : ". The transfer was abandoned %s later.",
-                 short_span(shipment->end_ns - shipment->sent_ns).text);
-    if (shipment->outdated_by)
+                 snapshot_transfer->restored ? ". The snapshot was restored %s later."
+                                             : ". The transfer was abandoned %s later.",
+                 short_span(snapshot_transfer->end_ns - snapshot_transfer->sent_ns).text);
+    if (snapshot_transfer->outdated_by)
         text_add(text,
                  " By then the leader's log started at index %s, so another snapshot was needed.",
-                 short_count(shipment->outdated_by).text);
+                 short_count(snapshot_transfer->outdated_by).text);
 }
 
 void snapshot_lines(const struct explain *explain, struct lines *lines)
@@ -168,9 +175,9 @@ void snapshot_lines(const struct explain *explain, struct lines *lines)
     uint32_t starved = 0;
     if (!one)
         return;
-    for (size_t i = 0; i < all->shipment_count && lines->count < SHIPMENTS_SHOWN; i++)
-        if (belongs_to_catch_up(&all->shipments[i], one))
-            shipment_text(explain, &all->shipments[i], lines_add(lines, "snapshot"));
+    for (size_t i = 0; i < all->snapshot_transfer_count && lines->count < SHIPMENTS_SHOWN; i++)
+        if (belongs_to_catch_up(&all->snapshot_transfers[i], one))
+            shipment_text(explain, &all->snapshot_transfers[i], lines_add(lines, "snapshot"));
     struct text *text = lines_add(lines, "result");
     catch_up_text(explain->cluster, one, text);
     text_add(text, ".%s",

@@ -11,11 +11,12 @@
 const struct catch_up *troubled_catch_up(const struct run *run);
 /* Returns the catch-up's outdated snapshot during whose transfer the most entries were written, or
  * NULL. */
-const struct shipment *most_outdated(const struct catch_ups *all, const struct catch_up *one);
+const struct snapshot_transfer *most_outdated(const struct catch_ups *all,
+                                              const struct catch_up *one);
 /* Returns the snapshot that the leader's heartbeats were queued behind when the episode began, or
  * NULL. */
-const struct shipment *snapshot_blocking_heartbeats(const struct explain *explain,
-                                                    uint32_t episode);
+const struct snapshot_transfer *snapshot_blocking_heartbeats(const struct explain *explain,
+                                                             uint32_t episode);
 
 /* These add sentences to the summary, each after a space, if a snapshot delayed heartbeats or a
  * follower failed to catch up. */

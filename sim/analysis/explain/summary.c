@@ -171,19 +171,23 @@ static void failures_text(const struct explain *explain, uint32_t at, struct tex
     if (!failed && refused[most_refused] > 1)
         text_add(
             text, " %s pre-votes failed because %s.", short_count(refused[most_refused]).text,
-            in_terms_of(explain->page.scenario, failure_words((enum failure)most_refused)).text);
+            translate_raft_terms(explain->page.scenario, failure_words((enum failure)most_refused))
+                .text);
     if (!failed)
         return;
     if (failed == 1)
-        text_add(text, " One election failed because %s.",
-                 in_terms_of(explain->page.scenario, failure_words((enum failure)most)).text);
+        text_add(
+            text, " One election failed because %s.",
+            translate_raft_terms(explain->page.scenario, failure_words((enum failure)most)).text);
     else if (failed == failures[most])
-        text_add(text, " %s elections failed, each time because %s.", short_count(failed).text,
-                 in_terms_of(explain->page.scenario, failure_words((enum failure)most)).text);
+        text_add(
+            text, " %s elections failed, each time because %s.", short_count(failed).text,
+            translate_raft_terms(explain->page.scenario, failure_words((enum failure)most)).text);
     else
-        text_add(text, " %s elections failed, %s of them because %s.", short_count(failed).text,
-                 failures[most] == 1 ? "one" : short_count(failures[most]).text,
-                 in_terms_of(explain->page.scenario, failure_words((enum failure)most)).text);
+        text_add(
+            text, " %s elections failed, %s of them because %s.", short_count(failed).text,
+            failures[most] == 1 ? "one" : short_count(failures[most]).text,
+            translate_raft_terms(explain->page.scenario, failure_words((enum failure)most)).text);
 }
 
 /* The campaign that ended the detection: NO_CAMPAIGN if the phase is a sum of several times. */

@@ -78,7 +78,7 @@ static struct raft_set extract_erased_nodes(const struct explain *explain, uint6
         if (fault_find(explain->cluster, query) || (!explain->cluster->nodes[query.node]->running &&
                                                     has_lost_disk(explain->cluster, query.node)))
             raft_set_add(&erased, query.node);
-    set_cut(nodes, &erased);
+    set_remove_all(nodes, &erased);
     return erased;
 }
 
@@ -189,8 +189,8 @@ static void add_offline(const struct explain *explain, const struct partition_ep
         offline->first = partition;
     if (offline->first_with_others == NO_PARTITION && !set_empty(&others))
         offline->first_with_others = partition;
-    set_join(&offline->eligible, &eligible);
-    set_join(&offline->others, &others);
+    set_add_all(&offline->eligible, &eligible);
+    set_add_all(&offline->others, &others);
     offline->unclean &= metadata_topic(layout, partition)->unclean;
 }
 
@@ -217,7 +217,7 @@ static void add_partition_steps(const struct explain *explain, struct ladder *la
         extract_erased_nodes(explain, explain->run->simulated_ns, &offline.eligible);
     const struct raft_set erased_others =
         extract_erased_nodes(explain, explain->run->simulated_ns, &offline.others);
-    set_join(&erased, &erased_others);
+    set_add_all(&erased, &erased_others);
     names_text(explain, &erased, &erased_names);
     text_add(&names, "%s", partition_name(scenario, offline.first).text);
     if (offline.count > 1)

@@ -83,7 +83,7 @@ static void check_connections(struct calm *calm, const struct run *run, uint64_t
     uint64_t now_ns = run->cluster->now_ns;
     if (calm->recovering)
         calm->from_ns = max_u64(calm->from_ns, min_u64(now_ns, calm->latest_ns));
-    calm->recovering = now_ns < calm->latest_ns && transport_recovers(run->world);
+    calm->recovering = now_ns < calm->latest_ns && transport_is_recovering(run->world);
     calm->look_ns = now_ns < calm->latest_ns ? now_ns + rest_ns / CHECKS_A_REST : NS_MAX;
 }
 
@@ -133,7 +133,7 @@ static bool looks_unharmed(const struct run *run, uint64_t rest_ns)
     ended.end_ns = ended.now_ns; /* nodes that are down now stay down */
     const struct harm_view view = harm_view_of(&ended, run->measures);
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
-        struct harm_sign sign = harm_look(id, &view);
+        struct harm_sign sign = harm_detect(id, &view);
         if (sign.count && sign.length_ns >= min_u64(sign.ordinary_ns, rest_ns) &&
             !schedule_excuses(&ended, id, &sign))
             return false;

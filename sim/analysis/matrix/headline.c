@@ -147,9 +147,9 @@ static void add_harms(const struct matrix *matrix, struct text *text)
     }
     if (!harms)
         return;
-    enum harm_id serious = harms_take(&harms, outweighed), frequent = serious;
+    enum harm_id serious = harms_pop_most_serious(&harms, outweighed), frequent = serious;
     while (harms) {
-        enum harm_id next = harms_take(&harms, outweighed);
+        enum harm_id next = harms_pop_most_serious(&harms, outweighed);
         frequent = max_runs_with_harm(matrix, next) > max_runs_with_harm(matrix, frequent)
                        ? next
                        : frequent;

@@ -71,7 +71,7 @@ static void describe_outcome(struct table_row *row, const struct row_outcome *ou
         text_add(&row->details, " (%s)",
                  matrix_first_check(outcome, &report->variants[side].scenario));
     for (uint32_t left = outcome->harms; left;) {
-        enum harm_id id = harms_take(&left, outcome->outweighed);
+        enum harm_id id = harms_pop_most_serious(&left, outcome->outweighed);
         text_add(table_detail(row), "%s in %s", harm_at(id)->title,
                  short_counted(outcome->with_harm[id].runs, "run").text);
     }

@@ -221,11 +221,11 @@ static void add_membership_steps(struct ladder *ladder, const struct advice_cont
                  "only that.",
                  phrases[HOW_IDS]);
         add_replace_steps(ladder, advice, "the mismatched member");
-        if (!trouble->has_leader && phrases[HOW_ANEW]) {
+        if (!trouble->has_leader && phrases[HOW_BOOTSTRAP]) {
             text_add(ladder_add(ladder, RUNG_MEMBERS, "anew"),
                      "Use this alternative only if the cluster is new and has never stored "
                      "anything. Stop all members and move their data directories aside. %s",
-                     phrases[HOW_ANEW]);
+                     phrases[HOW_BOOTSTRAP]);
             mark_destructive(ladder, "This loses all data in the cluster.");
         }
     } else if (trouble->reason == REASON_STRANGER) {

@@ -72,7 +72,7 @@ static void add_sentence(const struct group *group, struct doc *doc)
 {
     const struct summary *total = group->total;
     doc_print(doc, "<p>%s ", group->what);
-    html_words(doc_text(doc), group->words);
+    html_escaped(doc_text(doc), group->words);
     if (total->count == 0)
         doc_print(doc, ": n = %s, all unfinished at the end of the run.</p>\n",
                   short_count(group->count).text);
@@ -107,7 +107,7 @@ void part_times(const struct report_page *report_page, struct doc *doc)
 
 static void add_rate(struct doc *doc, const struct run_hits *sums)
 {
-    struct confidence rate = share_by_run(sums);
+    struct confidence rate = share_interval_by_run(sums);
     text_add(doc_cell(doc, ""), "%s %%",
              short_number(100 * (double)sums->hits / (double)sums->count, 2).text);
     doc_interval(doc, short_number(100 * rate.low, 2).text, short_number(100 * rate.high, 2).text);

@@ -129,7 +129,7 @@ static void add_harm(const struct report_page *report_page, enum harm_id id, str
     doc_print(doc, "<li>");
     add_seed(report_page, seed, doc);
     doc_print(doc, ": ");
-    html_words(doc_text(doc), text_of(&words));
+    html_escaped(doc_text(doc), text_of(&words));
     sweep_seed_command(&study->report, "run", seed, doc_command(doc, "", 0));
     doc_print(doc, "</li>\n");
     text_close(&words);
@@ -144,7 +144,7 @@ void part_harms(const struct report_page *report_page, struct doc *doc)
     web_section(doc, "harms", "Harms");
     doc_print(doc, "<ul class=\"harms\">\n");
     for (uint32_t left = sweep_news(sweep); left;)
-        add_harm(report_page, harms_take(&left, sweep->outweighed), run, doc);
+        add_harm(report_page, harms_pop_most_serious(&left, sweep->outweighed), run, doc);
     doc_print(doc, "</ul>\n");
     run_free(run);
 }

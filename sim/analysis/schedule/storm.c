@@ -255,7 +255,7 @@ static bool apply_raft_settings(struct draft *draft, const struct settings *sett
     struct settings early = {.count = 0, .items = items};
     for (uint32_t i = 0; i < settings->count; i++)
         if (setting_affects(settings->items[i], "cluster.raft") ||
-            deployed_is_named(&changed, settings->items[i]))
+            deployed_is_system_setting(&changed, settings->items[i]))
             items[early.count++] = settings->items[i];
     json_close(&changed);
     bool fits = early.count == 0 || draft_apply(draft, &early, error);

@@ -101,7 +101,7 @@ static void add_details(const struct standard *standard, struct doc *doc)
         if (!row->one)
             continue;
         doc_print(doc, "<details><summary>");
-        html_words(doc_text(doc), row->title);
+        html_escaped(doc_text(doc), row->title);
         doc_print(doc, ": %s</summary>\n", standard_verdict_name(row->verdict));
         standard_print_details(row, doc);
         doc_print(doc, "</details>\n");

@@ -345,7 +345,7 @@ static void add_runs(cJSON *object, const struct standard_row *row)
     objectives_add_json(object, &one->objectives);
     cJSON *harms = cJSON_AddArrayToObject(object, "harms");
     for (uint32_t left = one->harms; left;) {
-        enum harm_id id = harms_take(&left, one->outweighed);
+        enum harm_id id = harms_pop_most_serious(&left, one->outweighed);
         cJSON *harm = tree_of_harm(id, false);
         tree_add_count(harm, "runs", max_u64(one->harm_runs[id], 1));
         cJSON_AddItemToArray(harms, harm);

@@ -120,11 +120,11 @@ const char *store_partition_outcome(uint32_t outcome)
 
 const char *store_asked_kind(uint32_t kind)
 {
-    static const char *const names[ASKED_KINDS] = {
-        [ASKED_SAMPLE] = "sample",         [ASKED_AT_LEAST] = "at least",
-        [ASKED_REPLACED] = "replaced",     [ASKED_CUT_OFF] = "cut off",
-        [ASKED_UNMEASURED] = "unmeasured", [ASKED_NOT_STORED] = "not stored",
-        [ASKED_NOT_FIRED] = "not fired"};
+    static const char *const names[SAMPLE_KIND_COUNT] = {
+        [SAMPLE_MEASURED] = "sample",       [SAMPLE_AT_LEAST] = "at least",
+        [SAMPLE_REPLACED] = "replaced",     [SAMPLE_CUT_OFF] = "cut off",
+        [SAMPLE_UNMEASURED] = "unmeasured", [SAMPLE_NOT_STORED] = "not stored",
+        [SAMPLE_NOT_FIRED] = "not fired"};
     return names[kind];
 }
 
@@ -161,7 +161,7 @@ bool store_add(struct store *store, const struct bytes *packed)
     if (omitted)
         ok = add_asked(store, result.seed, -1, omitted, STARTS_OMITTED) && ok;
     for (uint32_t i = 0; i < result.asked_count; i++) {
-        struct asked_result asked = unpack_asked(&store->unpacking);
+        struct expectation_sample asked = unpack_asked(&store->unpacking);
         ok = add_asked(store, result.seed, asked.expectation, asked.value,
                        store_asked_kind(asked.kind)) &&
              ok;

@@ -182,7 +182,8 @@ static void pack_partitions(const struct columns *columns, struct run *run, stru
     }
 }
 
-static uint32_t pack_samples(struct samples samples, struct asked_result asked, struct bytes *out)
+static uint32_t pack_samples(struct samples samples, struct expectation_sample asked,
+                             struct bytes *out)
 {
     for (uint32_t i = 0; i < samples.count + samples.unended; i++) {
         asked.value = i < samples.count ? samples.items[i] : (double)NAN;
@@ -204,18 +205,19 @@ static uint32_t pack_expectation(const struct columns *columns, struct run *run,
     if (replaces && ref.metric->kind == METRIC_RUN && metric_is_completed(&ref)) {
         /* Its column cannot tell a time that has not ended from one that never began. */
         struct samples unended = {.unended = measure_samples(run->measures, &ref, 0).unended};
-        return pack_samples(unended, (struct asked_result){position, ASKED_SAMPLE, 0}, out);
+        return pack_samples(unended, (struct expectation_sample){position, SAMPLE_MEASURED, 0},
+                            out);
     }
     if (replaces && !cut_short && !(run->account.ran_on_ns && ref.metric->unit == UNIT_MS))
         return 0;
-    uint32_t packed = replaces
-                          ? pack_samples(measure_samples(run->measures, &ref, 0),
-                                         (struct asked_result){position, ASKED_REPLACED, 0}, out)
-                          : 0;
+    uint32_t packed =
+        replaces ? pack_samples(measure_samples(run->measures, &ref, 0),
+                                (struct expectation_sample){position, SAMPLE_REPLACED, 0}, out)
+                 : 0;
     struct samples samples = run_samples(run, expectation, &ref, &at_least);
-    enum asked_kind kind = at_least || cut_short ? ASKED_AT_LEAST : ASKED_SAMPLE;
-    must(kind == ASKED_SAMPLE || samples.count <= 1); /* only a whole run's time is so */
-    return packed + pack_samples(samples, (struct asked_result){position, kind, 0}, out);
+    enum expectation_sample_kind kind = at_least || cut_short ? SAMPLE_AT_LEAST : SAMPLE_MEASURED;
+    must(kind == SAMPLE_MEASURED || samples.count <= 1); /* only a whole run's time is so */
+    return packed + pack_samples(samples, (struct expectation_sample){position, kind, 0}, out);
 }
 
 static uint32_t pack_asked(const struct columns *columns, struct run *run, struct bytes *out)
@@ -234,7 +236,7 @@ static uint32_t pack_asked(const struct columns *columns, struct run *run, struc
 static uint32_t pack_objectives(const struct run *run, struct bytes *out)
 {
     for (size_t i = 0; i < run->objective_sample_count; i++) {
-        struct asked_result sample = run->objective_samples[i];
+        struct expectation_sample sample = run->objective_samples[i];
         sample.expectation += run->scenario->sweep_expect.count;
         bytes_add(out, &sample, sizeof sample);
     }
@@ -412,9 +414,9 @@ struct episode_result unpack_partition(struct unpacking *unpacking)
     return unpack_row(unpacking, unpacking->columns->partition_count);
 }
 
-struct asked_result unpack_asked(struct unpacking *unpacking)
+struct expectation_sample unpack_asked(struct unpacking *unpacking)
 {
-    struct asked_result asked;
+    struct expectation_sample asked;
     memcpy(&asked, take(unpacking, sizeof asked), sizeof asked);
     return asked;
 }
@@ -426,9 +428,9 @@ void packed_objectives_add(struct objective_tally *tally, const struct columns *
     struct unpacking unpacking = {columns, packed, 0, NULL};
     memcpy(&head, take(&unpacking, sizeof head), sizeof head);
     tally->runs += head.verdict != VERDICT_DIED;
-    unpacking.at = packed->size - head.asked_count * sizeof(struct asked_result);
+    unpacking.at = packed->size - head.asked_count * sizeof(struct expectation_sample);
     for (uint32_t i = 0; i < head.asked_count; i++) {
-        struct asked_result sample = unpack_asked(&unpacking);
+        struct expectation_sample sample = unpack_asked(&unpacking);
         if (sample.expectation < columns->scenario->sweep_expect.count)
             continue;
         sample.expectation -= columns->scenario->sweep_expect.count;

@@ -79,7 +79,8 @@ static inline bool result_met_until(const struct result *run, const struct scena
 
 /* Packs a finished run. Read its other metrics first: this calls run_complete_in_place. */
 void columns_pack(const struct columns *columns, struct run *run, struct bytes *out);
-/* The parts of that: the head, then its episodes, those of partitions, and each asked_result. */
+/* The parts of that: the head, then its episodes, those of partitions, and each expectation_sample.
+ */
 void pack_head(const struct columns *columns, const struct result *result, struct bytes *out);
 void pack_episode(const struct episode_result *episode, uint32_t value_count, struct bytes *out);
 
@@ -99,7 +100,7 @@ void unpack_begin(struct unpacking *unpacking, const struct columns *columns,
 struct result unpack_head(struct unpacking *unpacking);
 struct episode_result unpack_episode(struct unpacking *unpacking);
 struct episode_result unpack_partition(struct unpacking *unpacking);
-struct asked_result unpack_asked(struct unpacking *unpacking);
+struct expectation_sample unpack_asked(struct unpacking *unpacking);
 /* All was read. */
 void unpack_end(struct unpacking *unpacking);
 /* Frees the reader's memory; {0} is a reader without any. */

@@ -174,7 +174,7 @@ static bool shows(const struct harm *harm, const char *metric)
 {
     return harm->kind != HARM_EXCESS && !harm->shares_metric &&
            (strcmp(harm->metric, metric) == 0 ||
-            (harm->kind == HARM_EVENT && harm_lists(harm->counts_in, metric)));
+            (harm->kind == HARM_EVENT && metric_list_contains(harm->counts_in, metric)));
 }
 
 /* These runs did not go on after their end, so every state that was open then counts, unless the

@@ -36,7 +36,7 @@ void store_schema(struct text *sql, const struct columns *columns);
 enum { STORE_OUTCOMES = 3, STORE_PARTITION_OUTCOMES = 4 };
 const char *store_outcome(uint32_t outcome);
 const char *store_partition_outcome(uint32_t outcome);
-/* The same for enum asked_kind. */
+/* The same for enum expectation_sample_kind. */
 const char *store_asked_kind(uint32_t kind);
 /* Which of `count` names the text is; `unknown` if it is none. */
 uint32_t store_name_at(const char *text, const char *(*name)(uint32_t), uint32_t count,

@@ -111,9 +111,9 @@ static void read_rows(struct scan *scan, struct result *run)
         if (number_at(row, 1) >=
             columns->scenario->sweep_expect.count + columns->scenario->objectives.count)
             continue;
-        struct asked_result asked = {
+        struct expectation_sample asked = {
             (uint32_t)number_at(row, 1),
-            store_name_at(store_text(row, 3), store_asked_kind, ASKED_KINDS, ASKED_SAMPLE),
+            store_name_at(store_text(row, 3), store_asked_kind, SAMPLE_KIND_COUNT, SAMPLE_MEASURED),
             value_at(row, 2)};
         bytes_add(&scan->rows, &asked, sizeof asked);
         run->asked_count++;

@@ -60,7 +60,7 @@ static void add_seed(const struct suite *suite, struct suite_case *one, uint64_t
                     runs->sides[NOW].plan->expect.items[__builtin_ctzll(failed)].text, seed);
     uint32_t harms = now->harms & ~(now->expected | harms_implied(now->harms) | one->unexpected);
     while (harms)
-        add_harm(suite, one, harms_take(&harms, now->outweighed), seed);
+        add_harm(suite, one, harms_pop_most_serious(&harms, now->outweighed), seed);
 }
 
 void suite_added_seeds_finish(const struct suite *suite, struct suite_case *one)

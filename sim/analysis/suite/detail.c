@@ -151,7 +151,7 @@ static void write_harms(const struct page *page)
     text_add(text, "If that is intended, add");
     uint32_t unexpected = run->account.harms & account_unexpected(&run->account);
     for (uint32_t left = unexpected & ~harms_implied(unexpected); left;) {
-        enum harm_id id = harms_take(&left, run->account.outweighed);
+        enum harm_id id = harms_pop_most_serious(&left, run->account.outweighed);
         text_add(text, " \"%s\"%s", harm_at(id)->name, left ? "," : "");
     }
     text_add(text, " to the scenario's \"expected_harms\".");

@@ -31,12 +31,12 @@ static void find_orphans(struct suite_files *files)
     struct error ignored;
     size_t prefix = 0;
     if (files->is_folder) {
-        paths_below(&all, files->path, is_baseline, &ignored);
+        paths_add_recursively(&all, files->path, is_baseline, &ignored);
         add_baselines_of(&used, &files->scenarios);
         add_baselines_of(&used, &files->misnamed);
     } else if (!input_is_stream(files->path)) {
         char *folder = path_beside(files->path, "");
-        paths_in(&all, *folder ? folder : ".", &ignored);
+        paths_add_entries(&all, *folder ? folder : ".", &ignored);
         prefix = *folder ? 0 : strlen("./");
         add_baselines_of(&used, &all);
         free(folder);
@@ -68,7 +68,7 @@ static bool check_name(const char *name, struct error *error)
 
 static bool refuse_empty(const struct suite_files *files, struct error *error)
 {
-    struct error why = files->misnamed.count  ? scenario_renaming(files->misnamed.items[0])
+    struct error why = files->misnamed.count  ? scenario_rename_hint(files->misnamed.items[0])
                        : files->orphans.count ? suite_orphan_advice(files->orphans.items[0])
                                               : (struct error){""};
     return refuse(error, "%.300s: no scenario (*.json, *.scenario.yaml) in this folder%s%s",

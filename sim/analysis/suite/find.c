@@ -180,7 +180,7 @@ static void add_files(struct suite *suite, const struct suite_files *files)
     if (swarms)
         add_swarm(suite, true);
     enum suite_kind kind = settings_are_strict(suite->settings) ? SUITE_REFUSED : SUITE_SKIPPED;
-    add_left_out(suite, &files->misnamed, kind, scenario_renaming);
+    add_left_out(suite, &files->misnamed, kind, scenario_rename_hint);
     add_left_out(suite, &files->orphans, kind, suite_orphan_advice);
     if (files->by_name)
         paths_add(&suite->found_by_name, files->path);

@@ -132,7 +132,7 @@ void suite_junit_properties(const struct suite *suite, struct junit *junit)
     for (uint32_t i = 0; i < suite->count; i++)
         outweighed |= suite->cases[i].outweighed;
     for (uint32_t left = HARMS_ALL; left;)
-        add_harms(junit, suite, harms_take(&left, outweighed));
+        add_harms(junit, suite, harms_pop_most_serious(&left, outweighed));
 }
 
 static void add_output(const struct suite *suite, struct text *lines)

@@ -186,7 +186,7 @@ cJSON *overview_tree(const struct overview *overview)
         objectives_add_json(row, &one->objectives);
         cJSON *harms = cJSON_AddArrayToObject(row, "harms");
         for (uint32_t left = one->harms; left;) {
-            enum harm_id id = harms_take(&left, one->outweighed);
+            enum harm_id id = harms_pop_most_serious(&left, one->outweighed);
             cJSON_AddItemToArray(harms, tree_of_harm(id, !harms_have(one->unexpected, id)));
         }
         if (suite_noted(one))

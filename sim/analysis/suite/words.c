@@ -82,7 +82,7 @@ static const char *name_of(const struct suite_failure *failure)
 
 const char *suite_what(const struct suite_case *one)
 {
-    if (one->kind == SUITE_LIBRARY && only_elector_is_own(&one->scenario))
+    if (one->kind == SUITE_LIBRARY && only_elector_is_user_code(&one->scenario))
         return "elector failed";
     return one->kind == SUITE_HARM ? suite_key(one) : suite_kind_name(one->kind);
 }
@@ -91,7 +91,8 @@ void suite_harms(const struct suite_case *one, struct text *text)
 {
     const char *gap = "";
     for (uint32_t left = one->harms; left; gap = "; ")
-        text_add(text, "%s%s", gap, one->harm[harms_take(&left, one->outweighed)].words);
+        text_add(text, "%s%s", gap,
+                 one->harm[harms_pop_most_serious(&left, one->outweighed)].words);
 }
 
 /* What was read from each settings file, and which of its settings were not used. */
@@ -227,7 +228,7 @@ static void add_heading(const struct suite_case *one, const struct suite_failure
 static void write_replays(const struct suite *suite, const struct suite_case *one, struct doc *doc)
 {
     for (uint32_t left = one->harms; left;) {
-        const struct suite_harm *harm = &one->harm[harms_take(&left, one->outweighed)];
+        const struct suite_harm *harm = &one->harm[harms_pop_most_serious(&left, one->outweighed)];
         text_add(doc_paragraph(doc, "", 4), "%s", harm->words);
         if (!left || one->harm[harms_most_serious(left, one->outweighed)].seed != harm->seed)
             suite_seed_line(suite, one, harm->seed, "again", doc);
@@ -239,7 +240,7 @@ static void write_harm_list(const struct suite_case *one, struct doc *doc)
     const char *label = "    harms";
     for (uint32_t left = one->harms; left; label = "")
         text_add(doc_paragraph(doc, label, 11), "%s",
-                 one->harm[harms_take(&left, one->outweighed)].words);
+                 one->harm[harms_pop_most_serious(&left, one->outweighed)].words);
 }
 
 /* A failure has commands of its own. That of a single strict run also names its harms. */

@@ -36,7 +36,7 @@ static size_t copy_kept(double *items, const struct samples *samples, const stru
 
 static bool has_corrections(const struct asked_pools *asked)
 {
-    for (enum asked_kind kind = 0; kind < ASKED_KINDS; kind++)
+    for (enum expectation_sample_kind kind = 0; kind < SAMPLE_KIND_COUNT; kind++)
         if (spool_count(&asked->kinds[kind].values) + asked->kinds[kind].unended > 0)
             return true;
     return false;
@@ -48,8 +48,9 @@ static struct answer answer_of(const struct totals *totals, const struct asked_p
     if (!has_corrections(asked))
         return (struct answer){.got = sample_statistic(samples, statistic),
                                .samples = (uint64_t)samples->count + samples->unended};
-    const struct pool *added = &asked->kinds[ASKED_SAMPLE], *open = &asked->kinds[ASKED_AT_LEAST];
-    const struct pool *replaced = &asked->kinds[ASKED_REPLACED];
+    const struct pool *added = &asked->kinds[SAMPLE_MEASURED],
+                      *open = &asked->kinds[SAMPLE_AT_LEAST];
+    const struct pool *replaced = &asked->kinds[SAMPLE_REPLACED];
     uint64_t unended =
         samples->unended - min_u64(samples->unended, replaced->unended) + added->unended;
     size_t room =

@@ -113,7 +113,7 @@ static uint32_t with_unknown(const struct sweep *sweep, uint32_t harms)
 /* Removes the most serious harm from `left`, and adds its clause. HARM_COUNT: the unknown ones. */
 static enum harm_id add_next(const struct sweep *sweep, uint32_t *left, struct text *text)
 {
-    enum harm_id id = harms_take(left, sweep->outweighed);
+    enum harm_id id = harms_pop_most_serious(left, sweep->outweighed);
     if (id != HARM_COUNT) {
         sweep_harm_text(sweep, id, text);
         return id;
@@ -182,7 +182,7 @@ void sweep_add_harms(cJSON *object, const struct sweep *sweep, int status)
     cJSON_AddStringToObject(object, "light", light_name(sweep_light(sweep, status)));
     cJSON *list = cJSON_AddArrayToObject(object, "harms");
     for (uint32_t left = sweep_harms(sweep); left;) {
-        enum harm_id id = harms_take(&left, sweep->outweighed);
+        enum harm_id id = harms_pop_most_serious(&left, sweep->outweighed);
         const struct harm_runs *harm = &sweep->harms[id];
         cJSON *item = tree_of_harm(id, harm->unexpected == 0);
         tree_add_count(item, "runs", harm->runs);

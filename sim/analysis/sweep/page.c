@@ -87,7 +87,7 @@ void sweep_harm_commands(const struct sweep_report *report, struct doc *doc)
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
         widest = max_u64(widest, news[id].runs ? strlen(harm_at(id)->name) : 0);
     for (uint32_t left = sweep_news(report->sweep); left;) {
-        enum harm_id id = harms_take(&left, report->sweep->outweighed);
+        enum harm_id id = harms_pop_most_serious(&left, report->sweep->outweighed);
         struct text label = {0};
         text_add(&label, "  %s", harm_at(id)->name);
         sweep_seed_command(report, "run", news[id].seed,
@@ -254,7 +254,7 @@ void sweep_unplanned(const struct sweep *sweep, struct text *text)
         text_add(text, " (below %s per day, with 95 %% confidence)",
                  sweep_rate(count_below(0) / days).text);
     } else if (days > 0) {
-        struct confidence interval = hits_by_run(&sweep->unplanned);
+        struct confidence interval = hits_interval_by_run(&sweep->unplanned);
         text_add(text, ", or %s per day", sweep_rate((double)sweep->unplanned.hits / days).text);
         text_add(text, " [%s,", sweep_rate(interval.low / days).text);
         text_add(text, " %s]", sweep_rate(interval.high / days).text);

@@ -34,7 +34,7 @@ struct pools {
 
 /* The corrections for one of sweep.expect. */
 struct asked_pools {
-    struct pool kinds[ASKED_KINDS];
+    struct pool kinds[SAMPLE_KIND_COUNT];
     bool must_end; /* a time has not ended, in a run that is not expected to end without a leader */
 };
 

@@ -107,7 +107,7 @@ static uint32_t find_bounds(const struct sweep *sweep, uint32_t number,
     if (answer->got.known)
         value_text(got, sizeof got, ref.metric, statistic, answer->got);
     else
-        missing_text(got, sizeof got, &ref, total ? total->count + total->unended : 0, unended);
+        null_reason_text(got, sizeof got, &ref, total ? total->count + total->unended : 0, unended);
     for (uint32_t i = 0; i < expectation->bound_count; i++) {
         const struct bound *bound = &expectation->bounds[i];
         struct expectation_result *finding = &findings[i];

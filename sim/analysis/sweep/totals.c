@@ -270,7 +270,7 @@ static void add_partition(struct totals *totals)
 
 static void add_asked(struct totals *totals, const struct result *run)
 {
-    struct asked_result sample = unpack_asked(&totals->unpacking);
+    struct expectation_sample sample = unpack_asked(&totals->unpacking);
     if (sample.expectation >= totals->columns->scenario->sweep_expect.count)
         return; /* of an objective */
     struct asked_pools *asked = &totals->asked[sample.expectation];
@@ -278,7 +278,7 @@ static void add_asked(struct totals *totals, const struct result *run)
         asked->kinds[sample.kind].unended++;
     else
         spool_add(&asked->kinds[sample.kind].values, &totals->file, sample.value);
-    asked->must_end |= sample.kind == ASKED_AT_LEAST && !harms_have(run->expected, HARM_no_leader);
+    asked->must_end |= sample.kind == SAMPLE_AT_LEAST && !harms_have(run->expected, HARM_no_leader);
 }
 
 /* Each version that added harms also added a metric. A stored run without that metric was not
@@ -420,7 +420,7 @@ static void free_totals(struct totals *totals)
         free(totals->pools[kind].items);
     }
     for (uint32_t i = 0; i < totals->columns->scenario->sweep_expect.count; i++)
-        for (enum asked_kind kind = 0; kind < ASKED_KINDS; kind++)
+        for (enum expectation_sample_kind kind = 0; kind < SAMPLE_KIND_COUNT; kind++)
             spool_close(&totals->asked[i].kinds[kind].values);
     spool_close(&totals->terms.values);
     spool_file_close(&totals->file);

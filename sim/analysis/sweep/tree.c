@@ -67,7 +67,8 @@ static void add_harms(cJSON *object, const struct sweep_report *report)
     cJSON *item = cJSON_GetObjectItemCaseSensitive(object, "harms")->child;
     for (uint32_t left = sweep_harms(sweep); left; item = item->next) {
         struct text replay = {0};
-        sweep_seed_command(report, "run", sweep->harms[harms_take(&left, sweep->outweighed)].seed,
+        sweep_seed_command(report, "run",
+                           sweep->harms[harms_pop_most_serious(&left, sweep->outweighed)].seed,
                            &replay);
         cJSON_AddStringToObject(item, "replay", text_of(&replay));
         text_close(&replay);
@@ -103,7 +104,7 @@ static void add_unplanned(cJSON *object, const struct sweep *sweep)
 {
     cJSON *unplanned = cJSON_AddObjectToObject(object, "unplanned");
     double days = sweep->simulated_ms / 86400e3;
-    struct confidence interval = hits_by_run(&sweep->unplanned);
+    struct confidence interval = hits_interval_by_run(&sweep->unplanned);
     bool whole = !sweep->scenario->until_failover, known = whole && days > 0;
     tree_add_value(unplanned, "count", (struct value){whole, (double)sweep->unplanned.hits});
     tree_add_value(unplanned, "simulated_days", (struct value){true, days});

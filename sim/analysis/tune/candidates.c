@@ -118,7 +118,8 @@ static bool set_timeout(const struct scenario *scenario, const struct raft_optio
 {
     const char *preset = scenario->preset;
     *timers = with_timeout(scenario, options, timeout_ns, times);
-    if (system_is_free(preset) || (timers->tick_ns && system_can_set(preset, options, timers)))
+    if (system_allows_any_option(preset) ||
+        (timers->tick_ns && system_can_set(preset, options, timers)))
         return true;
     uint64_t heartbeat = timers->heartbeat;
     *timers = *options;
@@ -259,7 +260,7 @@ bool is_system_limit(const struct scenario *scenario, const struct raft_options 
             (longer ? least_timeout_ns(&other) > own_ns : least_timeout_ns(&other) < own_ns))
             return false;
     }
-    return !system_is_free(scenario->preset);
+    return !system_allows_any_option(scenario->preset);
 }
 
 /* ---- as flags ---- */

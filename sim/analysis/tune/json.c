@@ -39,7 +39,7 @@ static void add_options(cJSON *object, const struct raft_options *timers)
 static void add_unplanned(cJSON *object, const struct needless *needless)
 {
     cJSON *unplanned = cJSON_AddObjectToObject(object, "unplanned");
-    struct confidence bounds = hits_by_run(&needless->seen);
+    struct confidence bounds = hits_interval_by_run(&needless->seen);
     double days = needless->days;
     tree_add_count(unplanned, "count", needless->seen.hits);
     tree_add_number(unplanned, "days", days);
@@ -141,7 +141,7 @@ static void add_harms(cJSON *object, const struct tune *tune)
     cJSON_AddStringToObject(object, "light", light_name(tune_light(tune)));
     cJSON *list = cJSON_AddArrayToObject(object, "harms");
     while (harms) {
-        enum harm_id id = harms_take(&harms, tune->outweighed);
+        enum harm_id id = harms_pop_most_serious(&harms, tune->outweighed);
         const struct harm_change *harm = &tune->harms[id];
         cJSON *one = tree_of_harm(id, !harm->unexpected);
         tree_add_count(one, "runs", harm->runs[1]);

@@ -194,7 +194,7 @@ static void warn_if_weaker(const struct job *job, const struct baseline *old, ui
 
 static int save(struct job *job, cJSON *saved)
 {
-    struct seeds_flag seeds = range_of(&job->given->seeds, &job->scenario);
+    struct seeds_flag seeds = seed_range_of(&job->given->seeds, &job->scenario);
     if (!runs_can_hold(seeds.first, seeds.last, &job->error))
         return refused(job, STATUS_USAGE);
     struct baseline baseline = {.plan = job->scenario.digest};
@@ -456,7 +456,7 @@ static bool add_files(struct paths *files, struct suite_files found, bool saves,
     if (!ok || found.by_name)
         fprintf(stderr, "%s\n", error.text);
     for (size_t i = 0; ok && i < found.misnamed.count; i++)
-        fprintf(stderr, "%s\n", scenario_renaming(found.misnamed.items[i]).text);
+        fprintf(stderr, "%s\n", scenario_rename_hint(found.misnamed.items[i]).text);
     for (size_t i = 0; ok && i < found.orphans.count; i++)
         if (!paths_have(warned, found.orphans.items[i])) {
             paths_add(warned, found.orphans.items[i]);

@@ -152,7 +152,7 @@ static struct seeds_flag seeds_of(const struct compare_flags *given,
                                   const struct compare_report *report)
 {
     const struct scenario *first = &report->variants[0].scenario;
-    struct seeds_flag seeds = range_of(&given->seeds, first);
+    struct seeds_flag seeds = seed_range_of(&given->seeds, first);
     if (!given->seeds.given && !first->seeds_given)
         seeds.last = sides_default_runs(report);
     return seeds;
@@ -456,7 +456,7 @@ static int command(int argc, char **argv)
         .format = SWEEP_TEXT, .tolerance = -1, .cluster.has_two_files = true};
     struct error error;
     int operands = 0;
-    if (!cluster_flags_take_own(&given.cluster, &argc, argv, &error))
+    if (!cluster_flags_extract_system_flags(&given.cluster, &argc, argv, &error))
         return complain(&error);
     enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
     int status = end != FLAGS_GO                               ? flags_status(end)

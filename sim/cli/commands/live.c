@@ -135,7 +135,7 @@ static int check_keep_subfolders(const struct prepared *prepared, const struct l
     struct paths existing = {0};
     int status = STATUS_HELD;
     if (study->folder)
-        paths_in(&existing, study->folder, &(struct error){""});
+        paths_add_entries(&existing, study->folder, &(struct error){""});
     for (size_t i = 0; i < existing.count && status == STATUS_HELD; i++) {
         const char *name = path_last_name(existing.items[i]);
         if (!starts_with(name, "seed-"))
@@ -160,11 +160,11 @@ static int run_once(const struct prepared *prepared)
                                .scenario = &prepared->scenario,
                                .seed = seed_of(&given->seed, &prepared->scenario),
                                .folder = given->keep.path};
-    if (terminal_rewrites())
+    if (terminal_can_rewrite_line())
         fprintf(stderr, "running for %s of real time ..\r",
                 short_duration(prepared->scenario.duration_ns).text);
     enum live_end end = live_trial_run(&trial);
-    if (terminal_rewrites())
+    if (terminal_can_rewrite_line())
         fputs("\033[K", stderr);
     add_flag(&replay_flags, "server", given->server);
     add_flag(&replay_flags, "data", given->data);

@@ -175,7 +175,7 @@ static int make_new(int argc, char **argv)
     struct error error;
     int operands;
     if (!check_no_set(argc, argv, &error) ||
-        !cluster_flags_take_own(&given.cluster, &argc, argv, &error)) {
+        !cluster_flags_extract_system_flags(&given.cluster, &argc, argv, &error)) {
         fprintf(stderr, "raftsim new: %s\n", error.text);
         return STATUS_USAGE;
     }

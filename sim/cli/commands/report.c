@@ -182,7 +182,7 @@ static int sweep_plan_of(struct request *request, struct error *error)
     struct source *own = &request->study.own;
     if (!variant_read(&own->scenario, request->file, NULL, settings, error))
         return STATUS_USAGE;
-    struct seeds_flag seeds = range_of(&given->seeds, &own->scenario);
+    struct seeds_flag seeds = seed_range_of(&given->seeds, &own->scenario);
     own->range = (struct seed_range){seeds.first, seeds.last, 0, 1};
     if (!sweep_can_run(&own->range, error))
         return STATUS_USAGE;
@@ -370,7 +370,7 @@ static int write_matrix(struct request *request, struct compare_report *report)
 {
     const struct report_flags *given = request->given;
     const struct scenario *base = &request->study.own.scenario;
-    struct seeds_flag seeds = range_of(&given->seeds, base);
+    struct seeds_flag seeds = seed_range_of(&given->seeds, base);
     struct doc doc = doc_terminal();
     interrupt_watch();
     sides_open_runs(report, seeds.first, seeds.last);
@@ -432,8 +432,8 @@ static int work_matrix(struct request *request, struct error *error)
     if (sides_plan(&report, &sides, error) &&
         variant_read(base, request->file, NULL, sides.both, error) &&
         sides_read(&report, &sides, error) && check_metrics(&given->metrics, base, error) &&
-        runs_can_hold(range_of(&given->seeds, base).first, range_of(&given->seeds, base).last,
-                      error))
+        runs_can_hold(seed_range_of(&given->seeds, base).first,
+                      seed_range_of(&given->seeds, base).last, error))
         status = check_folder(request, base->file);
     if (status == STATUS_HELD)
         status = write_matrix(request, &report);

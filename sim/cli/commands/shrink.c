@@ -224,7 +224,7 @@ static void add_harms(cJSON *object, const struct shrink *shrink)
     cJSON_AddStringToObject(object, "light", light_name(light));
     cJSON *list = cJSON_AddArrayToObject(object, "harms");
     for (uint32_t left = first->harms; left;) {
-        enum harm_id id = harms_take(&left, first->outweighed);
+        enum harm_id id = harms_pop_most_serious(&left, first->outweighed);
         cJSON_AddItemToArray(list, tree_of_harm(id, harms_have(first->expected, id)));
     }
     tree_add_text(object, "harm", shrink->harm < HARM_COUNT ? harm_at(shrink->harm)->name : NULL);

@@ -91,7 +91,7 @@ static const struct usage usage = {
 
 static struct seed_range shard_of(const struct scenario *scenario, const struct sweep_flags *given)
 {
-    struct seeds_flag seeds = range_of(&given->seeds, scenario);
+    struct seeds_flag seeds = seed_range_of(&given->seeds, scenario);
     struct seed_range range = {seeds.first, seeds.last, 0, 1};
     if (given->shard.of > 0) {
         range.shard = given->shard.number - 1;

@@ -464,7 +464,7 @@ static int command(int argc, char **argv)
     struct tm date;
     time_t now = (time_t)date_s();
     int operands, status = STATUS_USAGE;
-    if (!cluster_flags_take_own(&given.cluster, &argc, argv, &error))
+    if (!cluster_flags_extract_system_flags(&given.cluster, &argc, argv, &error))
         return fault(&error, STATUS_USAGE);
     enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
     if (end != FLAGS_GO)

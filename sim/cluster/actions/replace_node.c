@@ -47,7 +47,7 @@ static struct raft_set coming(const struct world *world)
     struct raft_set all = {{0}};
     for (uint32_t i = 0; i < world->state.deed_count; i++)
         if (world->state.deeds[i].running && world->state.deeds[i].action->fields == fields)
-            set_join(&all, &world->state.deeds[i].to);
+            set_add_all(&all, &world->state.deeds[i].to);
     return all;
 }
 

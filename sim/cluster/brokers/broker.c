@@ -54,14 +54,14 @@ static void list_held(struct brokers *brokers)
 {
     const struct metadata_layout *layout = brokers->layout;
     for (uint32_t id = 0; id <= brokers->broker_room; id++)
-        brokers->items[id].positions = arena_take(&brokers->arena, layout->partition_count, 1);
+        brokers->items[id].positions = arena_alloc(&brokers->arena, layout->partition_count, 1);
     for (uint32_t partition = 0; partition < layout->partition_count; partition++)
         for (uint32_t position = 0; position < layout->stride; position++) {
             uint32_t id = metadata_replica(layout, partition, position);
             if (!id)
                 break;
             struct replica *replica = replica_at(brokers, partition, position);
-            replica->log = packed_in(&brokers->arena, &replica_record_type);
+            replica->log = packed_in_arena(&brokers->arena, &replica_record_type);
             replica->partition = partition;
             replica->position = (uint8_t)position;
             replica_list_add(&brokers->items[id].held, replica);
@@ -82,13 +82,13 @@ static struct brokers *new_brokers(const struct world *world)
         .items = allocate(world->state.node_count + 1, sizeof *brokers->items),
         .broker_room = world->state.node_count,
         .replica_room = replicas,
-        .records = {.at_hand = records_at_hand(&scenario->layout)},
+        .records = {.min_unpacked = unpacked_record_count(&scenario->layout)},
     };
-    brokers->replicas = arena_take(&brokers->arena, replicas, sizeof *brokers->replicas);
+    brokers->replicas = arena_alloc(&brokers->arena, replicas, sizeof *brokers->replicas);
     brokers->stopped =
-        arena_take(&brokers->arena, scenario->layout.partition_count, sizeof *brokers->stopped);
+        arena_alloc(&brokers->arena, scenario->layout.partition_count, sizeof *brokers->stopped);
     brokers->clients =
-        arena_take(&brokers->arena, scenario->client_count, sizeof(struct network_client *));
+        arena_alloc(&brokers->arena, scenario->client_count, sizeof(struct network_client *));
     fetch_open(brokers);
     if (scenario_has_own_controller(scenario))
         brokers->own = own_elector_new(world->state.node_count);

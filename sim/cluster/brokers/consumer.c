@@ -257,8 +257,8 @@ static void consumer_open(struct world *world, uint32_t number)
     network_client_open(world, &consumer->client, number, &hooks);
     const struct metadata_topic *topic = consumer->client.topic;
     if (!consumer->sources) {
-        consumer->sources = arena_take(arena, sources, sizeof *consumer->sources);
-        consumer->partitions = arena_take(arena, topic->count, sizeof *consumer->partitions);
+        consumer->sources = arena_alloc(arena, sources, sizeof *consumer->sources);
+        consumer->partitions = arena_alloc(arena, topic->count, sizeof *consumer->partitions);
     }
     *consumer = (struct consumer){.client = consumer->client,
                                   .partitions = consumer->partitions,
@@ -282,7 +282,7 @@ void consumers_open(struct world *world)
         return;
     if (!brokers->consumers)
         brokers->consumers =
-            arena_take(&brokers->arena, scenario->client_count, sizeof *brokers->consumers);
+            arena_alloc(&brokers->arena, scenario->client_count, sizeof *brokers->consumers);
     for (uint32_t number = 1; number <= scenario->client_count; number++)
         if (scenario->clients[number - 1].kind == CLIENT_CONSUMES)
             consumer_open(world, number);

@@ -15,8 +15,8 @@ void network_client_open(struct world *world, struct network_client *client, uin
     const struct metadata_topic *topic = &brokers->layout->topics[plan->topic];
     size_t links = (size_t)world->state.node_count + 1;
     if (!client->links) {
-        client->links = arena_take(&brokers->arena, links, sizeof *client->links);
-        client->listed = arena_take(&brokers->arena, topic->count, sizeof *client->listed);
+        client->links = arena_alloc(&brokers->arena, links, sizeof *client->links);
+        client->listed = arena_alloc(&brokers->arena, topic->count, sizeof *client->listed);
     }
     *client = (struct network_client){.hooks = hooks,
                                       .plan = plan,

@@ -5,8 +5,9 @@
 #include <stdlib.h>
 
 #define BLOCK_MAX_NS (60 * NS_PER_S) /* max.block.ms */
-#define BLOCKED_TIMER UINT32_MAX /* marks the blocked records' timer, in place of a backlog index  \
-                                  */
+#define BLOCKED_TIMER                                                                              \
+    UINT32_MAX /* marks the blocked records' timer, in place of a backlog index                    \
+                */
 
 enum { REQUEST_BYTES_MAX = 1 << 20 }; /* max.request.size */
 
@@ -23,8 +24,8 @@ static void producer_open(struct world *world, uint32_t number)
     struct arena *arena = &world->state.brokers->arena;
     size_t pipelines = (size_t)world->state.node_count + 1;
     if (!producer->backlogs) {
-        producer->backlogs = arena_take(arena, topic->count, sizeof *producer->backlogs);
-        producer->pipelines = arena_take(arena, pipelines, sizeof *producer->pipelines);
+        producer->backlogs = arena_alloc(arena, topic->count, sizeof *producer->backlogs);
+        producer->pipelines = arena_alloc(arena, pipelines, sizeof *producer->pipelines);
     }
     producer->sequence = 0;
     producer->changed = (struct raft_set){0};

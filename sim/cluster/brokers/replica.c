@@ -38,7 +38,7 @@ void replica_truncate(struct world *world, struct node *node, uint32_t partition
 {
     struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     must(end < replica->end);
-    packed_cut(&replica->log, &replica_record_type, end);
+    packed_truncate(&replica->log, &replica_record_type, end);
     replica->end = end;
     replica->cache.synced = replica->cache.synced < end ? replica->cache.synced : end;
     replica->cache.aged = replica->cache.aged < end ? replica->cache.aged : end;
@@ -75,7 +75,7 @@ static void open_leadership(struct brokers *brokers, struct replica *replica, ui
 {
     const uint32_t stride = brokers->layout->stride;
     if (!replica->leadership)
-        replica->leadership = arena_take(
+        replica->leadership = arena_alloc(
             &brokers->arena, 1, sizeof *replica->leadership + stride * sizeof(struct follower));
     struct leadership *leadership = replica->leadership;
     *leadership = (struct leadership){.start = replica->end,
@@ -343,8 +343,8 @@ static void await(const struct world *world, const struct replica *replica, uint
     }
     size_t count = leadership->waiting_first + leadership->waiting_count, at = count;
     leadership->waiting =
-        arena_room(&world->state.brokers->arena, leadership->waiting, &leadership->waiting_room,
-                   count + 1, sizeof *leadership->waiting);
+        arena_make_room(&world->state.brokers->arena, leadership->waiting,
+                        &leadership->waiting_room, count + 1, sizeof *leadership->waiting);
     for (; at > leadership->waiting_first && leadership->waiting[at - 1].end > end; at--)
         leadership->waiting[at] = leadership->waiting[at - 1];
     leadership->waiting[at] = (struct waiting){end, record, world->state.now_ns + CHRONIK_WAIT_NS};

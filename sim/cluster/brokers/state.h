@@ -293,7 +293,7 @@ static inline uint32_t broker_position(const struct cluster_state *cluster, uint
 
 /* Returns how many of the latest rows stay unpacked in an array with one row per record. The more
  * partitions a failover stalls, the older the records that are still in use. */
-static inline uint32_t records_at_hand(const struct metadata_layout *layout)
+static inline uint32_t unpacked_record_count(const struct metadata_layout *layout)
 {
     return layout->partition_count;
 }

@@ -23,12 +23,13 @@ void bandwidth_free(struct world *world)
     packed_close(&world->bandwidth.command_bytes);
 }
 
-void command_has_size(struct world *world, uint64_t bytes)
+void set_command_size(struct world *world, uint64_t bytes)
 {
     struct bandwidth *bandwidth = &world->bandwidth;
     if (bytes == 0)
         return;
-    uint32_t *size = packed_reach(&bandwidth->command_bytes, &size_type, world->state.commands);
+    uint32_t *size =
+        packed_at_or_grow(&bandwidth->command_bytes, &size_type, world->state.commands);
     *size = (uint32_t)bytes;
 }
 
@@ -67,8 +68,8 @@ static uint64_t sending_ns(uint64_t bytes, uint64_t rate)
 }
 
 /* The bytes flow through all three queues at once, so the slowest one decides. */
-bool bandwidth_take(struct world *world, const struct raft_message *label, uint64_t bytes,
-                    struct fate *fate)
+bool bandwidth_enqueue(struct world *world, const struct raft_message *label, uint64_t bytes,
+                       struct fate *fate)
 {
     const struct scenario *scenario = world->state.scenario;
     size_t row = (size_t)label->from * world->state.stride;

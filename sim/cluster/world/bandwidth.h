@@ -8,13 +8,13 @@ void bandwidth_open(struct world *world);
 void bandwidth_free(struct world *world);
 
 /* Records the size of the most recently created command. */
-void command_has_size(struct world *world, uint64_t bytes);
+void set_command_size(struct world *world, uint64_t bytes);
 /* Returns the size of a message that is being sent now, including the commands in it. */
 uint64_t message_bytes(const struct world *world, const struct raft_message *label);
 
 /* Queues the bytes at the sender, on the link and at the receiver, and sets fate->queued_ns.
  * Returns false if this is a TCP packet and one of the three buffers is full. */
-bool bandwidth_take(struct world *world, const struct raft_message *label, uint64_t bytes,
-                    struct fate *fate);
+bool bandwidth_enqueue(struct world *world, const struct raft_message *label, uint64_t bytes,
+                       struct fate *fate);
 
 #endif

@@ -122,7 +122,7 @@ static struct call *make_call(struct world *world, uint64_t id, uint32_t client,
                               enum call_kind kind)
 {
     struct calls *calls = world->state.calls;
-    struct call *call = packed_reach(&calls->items, &call_type, id - 1);
+    struct call *call = packed_at_or_grow(&calls->items, &call_type, id - 1);
     *call = (struct call){.client = client, .kind = (uint8_t)kind};
     call->sequence = calls->callers[client].counts[kind]++;
     call->expires_ns = NS_MAX;

@@ -154,7 +154,7 @@ static void propose(struct world *world, uint32_t number)
     uint32_t to = client_asks(world, number, plan->ask, client->ticks);
     uint64_t bits = draw(client, CLIENT_LATENCY), command = ++world->state.commands;
     client->ticks++;
-    command_has_size(world, plan->bytes);
+    set_command_size(world, plan->bytes);
     if (world->state.calls)
         call_command(world, command, number, to);
     if (world->processes)
@@ -199,7 +199,7 @@ static void arrive(struct world *world, struct event *event)
     if (!open && world->state.calls)
         call_turned_away(world, node, command);
     if (!open || node_defers(world, node, event) ||
-        (world->any_takeover && takeover_holds(world, node, event, command)))
+        (world->any_takeover && takeover_delays_command(world, node, event, command)))
         return;
     if (number > 0)
         client_carried(
@@ -248,7 +248,7 @@ void node_propose(struct world *world, uint32_t id, uint64_t bytes)
     queue_push(
         &world->queue, world->state.now_ns,
         (struct event){.kind = EVENT_PROPOSE, .node = id, .number = ++world->state.commands});
-    command_has_size(world, bytes);
+    set_command_size(world, bytes);
     if (world->state.calls)
         call_command(world, world->state.commands, 0, id);
 }

@@ -95,7 +95,7 @@ static uint64_t commit_before_apply(struct world *world, struct node *node, uint
     return database_is_committing(node) ? 0 : index;
 }
 
-uint64_t database_accepts(struct world *world, struct node *node, uint64_t index)
+uint64_t database_offer_entries(struct world *world, struct node *node, uint64_t index)
 {
     struct database *database = &node->database;
     uint64_t interval_ns = node->state.host.batch_interval_ns;

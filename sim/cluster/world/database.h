@@ -16,7 +16,7 @@ void database_start(struct world *world, struct node *node);
 
 /* Offers the committed entries up to `index` to the database. Returns the last index that may be
  * applied now, or 0. */
-uint64_t database_accepts(struct world *world, struct node *node, uint64_t index);
+uint64_t database_offer_entries(struct world *world, struct node *node, uint64_t index);
 
 static inline bool database_is_committing(const struct node *node)
 {

@@ -35,7 +35,7 @@ static bool change_links(struct world *world, const struct deed *deed, const str
             continue;
         struct raft_set peers = deed_peers(deed, from);
         if (among)
-            set_keep(&peers, among);
+            set_intersect(&peers, among);
         for (uint32_t to = raft_set_next(&peers, 0); to; to = raft_set_next(&peers, to)) {
             change(world, from, to, deed->resets);
             changed = true;
@@ -70,7 +70,7 @@ void deed_mend(struct world *world, struct deed *deed)
 bool deed_mend_core(struct world *world, struct deed *deed, const struct raft_set *core)
 {
     struct raft_set healed = deed->healed;
-    set_join(&healed, core);
+    set_add_all(&healed, core);
     bool changed = is_cut(deed) && change_links(world, deed, &healed, link_mend);
     deed->healed = healed;
     return changed;
@@ -109,7 +109,7 @@ static uint32_t reach(const struct world *world, const struct deed *deed, uint32
 {
     struct raft_set near = *working, lost = deed_peers(deed, id);
     uint32_t count = 0;
-    set_cut(&near, &lost);
+    set_remove_all(&near, &lost);
     for (uint32_t to = raft_set_next(&near, 0); to; to = raft_set_next(&near, to))
         count += link_up(&world->state, id, to) && link_up(&world->state, to, id) &&
                  (deed->both || !deed_covers(deed, to, id));
@@ -254,8 +254,8 @@ static void end_part(struct world *world, struct deed *deed, const struct raft_s
         .key = deed->key,
         .nodes = deed->nodes,
     };
-    set_keep(&part.nodes, core);
-    set_cut(&deed->nodes, core);
+    set_intersect(&part.nodes, core);
+    set_remove_all(&deed->nodes, core);
     if (!set_empty(&part.nodes) && deed->action->end)
         deed->action->end(world, &part);
 }
@@ -264,7 +264,7 @@ static bool holds_besides(const struct world *world, const struct deed *deed,
                           const struct raft_set *core)
 {
     struct raft_set nodes = deed->nodes;
-    set_cut(&nodes, core);
+    set_remove_all(&nodes, core);
     if (!set_empty(&nodes))
         return true;
     for (uint32_t from = 1; from <= world->state.node_count; from++) {

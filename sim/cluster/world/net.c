@@ -251,7 +251,7 @@ static void launch_copies(struct world *world, const struct raft_message *label,
 {
     const struct link_class *class = class_of(world, link_of(world, label));
     if (world->any_bandwidth)
-        bandwidth_take(world, label, message_bytes(world, label), fate);
+        bandwidth_enqueue(world, label, message_bytes(world, label), fate);
     fate->delay_ns = add_ns(fate->delay_ns, fate->queued_ns);
     for (uint32_t copy = 0; copy < fate->copies; copy++) {
         struct packet *packet = packet_new(world, label, body);
@@ -323,7 +323,7 @@ __attribute__((noinline)) static void post_over_tcp(struct world *world, struct 
     const struct raft_message *label = &message->label;
     message->id = ++world->message_ids;
     emit_message(world, RECORD_SENT, label, message->id);
-    bool calm = transport_is_calm(world, label);
+    bool calm = transport_try_fast_path(world, label);
     size_t link = link_of(world, label);
     const struct link_class *class = class_of(world, link);
     uint64_t number = count_sent(world, link, label->kind);
@@ -566,7 +566,7 @@ bool net_packet(struct world *world, struct packet *packet, const struct raft_se
     size_t link = linked ? link_of(world, label) : 0;
     const struct link_class *class = class_of(world, link);
     if ((linked && !decide_fate(world, label, fate, &reason)) ||
-        (!near && world->any_bandwidth && !bandwidth_take(world, label, label->bytes, fate))) {
+        (!near && world->any_bandwidth && !bandwidth_enqueue(world, label, label->bytes, fate))) {
         if (world->resets[link] > 0)
             fate->refusal = fate->dials ? DISCONNECT_REFUSED : DISCONNECT_RESET;
         packet_free(world, packet);

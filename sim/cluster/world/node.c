@@ -475,7 +475,7 @@ static bool next_input(struct world *world, struct node *node, struct follow *fo
         await_machine(world, node, follow);
     uint64_t index = follow->apply_to;
     if (index > node->state.applied && node->state.applies_late)
-        index = database_accepts(world, node, index);
+        index = database_offer_entries(world, node, index);
     if (index > node->state.applied) {
         apply(world, node, follow, index);
         *input = (struct raft_input){.kind = RAFT_APPLIED, .value = index};

@@ -65,7 +65,7 @@ static struct raft_set draw_share(const struct world *world, const struct deed *
     uint32_t wanted = raft_set_count(&voters);
     for (wanted = wanted > 0 ? (wanted - 1) / 2 : 0; wanted > 0; wanted--) {
         struct raft_set rest = voters;
-        set_cut(&rest, &few);
+        set_remove_all(&rest, &few);
         uint32_t least = raft_set_next(&rest, 0);
         for (uint32_t id = least; id; id = raft_set_next(&rest, id))
             if (rank_of(deed, id) < rank_of(deed, least))
@@ -73,7 +73,7 @@ static struct raft_set draw_share(const struct world *world, const struct deed *
         raft_set_add(&few, least);
     }
     if (!minority)
-        set_cut(&voters, &few);
+        set_remove_all(&voters, &few);
     return minority ? few : voters;
 }
 
@@ -85,13 +85,13 @@ static void add_leader(const struct world *world, bool with_zone, struct raft_se
         return;
     raft_set_add(more, leader);
     if (with_zone && scenario->nodes[leader].zone)
-        set_join(more, &scenario->zones[scenario->nodes[leader].zone - 1].nodes);
+        set_add_all(more, &scenario->zones[scenario->nodes[leader].zone - 1].nodes);
 }
 
 /* Leadership can move between turns, so each turn avoids the current leader if it can. */
 static uint32_t take_turn(struct world *world, const struct deed *deed, struct raft_set waiting)
 {
-    set_cut(&waiting, &world->item_visited[deed->item]);
+    set_remove_all(&waiting, &world->item_visited[deed->item]);
     uint32_t id = raft_set_next(&waiting, 0);
     if (id == cluster_leader(&world->state) && raft_set_next(&waiting, id))
         id = raft_set_next(&waiting, id);
@@ -178,9 +178,9 @@ static bool resolve_named(struct world *world, struct deed *deed, const struct l
             struct raft_set more = {0};
             if (!find_target(world, deed, &targets->items[j], named, &more))
                 return false;
-            set_join(&lists->sets[i], &more);
+            set_add_all(&lists->sets[i], &more);
             if (targets->items[j].kind != TARGET_ALL)
-                set_join(named, &more);
+                set_add_all(named, &more);
         }
     }
     return true;
@@ -195,13 +195,13 @@ static bool resolve(struct world *world, struct deed *deed, const struct lists *
         named = *others;
     if (!resolve_named(world, deed, lists, &named))
         return false;
-    set_cut(&rest, &named);
+    set_remove_all(&rest, &named);
     for (uint32_t i = 0; i < lists->count; i++) {
         if (!has_others(&lists->items[i]))
             continue;
         if (set_empty(&rest))
             return false;
-        set_join(&lists->sets[i], &rest);
+        set_add_all(&lists->sets[i], &rest);
     }
     return true;
 }
@@ -253,7 +253,7 @@ bool deed_aim_around(struct world *world, struct deed *deed)
 {
     deed->from = deed->nodes;
     deed->to = everyone(world);
-    set_cut(&deed->to, &deed->nodes);
+    set_remove_all(&deed->to, &deed->nodes);
     deed->both = true;
     return !set_empty(&deed->to);
 }

@@ -38,7 +38,7 @@ static uint64_t active_since_ns(const struct world *world, uint32_t id, uint32_t
     if (!world->nodes[peer].state.running && world->nodes[peer].unpowered == 0)
         return NS_MAX;
     for (const struct deed *deed = NULL; (deed = fault_next(cluster, &query, deed));) {
-        if (!makes_peer_unreachable(deed, peer) || !fault_bears_on_link(cluster, deed, query))
+        if (!makes_peer_unreachable(deed, peer) || !fault_affects_link(cluster, deed, query))
             continue;
         uint64_t end_ns = fault_end_for_ns(cluster, deed, &query);
         if (deed->resets || min_u64(end_ns, cluster->now_ns) - deed->began_ns >= READ_TIMEOUT_NS)

@@ -97,8 +97,8 @@ static void record_forwarding(struct world *world, struct node *node, uint64_t c
         takeover->proxied_ns = max_u64(takeover->proxied_ns, expires_ns);
 }
 
-bool takeover_holds(struct world *world, struct node *node, const struct event *event,
-                    uint64_t command)
+bool takeover_delays_command(struct world *world, struct node *node, const struct event *event,
+                             uint64_t command)
 {
     const struct node *leader = node->lead ? &world->nodes[node->lead] : NULL;
     uint64_t now_ns = world->state.now_ns;

@@ -17,7 +17,7 @@ void takeover_start(struct world *world, struct node *node);
 
 /* Call it for EVENT_PROPOSE. Returns true if the node must not propose the command now. The event
  * is rescheduled if the leader is not ready; a command forwarded to a silent leader is lost. */
-bool takeover_holds(struct world *world, struct node *node, const struct event *event,
-                    uint64_t command);
+bool takeover_delays_command(struct world *world, struct node *node, const struct event *event,
+                             uint64_t command);
 
 #endif

@@ -61,7 +61,7 @@ static struct route *route_for(const struct world *world, const struct raft_mess
                                   : route_of(world, label->from, label->to);
 }
 
-bool transport_is_calm(struct world *world, const struct raft_message *label)
+bool transport_try_fast_path(struct world *world, const struct raft_message *label)
 {
     const struct connections *connections = &world->state.scenario->connections;
     struct route *route = route_for(world, label);
@@ -171,7 +171,7 @@ const struct packet *transport_oldest(const struct world *world, uint32_t from, 
     return !request || (reply && reply->sent_ns < request->sent_ns) ? reply : request;
 }
 
-bool transport_recovers(const struct world *world)
+bool transport_is_recovering(const struct world *world)
 {
     bool any = false;
     for (size_t i = 0; i < world->route_count && !any; i++)

@@ -11,7 +11,7 @@ void transport_free(struct world *world);
 
 /* Returns true if the message can skip packet simulation. The caller must then deliver it in
  * order. */
-bool transport_is_calm(struct world *world, const struct raft_message *label);
+bool transport_try_fast_path(struct world *world, const struct raft_message *label);
 /* Returns true if the message is a heartbeat under `separate_heartbeats`, and its route already has
  * a heartbeat scheduled or in flight. */
 bool transport_has_heartbeat(const struct world *world, const struct raft_message *label);
@@ -41,7 +41,7 @@ void transport_unanswered(struct world *world, const struct raft_message *label,
 void transport_reset(struct world *world, uint32_t from, uint32_t to, uint64_t kinds);
 
 /* Returns true if some route is still recovering from a fault that has ended. */
-bool transport_recovers(const struct world *world);
+bool transport_is_recovering(const struct world *world);
 
 /* Returns the oldest message of these kinds from one node to the other that is in a connection or
  * waits for one, or NULL. The pointer is valid until the next event. See stall_record. */

@@ -57,7 +57,7 @@ static struct short_text find_jar(const char *folder, const char *start)
     struct short_text found = {""};
     struct paths files = {0};
     struct error ignored;
-    paths_in(&files, folder, &ignored);
+    paths_add_entries(&files, folder, &ignored);
     for (size_t i = 0; i < files.count && !found.text[0]; i++) {
         const char *name = strrchr(files.items[i], '/') + 1;
         if (starts_with(name, start) && ends_with(name, ".jar"))

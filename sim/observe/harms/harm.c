@@ -33,8 +33,8 @@ const char *harm_predicate(enum harm_id id, const struct scenario *failed)
 {
     if (id != HARM_safety || !failed)
         return harm_at(id)->predicate;
-    return only_elector_is_own(failed) ? "stopped because the elector failed"
-                                       : "stopped because the library failed";
+    return only_elector_is_user_code(failed) ? "stopped because the elector failed"
+                                             : "stopped because the library failed";
 }
 
 enum harm_id harm_find(const char *name)
@@ -47,7 +47,7 @@ struct harm_view harm_view_of(const struct cluster_state *cluster, const struct 
     return (struct harm_view){cluster, measures, health_of(cluster)->stall.typical_timeout_ns};
 }
 
-struct harm_sign harm_look(enum harm_id id, const struct harm_view *view)
+struct harm_sign harm_detect(enum harm_id id, const struct harm_view *view)
 {
     const struct harm *harm = harm_at(id);
     return cluster_knows(view->cluster, harm->needs) ? harm->find(view) : (struct harm_sign){0};
@@ -63,7 +63,7 @@ uint32_t harms_not_checked(const struct cluster_state *cluster)
     return set;
 }
 
-bool harm_lists(const char *list, const char *metric)
+bool metric_list_contains(const char *list, const char *metric)
 {
     while (list && *list) {
         size_t size = strcspn(list, " ");
@@ -96,7 +96,7 @@ enum harm_id harms_most_serious(uint32_t set, uint32_t outweighed)
     return harms_first_in_table(harms_have(set, HARM_long_outage) ? set & ~outweighed : set);
 }
 
-enum harm_id harms_take(uint32_t *set, uint32_t outweighed)
+enum harm_id harms_pop_most_serious(uint32_t *set, uint32_t outweighed)
 {
     must(*set != 0);
     enum harm_id id = harms_most_serious(*set, outweighed);
@@ -115,7 +115,7 @@ uint32_t harms_implied(uint32_t set)
 void harms_write(uint32_t set, uint32_t outweighed, struct text *text)
 {
     for (const char *gap = ""; set; gap = " ")
-        text_add(text, "%s%s", gap, harm_at(harms_take(&set, outweighed))->name);
+        text_add(text, "%s%s", gap, harm_at(harms_pop_most_serious(&set, outweighed))->name);
 }
 
 uint32_t harms_read(const char *names)
@@ -195,7 +195,8 @@ uint32_t harms_that_lengthen(const struct metric *metric)
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         const struct harm *harm = harm_at(id);
         if (harm->kind == HARM_STATE && !harm->shares_metric &&
-            (harm_lists(harm->counts_in, metric->name) || strcmp(harm->metric, metric->name) == 0))
+            (metric_list_contains(harm->counts_in, metric->name) ||
+             strcmp(harm->metric, metric->name) == 0))
             states |= 1U << id;
     }
     return states;

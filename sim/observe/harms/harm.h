@@ -90,11 +90,11 @@ const char *harm_predicate(enum harm_id id, const struct scenario *failed);
 /* Returns the harm with this name, or HARM_COUNT if there is none. */
 enum harm_id harm_find(const char *name);
 /* Checks the run for one harm. The result is empty if the driver cannot observe that harm. */
-struct harm_sign harm_look(enum harm_id id, const struct harm_view *view);
+struct harm_sign harm_detect(enum harm_id id, const struct harm_view *view);
 /* Returns the harms that the run's driver may fail to detect. */
 uint32_t harms_not_checked(const struct cluster_state *cluster);
 /* Returns true if the metric is in the space-separated list. A trailing * matches any suffix. */
-bool harm_lists(const char *list, const char *metric);
+bool metric_list_contains(const char *list, const char *metric);
 
 /* ---- sets of harms ---- */
 
@@ -117,7 +117,7 @@ uint32_t harms_outweighed(uint32_t harms, const struct harm_sign *signs);
 /* Returns the most serious harm in the set, or HARM_COUNT if the set is empty. */
 enum harm_id harms_most_serious(uint32_t harms, uint32_t outweighed);
 /* Removes the most serious harm from the set, which must not be empty, and returns it. */
-enum harm_id harms_take(uint32_t *harms, uint32_t outweighed);
+enum harm_id harms_pop_most_serious(uint32_t *harms, uint32_t outweighed);
 /* Returns all harms that follow from any harm in the set. */
 uint32_t harms_implied(uint32_t harms);
 /* Returns the HARM_STATE harms that make this metric grow while they last. The set is empty unless

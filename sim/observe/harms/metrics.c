@@ -50,7 +50,7 @@ static struct value value(const void *state, const struct measures *measures, ui
     view.measures = measures;
     if (period->window > 0 || harms_have(harms_not_checked(view.cluster), ids[row]))
         return (struct value){0};
-    struct harm_sign sign = harm_look(ids[row], &view);
+    struct harm_sign sign = harm_detect(ids[row], &view);
     if (row == OPEN)
         return value_ms(sign.length_ns);
     return value_of(sign.length_ns < sign.ordinary_ns ? 0 : (double)sign.count);

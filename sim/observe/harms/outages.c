@@ -96,7 +96,9 @@ static uint64_t limit_without_timeout_ns(const struct harm_view *view, struct fl
     const struct scenario *scenario = view->cluster->scenario;
     uint64_t failover_ns = harm_failover_ns(view, view->cluster->brokers);
     return max_u64(failover_ns, healthy_request_limit_ns(view->cluster)) +
-           (!flow_is_of_client(id) ? 0 : flow_pause_ns(&scenario->clients[id.number - 1], id.kind));
+           (!flow_is_of_client(id)
+                ? 0
+                : flow_request_interval_ns(&scenario->clients[id.number - 1], id.kind));
 }
 
 uint64_t flow_limit_ns(const struct harm_view *view, struct flow_id id)

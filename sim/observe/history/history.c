@@ -71,7 +71,7 @@ void history_called(struct history *history, uint64_t id, uint32_t client, bool 
 {
     const struct history_session *session = session_of(history, client);
     must(id > history->calls.count);
-    struct history_call *call = packed_reach(&history->calls, &call_rows, id - 1);
+    struct history_call *call = packed_at_or_grow(&history->calls, &call_rows, id - 1);
     *call = (struct history_call){.called = ++history->order,
                                   .client = client,
                                   .owed = history->finished,
@@ -138,7 +138,7 @@ static void lengthen(struct history *history, uint32_t prefix)
 {
     uint32_t length = prefix_length(history->prefixes, prefix);
     if (length > history->length)
-        packed_reach(&history->path, &path_rows, length - 1);
+        packed_at_or_grow(&history->path, &path_rows, length - 1);
     for (uint32_t at = length; at > history->length; at--) {
         struct history_call *call = call_of(history, prefix_at(history->prefixes, prefix).command);
         if (call)

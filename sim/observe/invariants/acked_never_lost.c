@@ -32,13 +32,13 @@ static void open(void *state, const struct cluster_state *cluster)
 {
     struct acked *acked = state;
     packed_clear(&acked->said);
-    acked->said.at_hand = records_at_hand(&cluster->scenario->layout);
+    acked->said.min_unpacked = unpacked_record_count(&cluster->scenario->layout);
     promise_book_open(&acked->book, cluster);
 }
 
 static struct said *said_of(struct acked *acked, uint64_t record)
 {
-    return packed_reach(&acked->said, &said_type, record - 1);
+    return packed_at_or_grow(&acked->said, &said_type, record - 1);
 }
 
 static void tell(const struct cluster_state *cluster, uint32_t partition, uint32_t node,

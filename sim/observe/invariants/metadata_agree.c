@@ -19,7 +19,7 @@ static void open(void *state, const struct cluster_state *cluster)
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     uint64_t digest = brokers_of(cluster)->items[record->node].metadata.digest;
-    struct agreed *agreed = packed_reach(state, &agreed_type, record->index);
+    struct agreed *agreed = packed_at_or_grow(state, &agreed_type, record->index);
     if (!agreed->broker)
         *agreed = (struct agreed){digest, record->node};
     if (agreed->digest != digest)

@@ -294,7 +294,7 @@ static void add_field(const struct scenario *scenario, const struct record *reco
     else if (field == 'c')
         text_add(text, "%s", scenario->connections.channels[record->index].name);
     else if (field == 'd')
-        text_add(text, "%s", in_terms_of(scenario, detail ? detail : "").text);
+        text_add(text, "%s", translate_raft_terms(scenario, detail ? detail : "").text);
     else
         text_add(text, "%" PRIu64,
                  field == 't'   ? record->term
@@ -327,7 +327,7 @@ void record_sentence(const struct scenario *scenario, const struct record *recor
     }
     if (other && lacks(record))
         at = other + 1;
-    const struct wording wording = in_terms_of(scenario, at);
+    const struct wording wording = translate_raft_terms(scenario, at);
     at = wording.text;
     while (*at && *at != '|') {
         size_t plain = strcspn(at, "$|");

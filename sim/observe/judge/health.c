@@ -296,8 +296,8 @@ static void stop_serving(const struct cluster_state *cluster, struct health *hea
 static void start_serving(const struct cluster_state *cluster, struct health *health,
                           uint32_t leader)
 {
-    if (!stall_watches(&health->stall, cluster, leader)) {
-        stall_follow(&health->stall, cluster, leader);
+    if (!stall_is_watching(&health->stall, cluster, leader)) {
+        stall_watch_leader(&health->stall, cluster, leader);
         health->old_index = 0;
         health->proved_ns = cluster->now_ns;
     }
@@ -331,7 +331,7 @@ static uint32_t find_effective(const struct cluster_state *cluster, const struct
 static bool is_on_trial(const struct cluster_state *cluster, const struct health *health,
                         uint32_t leader)
 {
-    return !stall_watches(&health->stall, cluster, leader) &&
+    return !stall_is_watching(&health->stall, cluster, leader) &&
            cluster->now_ns <= health->effective_since_ns + health->stall.tolerated_pause_ns &&
            find_rival(cluster, leader, health->effective_term);
 }
@@ -365,7 +365,7 @@ static void review(const struct cluster_state *cluster)
 bool health_is_stuck(const struct cluster_state *cluster, uint32_t leader)
 {
     const struct health *health = health_of(cluster);
-    return health->stuck && stall_watches(&health->stall, cluster, leader);
+    return health->stuck && stall_is_watching(&health->stall, cluster, leader);
 }
 
 /* Answers end a stall only if no entries wait: otherwise it takes a commit. */
@@ -453,7 +453,7 @@ static void observe_commit(const struct cluster_state *cluster, struct health *h
     /* A leader that commits its own removal has stepped down by now, and follows nobody. */
     bool leads =
         node->view->role == RAFT_LEADER || (node->view->vote == leader && !node->view->lead);
-    bool watched = stall_watches(&health->stall, cluster, leader);
+    bool watched = stall_is_watching(&health->stall, cluster, leader);
     if (watched) {
         if (cluster->now_ns > health->stuck_ns && leader == health->serving && leads)
             judge_ended_wait(cluster, health, record->value);
@@ -483,7 +483,7 @@ static bool counts_when_applied(const struct cluster_state *cluster, const struc
 {
     const struct node_state *node = cluster->nodes[id];
     return health->sees_applies && node->applies_late && !node->apply_stalls &&
-           node->view->role == RAFT_LEADER && stall_watches(&health->stall, cluster, id);
+           node->view->role == RAFT_LEADER && stall_is_watching(&health->stall, cluster, id);
 }
 
 static void observe_applied(void *state, const struct cluster_state *cluster,
@@ -520,7 +520,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     struct health *health = state;
     const struct node_state *node = cluster->nodes[record->node];
     if (record->kind == RECORD_LOG) {
-        if (stall_watches(&health->stall, cluster, record->node))
+        if (stall_is_watching(&health->stall, cluster, record->node))
             stall_appended(&health->stall, cluster);
         return;
     }
@@ -532,7 +532,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         return;
     }
     if (record->kind == RECORD_ACTION_BEGIN || record->kind == RECORD_ACTION_END) {
-        stall_note_backlog(&health->stall, cluster);
+        stall_save_backlog(&health->stall, cluster);
         if (health->serving && cluster->sender_count > 0) { /* see is_withheld */
             health->stuck_ns = 0;
             cluster_wake_by(cluster, cluster->now_ns);
@@ -556,7 +556,7 @@ static void observe_proposed(void *state, const struct cluster_state *cluster,
                              const struct record *record)
 {
     struct health *health = state;
-    if (stall_watches(&health->stall, cluster, record->node))
+    if (stall_is_watching(&health->stall, cluster, record->node))
         stall_appended(&health->stall, cluster);
 }
 

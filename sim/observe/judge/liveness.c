@@ -449,7 +449,7 @@ static const char *objection(const struct cluster_state *cluster, uint64_t *with
     return overload(cluster, &all, *within_ns);
 }
 
-static uint64_t tolerated_pause_ns(const struct cluster_state *cluster)
+static uint64_t patience_ns(const struct cluster_state *cluster)
 {
     struct timing timing = {.least_ns = NS_MAX, .spread_ns = NS_MAX};
     for (uint32_t id = 1; id <= cluster->node_count; id++)
@@ -497,7 +497,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         liveness->absent_until_ns = cluster->now_ns;
     }
     if (!health->serving && health->due_ns == NS_MAX && !liveness->absent)
-        look_again_at(cluster, cluster->now_ns + tolerated_pause_ns(cluster));
+        look_again_at(cluster, cluster->now_ns + patience_ns(cluster));
 }
 
 void liveness_open(struct liveness *liveness, const struct cluster_state *cluster)
@@ -549,7 +549,7 @@ static void note_silent_changes(struct liveness *liveness, const struct cluster_
             liveness->quiet_since_ns = liveness->fault_ns = until_ns;
         until_ns = min_u64(cluster->nodes[id]->overloaded_until_ns, cluster->now_ns);
         if (until_ns)
-            *next_ns = min_u64(*next_ns, cluster->now_ns + tolerated_pause_ns(cluster));
+            *next_ns = min_u64(*next_ns, cluster->now_ns + patience_ns(cluster));
         liveness->quiet_since_ns = max_u64(liveness->quiet_since_ns, until_ns);
     }
 }
@@ -557,7 +557,7 @@ static void note_silent_changes(struct liveness *liveness, const struct cluster_
 void liveness_due(struct liveness *liveness, const struct cluster_state *cluster)
 {
     struct health *health = cluster->observers->health;
-    uint64_t within_ns = tolerated_pause_ns(cluster), next_ns;
+    uint64_t within_ns = patience_ns(cluster), next_ns;
     note_silent_changes(liveness, cluster, &next_ns);
     uint64_t since_ns = liveness->quiet_since_ns > health->serving_since_ns
                             ? liveness->quiet_since_ns

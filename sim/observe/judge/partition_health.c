@@ -83,9 +83,9 @@ bool partition_can_fail_over(const struct partition_health *health,
  * older than the silence, so the start is limited by the session timeout. If the links have been
  * down since the first missed heartbeat, that gives the exact time, even across a controller
  * change, which restarts all sessions. */
-struct silence_cause partition_silence(const struct partition_health *health,
-                                       const struct cluster_state *cluster, uint32_t broker,
-                                       uint32_t elector)
+struct silence_cause broker_silence_cause(const struct partition_health *health,
+                                          const struct cluster_state *cluster, uint32_t broker,
+                                          uint32_t elector)
 {
     const struct elector_options *options = &cluster->scenario->elector_options;
     const struct separation *apart = &health->separations[broker];
@@ -100,7 +100,7 @@ struct silence_cause partition_silence(const struct partition_health *health,
                                         .both = true,
                                         .lasting = true};
     for (const struct deed *deed = NULL; (deed = fault_next(cluster, &between, deed));) {
-        if (!fault_bears_on_link(cluster, deed, between))
+        if (!fault_affects_link(cluster, deed, between))
             continue;
         fault_ns = min_u64(fault_ns, deed->began_ns);
         cut |= deed->turns > 0;
@@ -133,16 +133,16 @@ static bool update_hung_disks(struct partition_health *health, const struct clus
 {
     struct raft_set stalled = {{0}};
     if (action_does(deed->action, EFFECT(HEALS))) {
-        set_cut(&health->hung, &deed->nodes);
+        set_remove_all(&health->hung, &deed->nodes);
     } else if (!action_does(deed->action, EFFECT(HANGS_WRITES))) {
         return false;
     } else if (deed->running) {
-        set_join(&health->hung, &deed->nodes);
+        set_add_all(&health->hung, &deed->nodes);
     } else {
         const struct fault_query hangs = {.running = true, .effects = EFFECT(HANGS_WRITES)};
         for (const struct deed *other = NULL; (other = fault_next(cluster, &hangs, other));)
-            set_join(&stalled, &other->nodes);
-        set_keep(&health->hung, &stalled);
+            set_add_all(&stalled, &other->nodes);
+        set_intersect(&health->hung, &stalled);
     }
     return true;
 }

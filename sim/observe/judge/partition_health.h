@@ -67,8 +67,8 @@ struct silence_cause {
 };
 
 /* Returns why the broker was silent. Call it when the elector times the broker out. */
-struct silence_cause partition_silence(const struct partition_health *health,
-                                       const struct cluster_state *cluster, uint32_t broker,
-                                       uint32_t elector);
+struct silence_cause broker_silence_cause(const struct partition_health *health,
+                                          const struct cluster_state *cluster, uint32_t broker,
+                                          uint32_t elector);
 
 #endif

@@ -9,10 +9,10 @@ void promise_book_open(struct promise_book *book, const struct cluster_state *cl
     size_t count = cluster->scenario->layout.partition_count;
     if (count > book->room) {
         promise_book_close(book);
-        book->partitions = arena_take(&book->arena, count, sizeof *book->partitions);
+        book->partitions = arena_alloc(&book->arena, count, sizeof *book->partitions);
         for (; book->room < count; book->room++)
             book->partitions[book->room].items =
-                packed_in(&book->arena, &(struct row_type){.size = sizeof(struct promise)});
+                packed_in_arena(&book->arena, &(struct row_type){.size = sizeof(struct promise)});
     }
     for (size_t i = 0; i < count; i++) {
         packed_clear(&book->partitions[i].items);

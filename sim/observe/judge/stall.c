@@ -88,7 +88,8 @@ void stall_open(struct stall_watch *stall, const struct cluster_state *cluster)
                                      max_u64(NOTICEABLE_STALL_NS + stall->usual_ns, slowest_ns));
 }
 
-void stall_follow(struct stall_watch *stall, const struct cluster_state *cluster, uint32_t leader)
+void stall_watch_leader(struct stall_watch *stall, const struct cluster_state *cluster,
+                        uint32_t leader)
 {
     const struct node_state *node = cluster->nodes[leader];
     stall->leader = cluster->stream->unanswered.leader = leader;
@@ -106,8 +107,8 @@ void stall_follow(struct stall_watch *stall, const struct cluster_state *cluster
     stall_committed(stall, cluster, node->view->commit);
 }
 
-bool stall_watches(const struct stall_watch *stall, const struct cluster_state *cluster,
-                   uint32_t id)
+bool stall_is_watching(const struct stall_watch *stall, const struct cluster_state *cluster,
+                       uint32_t id)
 {
     return id == stall->leader && cluster->nodes[id]->view->term == stall->term;
 }
@@ -132,7 +133,7 @@ static uint64_t backlog_since_ns(const struct stall_watch *stall,
     return max_u64(since_ns, stall->committed_ns);
 }
 
-void stall_note_backlog(struct stall_watch *stall, const struct cluster_state *cluster)
+void stall_save_backlog(struct stall_watch *stall, const struct cluster_state *cluster)
 {
     stall->behind_ns = stall->leader ? backlog_since_ns(stall, cluster) : NS_MAX;
     stall->noted_ns = cluster->now_ns;

@@ -26,12 +26,13 @@ struct stall_watch {
 
 void stall_open(struct stall_watch *stall, const struct cluster_state *cluster);
 /* Starts watching a leader that has just committed. */
-void stall_follow(struct stall_watch *stall, const struct cluster_state *cluster, uint32_t leader);
+void stall_watch_leader(struct stall_watch *stall, const struct cluster_state *cluster,
+                        uint32_t leader);
 /* Returns true if the node is the watched leader and is still in the same term. */
-bool stall_watches(const struct stall_watch *stall, const struct cluster_state *cluster,
-                   uint32_t id);
+bool stall_is_watching(const struct stall_watch *stall, const struct cluster_state *cluster,
+                       uint32_t id);
 /* Saves when the leader's backlog began. Call it before a crash or the end of a fault clears it. */
-void stall_note_backlog(struct stall_watch *stall, const struct cluster_state *cluster);
+void stall_save_backlog(struct stall_watch *stall, const struct cluster_state *cluster);
 void stall_appended(struct stall_watch *stall, const struct cluster_state *cluster);
 void stall_committed(struct stall_watch *stall, const struct cluster_state *cluster,
                      uint64_t index);

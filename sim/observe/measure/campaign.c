@@ -27,7 +27,7 @@ void campaigns_open(struct campaigns *campaigns, const struct cluster_state *clu
                                     sizeof *campaigns->refusals);
     campaigns->count = campaigns->term_count = 0;
     campaigns->led = false;
-    campaigns->tolerated_pause_ns = patience(cluster);
+    campaigns->patience_ns = patience(cluster);
     map_clear(&campaigns->by_term);
 }
 
@@ -54,7 +54,7 @@ bool campaigns_clock(const struct campaigns *campaigns, const struct cluster_sta
     if (!deed)
         return false;
     const struct deed *clock = &cluster->deeds[deed - 1];
-    return clock->began_ns + campaigns->tolerated_pause_ns >= cluster->now_ns ||
+    return clock->began_ns + campaigns->patience_ns >= cluster->now_ns ||
            fault_matches(cluster, clock, &(struct fault_query){.running = true, .node = node});
 }
 
@@ -63,8 +63,7 @@ bool campaigns_clock(const struct campaigns *campaigns, const struct cluster_sta
 static bool rejoined_lately(const struct campaigns *campaigns, const struct cluster_state *cluster,
                             const struct caller *caller)
 {
-    return caller->rejoined &&
-           caller->rejoined_ns + campaigns->tolerated_pause_ns >= cluster->now_ns;
+    return caller->rejoined && caller->rejoined_ns + campaigns->patience_ns >= cluster->now_ns;
 }
 
 /* Nobody was elected in the term that the node now gives up. */

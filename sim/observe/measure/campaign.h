@@ -31,9 +31,9 @@ struct campaigns {
     struct refusals *refusals; /* [1 .. node_count]: meaningless unless the caller is `refused` */
     uint32_t count, term_count;
     size_t room, term_room, caller_room, refusal_room;
-    struct map by_term;          /* term -> position in terms */
-    bool led;                    /* somebody was elected in this run */
-    uint64_t tolerated_pause_ns; /* twice the largest election timeout: how long a deed is felt */
+    struct map by_term;   /* term -> position in terms */
+    bool led;             /* somebody was elected in this run */
+    uint64_t patience_ns; /* twice the largest election timeout: how long a deed is felt */
 };
 
 void campaigns_open(struct campaigns *campaigns, const struct cluster_state *cluster);

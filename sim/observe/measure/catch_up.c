@@ -7,13 +7,13 @@
 
 void catch_ups_open(struct catch_ups *all)
 {
-    all->count = all->shipment_count = 0;
+    all->count = all->snapshot_transfer_count = 0;
 }
 
 void catch_ups_close(struct catch_ups *all)
 {
     free(all->items);
-    free(all->shipments);
+    free(all->snapshot_transfers);
     free(all->open);
 }
 
@@ -39,11 +39,11 @@ static struct catch_up *open_catch_up_of(const struct catch_ups *all, uint32_t n
 static void end_snapshot_transfer(struct catch_ups *all, const struct cluster_state *cluster,
                                   const struct catch_up *one)
 {
-    struct shipment *shipment = &all->shipments[one->shipment];
-    if (shipment->end_ns != NS_MAX)
+    struct snapshot_transfer *snapshot_transfer = &all->snapshot_transfers[one->snapshot_transfer];
+    if (snapshot_transfer->end_ns != NS_MAX)
         return;
-    shipment->end_ns = cluster->now_ns;
-    shipment->written = committed_since(cluster, one->sent_commit);
+    snapshot_transfer->end_ns = cluster->now_ns;
+    snapshot_transfer->written = committed_since(cluster, one->sent_commit);
 }
 
 static void end_catch_up(struct catch_ups *all, const struct cluster_state *cluster,
@@ -78,8 +78,8 @@ static void on_snapshot_restored(struct catch_ups *all, const struct cluster_sta
                                  struct catch_up *one, uint64_t index)
 {
     one->restored_ns = min_u64(one->restored_ns, cluster->now_ns);
-    if (index >= all->shipments[one->shipment].index) {
-        all->shipments[one->shipment].restored = true;
+    if (index >= all->snapshot_transfers[one->snapshot_transfer].index) {
+        all->snapshot_transfers[one->snapshot_transfer].restored = true;
         end_snapshot_transfer(all, cluster, one);
     }
     if (cluster_knows(cluster, KNOWS_LOGS))
@@ -101,7 +101,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         on_snapshot_restored(all, cluster, one, record->index);
     else if (record->kind == RECORD_CRASHED)
         end_catch_up(all, cluster, one, CATCH_UP_NODE_GONE);
-    else if (record->node == all->shipments[one->shipment].from)
+    else if (record->node == all->snapshot_transfers[one->snapshot_transfer].from)
         end_snapshot_transfer(all, cluster, one);
 }
 
@@ -138,7 +138,7 @@ void catch_ups_observe_sent(void *state, const struct cluster_state *cluster,
         subscribe(all, cluster);
     struct catch_up *one = open_catch_up_of(all, record->peer);
     if (one) {
-        struct shipment *last = &all->shipments[one->shipment];
+        struct snapshot_transfer *last = &all->snapshot_transfers[one->snapshot_transfer];
         uint64_t first = cluster->nodes[record->node]->view->first;
         end_snapshot_transfer(all, cluster, one);
         if (last->restored && first > last->index + 1) {
@@ -150,15 +150,17 @@ void catch_ups_observe_sent(void *state, const struct cluster_state *cluster,
     }
     one->sent++;
     one->sent_commit = highest_commit(cluster);
-    one->shipment = all->shipment_count++;
-    all->shipments =
-        make_room(all->shipments, &all->shipment_room, all->shipment_count, sizeof *all->shipments);
-    all->shipments[one->shipment] = (struct shipment){.from = record->node,
-                                                      .to = record->peer,
-                                                      .index = record->index,
-                                                      .bytes = record->value,
-                                                      .sent_ns = cluster->now_ns,
-                                                      .end_ns = NS_MAX};
+    one->snapshot_transfer = all->snapshot_transfer_count++;
+    all->snapshot_transfers =
+        make_room(all->snapshot_transfers, &all->snapshot_transfer_room,
+                  all->snapshot_transfer_count, sizeof *all->snapshot_transfers);
+    all->snapshot_transfers[one->snapshot_transfer] =
+        (struct snapshot_transfer){.from = record->node,
+                                   .to = record->peer,
+                                   .index = record->index,
+                                   .bytes = record->value,
+                                   .sent_ns = cluster->now_ns,
+                                   .end_ns = NS_MAX};
 }
 
 /* Returns true if the follower had already applied the whole snapshot. A leader may send one while
@@ -168,7 +170,8 @@ static bool snapshot_was_needless(const struct catch_ups *all, const struct clus
                                   const struct catch_up *one)
 {
     return cluster_knows(cluster, KNOWS_LOGS) && one->lag == 0 &&
-           cluster->nodes[one->node]->applied >= all->shipments[one->shipment].index;
+           cluster->nodes[one->node]->applied >=
+               all->snapshot_transfers[one->snapshot_transfer].index;
 }
 
 void catch_ups_finish(struct catch_ups *all, const struct cluster_state *cluster)
@@ -183,8 +186,8 @@ void catch_ups_finish(struct catch_ups *all, const struct cluster_state *cluster
             end_catch_up(all, cluster, one, CATCH_UP_NODE_GONE);
         else if (snapshot_was_needless(all, cluster, one)) {
             end_catch_up(all, cluster, one, CATCH_UP_DONE);
-            one->end_ns = all->shipments[one->shipment].end_ns =
-                all->shipments[one->shipment].sent_ns;
+            one->end_ns = all->snapshot_transfers[one->snapshot_transfer].end_ns =
+                all->snapshot_transfers[one->snapshot_transfer].sent_ns;
         }
     }
 }

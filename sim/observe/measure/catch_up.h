@@ -7,7 +7,7 @@
 #include "sim/observe/measure/measure.h"
 
 /* One snapshot on its way to a follower. */
-struct shipment {
+struct snapshot_transfer {
     uint32_t from, to;
     uint64_t index, bytes;
     /* end_ns: when it was restored, lost or replaced; NS_MAX in transit. */
@@ -31,7 +31,7 @@ struct catch_up {
     uint64_t begin_ns, end_ns; /* if still open, end_ns is the end of the run */
     uint64_t restored_ns;      /* when the first snapshot was restored, or NS_MAX */
     uint32_t sent, outdated;   /* numbers of snapshots sent, and outdated when restored */
-    size_t shipment;           /* index of the latest snapshot transfer in struct catch_ups */
+    size_t snapshot_transfer;  /* index of the latest snapshot transfer in struct catch_ups */
     uint64_t sent_commit;      /* the commit index when the latest snapshot was sent */
     uint64_t round_ns, round_index;
     uint64_t lag; /* if still open: committed entries that the node lacks at the end */
@@ -40,8 +40,8 @@ struct catch_up {
 /* All catch-ups of a run. Zero-initialize it before the first catch_ups_open. */
 struct catch_ups {
     struct catch_up *items;
-    struct shipment *shipments;
-    size_t count, room, shipment_count, shipment_room;
+    struct snapshot_transfer *snapshot_transfers;
+    size_t count, room, snapshot_transfer_count, snapshot_transfer_room;
     /* Per node: 1 + the index of its open catch-up, or 0. It is set up at the first snapshot. */
     size_t *open;
     size_t open_room;

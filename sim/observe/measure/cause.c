@@ -62,7 +62,7 @@ static struct loss last_deed(const struct cluster_state *cluster, uint32_t wante
 {
     const struct fault_query query = {.during =
                                           timespan_since(health_of(cluster)->serving_since_ns),
-                                      .kinds = kinds_of_raft(),
+                                      .kinds = raft_message_kinds(),
                                       .causes = wanted};
     for (const struct deed *deed = NULL; (deed = fault_previous(cluster, &query, deed));)
         if (bears(cluster, deed, query.during, pair))
@@ -245,7 +245,7 @@ static struct loss cause_of_challenge(const struct cluster_state *cluster,
     if (loss.cause != CAUSE_UNPLANNED)
         return loss;
     if (before && before->lost == pair->leader && before->outcome == OUTCOME_RESUMED &&
-        before->end_ns + campaigns->tolerated_pause_ns >= health_of(cluster)->serving_since_ns)
+        before->end_ns + campaigns->patience_ns >= health_of(cluster)->serving_since_ns)
         return (struct loss){.cause = before->cause, .item = before->item, .node = before->by};
     return forced_by_plan(cluster, unplanned);
 }

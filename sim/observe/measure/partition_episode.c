@@ -225,7 +225,7 @@ static void decided(struct partition_episodes *episodes, const struct cluster_st
     uint64_t fault_ns = cluster->now_ns;
     if (partition_cause_is_fault(cause)) {
         struct silence_cause silence =
-            partition_silence(&episodes->health, cluster, state->leader, record->node);
+            broker_silence_cause(&episodes->health, cluster, state->leader, record->node);
         fault_ns = silence.since_ns;
         cause = silence.cut ? PARTITION_LOST_ISOLATE : cause;
     }

@@ -30,7 +30,7 @@ static struct acked *acked_at(const struct partition_log *log, uint64_t position
 
 static uint32_t *offset_of(struct partition_logs *logs, uint32_t record)
 {
-    return packed_reach(&logs->offsets, &offset_type, record - 1);
+    return packed_at_or_grow(&logs->offsets, &offset_type, record - 1);
 }
 
 /* Nearly always where it was seen last. A log that another leader wrote may have it elsewhere, but
@@ -97,7 +97,7 @@ static void look_for_lost(struct partition_logs *logs, const struct replica *rep
             acked->record = 0;
         }
         if (!acked->record && i == log->acked.count)
-            packed_cut(&log->acked, &acked_type, i - 1);
+            packed_truncate(&log->acked, &acked_type, i - 1);
     }
 }
 
@@ -168,7 +168,7 @@ static void stored(struct partition_logs *logs, const struct cluster_state *clus
     if (!*least || record->value < *least)
         *least = (uint32_t)record->value + 1;
     struct stored *first =
-        packed_reach(&logs->items[record->index].stored, &stored_type, record->value);
+        packed_at_or_grow(&logs->items[record->index].stored, &stored_type, record->value);
     if (!first->record)
         *first = (struct stored){.record = number, .broker = (uint16_t)record->node};
     if (first->reported || first->record == number || first->broker == record->node)
@@ -270,11 +270,11 @@ void partition_logs_open(void *state, const struct cluster_state *cluster)
     tally_open(&logs->tally, PRODUCE_COUNTS);
     if (partitions > logs->room) {
         close_items(logs);
-        logs->items = arena_take(&logs->arena, partitions, sizeof *logs->items);
-        logs->leaders = arena_take(&logs->arena, partitions, sizeof *logs->leaders);
+        logs->items = arena_alloc(&logs->arena, partitions, sizeof *logs->items);
+        logs->leaders = arena_alloc(&logs->arena, partitions, sizeof *logs->leaders);
         for (logs->room = 0; logs->room < partitions; logs->room++) {
-            logs->items[logs->room].acked = packed_in(&logs->arena, &acked_type);
-            logs->items[logs->room].stored = packed_in(&logs->arena, &stored_type);
+            logs->items[logs->room].acked = packed_in_arena(&logs->arena, &acked_type);
+            logs->items[logs->room].stored = packed_in_arena(&logs->arena, &stored_type);
         }
     }
     for (uint32_t i = 0; i < partitions; i++) {
@@ -285,7 +285,7 @@ void partition_logs_open(void *state, const struct cluster_state *cluster)
     logs->partition_count = partitions;
     logs->loss_count = 0;
     packed_clear(&logs->offsets);
-    logs->offsets.at_hand = records_at_hand(&cluster->scenario->layout);
+    logs->offsets.min_unpacked = unpacked_record_count(&cluster->scenario->layout);
 }
 
 void partition_logs_close(void *state)

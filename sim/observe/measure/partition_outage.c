@@ -19,8 +19,8 @@ static bool has_downtime(const struct partition_episode *episode)
 
 /* Partitions that lose the same broker at the same instant have one outage. Partitions that move
  * without downtime are counted separately. */
-bool partition_outage_has(const struct partition_outage *outage,
-                          const struct partition_episode *episode)
+bool partition_outage_includes(const struct partition_outage *outage,
+                               const struct partition_episode *episode)
 {
     const struct partition_episode *own = outage->episode;
     return own && own->begin_ns == episode->begin_ns && own->lost == episode->lost &&
@@ -28,7 +28,7 @@ bool partition_outage_has(const struct partition_outage *outage,
            (own->outcome == PARTITION_OPEN) == (episode->outcome == PARTITION_OPEN);
 }
 
-bool partition_outage_is_late(const struct partition_outage *outage)
+bool partition_failover_exceeds_outage(const struct partition_outage *outage)
 {
     return outage->episode && partition_cause_is_fault(outage->episode->cause) &&
            outage->length_ns < outage->to_ns - outage->from_ns;
@@ -41,7 +41,7 @@ static bool is_same_outage(const struct partition_outage *a, const struct partit
     if (!a->episode != !b->episode || a->open != b->open)
         return false;
     if (a->episode)
-        return partition_outage_has(a, b->episode);
+        return partition_outage_includes(a, b->episode);
     return 2 * overlap_ns(a, b) > a->length_ns && 2 * overlap_ns(a, b) > b->length_ns;
 }
 

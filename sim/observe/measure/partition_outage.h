@@ -28,10 +28,10 @@ uint32_t measures_partition_outages(const struct measures *measures, bool open_f
 
 /* Returns true if a fault caused the failover but the old leader kept working for part of it, so
  * that the failover took longer than the outage. */
-bool partition_outage_is_late(const struct partition_outage *outage);
+bool partition_failover_exceeds_outage(const struct partition_outage *outage);
 
 /* Returns true if the episode is one of those that were merged into this outage. */
-bool partition_outage_has(const struct partition_outage *outage,
-                          const struct partition_episode *episode);
+bool partition_outage_includes(const struct partition_outage *outage,
+                               const struct partition_episode *episode);
 
 #endif

@@ -236,13 +236,11 @@ static void finish_client(struct service *service, struct flow_id id)
     struct client_flow *client = flow_of(service, id);
     const struct client_plan *plan = &service->cluster->scenario->clients[id.number - 1];
     uint64_t from_ns = client->flow.since_ns, to_ns = service->cluster->now_ns;
-    uint64_t tolerated_pause_ns =
-        plan->kind == CLIENT_PRODUCES ? plan->give_up_ns : plan->timeout_ns;
+    uint64_t give_up_ns = plan->kind == CLIENT_PRODUCES ? plan->give_up_ns : plan->timeout_ns;
     if (from_ns == NS_MAX)
         return;
-    update_longest_waits(
-        service, id.kind,
-        (struct interval){from_ns, min_u64(client->asked_ns + tolerated_pause_ns, to_ns)});
+    update_longest_waits(service, id.kind,
+                         (struct interval){from_ns, min_u64(client->asked_ns + give_up_ns, to_ns)});
     if (flow_has_stopped(service->cluster, id))
         to_ns = max_u64(client->asked_ns, client->failed_ns);
     record_wait(service, (struct service_wait){from_ns, to_ns, id, true, !client->flow.served});
@@ -486,7 +484,7 @@ static void on_answered(struct service *service, const struct call *call, bool o
 static void on_proposed(struct service *service, uint32_t number, uint64_t command)
 {
     struct flow_id id = {number, FLOW_COMMANDS};
-    *(uint32_t *)packed_reach(&service->owners, &owner_type, command - 1) = number;
+    *(uint32_t *)packed_at_or_grow(&service->owners, &owner_type, command - 1) = number;
     if (!number)
         return;
     on_client_request(service, id);
@@ -602,7 +600,7 @@ uint64_t healthy_request_limit_ns(const struct cluster_state *cluster)
     return max_u64(LONG_WAIT_NS, 2 * health_of(cluster)->stall.usual_ns);
 }
 
-uint64_t flow_pause_ns(const struct client_plan *plan, enum flow_kind kind)
+uint64_t flow_request_interval_ns(const struct client_plan *plan, enum flow_kind kind)
 {
     return min_u64(distribution_high(kind == FLOW_READS ? &plan->read.every : &plan->every),
                    NS_MAX);

@@ -159,7 +159,7 @@ const struct service *measures_service(const struct measures *measures);
  * delays are long. */
 uint64_t healthy_request_limit_ns(const struct cluster_state *cluster);
 /* Returns the longest interval between two of the client's requests of this kind. */
-uint64_t flow_pause_ns(const struct client_plan *plan, enum flow_kind kind);
+uint64_t flow_request_interval_ns(const struct client_plan *plan, enum flow_kind kind);
 /* Returns true if the client has stopped sending requests of this kind. */
 bool flow_has_stopped(const struct cluster_state *cluster, struct flow_id id);
 /* Returns when the client stops sending commands, records and reads, or NS_MAX if it never does. */

@@ -74,7 +74,7 @@ static struct split_waits split_waits(const struct service *service,
         const struct client_plan *plan = &scenario->clients[i];
         for (enum flow_kind kind = 0; kind < FLOW_PARTITION; kind++) {
             const struct client_flow *client = &service->clients[i][kind];
-            split.retry_ns = LONG_WAIT_NS + flow_pause_ns(plan, kind) +
+            split.retry_ns = LONG_WAIT_NS + flow_request_interval_ns(plan, kind) +
                              (plan->one_at_a_time ? plan->timeout_ns : 0);
             split_first_wait(&split, client->first, client->flow.served);
         }

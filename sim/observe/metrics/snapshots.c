@@ -46,9 +46,9 @@ static struct value count_snapshots(const struct catch_ups *all, uint32_t row,
                                     const struct period *period)
 {
     uint32_t count = 0;
-    for (size_t i = 0; i < all->shipment_count; i++)
-        count += begins_in(period, all->shipments[i].sent_ns) &&
-                 (row == SENT || all->shipments[i].outdated_by);
+    for (size_t i = 0; i < all->snapshot_transfer_count; i++)
+        count += begins_in(period, all->snapshot_transfers[i].sent_ns) &&
+                 (row == SENT || all->snapshot_transfers[i].outdated_by);
     return value_of(count);
 }
 

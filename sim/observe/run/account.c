@@ -14,11 +14,12 @@ static bool is_upper_bound(const struct bound *bound)
 
 static bool lists_metric_of(const char *list, const struct expectation *expectation)
 {
-    return harm_lists(list, expectation->metric) || harm_lists(list, expectation->text);
+    return metric_list_contains(list, expectation->metric) ||
+           metric_list_contains(list, expectation->text);
 }
 
-bool account_bounds(enum harm_id id, const struct expectation *expectation,
-                    const struct bound *bound)
+bool bound_limits_harm_time(enum harm_id id, const struct expectation *expectation,
+                            const struct bound *bound)
 {
     const struct harm *harm = harm_at(id);
     return harm->kind == HARM_STATE && bound->time && is_upper_bound(bound) &&
@@ -47,7 +48,7 @@ uint64_t account_largest_bound_ns(const struct run *run, enum harm_id id)
         for (uint32_t i = 0; i < lists[list]->count; i++) {
             const struct expectation *expectation = &lists[list]->items[i];
             for (uint32_t b = 0; b < expectation->bound_count; b++)
-                if (account_bounds(id, expectation, &expectation->bounds[b]) &&
+                if (bound_limits_harm_time(id, expectation, &expectation->bounds[b]) &&
                     expectation->bounds[b].number > largest_ms && may_grow(run, expectation))
                     largest_ms = expectation->bounds[b].number;
         }
@@ -87,7 +88,7 @@ static bool bound_exceeds_normal(enum harm_id id, const struct harm_sign *sign,
     if ((harm_at(id)->kind == HARM_STATE || is_share) && is_own_metric(id, expectation))
         return true;
     for (uint32_t i = 0; i < expectation->bound_count; i++)
-        if (account_bounds(id, expectation, &expectation->bounds[i]))
+        if (bound_limits_harm_time(id, expectation, &expectation->bounds[i]))
             return false;
     return finding->bound->number >=
            (finding->bound->time ? value_ms(sign->limit_ns).number : (double)sign->limit_count);
@@ -180,7 +181,7 @@ void account_open(struct run *run)
     account->ran_on_ns = 0;
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         bool is_state = harm_at(id)->kind == HARM_STATE;
-        account->signs[id] = is_state && !has_end ? (struct harm_sign){0} : harm_look(id, &view);
+        account->signs[id] = is_state && !has_end ? (struct harm_sign){0} : harm_detect(id, &view);
         account->lasted_on_ns[id] = 0;
         if (account->signs[id].count)
             *(is_state ? &account->open : &account->harms) |= 1U << id;
@@ -280,7 +281,7 @@ static bool add_later_wait(const struct run *run, struct text *text)
         account->signs[id].length_ns > account->signs[id].limit_ns)
         return false;
     const struct harm_view view = harm_view_of(run->sequel->cluster, run->sequel->measures);
-    const struct harm_sign later = harm_look(id, &view);
+    const struct harm_sign later = harm_detect(id, &view);
     if (later.length_ns < account->lasted_on_ns[id] || later.subject == account->signs[id].subject)
         return false;
     harm_at(id)->text(&view, &later, text);
@@ -336,7 +337,7 @@ uint32_t account_text(const struct run *run, struct text *text)
     const char *gap = "";
     for (uint32_t left = described; left; gap = "; ") {
         text_add(text, "%s", gap);
-        account_harm_text(run, harms_take(&left, run->account.outweighed), text);
+        account_harm_text(run, harms_pop_most_serious(&left, run->account.outweighed), text);
     }
     return described;
 }

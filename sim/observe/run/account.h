@@ -13,10 +13,10 @@ void account_open(struct run *run);
 void account_close(struct run *run);
 
 /* Returns true if this is an upper bound on a time that keeps growing while the harm persists. */
-bool account_bounds(enum harm_id id, const struct expectation *expectation,
-                    const struct bound *bound);
-/* Returns the largest bound in ns for which account_bounds is true, among the expectations and
- * objectives of the scenario and its sweep. Returns 0 if there is none. */
+bool bound_limits_harm_time(enum harm_id id, const struct expectation *expectation,
+                            const struct bound *bound);
+/* Returns the largest bound in ns for which bound_limits_harm_time is true, among the expectations
+ * and objectives of the scenario and its sweep. Returns 0 if there is none. */
 uint64_t account_largest_bound_ns(const struct run *run, enum harm_id id);
 
 /* Returns the harms that the scenario does not expect. They fail a strict run. */

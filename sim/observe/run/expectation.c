@@ -72,8 +72,8 @@ struct episodes_metric episodes_metric(const char *metric)
     return total;
 }
 
-void missing_text(char *text, size_t size, const struct metric_ref *ref, uint64_t episodes,
-                  bool unended)
+void null_reason_text(char *text, size_t size, const struct metric_ref *ref, uint64_t episodes,
+                      bool unended)
 {
     bool failover = ref->metric->kind != METRIC_RUN && !ref->startup;
     snprintf(text, size, "%s",

@@ -30,8 +30,8 @@ void value_text(char *text, size_t size, const struct metric *metric, const char
                 struct value value);
 /* Writes why a value is null, such as "no failover happened". `episodes` is the number of samples
  * of the metric that episodes_metric returns, and `unended` is true if some have not ended. */
-void missing_text(char *text, size_t size, const struct metric_ref *ref, uint64_t episodes,
-                  bool unended);
+void null_reason_text(char *text, size_t size, const struct metric_ref *ref, uint64_t episodes,
+                      bool unended);
 /* Returns true if a null value misses the bound only because there was no failover to measure. */
 bool lacks_only_failover(const struct bound *bound, const struct metric_ref *ref, bool unended);
 /* The name of the metric that has one sample per episode of a given metric, such as

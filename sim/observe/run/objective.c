@@ -31,9 +31,10 @@ static void count_unfired(struct objective_tally *tally, double item)
     tally->unfired[(size_t)item]++;
 }
 
-void objectives_add_sample(struct objective_tally *tally, uint64_t seed, struct asked_result sample)
+void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
+                           struct expectation_sample sample)
 {
-    if (sample.kind == ASKED_NOT_FIRED) {
+    if (sample.kind == SAMPLE_NOT_FIRED) {
         count_unfired(tally, sample.value);
         return;
     }
@@ -41,10 +42,10 @@ void objectives_add_sample(struct objective_tally *tally, uint64_t seed, struct 
     if (!tally->pools)
         tally->pools = allocate(OBJECTIVES_MAX, sizeof *tally->pools);
     struct objective_pool *pool = &tally->pools[sample.expectation];
-    pool->cut_off |= sample.kind == ASKED_CUT_OFF;
-    pool->unmeasured |= sample.kind == ASKED_UNMEASURED;
-    pool->not_stored |= sample.kind == ASKED_NOT_STORED;
-    if (sample.kind != ASKED_SAMPLE && sample.kind != ASKED_AT_LEAST)
+    pool->cut_off |= sample.kind == SAMPLE_CUT_OFF;
+    pool->unmeasured |= sample.kind == SAMPLE_UNMEASURED;
+    pool->not_stored |= sample.kind == SAMPLE_NOT_STORED;
+    if (sample.kind != SAMPLE_MEASURED && sample.kind != SAMPLE_AT_LEAST)
         return;
     double value = isnan(sample.value) ? (double)INFINITY : sample.value;
     if (!pool->count || value < pool->lowest.value ||
@@ -56,7 +57,7 @@ void objectives_add_sample(struct objective_tally *tally, uint64_t seed, struct 
     pool->least = make_room(pool->least, &pool->least_room, pool->count + 1, sizeof value);
     pool->most = make_room(pool->most, &pool->most_room, pool->count + 1, sizeof value);
     pool->least[pool->count] = value;
-    pool->most[pool->count++] = sample.kind == ASKED_AT_LEAST ? (double)INFINITY : value;
+    pool->most[pool->count++] = sample.kind == SAMPLE_AT_LEAST ? (double)INFINITY : value;
 }
 
 void objectives_add_run(struct objective_tally *tally, const struct run *run)

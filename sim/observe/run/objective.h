@@ -52,7 +52,7 @@ struct statistic_range statistic_range(double *least, double *most, size_t count
 void objectives_add_run(struct objective_tally *tally, const struct run *run);
 /* Adds one sample; the caller counts the run in `runs`. */
 void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
-                           struct asked_result sample);
+                           struct expectation_sample sample);
 /* needless_per_month stays undecided until objectives_answer_needless. */
 struct objective_answers objectives_judge(struct objective_tally *tally);
 void objectives_close(struct objective_tally *tally);

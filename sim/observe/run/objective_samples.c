@@ -28,13 +28,14 @@ const char *objective_obstacle(const struct scenario *scenario, const struct exp
         return "runs stop at their failover";
     if (family_at(ref->family)->of_topics && !scenario->layout.partition_count)
         return "the scenario has no topics";
-    if (harm_lists("produce.* produce_ms acked_ms", name) && !has_producer(scenario))
+    if (metric_list_contains("produce.* produce_ms acked_ms", name) && !has_producer(scenario))
         return "the scenario has no producer";
     if (family_at(ref->family)->of_consumers && !scenario->consumer_count)
         return "the scenario has no consumer";
-    if (harm_lists("read.*", name) && !scenario->any_reads)
+    if (metric_list_contains("read.*", name) && !scenario->any_reads)
         return "no client reads";
-    if (harm_lists("client.* clients.* command.* commit_gap_ms", name) && !scenario->client_count)
+    if (metric_list_contains("client.* clients.* command.* commit_gap_ms", name) &&
+        !scenario->client_count)
         return "the scenario has no client";
     return NULL;
 }
@@ -47,13 +48,13 @@ bool objective_needs_answer(const struct scenario *scenario, const struct expect
            starts_with(objective->place.path, "--");
 }
 
-static void add(struct run *run, uint32_t position, enum asked_kind kind, double value)
+static void add(struct run *run, uint32_t position, enum expectation_sample_kind kind, double value)
 {
     run->objective_samples =
         make_room(run->objective_samples, &run->objective_sample_room,
                   run->objective_sample_count + 1, sizeof *run->objective_samples);
     run->objective_samples[run->objective_sample_count++] =
-        (struct asked_result){position, kind, value};
+        (struct expectation_sample){position, kind, value};
 }
 
 /* `until` may end a run before the objective's window. */
@@ -96,8 +97,9 @@ static bool lacks_failover(const struct run *run, const struct metric_ref *ref)
 bool objective_counts_stuck_leaders(const struct metric_ref *ref)
 {
     if (ref->metric->kind == METRIC_PARTITION)
-        return !ref->one_cause && harm_lists("failover_ms total_ms acked_ms", ref->metric->name);
-    return harm_lists("failover_ms", ref->metric->name);
+        return !ref->one_cause &&
+               metric_list_contains("failover_ms total_ms acked_ms", ref->metric->name);
+    return metric_list_contains("failover_ms", ref->metric->name);
 }
 
 /* A stuck partition leader counts as a failover that lasts until the partition has a working
@@ -116,11 +118,11 @@ static void add_stuck_leaders(struct run *run, uint32_t position)
         if (from_ns < within.from_ns || from_ns >= within.to_ns)
             continue;
         if (stuck[i].to_ns != NS_MAX)
-            add(run, position, ASKED_SAMPLE, value_ms(stuck[i].to_ns - from_ns).number);
+            add(run, position, SAMPLE_MEASURED, value_ms(stuck[i].to_ns - from_ns).number);
         else if (partitions_stay_down(run) && is_finished(run, objective))
-            add(run, position, ASKED_SAMPLE, NAN);
+            add(run, position, SAMPLE_MEASURED, NAN);
         else
-            add(run, position, ASKED_AT_LEAST,
+            add(run, position, SAMPLE_AT_LEAST,
                 value_ms(measures_end_ns(measures) - from_ns).number);
     }
     free(stuck);
@@ -130,12 +132,12 @@ static void add_stuck_leaders(struct run *run, uint32_t position)
 static void keep_longest(struct run *run, size_t first)
 {
     while (run->objective_sample_count > first + 1) {
-        struct asked_result *kept = &run->objective_samples[first];
-        struct asked_result other = run->objective_samples[--run->objective_sample_count];
+        struct expectation_sample *kept = &run->objective_samples[first];
+        struct expectation_sample other = run->objective_samples[--run->objective_sample_count];
         if (isnan(other.value) || other.value > kept->value)
             kept->value = other.value;
-        if (other.kind == ASKED_AT_LEAST)
-            kept->kind = ASKED_AT_LEAST;
+        if (other.kind == SAMPLE_AT_LEAST)
+            kept->kind = SAMPLE_AT_LEAST;
     }
 }
 
@@ -144,9 +146,9 @@ static void sample_objective(struct run *run, uint32_t position, const struct me
     const struct expectation *objective = &run->scenario->objectives.items[position];
     bool finished = is_finished(run, objective);
     if (objective_obstacle(run->scenario, objective, ref) || !measure_is_seen(run->measures, ref)) {
-        add(run, position, ASKED_UNMEASURED, 0);
+        add(run, position, SAMPLE_UNMEASURED, 0);
         if (objective_needs_answer(run->scenario, objective))
-            add(run, position, ASKED_CUT_OFF, 0);
+            add(run, position, SAMPLE_CUT_OFF, 0);
         return;
     }
     if (metric_is_completed(ref))
@@ -157,17 +159,17 @@ static void sample_objective(struct run *run, uint32_t position, const struct me
         at_least || run_was_cut_short(run, objective, ref) || is_growing(run, objective, ref);
     size_t first = run->objective_sample_count;
     for (uint32_t i = 0; i < samples.count; i++)
-        add(run, position, at_least ? ASKED_AT_LEAST : ASKED_SAMPLE, samples.items[i]);
+        add(run, position, at_least ? SAMPLE_AT_LEAST : SAMPLE_MEASURED, samples.items[i]);
     if (objective_counts_stuck_leaders(ref))
         add_stuck_leaders(run, position);
     if (run->objective_sample_count == first && !samples.unended && metric_is_completed(ref))
         samples.unended = lacks_failover(run, ref);
     for (uint32_t i = 0; finished && i < samples.unended; i++)
-        add(run, position, ASKED_SAMPLE, NAN);
+        add(run, position, SAMPLE_MEASURED, NAN);
     if (ref->metric->kind == METRIC_RUN) /* such a metric has one value per run */
         keep_longest(run, first);
     if (!finished)
-        add(run, position, ASKED_CUT_OFF, 0);
+        add(run, position, SAMPLE_CUT_OFF, 0);
 }
 
 /* These samples are also kept without objectives, because a store can be given some later. */
@@ -178,7 +180,7 @@ static void sample_unfired_chaos(struct run *run)
         const struct item *item = &run->scenario->items[i];
         if (item->chaos && !item->optional && !action_does(item->action, EFFECT(HEALS)) &&
             !outcomes->items[i].began)
-            add(run, 0, ASKED_NOT_FIRED, i);
+            add(run, 0, SAMPLE_NOT_FIRED, i);
     }
 }
 

@@ -4,7 +4,7 @@
 
 #include "sim/base/text.h"
 
-bool pace_holds(struct pace *pace, struct pace_point point)
+bool pace_is_acceptable(struct pace *pace, struct pace_point point)
 {
     uint64_t moved_ns = point.now_ns - pace->since_ns;
     if (point.waiting > PACE_WAITING_MAX)

@@ -184,16 +184,16 @@ void partition_liveness_check(struct partition_liveness *state, struct liveness 
 {
     enum { CHECKS_PER_WAIT = 4 }; /* checks per waiting period */
     const struct health *health = health_of(cluster);
-    uint64_t tolerated_pause_ns = partition_election_limit_ns(cluster->scenario), until_ns;
+    uint64_t election_limit_ns = partition_election_limit_ns(cluster->scenario), until_ns;
     uint64_t quiet_ns = max_u64(liveness->quiet_since_ns, health->serving_since_ns);
-    state->due_ns = max_u64(quiet_ns + tolerated_pause_ns,
-                            cluster->now_ns + tolerated_pause_ns / CHECKS_PER_WAIT);
-    if (cluster->now_ns < quiet_ns + tolerated_pause_ns) {
-        state->due_ns = quiet_ns + tolerated_pause_ns;
+    state->due_ns = max_u64(quiet_ns + election_limit_ns,
+                            cluster->now_ns + election_limit_ns / CHECKS_PER_WAIT);
+    if (cluster->now_ns < quiet_ns + election_limit_ns) {
+        state->due_ns = quiet_ns + election_limit_ns;
         return;
     }
     if (!health->serving ||
-        !any_is_stuck(state, cluster, measures, cluster->now_ns - tolerated_pause_ns))
+        !any_is_stuck(state, cluster, measures, cluster->now_ns - election_limit_ns))
         return;
     /* Excuse the partition if no Raft leader is required: the controller may be unable to commit.
      */

@@ -34,7 +34,7 @@ void run_execute(struct run *run, const struct scenario *scenario, uint64_t seed
                  const struct run_options *options)
 {
     double began_ms = wall_s() * 1e3;
-    run_through(run, scenario, seed, options);
+    run_to_end(run, scenario, seed, options);
     run_judge(run);
     run->wall_ms = wall_s() * 1e3 - began_ms;
 }

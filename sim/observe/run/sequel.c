@@ -95,7 +95,7 @@ static void update_open_states(struct run *run, const struct harm_view *view)
     account->open = 0;
     for (uint32_t left = account->open_at_end; left; left &= left - 1) {
         enum harm_id id = harms_first_in_table(left);
-        struct harm_sign sign = harm_look(id, view);
+        struct harm_sign sign = harm_detect(id, view);
         bool is_back = may_recur(account, id) && sign.ordinary_ns == 0;
         if (!sign.count || (sign.length_ns < after_ns && !is_back))
             continue;
@@ -159,7 +159,7 @@ static void update_harm_from_sequel(struct run *run, enum harm_id id)
 {
     struct account *account = &run->account;
     const struct harm_view view = harm_view_of(run->sequel->cluster, run->sequel->measures);
-    struct harm_sign sign = harm_look(id, &view);
+    struct harm_sign sign = harm_detect(id, &view);
     if (!sign.count) {
         account->harms &= ~(1U << id); /* the nodes that held lost data came back */
     } else if (!harms_have(account->harms, id)) {

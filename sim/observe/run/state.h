@@ -50,25 +50,25 @@ struct asked {
 
 /* The kinds of sample that a run reports. Objectives are judged from these samples alone.
  * sweep.expect is judged from the columns of a results file, which these samples correct. */
-enum asked_kind {
-    ASKED_SAMPLE,
-    ASKED_AT_LEAST,   /* a lower bound, because the measured time has not ended */
-    ASKED_REPLACED,   /* the run's other samples replace its values in the columns */
-    ASKED_CUT_OFF,    /* no value: the run was stopped early */
-    ASKED_UNMEASURED, /* no value: the run cannot measure the metric */
-    ASKED_NOT_STORED, /* no value: the objective was added after the run was stored */
+enum expectation_sample_kind {
+    SAMPLE_MEASURED,
+    SAMPLE_AT_LEAST,   /* a lower bound, because the measured time has not ended */
+    SAMPLE_REPLACED,   /* the run's other samples replace its values in the columns */
+    SAMPLE_CUT_OFF,    /* no value: the run was stopped early */
+    SAMPLE_UNMEASURED, /* no value: the run cannot measure the metric */
+    SAMPLE_NOT_STORED, /* no value: the objective was added after the run was stored */
     /* Applies to all objectives; the value identifies a chaos item that never began. */
-    ASKED_NOT_FIRED,
-    ASKED_KINDS
+    SAMPLE_NOT_FIRED,
+    SAMPLE_KIND_COUNT
 };
 
-struct asked_result {
+struct expectation_sample {
     uint32_t expectation; /* its index; in a packed run, the objectives follow sweep.expect */
-    uint32_t kind;        /* enum asked_kind */
+    uint32_t kind;        /* enum expectation_sample_kind */
     double value;         /* NaN for an episode that has not ended */
 };
 
-struct liveness_words {
+struct liveness_message {
     char text[320];
 };
 
@@ -118,11 +118,11 @@ struct run {
     enum run_end end;
     enum verdict verdict;
     char why[240]; /* for an undecided run: the limit reached, or the item without a target */
-    struct last_output last_output; /* the last output of a user's program that failed */
-    const char *linearizable;       /* "holds", "broken" or "unknown"; "holds" if not checked */
-    bool liveness_absent;           /* no leader was elected although one was required */
-    bool liveness_holds;            /* false if liveness was violated or not required */
-    struct liveness_words absence;  /* the explanation; set only if liveness_absent */
+    struct last_output last_output;  /* the last output of a user's program that failed */
+    const char *linearizable;        /* "holds", "broken" or "unknown"; "holds" if not checked */
+    bool liveness_absent;            /* no leader was elected although one was required */
+    bool liveness_holds;             /* false if liveness was violated or not required */
+    struct liveness_message absence; /* the explanation; set only if liveness_absent */
     /* The run is undecided only because "liveness": "holds" could not be judged. A sweep passes
      * such a run, unless all of its runs are like that. */
     bool only_unjudged;
@@ -143,7 +143,7 @@ struct run {
     struct asked *asked; /* the resolved metrics of the scenario's expectations */
     size_t asked_room;
     uint64_t asked_by; /* digest of the scenario that `asked` was resolved for */
-    struct asked_result *objective_samples;
+    struct expectation_sample *objective_samples;
     size_t objective_sample_count, objective_sample_room;
     double wall_ms;
     struct pace pace;

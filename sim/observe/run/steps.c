@@ -180,7 +180,7 @@ static void check_progress(struct run *run)
     if (run->shows_progress)
         show_progress(run);
     run->pace_due += PACE_EVERY;
-    if (!run->scenario->max_events && !pace_holds(&run->pace, point))
+    if (!run->scenario->max_events && !pace_is_acceptable(&run->pace, point))
         cluster->event_limit = cluster->popped;
 }
 
@@ -235,8 +235,8 @@ static void run_with_driver(struct run *run, const struct scenario *scenario, ui
         handle_deadlines(run, run->cluster);
 }
 
-void run_through(struct run *run, const struct scenario *scenario, uint64_t seed,
-                 const struct run_options *options)
+void run_to_end(struct run *run, const struct scenario *scenario, uint64_t seed,
+                const struct run_options *options)
 {
     if (options && options->driver) {
         run_with_driver(run, scenario, seed, options);

@@ -17,8 +17,8 @@ bool run_events(struct run *run, uint64_t last);
 /* Runs until the given time. Returns false if the run is over. */
 bool run_until(struct run *run, uint64_t at_ns);
 /* Prepares the run and runs it to its end. */
-void run_through(struct run *run, const struct scenario *scenario, uint64_t seed,
-                 const struct run_options *options);
+void run_to_end(struct run *run, const struct scenario *scenario, uint64_t seed,
+                const struct run_options *options);
 /* Resumes a finished run that `until` stopped, using the given sequel options. */
 void run_resume(struct run *run, const struct run_options *options);
 /* Finishes the measurements and stores the trace hash. */

@@ -34,18 +34,18 @@ static const struct run *liveness_source(const struct run *run)
     return ran_on && !run->liveness.absent ? run->sequel : run;
 }
 
-struct liveness_words run_liveness_reason(const struct run *run)
+struct liveness_message run_liveness_reason(const struct run *run)
 {
-    struct liveness_words words = {""};
+    struct liveness_message words = {""};
     const struct run *source = liveness_source(run);
     if (!run->liveness_holds)
         liveness_reason(&source->liveness, source->cluster, words.text, sizeof words.text);
     return words;
 }
 
-struct liveness_words run_liveness(const struct run *run)
+struct liveness_message run_liveness(const struct run *run)
 {
-    struct liveness_words words = {"holds"};
+    struct liveness_message words = {"holds"};
     if (!run->liveness_holds)
         snprintf(words.text, sizeof words.text, "%s: %.300s",
                  run->liveness_absent ? "absent" : "not required", run_liveness_reason(run).text);
@@ -153,8 +153,8 @@ static void explain_missing(struct run *run, const struct asked *asked, bool une
     if (metric_resolve(episodes_metric(expectation->metric).name, &total, NULL))
         episodes = measure_samples(run->measures, &total, expectation->window);
     finding->nothing_happened = lacks_only_failover(finding->bound, &asked->ref, unended);
-    missing_text(finding->got_text, sizeof finding->got_text, &asked->ref,
-                 episodes.count + episodes.unended, unended);
+    null_reason_text(finding->got_text, sizeof finding->got_text, &asked->ref,
+                     episodes.count + episodes.unended, unended);
 }
 
 /* The states that were open at the run's end and add to a time that the expectation bounds. */
@@ -163,7 +163,8 @@ static uint32_t states_bounded_by(const struct run *run, const struct expectatio
     uint32_t states = 0;
     for (uint32_t left = run->account.open_at_end; left; left &= left - 1)
         for (uint32_t i = 0; i < expectation->bound_count; i++)
-            if (account_bounds(harms_first_in_table(left), expectation, &expectation->bounds[i]))
+            if (bound_limits_harm_time(harms_first_in_table(left), expectation,
+                                       &expectation->bounds[i]))
                 states |= 1U << harms_first_in_table(left);
     return states;
 }
@@ -259,7 +260,8 @@ bool run_was_cut_short(const struct run *run, const struct expectation *expectat
         return false;
     for (uint32_t left = account->open & account->harms; left; left &= left - 1) {
         const struct harm_sign *sign = &account->signs[harms_first_in_table(left)];
-        if (harm_lists(harm_at(harms_first_in_table(left))->counts_in, ref->metric->name) &&
+        if (metric_list_contains(harm_at(harms_first_in_table(left))->counts_in,
+                                 ref->metric->name) &&
             ref->metric->unit == UNIT_MS && sign->length_ns > 0)
             return true;
     }

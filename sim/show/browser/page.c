@@ -180,9 +180,9 @@ static void add_data(const struct picture_page *page, struct text *html)
 static void fill_placeholder(const struct picture_page *page, const char *name, struct text *html)
 {
     if (strncmp(name, "name}}", 6) == 0)
-        html_words(html, page->name);
+        html_escaped(html, page->name);
     else if (strncmp(name, "description}}", 13) == 0)
-        html_words(html, page->description);
+        html_escaped(html, page->description);
     else if (strncmp(name, "style}}", 7) == 0)
         text_add(html, "%s", picture_style);
     else if (strncmp(name, "script}}", 8) == 0)

@@ -41,7 +41,7 @@ static enum lock_result try_lock(struct staging *stage)
 static void remove_abandoned(const char *root)
 {
     struct paths stages = {0};
-    paths_in(&stages, root, &(struct error){""});
+    paths_add_entries(&stages, root, &(struct error){""});
     for (size_t i = 0; i < stages.count; i++)
         if (starts_with(path_last_name(stages.items[i]), STAGE_PREFIX))
             directory_remove(stages.items[i]);

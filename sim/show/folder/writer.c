@@ -110,7 +110,7 @@ static void add_matches(const struct out_folder *folder, const char *pattern, st
     const struct short_text subfolder = subfolder_of(pattern);
     struct paths files = {0};
     must(*subfolder.text);
-    paths_in(&files, final_path(folder, subfolder.text).text, &(struct error){""});
+    paths_add_entries(&files, final_path(folder, subfolder.text).text, &(struct error){""});
     for (size_t i = 0; i < files.count; i++) {
         const struct joined_path name = path_join(subfolder.text, path_last_name(files.items[i]));
         if (fnmatch(pattern, name.text, 0) == 0)
@@ -199,7 +199,7 @@ static bool list_new_files(const struct out_folder *folder, struct manifest *fre
                            struct error *error)
 {
     struct paths files = {0};
-    bool ok = paths_below(&files, text_of(&folder->stage.path), any_file, error);
+    bool ok = paths_add_recursively(&files, text_of(&folder->stage.path), any_file, error);
     for (size_t i = 0; i < files.count && ok; i++)
         ok = prepare_file(folder, files.items[i] + folder->stage.path.count + 1, fresh, error);
     paths_close(&files);

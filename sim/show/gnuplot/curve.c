@@ -95,7 +95,7 @@ static size_t find_places(const struct drawn_samples *samples, struct place *pla
     size_t count = 0;
     for (uint64_t share = 1; share < WHOLE; share = next_share(share)) {
         struct ranks ranks;
-        if (!quantile_by_run(samples->all, samples->independent, share, WHOLE, &ranks))
+        if (!quantile_ranks_by_run(samples->all, samples->independent, share, WHOLE, &ranks))
             continue;
         if (ranks.high > samples->count)
             break;

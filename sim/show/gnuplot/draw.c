@@ -254,7 +254,7 @@ enum drawn gnuplot_draw(const struct drawing *drawing, struct error *error)
         return DRAWN_FAILED;
     struct text script = {0};
     text_add(&script, "./%s.gp", drawing->name); /* a name may begin like a flag */
-    bool shows = terminal_rewrites();
+    bool shows = terminal_can_rewrite_line();
     if (shows)
         fputs("gnuplot draws the picture", stderr);
     int status = gnuplot_run(drawing->folder, text_of(&script));

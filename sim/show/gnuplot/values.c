@@ -71,7 +71,7 @@ static void add_series(const struct diagram *diagram, const struct series *serie
         text_clear(&words);
         add_point(diagram, series, row, &words);
         text_add(xml, "\n%.3f %.3f ", x, y);
-        html_words(xml, text_of(&words));
+        html_escaped(xml, text_of(&words));
     }
     text_close(&words);
 }

@@ -113,7 +113,7 @@ void tree_add_harms(cJSON *object, const struct run *run)
     cJSON_AddStringToObject(object, "light", light_name(run_light(run)));
     cJSON *list = cJSON_AddArrayToObject(object, "harms");
     for (uint32_t left = account->harms; left;) {
-        enum harm_id id = harms_take(&left, account->outweighed);
+        enum harm_id id = harms_pop_most_serious(&left, account->outweighed);
         struct text words = {0};
         cJSON *item = tree_of_harm(id, harms_have(account->expected, id));
         account_harm_text(run, id, &words);

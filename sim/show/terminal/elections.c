@@ -133,7 +133,7 @@ static void lost_row(const struct page *page, const struct episode *episode)
         return;
     uint64_t lost = tenths_of(episode, winner->at_ns) - tenths_of(episode, episode->prevote_ns);
     doc_print(page->doc, "%*s spent on failed %s %" PRIu64, OUTAGES_VOTE_END, phase_text(lost).text,
-              in_terms_of(page->scenario, first == last ? "term" : "terms").text, first);
+              translate_raft_terms(page->scenario, first == last ? "term" : "terms").text, first);
     if (last > first)
         doc_print(page->doc, "-%" PRIu64, last);
     doc_print(page->doc, "\n");

@@ -45,7 +45,7 @@ size_t deeds_join(const struct cluster_state *cluster, const struct span *spans,
     size_t used = 1;
     *joined = cluster->deeds[spans[0].number];
     for (; used < count && joins(cluster, &spans[0], &spans[used]); used++)
-        set_join(&joined->hit, &cluster->deeds[spans[used].number].hit);
+        set_add_all(&joined->hit, &cluster->deeds[spans[used].number].hit);
     return used;
 }
 

@@ -140,7 +140,7 @@ static void draw_partition(const struct page *page, struct lanes *lanes,
     doc_print(&lanes->body, "  %s", partition_name(page->scenario, outage->partition).text);
     if (outage->alike)
         doc_print(&lanes->body, " and %s more", short_count(outage->alike).text);
-    if (partition_outage_is_late(outage) && !outage->open)
+    if (partition_failover_exceeds_outage(outage) && !outage->open)
         doc_print(&lanes->body, ": a new leader after %s\n",
                   short_span(outage->to_ns - outage->from_ns).text);
     else if (outage->length_ns)

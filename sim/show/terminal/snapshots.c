@@ -17,9 +17,10 @@ static void print_catch_up(const struct page *page, const struct catch_up *one)
 }
 
 static bool snapshot_costs_nothing(const struct cluster_state *cluster,
-                                   const struct shipment *shipment)
+                                   const struct snapshot_transfer *snapshot_transfer)
 {
-    return !shipment->bytes && !cluster->nodes[shipment->to]->host.snapshot.restore_ns;
+    return !snapshot_transfer->bytes &&
+           !cluster->nodes[snapshot_transfer->to]->host.snapshot.restore_ns;
 }
 
 void page_snapshots(const struct page *page)
@@ -32,17 +33,17 @@ void page_snapshots(const struct page *page)
         wanted |= all->items[i].end == CATCH_UP_OPEN || all->items[i].outdated;
     if (!worst)
         return;
-    const char *caveat =
-        snapshot_costs_nothing(page->report->run->cluster, &all->shipments[worst->shipment])
-            ? "Snapshots have no size or restore time in this scenario. Set "
-              "\"size\" and \"restore\" in cluster.raft.snapshot."
-            : "";
+    const char *caveat = snapshot_costs_nothing(page->report->run->cluster,
+                                                &all->snapshot_transfers[worst->snapshot_transfer])
+                             ? "Snapshots have no size or restore time in this scenario. Set "
+                               "\"size\" and \"restore\" in cluster.raft.snapshot."
+                             : "";
     if (!wanted) {
         text_add(doc_paragraph(page->doc, "\n", 0), "%s", caveat);
         return;
     }
     doc_heading(page->doc, "SNAPSHOTS");
-    doc_print(page->doc, "   %s sent\n", short_count(all->shipment_count).text);
+    doc_print(page->doc, "   %s sent\n", short_count(all->snapshot_transfer_count).text);
     for (size_t i = 0; i < all->count; i++) {
         const struct catch_up *one = &all->items[i];
         if (i >= ROWS_MAX && one != worst && one->end != CATCH_UP_OPEN)

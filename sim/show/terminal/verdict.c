@@ -32,7 +32,7 @@ const char *verdict_headline(const struct run *run)
 /* "orders/4 had no leader for 7.95 s", of the worst loss. */
 static void add_loss(const struct run *run, const struct partition_outage *loss, struct text *text)
 {
-    bool late = partition_outage_is_late(loss) && !loss->open;
+    bool late = partition_failover_exceeds_outage(loss) && !loss->open;
     text_add(text, "%s%s %s %s", text->count ? ", " : "",
              partition_name(run->scenario, loss->partition).text,
              late         ? "had a new leader after"
@@ -49,8 +49,9 @@ static void add_partitions(const struct run *run, bool loss_is_told, struct text
     struct stall longest = {0};
     uint32_t worst = 0;
     uint64_t wait_ns = 0;
-    while (at < count && !(outages[at].episode &&
-                           (outages[at].length_ns || partition_outage_is_late(&outages[at]))))
+    while (at < count &&
+           !(outages[at].episode &&
+             (outages[at].length_ns || partition_failover_exceeds_outage(&outages[at]))))
         at++;
     if (at < count && !loss_is_told)
         add_loss(run, &outages[at], text);
@@ -177,7 +178,7 @@ static void add_checks(const struct run *run, struct text *text)
 /* A sentence on why the run is not called live; nothing if it is. */
 static void add_liveness(const struct run *run, struct text *text)
 {
-    const struct liveness_words words = run_liveness_reason(run);
+    const struct liveness_message words = run_liveness_reason(run);
     const char *stuck = run_stuck_partition(run), *reason = words.text;
     if (run->liveness_holds && stuck)
         text_add(text, "%s.", stuck);
@@ -239,7 +240,7 @@ static void print_headline(const struct page *page)
     }
     for (uint32_t left = harms; left;) {
         bool first = left == harms && !caution;
-        enum harm_id id = harms_take(&left, account->outweighed);
+        enum harm_id id = harms_pop_most_serious(&left, account->outweighed);
         text_add(text, "%s",
                  first ? "" : further_harm_prefix(amber && !account_unexpected(account)));
         account_harm_text(run, id, text);

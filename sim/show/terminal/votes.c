@@ -40,7 +40,7 @@ static void describe_ballot(const struct page *page, const struct ballot *ballot
             page_set(page, &ballot->refused, NAMES, words);
             if (detail == 3 && !ballot->mixed_reasons)
                 text_add(words, ": %s",
-                         in_terms_of(page->scenario, raft_note_name(ballot->why)).text);
+                         translate_raft_terms(page->scenario, raft_note_name(ballot->why)).text);
         }
         if (text_width(text_of(words)) <= room)
             return;

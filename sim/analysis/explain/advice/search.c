@@ -470,7 +470,8 @@ void advice_find(const struct explain *explain, struct advice *advice)
                                  : stuck ? "the elector"
                                          : NULL};
     /* Each trial would have to start the user's program again. */
-    if (judge_library_failed(&run->cluster->stream->judge) && only_elector_is_own(run->scenario))
+    if (judge_library_failed(&run->cluster->stream->judge) &&
+        only_elector_is_user_code(run->scenario))
         advice->buggy = "the elector";
     else if (choose_subject(&search) && goal_of_run(search.run).gauge != GAUGE_NOTHING) {
         plan_trials(&search);

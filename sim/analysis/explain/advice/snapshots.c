@@ -11,7 +11,7 @@
 static uint64_t entries_to_keep(const struct run *run)
 {
     const struct catch_up *one = troubled_catch_up(run);
-    const struct shipment *late =
+    const struct snapshot_transfer *late =
         one ? most_outdated(measures_catch_ups(run->measures), one) : NULL;
     return late ? round_near(2 * max_u64(late->written, late->outdated_by - late->index), 2) : 0;
 }

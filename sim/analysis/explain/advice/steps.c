@@ -540,7 +540,7 @@ static void add_transfer_first(struct fixes *fixes)
     const struct episode *episodes;
     uint64_t lead_ns = least_election_ns(fixes->options);
     uint32_t count = measures_episodes(fixes->run->measures, &episodes);
-    if (!commands_of(fixes).hand_over && !system_is_free(fixes->scenario->preset))
+    if (!commands_of(fixes).hand_over && !system_allows_any_option(fixes->scenario->preset))
         return;
     struct fix *fix = fix_add(fixes, &first);
     set_command(fix, commands_of(fixes).hand_over);
@@ -567,7 +567,7 @@ static void add_transfer_before_stall(struct fixes *fixes)
     const struct episode *episodes;
     uint64_t lead_ns = min_u64(least_election_ns(fixes->options), NS_PER_S);
     uint32_t count = measures_episodes(fixes->run->measures, &episodes), at = 0;
-    if (!commands_of(fixes).hand_over && !system_is_free(fixes->scenario->preset))
+    if (!commands_of(fixes).hand_over && !system_allows_any_option(fixes->scenario->preset))
         return;
     struct fix *fix = fix_add(fixes, &before);
     set_command(fix, commands_of(fixes).hand_over);

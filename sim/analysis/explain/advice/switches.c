@@ -147,7 +147,7 @@ static void add_nonblocking_writes(struct fixes *fixes)
         .does = "Keep disk writes out of the Raft loop: a slow write then delays only the work "
                 "that depends on it"};
     const struct scenario *scenario = fixes->scenario;
-    if (!system_is_free(scenario->preset))
+    if (!system_allows_any_option(scenario->preset))
         return;
     struct fix *fix = fix_add(fixes, &apart);
     if (sync_blocks_of(scenario, &usual_node(scenario)->host) != SYNC_BLOCKS_WRITES)
@@ -165,7 +165,7 @@ static void add_nonblocking_writes(struct fixes *fixes)
  * lacks the feature. */
 static uint64_t dead_after_ns(const char *preset)
 {
-    for (size_t i = 0; !system_is_free(preset) && i < system_setting_count(); i++) {
+    for (size_t i = 0; !system_allows_any_option(preset) && i < system_setting_count(); i++) {
         struct system_value values[SYSTEM_SETTINGS_MAX] = {0};
         struct system_setup setup;
         struct error error;

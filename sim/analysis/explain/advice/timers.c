@@ -50,7 +50,7 @@ static void add_default_timeouts(struct fixes *fixes)
     static const struct fix_kind shorter = {EFFORT_DEFAULTS, TIMERS,
                                             "Go back to the system's default timeouts",
                                             "timeouts far above the system's default", TOO_SHORT};
-    if (system_is_free(fixes->scenario->preset))
+    if (system_allows_any_option(fixes->scenario->preset))
         return;
     const struct raft_options preset = preset_options(preset_find(fixes->scenario->preset)).raft;
     uint64_t default_ns = least_election_ns(&preset), own_ns = least_election_ns(fixes->options);

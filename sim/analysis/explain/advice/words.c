@@ -131,14 +131,15 @@ static void effect_text(const struct advice *advice, const struct fix *fix, stru
         return;
     }
     text_add(text, " In this run, %s goes from ",
-             in_terms_of(&advice->scenario, amount_name(goal)).text);
+             translate_raft_terms(&advice->scenario, amount_name(goal)).text);
     score_text(goal, before, text);
     text_add(text, " to ");
     score_text(goal, after, text);
     if (after->terms != before->terms && goal->gauge != GAUGE_TERMS)
-        text_add(text, ", with %s instead of %u",
-                 short_counted(after->terms, in_terms_of(&advice->scenario, "term").text).text,
-                 before->terms);
+        text_add(
+            text, ", with %s instead of %u",
+            short_counted(after->terms, translate_raft_terms(&advice->scenario, "term").text).text,
+            before->terms);
     text_add(text, ".");
 }
 

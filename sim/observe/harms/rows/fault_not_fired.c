@@ -26,7 +26,7 @@ static struct raft_set possible_target_nodes(const struct evidence *run,
     struct raft_set nodes = {0};
     bool named = targets_are_named(targets);
     for (uint32_t i = 0; named && i < targets->count; i++)
-        set_join(&nodes, &targets->items[i].nodes);
+        set_add_all(&nodes, &targets->items[i].nodes);
     for (uint32_t id = 1; !named && id <= run->cluster->node_count; id++)
         raft_set_add(&nodes, id);
     return nodes;
@@ -123,9 +123,9 @@ static const char *why_no_node_affected(const struct evidence *run, const struct
         (power && *power))
         return NULL;
     struct raft_set nodes = first->hit;
-    set_keep(&nodes, &run->traffic.nodes);
+    set_intersect(&nodes, &run->traffic.nodes);
     if (action_does(item->action, EFFECT(SILENCES_BROKER)))
-        set_keep(&nodes, &run->cluster->scenario->brokers);
+        set_intersect(&nodes, &run->cluster->scenario->brokers);
     for (uint32_t id = raft_set_next(&nodes, 0); id; id = raft_set_next(&nodes, id))
         if (item->chaos || !was_already_down(run->cluster, first, id))
             return NULL;
@@ -176,7 +176,8 @@ static const char *why_nothing_to_act_on(const struct evidence *run, const struc
         return "its node was not a member";
     /* A stall also has an effect if it delays reads or is a harm itself. */
     if (action_does(item->action, EFFECT(STALLS_APPLY)))
-        return has_reader(run->cluster->scenario) || harm_look(HARM_apply_stalled, run->view).count
+        return has_reader(run->cluster->scenario) ||
+                       harm_detect(HARM_apply_stalled, run->view).count
                    ? NULL
                    : "there was nothing to apply while it lasted";
     if (!clients)

@@ -44,8 +44,11 @@ static bool is_peer_impaired(const struct cluster_state *cluster, uint32_t id, u
                              struct interval rest)
 {
     const struct fault_query of_node = {.during = timespan_at(rest.from_ns), .node = peer};
-    const struct fault_query of_link = {
-        .during = of_node.during, .from = id, .to = peer, .both = true, .kinds = kinds_of_raft()};
+    const struct fault_query of_link = {.during = of_node.during,
+                                        .from = id,
+                                        .to = peer,
+                                        .both = true,
+                                        .kinds = raft_message_kinds()};
     for (const struct deed *deed = NULL; (deed = fault_next(cluster, &of_node, deed));)
         if (action_does(deed->action, EFFECT(KEEPS_DOWN)) ||
             (set_empty(&deed->from) && !action_does(deed->action, EFFECT(PARTITIONS)) &&

@@ -13,7 +13,7 @@ static void describe(const struct harm_view *view, const struct harm_sign *sign,
     const char *rule = view->cluster->stream->judge.rule;
     if (strcmp(rule, LIBRARY_FAILED) == 0)
         text_add(text, "the %s failed",
-                 only_elector_is_own(view->cluster->scenario) ? "elector" : "library");
+                 only_elector_is_user_code(view->cluster->scenario) ? "elector" : "library");
     else
         text_add(text, "the safety rule %s was violated", rule);
     if (sign->count > 1)
