@@ -324,8 +324,8 @@ bool take_tolerance(void *field, const char *argument, struct error *error)
 {
     char *end;
     double percent = strtod(argument, &end);
-    end += strspn(end, " ");
-    if (end == argument || strcmp(end, "%") != 0 || !(percent >= 0 && percent <= 1000))
+    if (end == argument || strcmp(end + strspn(end, " "), "%") != 0 ||
+        !(percent >= 0 && percent <= 1000))
         return refuse(error, "expected a percentage such as 5%%, got '%.60s'", argument);
     *(double *)field = percent / 100;
     return true;

@@ -43,6 +43,7 @@ sys.exit(check['held'] or not any(c['metric'] == 'failover[crash].total_ms' for 
 
 baseline "neither save nor check is refused" 2 keep "$plan"
 baseline "a tolerance without a unit is refused" 2 check "$plan" --tolerance 5
+baseline "  and so is one without a number" 2 check "$plan" --tolerance ' %'
 baseline "fewer fresh seeds than saved are refused" 2 check "$plan" --seeds 501..600
 printf x >>"$folder/leader-crash.baseline"
 baseline "a damaged baseline is refused" 2 check "$plan"

@@ -30,6 +30,21 @@ TEST(a_fault_that_begins_after_the_heal_is_no_finding)
     scenario_close(&scenario);
 }
 
+TEST(a_follower_whose_hung_disk_blocks_its_snapshot_is_no_finding)
+{
+    struct scenario scenario;
+    struct error error;
+    struct run *run = run_new();
+    ck_assert(
+        scenario_read(&scenario, "tests/cli/schedules/snapshot-on-hung-disk.json", NULL, &error));
+    run_execute(run, &scenario, 1, &(struct run_options){0});
+    ck_assert(harms_have(run->account.harms, HARM_followers_behind));
+    ck_assert(!node_runs(run->cluster, run->account.signs[HARM_followers_behind].subject));
+    ck_assert_uint_eq(schedule_unexcused_harms(run), 0);
+    run_free(run);
+    scenario_close(&scenario);
+}
+
 static bool does(const cJSON *item, const char *action)
 {
     return strcmp(json_member(item, "do")->valuestring, action) == 0;

@@ -22,7 +22,8 @@ static bool only_broken_nodes_lag(const struct cluster_state *cluster, const str
     for (uint32_t id = 1; leader && id <= cluster->node_count; id++) {
         const struct fault_query query = {
             .running = true, .node = id, .from = leader, .to = id, .both = true};
-        if ((id != leader || cluster->nodes[id]->apply_stalls) && node_runs(cluster, id) &&
+        bool counted = node_runs(cluster, id) || id == sign->subject;
+        if ((id != leader || cluster->nodes[id]->apply_stalls) && counted &&
             fault_find(cluster, query))
             raft_set_add(&broken, id);
     }

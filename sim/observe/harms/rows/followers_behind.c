@@ -19,6 +19,17 @@ static const struct catch_up *find_open_catch_up(const struct harm_view *view)
     return NULL;
 }
 
+/* Counts the follower that needs a snapshot, and the others if they lag for longer than entries in
+ * flight explain. lag.count includes only running nodes. */
+static uint64_t count_behind(const struct harm_view *view, const struct catch_up *catch_up,
+                             struct lag lag)
+{
+    uint64_t lag_ns = view->cluster->now_ns - lag.since_ns + lag.before_ns;
+    if (!lag.count || (!lag.skipped && lag_ns <= view->timeout_ns))
+        return 1;
+    return lag.count + !node_runs(view->cluster, catch_up->node);
+}
+
 /* A follower that needs a snapshot counts as behind immediately. Any other lag is measured from the
  * last start or end of a fault, which may have removed its cause. A lag that was already long at
  * that point is never dismissed as ordinary. */
@@ -28,7 +39,7 @@ static struct harm_sign find_lag(const struct harm_view *view)
     const struct catch_up *catch_up = find_open_catch_up(view);
     struct lag lag = followers_lag(view->measures, cluster);
     if (catch_up)
-        return (struct harm_sign){.count = max_u64(lag.count, 1),
+        return (struct harm_sign){.count = count_behind(view, catch_up, lag),
                                   .length_ns = cluster->now_ns - catch_up->begin_ns,
                                   .subject = catch_up->node};
     if (!lag.count)
