@@ -8,7 +8,7 @@ import {PictureFrame} from './frame.js';
 import {readFragment, unpack, writeFragment} from './link.js';
 import {fillPicker} from './picker.js';
 
-const TYPING_PAUSE_MS = 60, PLOT_LIMIT_S = 20, TAB_LIMIT_S = 120, STATUS_REFUSED = 2;
+const PLOT_LIMIT_S = 20, TAB_LIMIT_S = 120, STATUS_REFUSED = 2;
 const TAB_COMMANDS = {
   details: {words: ['run', '-v']},
   explain: {words: ['explain']},
@@ -22,13 +22,13 @@ class Playground {
   #sourceOf = {}; // This maps each tab to the scenario text whose result it shows.
   #restart = true; // This is true if the next picture belongs to another scenario or seed.
   #loadedAt = 0; // This is the step in the editor's history that loaded the scenario.
-  #typing = 0;
+  #plotTimer = 0;
   #fragment = '';
 
   constructor(module, catalogue) {
     this.catalogue = catalogue;
     this.engines = {plot: new Engine(module, WORKER_SOURCE), tab: new Engine(module, WORKER_SOURCE)};
-    this.editor = new Editor($('editor'), catalogue.schema, typed => this.#changed(typed));
+    this.editor = new Editor($('editor'), catalogue.schema, () => this.#changed());
     this.chart = new CurveChart();
     this.frame = new PictureFrame($('election'), {
       fault: message => this.#addFault(message),
@@ -100,7 +100,7 @@ class Playground {
     showMessage('Undid the last change.');
   }
 
-  #changed(typed) {
+  #changed() {
     for (const engine of Object.values(this.engines)) engine.stop();
     this.frame.cancel();
     if (this.editor.steps < this.#loadedAt) {
@@ -110,8 +110,8 @@ class Playground {
     showMessage('');
     $('undo').ariaDisabled = !this.editor.steps;
     this.#markStale();
-    clearTimeout(this.#typing);
-    this.#typing = setTimeout(() => this.#plot(), typed ? TYPING_PAUSE_MS : 0);
+    clearTimeout(this.#plotTimer);
+    this.#plotTimer = setTimeout(() => this.#plot()); // the editor is still applying the change
   }
 
   /* ---- running commands ---- */

@@ -66,15 +66,14 @@ function readErrors(doc, stderr) {
 }
 
 export class Editor {
-  /* `onChange(typed)` is called after each edit. The shadow root lets CodeMirror add its styles
+  /* `onChange()` is called after each edit. The shadow root lets CodeMirror add its styles
    * without a <style> element, which the content policy would refuse. */
   constructor(parent, schema, onChange) {
     const root = parent.attachShadow({mode: 'open'});
     this.view = new EditorView({root, parent: root, extensions: [
       basicSetup, json(), jsonLanguage.data.of({autocomplete: completeFrom(schema)}), lintGutter(), theme,
       EditorView.lineWrapping, EditorView.contentAttributes.of({'aria-label': 'Scenario'}),
-      EditorView.updateListener.of(({docChanged, transactions}) =>
-        docChanged && onChange(transactions.some(one => one.isUserEvent('input') || one.isUserEvent('delete')))),
+      EditorView.updateListener.of(({docChanged}) => docChanged && onChange()),
     ]});
   }
 
