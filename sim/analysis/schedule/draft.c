@@ -1,5 +1,5 @@
-/* A cluster is drawn key by key. The reader of scenarios decides whether a value fits the backend
- * and the keys before it, so no rule about options is repeated here. */
+/* Builds a random cluster key by key. The scenario reader decides whether a value fits the backend
+ * and the earlier keys, so no rule about options is repeated here. */
 #include <string.h>
 
 #include "sim/analysis/schedule/draw.h"
@@ -15,7 +15,7 @@ static const struct hazard hazards[] = {
 #define X(id, key, help) {key, FIELD_BOOL, true, help},
     HOST_FAULTS(X)
 #undef X
-    /* Options that the built-in core has because a real system has them. */
+    /* The built-in core has these unsafe options because real systems have them. */
     {"unchecked_changes", FIELD_BOOL, true,
      "two concurrent membership changes can create disjoint quorums"},
     {"step_down_on_removal", FIELD_BOOL, false,
@@ -61,17 +61,18 @@ static bool same_timers(const struct raft_options *a, const struct raft_options 
            a->backoff == b->backoff && a->quorum_timeout == b->quorum_timeout;
 }
 
-/* A range needs at least four values, and a quarter of its start as its width. */
+/* To break ties between candidates, a timeout range needs at least four values and a width of at
+ * least a quarter of its lower end. */
 static bool breaks_ties(uint64_t low, uint64_t high, uint64_t grain)
 {
     return (high - low) * 4 >= low && (high - low) / max_u64(grain, 1) >= 3;
 }
 
-/* Other timers are valid too, but they cannot keep a leader or break a tie, or they fill the run
- * with heartbeats and keep-alives. A candidate that cannot win and retries sooner than followers
- * time out restarts their timers for ever. KRaft's fetch timeout is fixed, and must outlast a fetch
- * that waits. */
-static bool timers_work(const struct raft_options *options, bool kraft)
+/* Returns false for timers that are valid but cannot keep a leader or break a tie, or that flood
+ * the run with heartbeats and keep-alives. For example, a candidate that cannot win and retries
+ * before followers time out restarts their timers for ever. KRaft's fetch timeout is fixed, and
+ * must outlast a waiting fetch. */
+static bool timers_are_usable(const struct raft_options *options, bool kraft)
 {
     enum { HEARTBEATS_MAX = 100 };
     uint64_t least = options->election_base;
@@ -97,7 +98,7 @@ static bool is_acceptable(const struct scenario *next, const struct scenario *be
     return scenario_is_kraft(next) == scenario_is_kraft(before) &&
            memcmp(&next->ignored, &before->ignored, sizeof next->ignored) == 0 &&
            (same_timers(options, &before->nodes[1].options) ||
-            timers_work(options, scenario_is_kraft(next)));
+            timers_are_usable(options, scenario_is_kraft(next)));
 }
 
 bool draft_offer(struct draft *draft, cJSON *object, const char *key, cJSON *value)
@@ -154,7 +155,7 @@ cJSON *time_value(uint64_t ns)
     return cJSON_CreateString(duration_write(round_down(ns, 3)).text);
 }
 
-static cJSON *edge_count(struct dice *dice, const struct field *field)
+static cJSON *random_boundary_count(struct dice *dice, const struct field *field)
 {
     enum { LARGE = 1000000 };
     uint64_t high = field->high ? field->high : LARGE;
@@ -162,23 +163,23 @@ static cJSON *edge_count(struct dice *dice, const struct field *field)
     return count_value(min_u64(edges[dice_between(dice, 0, countof(edges) - 1)], high));
 }
 
-static uint64_t edge_ns(struct dice *dice, uint64_t scale_ns)
+static uint64_t random_boundary_ns(struct dice *dice, uint64_t scale_ns)
 {
     static const uint64_t sixteenths[] = {0, 1, 4, 8, 16, 32, 64};
     return scale_ns * sixteenths[dice_between(dice, 0, countof(sixteenths) - 1)] / 16;
 }
 
-static cJSON *edge_range(struct dice *dice, uint64_t scale_ns)
+static cJSON *random_boundary_range(struct dice *dice, uint64_t scale_ns)
 {
-    uint64_t one_ns = edge_ns(dice, scale_ns);
-    uint64_t other_ns = edge_ns(dice, scale_ns);
+    uint64_t one_ns = random_boundary_ns(dice, scale_ns);
+    uint64_t other_ns = random_boundary_ns(dice, scale_ns);
     cJSON *range = cJSON_CreateArray();
     cJSON_AddItemToArray(range, time_value(min_u64(one_ns, other_ns)));
     cJSON_AddItemToArray(range, time_value(max_u64(one_ns, other_ns)));
     return range;
 }
 
-static cJSON *any_word(struct dice *dice, const char *const *words)
+static cJSON *random_word(struct dice *dice, const char *const *words)
 {
     size_t count = 0;
     while (words[count])
@@ -186,41 +187,41 @@ static cJSON *any_word(struct dice *dice, const char *const *words)
     return cJSON_CreateString(words[dice_between(dice, 0, count - 1)]);
 }
 
-/* NULL: no value of that schema is known here. */
-static cJSON *any_special(struct draft *draft, const char *schema)
+/* Returns a random value for a field with this schema, or NULL if the schema is not known here. */
+static cJSON *random_special_value(struct draft *draft, const char *schema)
 {
     static const char *const sizes[] = {"1B", "1kB", "20kB", NULL};
     static const char *const phases[] = {"random", "0s", NULL};
     if (strcmp(schema, "size") == 0)
-        return any_word(&draft->dice, sizes);
+        return random_word(&draft->dice, sizes);
     if (strcmp(schema, "tick_phase") == 0)
-        return any_word(&draft->dice, phases);
+        return random_word(&draft->dice, phases);
     if (strcmp(schema, "node") != 0)
         return NULL;
     uint64_t id = dice_between(&draft->dice, 1, draft->cluster.node_count);
     return cJSON_CreateString(draft->cluster.nodes[id].name);
 }
 
-static cJSON *any_value(struct draft *draft, const struct field *field, uint64_t scale_ns)
+static cJSON *random_field_value(struct draft *draft, const struct field *field, uint64_t scale_ns)
 {
     if (field->kind == FIELD_BOOL)
         return cJSON_CreateBool(dice_once_in(&draft->dice, 2));
     if (field->kind == FIELD_CHOICE)
-        return any_word(&draft->dice, field->choices);
+        return random_word(&draft->dice, field->choices);
     if (field->kind == FIELD_COUNT || field->kind == FIELD_INTEGER)
-        return edge_count(&draft->dice, field);
+        return random_boundary_count(&draft->dice, field);
     if (field->kind == FIELD_DURATION)
-        return time_value(edge_ns(&draft->dice, scale_ns));
+        return time_value(random_boundary_ns(&draft->dice, scale_ns));
     if (field->kind == FIELD_RANGE)
-        return edge_range(&draft->dice, scale_ns);
-    return field->kind == FIELD_SPECIAL ? any_special(draft, field->schema) : NULL;
+        return random_boundary_range(&draft->dice, scale_ns);
+    return field->kind == FIELD_SPECIAL ? random_special_value(draft, field->schema) : NULL;
 }
 
 void draft_field(struct draft *draft, cJSON *object, const struct field *field, uint64_t scale_ns)
 {
     if (json_member(object, field->name) || swarm_hazard_find(field->name))
         return;
-    cJSON *value = any_value(draft, field, scale_ns);
+    cJSON *value = random_field_value(draft, field, scale_ns);
     if (value)
         draft_offer(draft, object, field->name, value);
 }

@@ -14,7 +14,8 @@ bool schedule_clients_go_on(const struct scenario *scenario)
     return false;
 }
 
-/* Can all the followers that lag be ones that the schedule leaves broken? */
+/* Returns true if the nodes that the schedule leaves faulty can account for all lagging
+ * followers. */
 static bool only_broken_nodes_lag(const struct cluster_state *cluster, const struct harm_sign *sign)
 {
     uint32_t leader = health_of(cluster)->serving;
@@ -31,9 +32,9 @@ static bool only_broken_nodes_lag(const struct cluster_state *cluster, const str
            sign->count <= raft_set_count(&broken);
 }
 
-/* A membership change, even an unfinished one, may leave the healed nodes without a quorum, or a
- * removed node to disrupt them. Then only the judge of liveness knows whether a leader is required.
- */
+/* A membership change, even an unfinished one, may leave the healed nodes without a quorum, or let
+ * a removed node disrupt them. Then only the liveness check can decide whether a leader is
+ * required. */
 static bool change_left_no_leader(const struct cluster_state *cluster)
 {
     uint64_t effects = EFFECTS_ON_MEMBERS;
@@ -43,9 +44,10 @@ static bool change_left_no_leader(const struct cluster_state *cluster)
            (cluster->members_from || fault_find(cluster, (struct fault_query){.effects = effects}));
 }
 
-/* A fault that waits for a record may begin after the heal, and then nothing ends it. If it leaves
- * a healthy quorum without a leader, the check of liveness says so. */
-static bool fault_missed_heal(const struct cluster_state *cluster)
+/* Returns true if there is no leader and a triggered fault began after the heal, so that nothing
+ * ends it. If that fault leaves a healthy quorum, the liveness check still reports the missing
+ * leader. */
+static bool fault_began_after_heal(const struct cluster_state *cluster)
 {
     const struct fault_query query = {.running = true};
     const struct deed *heal = fault_find(cluster, (struct fault_query){.effects = EFFECT(HEALS)});
@@ -57,7 +59,8 @@ static bool fault_missed_heal(const struct cluster_state *cluster)
     return false;
 }
 
-/* A heal may cover only the controllers. */
+/* Returns true if a broker is still down or faulty, because a heal may cover only the
+ * controllers. */
 static bool broker_stays_broken(const struct cluster_state *cluster)
 {
     uint32_t leader = health_of(cluster)->serving;
@@ -71,8 +74,8 @@ static bool broker_stays_broken(const struct cluster_state *cluster)
     return false;
 }
 
-/* Faults cause outages and churn, and keep replicas out of sync. A random one may find no target.
- */
+/* Any fault may cause outages, term churn and out-of-sync replicas, and a random fault may find no
+ * target, so these harms are always excused. */
 static bool is_always_excused(enum harm_id id)
 {
     return harm_at(id)->kind == HARM_EXCESS || id == HARM_replica_out_of_sync ||
@@ -89,19 +92,22 @@ void schedule_expect_harms(cJSON *storm, uint32_t harms)
     put_value(storm, "expected_harms", names);
 }
 
-/* Without topics, data counts as lost only while its nodes are away. */
+/* Returns true if the harm lasts only as long as its fault. Without topics this includes data loss,
+ * because data counts as lost only while its nodes are down. */
 static bool ends_with_fault(const struct cluster_state *cluster, enum harm_id id)
 {
     return harm_at(id)->kind == HARM_STATE ||
            (id == HARM_data_lost && !cluster->scenario->layout.partition_count);
 }
 
-/* Also excused: whatever lasts because of a fault after the heal, the wait of clients that stop
- * before they can try again, and the lag of nodes that are not healed. */
+/* Besides the harms that are always excused, this excuses those of a fault that began after the
+ * heal, the wait of clients that stop before they can retry, and the lag of nodes that are not
+ * healed. */
 bool schedule_excuses(const struct cluster_state *cluster, enum harm_id id,
                       const struct harm_sign *sign)
 {
-    return is_always_excused(id) || (ends_with_fault(cluster, id) && fault_missed_heal(cluster)) ||
+    return is_always_excused(id) ||
+           (ends_with_fault(cluster, id) && fault_began_after_heal(cluster)) ||
            (id == HARM_clients_unserved && !schedule_clients_go_on(cluster->scenario)) ||
            (id == HARM_followers_behind && only_broken_nodes_lag(cluster, sign));
 }

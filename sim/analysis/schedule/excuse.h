@@ -1,4 +1,5 @@
-/* Which harms a drawn schedule causes on purpose. They say nothing of the code under test. */
+/* Decides which harms a random fault schedule causes on purpose. Those harms are excused, because
+ * they show no bug in the code under test. */
 #ifndef SIM_ANALYSIS_SCHEDULE_EXCUSE_H
 #define SIM_ANALYSIS_SCHEDULE_EXCUSE_H
 
@@ -6,16 +7,17 @@
 
 #include "sim/observe/run/state.h"
 
-/* Is that harm, as the cluster shows it now, the schedule's own doing? */
+/* Returns true if the schedule itself explains this harm in the cluster's current state. */
 bool schedule_excuses(const struct cluster_state *cluster, enum harm_id id,
                       const struct harm_sign *sign);
-/* The harms of the run that its schedule does not excuse. */
+/* Returns the set of the run's harms that its schedule does not excuse. */
 uint32_t schedule_unexcused_harms(const struct run *run);
-/* A storm can be replayed as an ordinary scenario, so it lists what is excused, and these `harms`.
- * Its clients stop, and its own expectations say whether followers must catch up. */
+/* Sets the storm's "expected_harms" to `harms` plus the harms that are always excused, so that it
+ * can be replayed as an ordinary scenario. Unserved clients and lagging followers are included: a
+ * storm's clients stop, and its own expectations check whether followers catch up. */
 void schedule_expect_harms(cJSON *storm, uint32_t harms);
 
-/* Does some client send until the run ends? */
+/* Returns true if some client keeps sending until the run ends. */
 bool schedule_clients_go_on(const struct scenario *scenario);
 
 #endif

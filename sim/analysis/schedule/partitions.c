@@ -63,7 +63,7 @@ static void vary_cluster(struct draft *draft)
     must(is_valid);
     cJSON *elector = json_member(draft->plan, "elector");
     draft->unit_ns = 3 * NS_PER_S;
-    phrase_offer(draft, draft->plan, "topics", &topics);
+    phrase_try_set(draft, draft->plan, "topics", &topics);
     OFFER(elector, "timeout", "", "", "'4s'", "'6s'");
     OFFER(elector, "heartbeat", "", "", "'700ms'");
     OFFER(elector, "check", "", "", "'500ms'");
@@ -76,40 +76,45 @@ static void vary_cluster(struct draft *draft)
 
 /* ---- faults: the unit of time is a broker's session ---- */
 
-#define OWNER "'partition-leader:t/0'"
-#define LAGGARD FAULT(150, "'do': 'drop', 'kinds': ['fetch'], 'from': 'random'", 250)
+#define PARTITION_LEADER "'partition-leader:t/0'"
+#define DROP_FETCHES FAULT(150, "'do': 'drop', 'kinds': ['fetch'], 'from': 'random'", 250)
 
 static const struct row faults[] = {
-    /* The leader of a partition. */
-    {{"", FAULT(200, ON("crash", OWNER), 300), FAULT(200, ON("pause", OWNER), 250),
-      FAULT(200, ON("isolate", OWNER), 250), FAULT(200, ON("heartbeat-stop", OWNER), 250)}},
-    /* The controller. */
+    /* These faults hit the leader of a partition. */
+    {{"", FAULT(200, ON("crash", PARTITION_LEADER), 300),
+      FAULT(200, ON("pause", PARTITION_LEADER), 250),
+      FAULT(200, ON("isolate", PARTITION_LEADER), 250),
+      FAULT(200, ON("heartbeat-stop", PARTITION_LEADER), 250)}},
+    /* These faults hit the active controller. */
     {{"", "", FAULT(250, ON("crash", "'leader'"), 150), FAULT(250, ON("pause", "'leader'"), 200),
       FAULT(250, ON("isolate", "'leader'"), 200),
       EVERY(150, "'do': 'transfer', 'to': 'follower'")}},
-    /* Any broker. */
+    /* These faults hit any broker. */
     {{"", "", FAULT(150, ON("crash", "'random'"), 400), FAULT(100, ON("crash", "'random'"), 30),
       FAULT(200, ON("stop", "'random'"), 200), FAULT(150, ON("heartbeat-stop", "'random'"), 250),
       FAULT(400, ON("crash", "'all'"), 150)}},
-    /* Replicas that fall behind. */
-    {{"", LAGGARD, LAGGARD, FAULT(100, "'do': 'cut', 'from': 'random', 'to': 'random'", 300),
+    /* These faults make replicas fall behind. */
+    {{"", DROP_FETCHES, DROP_FETCHES,
+      FAULT(100, "'do': 'cut', 'from': 'random', 'to': 'random'", 300),
       FAULT(200, "'do': 'hold', 'from': 'random'", 250)}},
-    /* Requests that reach the controller when their sender has lost its partition or session. */
+    /* These faults delay requests to the controller until the sender has lost its partition or
+     * session. */
     {{"", FAULT(100, LATE("delay", 0.7, 300) ", 'kinds': ['alter_partition']", 400),
       REPEAT("'alter_partition'"),
-      FAULT(150, "'do': 'hold', 'kinds': ['alter_partition'], 'from': " OWNER, 400),
+      FAULT(150, "'do': 'hold', 'kinds': ['alter_partition'], 'from': " PARTITION_LEADER, 400),
       REPEAT("'alter_partition', 'broker_heartbeat'"), DELAY("'broker_heartbeat'"),
       DROP("'alter_partition_reply'")}},
 };
 
-/* A test of an elector adds these. */
+/* These faults are added only when an elector is tested. */
 static const struct row elector_faults[] = {
     /* Proposals stay pending for long, or are dropped by a leader whose transfer then fails. */
     {{"", FAULT(100, ON("disk-slow", "'leader'") ", 'fsync': @8", 400),
       FAULT(100, LATE("delay", 1, 12) ", 'kinds': ['append']", 400),
       FAULT(30, "'do': 'drop', 'kinds': ['timeout_now']",
             400) "," EVERY(50, "'do': 'transfer', 'to': 'follower'")}},
-    /* Brokers flap, and a request for one takes a session, so it arrives during the next fence. */
+    /* Brokers are fenced repeatedly. An AlterPartition request is delayed by about one session, so
+     * it arrives while the broker is fenced again. */
     {{"", "", "",
       FAULT(30, "'do': 'drop', 'kinds': ['broker_heartbeat'], 'probability': 0.5, 'from': 'random'",
             400) ","
@@ -119,8 +124,8 @@ static const struct row elector_faults[] = {
                                                                  "'leader'") ", 'fsync': @12}"}},
     /* Sessions end together, or a broker restarts many times. */
     {{"", "", FAULT(300, ON("heartbeat-stop", "'all'"), 250),
-      FAULT(300, ON("crash", "[" OWNER ", 'random']"), 250), FAULT(25, ON("crash", OWNER), 15),
-      FAULT(20, ON("crash", "'random'"), 10)}},
+      FAULT(300, ON("crash", "[" PARTITION_LEADER ", 'random']"), 250),
+      FAULT(25, ON("crash", PARTITION_LEADER), 15), FAULT(20, ON("crash", "'random'"), 10)}},
 };
 
 #define ELECT(keys) EVERY(120, "'do': 'elect', 'topic': 't'" keys)
@@ -129,10 +134,12 @@ static const struct row requests = {{"", ELECT(", 'type': 'preferred'"),
                                      ELECT(", 'type': 'unclean'"), ELECT(""),
                                      ELECT(", 'partition': 0")}};
 
-/* After the heal one node may stay down: at once, while replicas still lag, or once all are in sync
- * again. A controller that is also a broker leaves a session that its successor never saw. */
+/* Says whether one node crashes permanently after the heal: at once, while replicas still lag, or
+ * later, when all are in sync. If it is both controller and broker, it leaves a session that the
+ * next controller never saw. */
 enum loss { LOSS_NONE, LOSS_AT_ONCE, LOSS_LATER, LOSSES };
-static const struct row losses = {{AT(0, ON("crash", "'leader'")), AT(0, ON("crash", OWNER))}};
+static const struct row losses = {
+    {AT(0, ON("crash", "'leader'")), AT(0, ON("crash", PARTITION_LEADER))}};
 
 enum { REPAIR_SESSIONS = 8, CALM_SESSIONS = 10, JUDGED_SESSIONS = 2 };
 
@@ -143,7 +150,7 @@ static void put_phrase(struct draft *draft, cJSON *plan, const char *key, struct
     put_value(plan, key, phrase_value(draft, phrase));
 }
 
-/* Can every partition accept writes without any one broker? */
+/* Returns true if every partition can still accept writes after losing any one broker. */
 static bool has_spare_replicas(const struct metadata_layout *layout)
 {
     for (uint32_t i = 0; i < layout->topic_count; i++)
@@ -152,15 +159,15 @@ static bool has_spare_replicas(const struct metadata_layout *layout)
     return true;
 }
 
-/* A broker that is lost at once may have been the last in sync. Then only the judge of liveness
- * knows whether its partitions need a leader. Unclean elections may lose data, and the safety rules
- * report any other loss. */
-static void expect(struct draft *draft, cJSON *plan, enum loss loss, bool is_varied)
+/* Adds the storm's expectations. A broker that is lost at once may have been the last in-sync
+ * replica; then only the liveness check can decide whether its partitions need a leader. Unclean
+ * elections may lose data, and the safety rules report any other loss. */
+static void add_expectations(struct draft *draft, cJSON *plan, enum loss loss, bool is_varied)
 {
-    bool strands =
+    bool may_stay_leaderless =
         loss == LOSS_AT_ONCE || (loss == LOSS_LATER && !has_spare_replicas(&draft->cluster.layout));
     cJSON *expected = phrase_value(draft, (struct phrase){.text = "{'safety': 'holds'}"});
-    if (!strands) {
+    if (!may_stay_leaderless) {
         cJSON_AddStringToObject(expected, "partition.leaderless", "== 0");
         cJSON_AddStringToObject(expected, "partition.unavailable_ms@calm", "== 0");
         cJSON_AddStringToObject(expected, "produce.acked@calm", ">= 1");
@@ -168,8 +175,8 @@ static void expect(struct draft *draft, cJSON *plan, enum loss loss, bool is_var
     if (loss == LOSS_NONE)
         cJSON_AddStringToObject(expected, "partition.under_replicated_ms@calm", "== 0");
     put_value(plan, "expect", expected);
-    schedule_expect_harms(plan, (strands ? HARM_BIT(partitions_down) : 0) |
-                                    (strands || is_varied ? HARM_BIT(data_lost) : 0));
+    schedule_expect_harms(plan, (may_stay_leaderless ? HARM_BIT(partitions_down) : 0) |
+                                    (may_stay_leaderless || is_varied ? HARM_BIT(data_lost) : 0));
 }
 
 cJSON *partitions_storm(struct draft *draft, const struct swarm *swarm, uint64_t seed,
@@ -207,6 +214,6 @@ cJSON *partitions_storm(struct draft *draft, const struct swarm *swarm, uint64_t
                   (struct phrase){phrase_choose(draft, &losses), last_ns, 0});
     put_phrase(draft, plan, "windows",
                (struct phrase){"{'calm': [+0, +190]}", end_ns - JUDGED_SESSIONS * session_ns, 0});
-    expect(draft, plan, loss, swarm->elector);
+    add_expectations(draft, plan, loss, swarm->elector);
     return plan;
 }

@@ -22,8 +22,8 @@ static uint64_t unit_ns(const struct draft *draft)
     return draft->unit_ns ? draft->unit_ns : swarm_timeout_ns(&draft->cluster);
 }
 
-/* The list of the phrase's values. */
-static cJSON *expand(struct draft *draft, struct phrase phrase)
+/* Expands the phrase into a JSON array of its values. The caller owns the array. */
+static cJSON *expand_phrase(struct draft *draft, struct phrase phrase)
 {
     struct json json;
     struct error error;
@@ -57,15 +57,16 @@ bool storm_compacts(const struct scenario *cluster)
 {
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
         uint64_t every = cluster->nodes[id].host.snapshot.every;
-        if (every > 0 && every <= STORM_RARELY)
+        if (every > 0 && every <= STORM_RARE_SNAPSHOT_INTERVAL)
             return true;
     }
     return false;
 }
 
-/* Adapters that were written before `replace-node` could demote do not expect a demoted voter in a
- * snapshot's joint configuration, so nodes that compact get no such change. */
-static bool library_takes(const struct scenario *cluster, const cJSON *item)
+/* Returns true if the backend supports the item. Nodes that compact their logs get no demotion,
+ * because adapters written before `replace-node` could demote do not expect a demoted voter in a
+ * snapshot's joint configuration. */
+static bool backend_supports(const struct scenario *cluster, const cJSON *item)
 {
     const cJSON *what = json_member(item, "do");
     uint32_t lacks = cluster->nodes[1].backend.lacks |
@@ -74,8 +75,9 @@ static bool library_takes(const struct scenario *cluster, const cJSON *item)
            !(json_member(item, "demote") && storm_compacts(cluster));
 }
 
-/* KRaft's followers fetch, so a fault on some kinds of message hits their counterparts. */
-static void name_fetches(cJSON *item)
+/* Replaces the item's message kinds by their KRaft counterparts, because KRaft's followers
+ * fetch. */
+static void use_kraft_message_kinds(cJSON *item)
 {
     static const char *const counterparts[][2] = {{"append", "metadata_fetch_reply"},
                                                   {"append_reply", "metadata_fetch"},
@@ -90,12 +92,12 @@ static void name_fetches(cJSON *item)
 
 void storm_add(struct draft *draft, cJSON *plan, const char *list, struct phrase phrase)
 {
-    cJSON *items = expand(draft, phrase), *all = json_member(plan, list);
+    cJSON *items = expand_phrase(draft, phrase), *all = json_member(plan, list);
     all = all ? all : cJSON_AddArrayToObject(plan, list);
     for (cJSON *item = items->child; item; item = item->next) {
         if (scenario_is_kraft(&draft->cluster))
-            name_fetches(item);
-        if (library_takes(&draft->cluster, item))
+            use_kraft_message_kinds(item);
+        if (backend_supports(&draft->cluster, item))
             cJSON_AddItemToArray(all, cJSON_Duplicate(item, true));
     }
     cJSON_Delete(items);
@@ -103,12 +105,12 @@ void storm_add(struct draft *draft, cJSON *plan, const char *list, struct phrase
 
 cJSON *phrase_value(struct draft *draft, struct phrase phrase)
 {
-    cJSON *values = expand(draft, phrase), *first = cJSON_DetachItemFromArray(values, 0);
+    cJSON *values = expand_phrase(draft, phrase), *first = cJSON_DetachItemFromArray(values, 0);
     cJSON_Delete(values);
     return first;
 }
 
-void phrase_offer(struct draft *draft, cJSON *object, const char *key, const struct row *row)
+void phrase_try_set(struct draft *draft, cJSON *object, const char *key, const struct row *row)
 {
     cJSON *value = phrase_value(draft, (struct phrase){.text = phrase_choose(draft, row)});
     if (value)

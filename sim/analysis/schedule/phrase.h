@@ -1,13 +1,15 @@
-/* The notation in which the tables of storms are written: JSON with ' for ". @N is N % of the
- * draft's unit of time, +N is that long after `from_ns`, ?N is drawn from 1 to N, and $ is the
- * node's name. */
+/* Expands phrases, the JSON templates in the tables of storms. In a phrase, ' stands for ", @N is N
+ * % of the draft's unit of time, +N is that long after `from_ns`, ?N is a random number from 1 to
+ * N, and $ is the name of `node`. */
 #ifndef SIM_ANALYSIS_SCHEDULE_PHRASE_H
 #define SIM_ANALYSIS_SCHEDULE_PHRASE_H
 
 #include "sim/analysis/schedule/draw.h"
 
 enum { CHOICES_MAX = 16 };
-enum { STORM_RARELY = 1000 }; /* entries between snapshots: more than most schedules write */
+enum {
+    STORM_RARE_SNAPSHOT_INTERVAL = 1000
+}; /* entries between snapshots: more than most schedules write */
 
 struct phrase {
     const char *text;
@@ -15,22 +17,23 @@ struct phrase {
     uint32_t node;
 };
 
-/* One of the choices is drawn; "" adds nothing. */
+/* A row lists alternative phrases, of which one is chosen at random. The choice "" adds nothing. */
 struct row {
     const char *choices[CHOICES_MAX + 1];
 };
 
 const char *phrase_choose(struct draft *draft, const struct row *row);
-/* The phrase's first value, or NULL if it is empty. The caller owns it. */
+/* Expands the phrase and returns its first value, or NULL if it is empty. The caller owns it. */
 cJSON *phrase_value(struct draft *draft, struct phrase phrase);
-/* Offers a choice of the row as the value of that key. */
-void phrase_offer(struct draft *draft, cJSON *object, const char *key, const struct row *row);
-/* Appends the phrase's items to a list of the plan, except those that the backend cannot take. */
+/* Sets `key` to a random choice from the row, unless draft_offer rejects that value. */
+void phrase_try_set(struct draft *draft, cJSON *object, const char *key, const struct row *row);
+/* Appends the phrase's items to a list of the plan, except those that the backend does not
+ * support. */
 void storm_add(struct draft *draft, cJSON *plan, const char *list, struct phrase phrase);
-/* Does some node make snapshots within a schedule? */
+/* Returns true if some node takes snapshots often enough to compact its log during a schedule. */
 bool storm_compacts(const struct scenario *cluster);
 
-#define OFFER(object, key, ...) phrase_offer(draft, object, key, &(struct row){{__VA_ARGS__}})
+#define OFFER(object, key, ...) phrase_try_set(draft, object, key, &(struct row){{__VA_ARGS__}})
 
 #define UP_TO(percent) "{'uniform': [@1, @" #percent "]}"
 #define AT(percent, rest) "{'at': +" #percent ", 'optional': true, " rest "}"

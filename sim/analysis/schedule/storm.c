@@ -1,4 +1,4 @@
-/* A storm for a Raft core: the order of its phases, and what the cluster must do after them. */
+/* Generates a storm for a Raft core: its phases, and what the cluster must do after them. */
 #include "sim/analysis/schedule/storm.h"
 
 #include <stdlib.h>
@@ -13,17 +13,18 @@
 #include "sim/show/json/tree.h"
 
 enum {
-    ATTEMPTS = 50,       /* to draw a cluster that fits the changes by --set */
-    QUICK_ATTEMPTS = 10, /* of those: also one whose links and disks suit its timeouts */
-    /* Above SMALL_SEEDS, one seed in so many gets a cluster as scattered schedules have. */
+    ATTEMPTS = 50,       /* tries to find a random cluster that fits the --set changes */
+    QUICK_ATTEMPTS = 10, /* in these first tries, links and disks must also suit the timeouts */
+    /* Above SMALL_SEEDS, one seed in WIDE_EVERY gets a cluster from swarm_cluster_begin, not a
+     * small one. */
     SMALL_SEEDS = 2000,
     WIDE_EVERY = 4,
-    /* One seed in so many always runs in full, because some failures begin late. */
+    /* One seed in FULL_EVERY always runs in full, because some failures begin late. */
     FULL_EVERY = 32
 };
 
-/* In greatest election timeouts: a storm, the calm after it, and the end of that, which is judged.
- */
+/* These are the lengths of a storm, of the calm period after it, and of the final part that is
+ * checked, as multiples of the longest election timeout. */
 enum {
     STORM_TIMEOUTS = 10,
     CALM_TIMEOUTS = 33,
@@ -34,37 +35,38 @@ enum {
 
 #define NEEDS(ability) (1u << (ability))
 
-/* A plan that is being drawn for the draft's cluster. */
+/* A schedule holds the scenario that is being generated for the draft's cluster. */
 struct schedule {
     struct draft *draft;
     cJSON *plan;
     uint64_t seed;
     bool brief;         /* see storm_draw */
     bool strict;        /* --strict was given */
-    bool small;         /* the cluster is one of storm_tables.h */
+    bool small;         /* the cluster comes from storm_cluster_begin */
     uint64_t faults_ns; /* when the faults end */
     bool storms;
-    uint32_t anchors; /* so many nodes stay voters, and are a quorum of any members; 0: none */
-    bool stopped;     /* the other nodes are down after the storm */
-    bool loses;       /* some nodes are lost after the storm */
+    /* The first `anchors` nodes stay voters, and are a quorum of any membership. It may be 0. */
+    uint32_t anchors;
+    bool stopped;     /* the nodes other than anchors are down after the storm */
+    bool loses_nodes; /* some nodes are lost after the storm */
     bool writes, reads, joins, transfers; /* requests that follow the storm */
 };
 
 /* ---- storms ---- */
 
-static bool item_does(const cJSON *item, uint64_t effects)
+static bool item_has_effect(const cJSON *item, uint64_t effects)
 {
     if (json_member(item, "demote")) /* the node stays a member */
         effects &= ~EFFECT(REMOVES_MEMBER);
     return action_does(action_find(json_member(item, "do")->valuestring), effects);
 }
 
-static bool plan_does(const cJSON *plan, uint64_t effects)
+static bool plan_has_effect(const cJSON *plan, uint64_t effects)
 {
     static const char *const lists[] = {"timeline", "chaos"};
     for (size_t i = 0; i < countof(lists); i++)
         for (const cJSON *item = json_member(plan, lists[i])->child; item; item = item->next)
-            if (item_does(item, effects))
+            if (item_has_effect(item, effects))
                 return true;
     return false;
 }
@@ -79,14 +81,15 @@ static bool has_pre_vote(const struct scenario *cluster)
     return cluster->nodes[1].options.pre_vote && has_ability(cluster, ABILITY_PRE_VOTE);
 }
 
-static void add(const struct schedule *schedule, const char *list, const char *text, uint32_t node)
+static void add_phrase(const struct schedule *schedule, const char *list, const char *text,
+                       uint32_t node)
 {
     storm_add(schedule->draft, schedule->plan, list,
               (struct phrase){text, schedule->faults_ns, node});
 }
 
-/* The first nodes that are a majority of all, if they are voters; otherwise 0. */
-static uint32_t anchors_of(const struct scenario *cluster)
+/* Returns how many nodes make a majority of all, or 0 unless that many first nodes are voters. */
+static uint32_t count_anchors(const struct scenario *cluster)
 {
     uint32_t count = (cluster->node_count - (storm_newcomer(cluster) != 0)) / 2 + 1;
     for (uint32_t id = 1; id <= count; id++)
@@ -95,14 +98,15 @@ static uint32_t anchors_of(const struct scenario *cluster)
     return count;
 }
 
-/* Heals everything before the storm goes on. An item that waits for any record might begin at any
- * later time, so it is left out; a change of members is given up. */
+/* Makes the timeline's heal cover all nodes before the storm begins. Items that wait for a record
+ * are removed, because they might begin at any later time. Membership changes get a time limit, or
+ * are removed if there are anchors. */
 static void end_timeline(const struct schedule *schedule)
 {
     cJSON *timeline = json_member(schedule->plan, "timeline");
     cJSON_DeleteItemFromObjectCaseSensitive(swarm_heal(schedule->plan), "node");
     for (cJSON *item = timeline->child, *next; item; item = next) {
-        bool changes = item_does(item, EFFECTS_ON_MEMBERS);
+        bool changes = item_has_effect(item, EFFECTS_ON_MEMBERS);
         next = item->next;
         if (json_member(item, "when") || (changes && schedule->anchors))
             cJSON_Delete(cJSON_DetachItemViaPointer(timeline, item));
@@ -116,31 +120,34 @@ static void end_timeline(const struct schedule *schedule)
 static void stop_removed(struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
-    schedule->stopped = !has_pre_vote(cluster) && plan_does(schedule->plan, EFFECT(REMOVES_MEMBER));
+    schedule->stopped =
+        !has_pre_vote(cluster) && plan_has_effect(schedule->plan, EFFECT(REMOVES_MEMBER));
     for (uint32_t id = schedule->anchors + 1; schedule->stopped && id <= cluster->node_count; id++)
         if (id != storm_newcomer(cluster))
-            add(schedule, "timeline", "{'at': +0, 'do': 'crash', 'node': $, 'optional': true}", id);
+            add_phrase(schedule, "timeline",
+                       "{'at': +0, 'do': 'crash', 'node': $, 'optional': true}", id);
 }
 
-/* Then each voter that is left may be needed, so one that is stuck shows. */
-static void add_loss(struct schedule *schedule, uint64_t at_ns)
+/* May take some nodes down permanently. Each remaining voter may then be needed for a quorum, which
+ * exposes one that is stuck. */
+static void maybe_add_node_loss(struct schedule *schedule, uint64_t at_ns)
 {
     struct draft *draft = schedule->draft;
-    bool may_bear = raft_set_count(&draft->cluster.members.voters) > 2 ||
-                    plan_does(schedule->plan, EFFECT(ADDS_MEMBER));
-    schedule->loses = may_bear && dice_once_in(&draft->dice, 3) && !schedule->stopped &&
-                      !storm_newcomer(&draft->cluster) && draft->cluster.node_count > 2;
-    if (schedule->loses)
-        storm_add_loss(draft, schedule->plan, at_ns);
+    bool tolerates_loss = raft_set_count(&draft->cluster.members.voters) > 2 ||
+                          plan_has_effect(schedule->plan, EFFECT(ADDS_MEMBER));
+    schedule->loses_nodes = tolerates_loss && dice_once_in(&draft->dice, 3) && !schedule->stopped &&
+                            !storm_newcomer(&draft->cluster) && draft->cluster.node_count > 2;
+    if (schedule->loses_nodes)
+        storm_add_node_loss(draft, schedule->plan, at_ns);
 }
 
-/* All faults end at once, so that nodes are lost while they still disagree. Or one more request
- * follows, which nothing but the library's own retries can complete. */
+/* Ends all faults at once, so that nodes can be lost while they still disagree. Sometimes one more
+ * request follows, which only the library's own retries can complete. */
 static void end_storm(struct schedule *schedule)
 {
     struct draft *draft = schedule->draft;
     uint64_t timeout_ns = swarm_timeout_ns(&draft->cluster), loss_ns = schedule->faults_ns;
-    add(schedule, "timeline", "{'at': +0, 'do': 'heal'}", 0);
+    add_phrase(schedule, "timeline", "{'at': +0, 'do': 'heal'}", 0);
     if (dice_once_in(&draft->dice, 5) && has_pre_vote(&draft->cluster) &&
         schedule->faults_ns > 3 * timeout_ns)
         storm_add_upgrade(draft, schedule->plan, schedule->faults_ns);
@@ -155,11 +162,11 @@ static void end_storm(struct schedule *schedule)
             loss_ns = request_ns + timeout_ns * dice_between(&draft->dice, 2, 25) / 100;
         schedule->faults_ns += 2 * timeout_ns;
     }
-    add_loss(schedule, loss_ns);
+    maybe_add_node_loss(schedule, loss_ns);
 }
 
-/* The members stay, or change around anchors, or change at will. A node that is stuck shows only
- * after a storm, so many storms are short. */
+/* Adds the recurring faults. Membership stays fixed, changes except for the anchors, or changes
+ * freely. Many storms are short, because a stuck node shows only after the storm. */
 static void add_storm(struct schedule *schedule)
 {
     static const uint64_t lengths[] = {2, 4, 6, STORM_TIMEOUTS};
@@ -168,24 +175,24 @@ static void add_storm(struct schedule *schedule)
     bool changes = dice_once_in(&draft->dice, 2), anchored = dice_once_in(&draft->dice, 2);
     bool newcomer = storm_newcomer(&draft->cluster) != 0;
     if (schedule->small && (anchored || newcomer))
-        schedule->anchors = anchors_of(&draft->cluster);
+        schedule->anchors = count_anchors(&draft->cluster);
     schedule->faults_ns +=
         (schedule->small ? length : STORM_TIMEOUTS) * swarm_timeout_ns(&draft->cluster);
     end_timeline(schedule);
     cJSON_AddArrayToObject(schedule->plan, "chaos");
     storm_add_faults(draft, schedule->plan, schedule->faults_ns);
     if (changes && schedule->anchors)
-        storm_add_changes_after(draft, schedule->plan, schedule->faults_ns, schedule->anchors);
+        storm_add_anchored_changes(draft, schedule->plan, schedule->faults_ns, schedule->anchors);
     else if (changes)
-        storm_add_changes(draft, schedule->plan, schedule->faults_ns);
+        storm_add_membership_changes(draft, schedule->plan, schedule->faults_ns);
     if (schedule->small)
         end_storm(schedule);
 }
 
 /* ---- requests after a storm ---- */
 
-/* Every kind of request must be served again. A library may refuse learners, or voters that were no
- * learners, so the newcomer is offered as both. */
+/* Adds requests to check that the cluster serves them again. A library may refuse learners, or
+ * voters that were not learners first, so the new node is added in both ways. */
 static void add_requests(struct schedule *schedule, bool silent)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
@@ -194,25 +201,26 @@ static void add_requests(struct schedule *schedule, bool silent)
     schedule->joins = schedule->anchors && storm_newcomer(cluster);
     schedule->reads = kind <= 1 && !(cluster->nodes[1].backend.lacks & NEEDS(RAFT_READ));
     schedule->transfers = kind == 2 && !(cluster->nodes[1].backend.lacks & NEEDS(RAFT_TRANSFER)) &&
-                          schedule->anchors > 1 && !schedule->loses && !schedule->joins;
+                          schedule->anchors > 1 && !schedule->loses_nodes && !schedule->joins;
     if (schedule->writes)
-        add(schedule, "chaos", "{'every': @100, 'from': +100, 'do': 'propose'}", 0);
+        add_phrase(schedule, "chaos", "{'every': @100, 'from': +100, 'do': 'propose'}", 0);
     if (schedule->reads)
-        add(schedule, "clients",
-            "{'read': {'every': @70, 'from': +200}},"
-            "{'read': {'every': @25, 'from': +200, 'ask': 'any'}, 'timeout': @150}",
-            0);
+        add_phrase(schedule, "clients",
+                   "{'read': {'every': @70, 'from': +200}},"
+                   "{'read': {'every': @25, 'from': +200, 'ask': 'any'}, 'timeout': @150}",
+                   0);
     if (schedule->transfers)
-        add(schedule, "timeline", "{'at': +220, 'do': 'transfer', 'to': 'all', 'optional': true}",
-            0);
+        add_phrase(schedule, "timeline",
+                   "{'at': +220, 'do': 'transfer', 'to': 'all', 'optional': true}", 0);
     if (schedule->transfers)
-        add(schedule, "chaos",
-            "{'every': @400, 'from': +200, 'until': +2000, 'do': 'transfer', 'to': 'all'}", 0);
+        add_phrase(schedule, "chaos",
+                   "{'every': @400, 'from': +200, 'until': +2000, 'do': 'transfer', 'to': 'all'}",
+                   0);
     if (schedule->joins)
-        add(schedule, "timeline",
-            "{'at': +200, 'do': 'add-node', 'node': $, 'as': 'learner', 'for': @2000},"
-            "{'at': +300, 'do': 'add-node', 'node': $, 'for': @2000}",
-            storm_newcomer(cluster));
+        add_phrase(schedule, "timeline",
+                   "{'at': +200, 'do': 'add-node', 'node': $, 'as': 'learner', 'for': @2000},"
+                   "{'at': +300, 'do': 'add-node', 'node': $, 'for': @2000}",
+                   storm_newcomer(cluster));
 }
 
 /* A library without heartbeats may tell a learner that has restarted what is committed only with
@@ -220,17 +228,20 @@ static void add_requests(struct schedule *schedule, bool silent)
 static void add_late_commands(const struct schedule *schedule)
 {
     if (raft_set_next(&schedule->draft->cluster.members.learners, 0) ||
-        plan_does(schedule->plan, EFFECT(ADDS_MEMBER)))
-        add(schedule, "chaos", "{'every': @400, 'from': +0, 'until': +2000, 'do': 'propose'}", 0);
+        plan_has_effect(schedule->plan, EFFECT(ADDS_MEMBER)))
+        add_phrase(schedule, "chaos",
+                   "{'every': @400, 'from': +0, 'until': +2000, 'do': 'propose'}", 0);
 }
 
 /* ---- clusters ---- */
 
-/* Nodes that compact at the same indexes never get an append or a snapshot that is older than their
- * own snapshot. A node that keeps its whole log repairs no follower by a snapshot. */
+/* Gives each node its own snapshot settings. Nodes that all compact at the same indexes never get
+ * an append or snapshot older than their own snapshot, and a node that keeps its whole log never
+ * sends a snapshot. */
 static void vary_snapshots(struct draft *draft)
 {
-    static const uint64_t intervals[] = {1, 1, 3, 10, STORM_RARELY}, kept[] = {0, 0, STORM_RARELY};
+    static const uint64_t intervals[] = {1, 1, 3, 10, STORM_RARE_SNAPSHOT_INTERVAL},
+                          kept[] = {0, 0, STORM_RARE_SNAPSHOT_INTERVAL};
     cJSON *cluster = json_member(draft->plan, "cluster");
     const cJSON *before = json_member(cluster, "overrides");
     cJSON *overrides = before ? cJSON_Duplicate(before, true) : cJSON_CreateObject();
@@ -245,7 +256,8 @@ static void vary_snapshots(struct draft *draft)
     draft_offer(draft, cluster, "overrides", overrides);
 }
 
-/* The other times of a cluster are drawn for its timeouts, so changes of those come first. */
+/* Applies the settings that may change Raft's timeouts. They come first, because the cluster's
+ * other times are chosen to suit the timeouts. */
 static bool apply_raft_settings(struct draft *draft, const struct settings *settings,
                                 struct error *error)
 {
@@ -263,8 +275,8 @@ static bool apply_raft_settings(struct draft *draft, const struct settings *sett
     return fits;
 }
 
-static bool draw_cluster(struct draft *draft, const char *backend, bool small,
-                         const struct settings *settings, struct error *error)
+static bool generate_cluster(struct draft *draft, const char *backend, bool small,
+                             const struct settings *settings, struct error *error)
 {
     draft->raft_only = true;
     (small ? storm_cluster_begin : swarm_cluster_begin)(draft, backend);
@@ -297,13 +309,13 @@ static bool has_spare(const struct scenario *cluster)
 static bool spare_may_disrupt(const struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
-    return has_spare(cluster) && plan_does(schedule->plan, EFFECT(ADDS_MEMBER)) &&
+    return has_spare(cluster) && plan_has_effect(schedule->plan, EFFECT(ADDS_MEMBER)) &&
            !has_pre_vote(cluster) && !schedule->stopped;
 }
 
-static bool removes(const struct schedule *schedule)
+static bool may_remove_member(const struct schedule *schedule)
 {
-    return plan_does(schedule->plan, EFFECT(REMOVES_MEMBER)) ||
+    return plan_has_effect(schedule->plan, EFFECT(REMOVES_MEMBER)) ||
            host_removes(&schedule->draft->cluster);
 }
 
@@ -314,26 +326,27 @@ static bool can_elect(const struct draft *draft)
     return draft_is_quick(draft) && options->election_max * 4 >= options->election_min * 5;
 }
 
-/* A removed node that does not know it disrupts the rest, unless it must win a pre-vote first
- * (thesis section 4.2.3). One that exits may take with it a vote that the others still need. */
+/* Returns true if the cluster must recover after the storm. A node that is unaware of its removal
+ * disrupts the rest, unless it must win a pre-vote first (thesis section 4.2.3). A removed node
+ * that exits may take away a vote that the others still need. */
 static bool must_recover(const struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
     return schedule->storms && can_elect(schedule->draft) &&
-           (!removes(schedule) || schedule->stopped ||
+           (!may_remove_member(schedule) || schedule->stopped ||
             (has_pre_vote(cluster) && !cluster->nodes[1].host.exits));
 }
 
-/* After other changes of members only the judge of liveness knows whether a leader is required:
- * where a change counts once it is applied, the last of two voters may never learn that it is
- * (etcd's raft says so). */
-static bool must_lead(const struct schedule *schedule)
+/* Returns true if the run must end with a leader. After membership changes without anchors, only
+ * the liveness check can decide that: if a change takes effect when it is applied, the last of two
+ * voters may never learn that it is alone (as etcd/raft documents). */
+static bool must_have_leader(const struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
-    bool changes = plan_does(schedule->plan, EFFECTS_ON_MEMBERS);
+    bool changes = plan_has_effect(schedule->plan, EFFECTS_ON_MEMBERS);
     if (host_removes(cluster) || spare_may_disrupt(schedule))
         return false;
-    if (schedule->loses)
+    if (schedule->loses_nodes)
         return !changes && raft_set_count(&cluster->members.voters) > 2;
     return !changes || schedule->anchors;
 }
@@ -360,16 +373,16 @@ static bool may_stay_joint(const struct scenario *cluster)
 static void expect_recovery(const struct schedule *schedule, cJSON *expected)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
-    bool all_answer = !schedule->loses && !removes(schedule) && !has_spare(cluster);
-    /* A snapshot under way stays unfinished if the last leader is lost. */
-    if (must_lead(schedule) || !schedule->loses || !storm_compacts(cluster))
+    bool all_answer = !schedule->loses_nodes && !may_remove_member(schedule) && !has_spare(cluster);
+    /* A snapshot transfer stays unfinished if the last leader is lost. */
+    if (must_have_leader(schedule) || !schedule->loses_nodes || !storm_compacts(cluster))
         cJSON_AddStringToObject(expected, "followers.behind", "== 0");
     if (!spare_may_disrupt(schedule))
         cJSON_AddStringToObject(expected, "leaders.disrupted@calm", "== 0");
     if (cluster->nodes[1].options.check_quorum && has_ability(cluster, ABILITY_CHECK_QUORUM) &&
-        must_lead(schedule))
+        must_have_leader(schedule))
         cJSON_AddStringToObject(expected, "two_leaders_ms@calm", "== 0");
-    if (!must_lead(schedule))
+    if (!must_have_leader(schedule))
         return;
     if (schedule->writes)
         cJSON_AddStringToObject(expected, "entries.committed@calm", ">= 1");
@@ -384,9 +397,10 @@ static void expect_recovery(const struct schedule *schedule, cJSON *expected)
         cJSON_AddStringToObject(expected, "members.changed@after", ">= 1");
 }
 
-/* Safety and liveness are judged in any run, and recovery in the window "calm". A brief run is too
- * short for the judge of liveness, so it must always end with a leader. */
-static void expect(const struct schedule *schedule, uint64_t end_ns)
+/* Adds the storm's expectations. Safety and liveness are checked in every run, and recovery in the
+ * window "calm". A brief run is too short for the liveness check, so it must always end with a
+ * leader. */
+static void add_expectations(const struct schedule *schedule, uint64_t end_ns)
 {
     uint64_t timeout_ns = swarm_timeout_ns(&schedule->draft->cluster);
     uint64_t judged_ns = (schedule->brief ? BRIEF_JUDGED_TIMEOUTS : JUDGED_TIMEOUTS) * timeout_ns;
@@ -398,17 +412,19 @@ static void expect(const struct schedule *schedule, uint64_t end_ns)
     cJSON_AddStringToObject(expected, "safety", "holds");
     if (recovers)
         expect_recovery(schedule, expected);
-    if (schedule->brief || (recovers && must_lead(schedule)))
+    if (schedule->brief || (recovers && must_have_leader(schedule)))
         cJSON_AddStringToObject(expected, "availability@calm", ">= 99%");
     put_value(schedule->plan, "windows", windows);
     put_value(schedule->plan, "expect", expected);
-    /* Unless "no-leader" is expected, a run that ends so goes on until it can be judged. But
-     * --strict would then fail it although no leader is required. */
-    bool goes_on = recovers && !schedule->brief && (must_lead(schedule) || !schedule->strict);
-    uint32_t harms = goes_on ? 0 : HARM_BIT(no_leader);
+    /* Unless "no-leader" is expected, a run that ends without a leader continues until liveness can
+     * be checked. But --strict would then fail it even if no leader is required. */
+    bool runs_sequel =
+        recovers && !schedule->brief && (must_have_leader(schedule) || !schedule->strict);
+    uint32_t harms = runs_sequel ? 0 : HARM_BIT(no_leader);
     if (!recovers) /* then no request has to succeed in time either */
         harms |= HARM_BIT(step_unfinished);
-    if (schedule->loses && !must_lead(schedule)) /* the last voters may be among the lost nodes */
+    if (schedule->loses_nodes &&
+        !must_have_leader(schedule)) /* the last voters may be among the lost nodes */
         harms |= HARM_BIT(data_lost);
     schedule_expect_harms(schedule->plan, harms);
 }
@@ -424,8 +440,8 @@ static void end_clients(cJSON *plan, uint64_t until_ns)
                 put_value(part, "until", time_value(until_ns));
 }
 
-/* Time for connections to recover, for elections, and for a library that repairs a log by one entry
- * a round trip. */
+/* Returns the length of the calm period. It allows for reconnecting, for elections, and for a
+ * library that repairs a log by one entry per round trip. */
 static uint64_t calm_ns(const struct scenario *cluster)
 {
     const struct raft_options *options = &cluster->nodes[1].options;
@@ -434,8 +450,8 @@ static uint64_t calm_ns(const struct scenario *cluster)
            round_trips * (2 * swarm_latency_ns(cluster) + distribution_high(&cluster->fsync));
 }
 
-/* 0: the item has no such key. */
-static uint64_t time_of(const cJSON *item, const char *key)
+/* Returns the duration under this key of the item, or 0 if the key is missing. */
+static uint64_t duration_at_key(const cJSON *item, const char *key)
 {
     uint64_t ns = 0;
     if (json_member(item, key))
@@ -443,48 +459,50 @@ static uint64_t time_of(const cJSON *item, const char *key)
     return ns;
 }
 
-/* The reader refuses an item that ends after the run, so such an item gets no end. */
+/* Sets the run's duration. The scenario reader refuses an item that ends after the run, so the end
+ * time of such an item is removed. */
 static void put_duration(cJSON *plan, uint64_t end_ns)
 {
     const cJSON *chaos = json_member(plan, "chaos");
     put_value(plan, "duration", exact_time(end_ns));
     for (cJSON *item = json_member(plan, "timeline")->child; item; item = item->next)
-        if (time_of(item, "at") + time_of(item, "for") > end_ns)
+        if (duration_at_key(item, "at") + duration_at_key(item, "for") > end_ns)
             cJSON_DeleteItemFromObjectCaseSensitive(item, "for");
     for (cJSON *item = chaos ? chaos->child : NULL; item; item = item->next)
-        if (time_of(item, "until") > end_ns)
+        if (duration_at_key(item, "until") > end_ns)
             cJSON_DeleteItemFromObjectCaseSensitive(item, "until");
 }
 
-/* Ends a flood of messages. A sound library may wake ten times a heartbeat, and connections to a
- * node that is down are dialed again and again. */
-static uint64_t most_events(const struct schedule *schedule, uint64_t duration_ns)
+/* Returns a limit for max_events that stops a flood of messages. It allows for a correct library
+ * that wakes ten times per heartbeat, and for repeated attempts to connect to a node that is
+ * down. */
+static uint64_t event_limit(const struct schedule *schedule, uint64_t duration_ns)
 {
     enum {
         AT_LEAST = 300000,
         SMALL_AT_LEAST = 100000,
         BRIEF_AT_LEAST = 10000,
-        EVENTS_A_HEARTBEAT = 20
+        EVENTS_PER_HEARTBEAT = 20
     };
     const struct scenario *cluster = &schedule->draft->cluster;
     const struct raft_options *options = &cluster->nodes[1].options;
     uint64_t least = schedule->brief ? BRIEF_AT_LEAST : schedule->small ? SMALL_AT_LEAST : AT_LEAST;
     uint64_t beat_ns = options->heartbeat * timer_unit_ns(options);
     uint64_t heartbeats = duration_ns / (cluster->tcp ? min_u64(beat_ns, 50 * NS_PER_MS) : beat_ns);
-    return least + heartbeats * cluster->node_count * EVENTS_A_HEARTBEAT;
+    return least + heartbeats * cluster->node_count * EVENTS_PER_HEARTBEAT;
 }
 
 /* A schedule either leaves a minority broken, like a scattered one, or has a storm. In half of the
  * schedules the clients stop before the faults end, because a later command or its snapshot would
  * often free a stuck follower and hide the bug. */
-static cJSON *draw_schedule(struct schedule *schedule)
+static cJSON *generate_schedule(struct schedule *schedule)
 {
     struct draft *draft = schedule->draft;
     const struct scenario *cluster = &draft->cluster;
     cJSON *plan = schedule->plan =
         swarm_draw(&(struct swarm){.file = draft->file, .base = draft->plan}, schedule->seed);
     uint64_t timeout_ns = swarm_timeout_ns(cluster);
-    schedule->faults_ns = time_of(swarm_heal(plan), "at");
+    schedule->faults_ns = duration_at_key(swarm_heal(plan), "at");
     schedule->storms = !dice_once_in(&draft->dice, schedule->small ? 10 : 3);
     bool silent = dice_once_in(&draft->dice, 2), asks = schedule->storms && schedule->small;
     if (schedule->storms)
@@ -500,22 +518,23 @@ static cJSON *draw_schedule(struct schedule *schedule)
         schedule->brief ? schedule->faults_ns + BRIEF_CALM_TIMEOUTS * timeout_ns : full_ns;
     put_duration(plan, end_ns);
     if (!json_member(plan, "max_events"))
-        tree_add_count(plan, "max_events", most_events(schedule, end_ns));
-    expect(schedule, end_ns);
+        tree_add_count(plan, "max_events", event_limit(schedule, end_ns));
+    add_expectations(schedule, end_ns);
     return plan;
 }
 
-/* The user's cluster keeps its members and clients, and is judged as under scattered faults. */
-static cJSON *draw_on_base(const struct swarm *swarm, uint64_t seed)
+/* Generates a storm for the user's own scenario. It keeps its members and clients, and gets no
+ * checks beyond those of swarm_draw. */
+static cJSON *generate_on_base(const struct swarm *swarm, uint64_t seed)
 {
     struct draft draft = {.dice = {chance_draw(seed, 0), 0}, .file = swarm->file};
     struct schedule schedule = {.draft = &draft, .plan = swarm_draw(swarm, seed)};
     swarm_read(swarm->file, swarm->base, &draft.cluster);
     uint64_t length_ns = STORM_TIMEOUTS * swarm_timeout_ns(&draft.cluster);
-    schedule.faults_ns = time_of(swarm_heal(schedule.plan), "at") + length_ns;
+    schedule.faults_ns = duration_at_key(swarm_heal(schedule.plan), "at") + length_ns;
     end_timeline(&schedule);
     storm_add_faults(&draft, schedule.plan, schedule.faults_ns);
-    put_duration(schedule.plan, time_of(schedule.plan, "duration") + length_ns);
+    put_duration(schedule.plan, duration_at_key(schedule.plan, "duration") + length_ns);
     scenario_close(&draft.cluster);
     return schedule.plan;
 }
@@ -532,7 +551,7 @@ cJSON *storm_draw(const struct swarm *swarm, uint64_t seed, bool brief, struct e
     bool small = seed <= SMALL_SEEDS || seed % WIDE_EVERY != 0;
     cJSON *plan = NULL;
     if (swarm->base)
-        return draw_on_base(swarm, seed);
+        return generate_on_base(swarm, seed);
     for (uint64_t attempt = 0; !plan && attempt < 2 * (uint64_t)ATTEMPTS; attempt++) {
         if (attempt == ATTEMPTS && !swarm->core)
             core = raft_core.name; /* the changes may need an option that KRaft lacks */
@@ -540,14 +559,14 @@ cJSON *storm_draw(const struct swarm *swarm, uint64_t seed, bool brief, struct e
                               .file = swarm->file};
         if (storm_is_of_partitions(swarm, seed))
             plan = partitions_storm(&draft, swarm, seed, error);
-        else if (draw_cluster(&draft, swarm->backend ? swarm->backend : core, small, settings,
-                              error) &&
+        else if (generate_cluster(&draft, swarm->backend ? swarm->backend : core, small, settings,
+                                  error) &&
                  (attempt >= QUICK_ATTEMPTS || draft_is_quick(&draft)))
-            plan = draw_schedule(&(struct schedule){.draft = &draft,
-                                                    .seed = seed,
-                                                    .brief = brief,
-                                                    .strict = settings_are_strict(settings),
-                                                    .small = small});
+            plan = generate_schedule(&(struct schedule){.draft = &draft,
+                                                        .seed = seed,
+                                                        .brief = brief,
+                                                        .strict = settings_are_strict(settings),
+                                                        .small = small});
         scenario_close(&draft.cluster);
         cJSON_Delete(draft.plan);
     }
@@ -561,5 +580,5 @@ bool storm_tries_brief(const struct swarm *swarm, uint64_t seed)
 
 bool storm_item_is_passing(const cJSON *item)
 {
-    return json_member(item, "for") && !item_does(item, EFFECTS_ON_MEMBERS);
+    return json_member(item, "for") && !item_has_effect(item, EFFECTS_ON_MEMBERS);
 }

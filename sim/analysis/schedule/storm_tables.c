@@ -10,7 +10,7 @@
 
 enum { TRIGGERS_MAX = 4 };
 
-static uint32_t any_node(struct draft *draft)
+static uint32_t random_node(struct draft *draft)
 {
     uint32_t count = draft->cluster.node_count - (storm_newcomer(&draft->cluster) != 0);
     return (uint32_t)dice_between(&draft->dice, 1, max_u64(count, 1));
@@ -49,7 +49,7 @@ static void put_members(struct draft *draft, cJSON *cluster, bool may_change)
     text_close(&name);
 }
 
-/* Most calls of a library are ticks and heartbeats, so a timeout has only 5 to 9 of each. */
+/* Most library calls are ticks and heartbeats, so an election timeout spans only 5 to 9 of each. */
 void storm_cluster_begin(struct draft *draft, const char *backend)
 {
     draft->plan = cJSON_CreateObject();
@@ -79,7 +79,8 @@ void storm_cluster_begin(struct draft *draft, const char *backend)
 #define READER(ask, percent)                                                                       \
     "{'read': {'every': {'exponential': @" #percent "}, 'ask': '" ask "'}, 'timeout': @300}"
 
-/* Slow links and disks keep elections and changes open for long enough that faults meet them. */
+/* Slow links and disks make elections and membership changes last long enough for faults to hit
+ * them. */
 void storm_cluster_finish(struct draft *draft)
 {
     cJSON *plan = draft->plan, *raft = json_member(json_member(plan, "cluster"), "raft");
@@ -91,7 +92,8 @@ void storm_cluster_finish(struct draft *draft)
           "{'every': ?10, 'keep': ?2}");
     OFFER(plan, "clients", "", "[" WRITER("leader", 100) "]", "[" WRITER("leader", 40) "]",
           "[" WRITER("any", 25) "]");
-    /* A writer that stayed with a deposed leader would give its reads nothing to miss. */
+    /* With readers, the writer asks any node: if it stayed with a deposed leader, there would be no
+     * newer write for a stale read to miss. */
     OFFER(plan, "clients", "", "", "", "", "[" WRITER("any", 20) ", " READER("any", 12) "]",
           "[" WRITER("any", 20) ", " READER("leader", 25) ", " READER("any", 25) "]");
 }
@@ -102,27 +104,27 @@ void storm_cluster_finish(struct draft *draft)
 #define DISORDER                                                                                   \
     FAULT(100, LATE("reorder", 0.3, 50), 300)                                                      \
     ", " FAULT(200, "'do': 'duplicate', 'probability': 0.2", 300)
-/* Faults that come again and again: logs diverge only after several changes of the leader, and a
- * change of members is over so soon that only one of many meets a fault. */
+/* These faults recur, because logs diverge only after several leader changes, and a membership
+ * change is so short that only one of many is hit by a fault. */
 static const struct row faults[] = {
-    /* The leader. */
+    /* These faults hit the leader. */
     {{"", "", FAULT(130, ON("isolate", "'leader'"), 230),
       FAULT(270, ON("isolate", "'leader'"), 330), FAULT(200, ON("crash", "'leader'"), 170),
       FAULT(250, ON("pause", "'leader'"), 250), FAULT(250, ON("isolate", "['leader', $]"), 330),
       FAULT(250, "'do': 'cut', 'from': 'leader'", 250)}},
-    /* Processes and disks. */
+    /* These faults crash processes and stall disks. */
     {{"", "", "", FAULT(270, ON("crash", "'random'"), 200), FAULT(100, ON("crash", "'random'"), 20),
       EVERY(400, ON("restart", "'all'")),
       FAULT(150, ON("disk-stall", "'random'"), 150) ", " FAULT(270, ON("crash", "'random'"), 50)}},
-    /* Nodes that fall behind, or reach only some of the others. */
+    /* These faults make nodes fall behind, or reach only some of the others. */
     {{"", "", "", FAULT(330, ON("isolate", "'random'"), 330), FAULT(400, ON("isolate", "$"), 600),
       FAULT(100, "'do': 'cut', 'from': 'random', 'to': 'random'", 400),
       FAULT(200, "'do': 'hold', 'from': 'random'", 300)}},
-    /* All messages. */
+    /* These faults affect all kinds of message. */
     {{"", "", "", "", LOSS, DISORDER, LOSS ", " DISORDER,
       FAULT(70, "'do': 'loss', 'from': 'follower', 'probability': 0.7", 200),
       FAULT(150, LATE("duplicate", 0.15, 300), 300), FAULT(150, LATE("reorder", 0.15, 300), 300)}},
-    /* Some kinds of message, while the others keep the leader in office. */
+    /* These faults affect only some kinds of message, so the leader usually stays leader. */
     {{"", "", "", "", "", DROP("'append'"), DROP("'append_reply', 'snapshot_reply'"),
       FAULT(150, "'do': 'drop', 'kinds': ['append']", 150),
       FAULT(100, "'do': 'drop', 'kinds': ['vote']", 200), DROP("'snapshot', 'timeout_now'"),
@@ -130,7 +132,7 @@ static const struct row faults[] = {
       DELAY("'vote_reply', 'prevote_reply', 'timeout_now'"),
       REPEAT("'vote', 'vote_reply', 'prevote_reply', 'timeout_now'"),
       REPEAT("'snapshot', 'snapshot_reply', 'append_reply'")}},
-    /* Requests. */
+    /* These two rows add proposals and leadership transfers. */
     {{"", "", "", EVERY(50, ON("propose", "'leader'") ", 'count': ?4"),
       EVERY(100, ON("propose", "'random'") ", 'count': ?8")}},
     {{"", "", "", "", EVERY(170, "'do': 'transfer', 'to': 'follower'"),
@@ -140,7 +142,7 @@ static const struct row faults[] = {
 #define WHEN(record, most, rest)                                                                   \
     "{'when': {'record': '" record "', 'node': $, 'count': ?" #most "}, 'optional': true, " rest "}"
 
-/* Faults at the instants that matter, which a drawn time would seldom hit. */
+/* These faults are triggered at critical moments, which a random time would seldom hit. */
 static const struct row triggers = {{
     WHEN("voted", 4, "'after': @7, " ON("restart", "$")),
     WHEN("became_leader", 2, ON("isolate", "$") ", 'for': @150"),
@@ -156,8 +158,9 @@ static const struct row triggers = {{
 
 #define DEPOSE(node) AT(0, ON("isolate", node) ", 'for': @250")
 
-/* A read is stale only if a deposed leader still hears something: old replies, or nodes that may
- * be no voters. A follower must not commit by a read while its log is wrong. */
+/* These faults provoke stale reads, which need a deposed leader that still receives something: old
+ * replies, or messages from non-voters. The last one checks that a read does not make a follower
+ * commit a wrong log. */
 static const struct row faults_for_reads = {
     {"",
      AT(0, "'do': 'hold', 'to': 'leader', 'for': @220") ", " AT(
@@ -178,7 +181,8 @@ void storm_add_faults(struct draft *draft, cJSON *plan, uint64_t until_ns)
     const struct scenario *cluster = &draft->cluster;
     uint64_t late_ns = until_ns - min_u64(until_ns, 3 * swarm_timeout_ns(cluster));
     bool reads = has_reader(cluster);
-    /* Too many faults leave no leader that could go wrong, so some storms are light. */
+    /* With too many faults there is never a leader whose bugs could show, so some storms use
+     * fewer. */
     uint64_t kept = dice_once_in(&draft->dice, reads ? 2 : 4) ? 2 : countof(faults);
     for (int i = 0; reads && i < 2; i++) {
         const char *choice = phrase_choose(draft, &faults_for_reads);
@@ -188,11 +192,11 @@ void storm_add_faults(struct draft *draft, cJSON *plan, uint64_t until_ns)
     for (const struct row *row = faults; row < faults + countof(faults); row++) {
         const char *choice = phrase_choose(draft, row);
         if (dice_between(&draft->dice, 1, countof(faults)) <= kept)
-            storm_add(draft, plan, "chaos", (struct phrase){choice, until_ns, any_node(draft)});
+            storm_add(draft, plan, "chaos", (struct phrase){choice, until_ns, random_node(draft)});
     }
     for (uint64_t left = dice_between(&draft->dice, 0, TRIGGERS_MAX); left > 0; left--) {
         const char *choice = phrase_choose(draft, &triggers);
-        storm_add(draft, plan, "timeline", (struct phrase){choice, 0, any_node(draft)});
+        storm_add(draft, plan, "timeline", (struct phrase){choice, 0, random_node(draft)});
     }
 }
 
@@ -200,12 +204,13 @@ void storm_add_faults(struct draft *draft, cJSON *plan, uint64_t until_ns)
 #define ALONE AT(0, ON("isolate", "$") ", 'for': @300")
 #define WITH_PRE_VOTE AT(300, ON("restart", "$") ", 'set': {'pre_vote': true}")
 
-/* Pre-vote keeps terms close together, but a node that gets it in an upgrade may be far ahead. */
+/* Pre-vote keeps terms close together, but a node that enables it in an upgrade may be far
+ * ahead. */
 void storm_add_upgrade(struct draft *draft, cJSON *plan, uint64_t until_ns)
 {
     static const char upgrade[] = WITHOUT_PRE_VOTE ", " ALONE ", " WITH_PRE_VOTE;
     uint64_t from_ns = until_ns - 3 * swarm_timeout_ns(&draft->cluster);
-    storm_add(draft, plan, "timeline", (struct phrase){upgrade, from_ns, any_node(draft)});
+    storm_add(draft, plan, "timeline", (struct phrase){upgrade, from_ns, random_node(draft)});
 }
 
 #define CHANGE(percent, rest) EVERY(percent, rest ", 'for': @100")
@@ -216,7 +221,7 @@ void storm_add_upgrade(struct draft *draft, cJSON *plan, uint64_t until_ns)
 #define REPLACE(node) CHANGE(100, ON("replace-node", node))
 #define ADD_ANY ADD(50, "'random'") ", "
 
-void storm_add_changes(struct draft *draft, cJSON *plan, uint64_t until_ns)
+void storm_add_membership_changes(struct draft *draft, cJSON *plan, uint64_t until_ns)
 {
     static const struct row changes[] = {
         {{"", ADD_ANY REMOVE("'random'"), ADD_ANY REMOVE("'leader'"), ADD_ANY DEMOTE("'random'"),
@@ -227,7 +232,8 @@ void storm_add_changes(struct draft *draft, cJSON *plan, uint64_t until_ns)
         storm_add(draft, plan, "chaos", (struct phrase){phrase_choose(draft, row), until_ns, 0});
 }
 
-void storm_add_changes_after(struct draft *draft, cJSON *plan, uint64_t until_ns, uint32_t anchors)
+void storm_add_anchored_changes(struct draft *draft, cJSON *plan, uint64_t until_ns,
+                                uint32_t anchors)
 {
     static const struct row changes = {
         {ADD(130, "$") ", " REMOVE("$"), ADD(130, "$") ", " DEMOTE("$"),
@@ -250,19 +256,19 @@ void storm_add_last_request(struct draft *draft, cJSON *plan, uint64_t at_ns, bo
         {ASK(ON("remove-node", "'leader'")), ASK(ON("remove-node", "$")), ASK(ON("add-node", "$")),
          ASK(ON("add-node", "'leader'") ", 'as': 'learner'"), ASK(ON("replace-node", "'leader'")),
          ASK(ON("replace-node", "$"))}};
-    static const struct row mishaps = {{"", AT(0, "'do': 'loss', 'probability': 0.5, 'for': @35"),
-                                        AT(0, "'do': 'cut', 'from': 'leader', 'for': @20"),
-                                        AT(0, "'do': 'cut', 'to': 'leader', 'for': @20"),
-                                        AT(0, ON("isolate", "$") ", 'for': @35"),
-                                        AT(6, ON("restart", "$"))}};
-    uint32_t node = any_node(draft);
+    static const struct row short_faults = {
+        {"", AT(0, "'do': 'loss', 'probability': 0.5, 'for': @35"),
+         AT(0, "'do': 'cut', 'from': 'leader', 'for': @20"),
+         AT(0, "'do': 'cut', 'to': 'leader', 'for': @20"), AT(0, ON("isolate", "$") ", 'for': @35"),
+         AT(6, ON("restart", "$"))}};
+    uint32_t node = random_node(draft);
     storm_add(draft, plan, "timeline",
-              (struct phrase){phrase_choose(draft, &mishaps), at_ns, node});
+              (struct phrase){phrase_choose(draft, &short_faults), at_ns, node});
     storm_add(draft, plan, "timeline",
               (struct phrase){phrase_choose(draft, changes ? &members : &requests), at_ns, node});
 }
 
-void storm_add_loss(struct draft *draft, cJSON *plan, uint64_t at_ns)
+void storm_add_node_loss(struct draft *draft, cJSON *plan, uint64_t at_ns)
 {
     static const struct row losses = {{AT(0, ON("crash", "'leader'")),
                                        AT(0, ON("isolate", "'leader'")),
