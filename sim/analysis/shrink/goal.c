@@ -19,15 +19,16 @@ enum harm_id shrink_harm_of(const struct shrink_trial *trial)
 
 static bool has_same_harm(const struct shrink *shrink, const struct shrink_trial *outcome)
 {
-    uint32_t graver = (1U << shrink->harm) - 1;
+    uint32_t more_serious = (1U << shrink->harm) - 1;
     return harms_have(outcome->harms, shrink->harm) &&
-           !(outcome->harms & graver & ~shrink->first.harms) &&
+           !(outcome->harms & more_serious & ~shrink->first.harms) &&
            (shrink->may_be_late || !harms_have(outcome->late_harms, shrink->harm));
 }
 
 /* A cluster that is simply down misses any objective, and one without a failover meets it. Neither
  * shows why the first run missed it. */
-static bool ends_alike(const struct shrink_trial *first, const struct shrink_trial *outcome)
+static bool ends_with_same_outages(const struct shrink_trial *first,
+                                   const struct shrink_trial *outcome)
 {
     return !((first->harms ^ outcome->harms) & (HARM_BIT(no_leader) | HARM_BIT(partitions_down)));
 }
@@ -42,7 +43,7 @@ bool goal_met(const struct shrink *shrink, const struct shrink_trial *outcome)
                           harms_have(first->harms & ~outcome->harms, HARM_fault_not_fired)))
         return false;
     if (first->of_objective && shrink_failure(first) == VERDICT_EXPECTATION &&
-        !ends_alike(first, outcome))
+        !ends_with_same_outages(first, outcome))
         return false;
     if (outcome->ends_well ||
         (shrink_failure(first) == VERDICT_LIVENESS && outcome->absent_late && !shrink->may_be_late))

@@ -1,14 +1,14 @@
-/* The failure that every smaller scenario must keep. */
+/* Decides whether a smaller scenario still shows the failure that is being shrunk. */
 #ifndef SIM_ANALYSIS_SHRINK_GOAL_H
 #define SIM_ANALYSIS_SHRINK_GOAL_H
 
 #include "sim/analysis/shrink/state.h"
 
-/* What fails in it: a known failure, which the plan expects, is one too. VERDICT_PASS: nothing. */
+/* Returns the kind of failure in the trial, even if the scenario expects it, or VERDICT_PASS. */
 enum verdict shrink_failure(const struct shrink_trial *trial);
-/* Did it fail as the plan did at first? */
+/* Returns true if the trial failed in the same way as the original scenario. */
 bool goal_met(const struct shrink *shrink, const struct shrink_trial *outcome);
-/* The gravest harm that the scenario does not expect, else the gravest; HARM_COUNT: none. */
+/* Returns the most serious unexpected harm, or else the most serious harm, or else HARM_COUNT. */
 enum harm_id shrink_harm_of(const struct shrink_trial *trial);
 
 #endif

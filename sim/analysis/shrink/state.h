@@ -1,4 +1,4 @@
-/* A scenario while it is being shrunk, and the result of one run of it. */
+/* Defines the state of a scenario that is being shrunk, and the result of one trial run. */
 #ifndef SIM_ANALYSIS_SHRINK_STATE_H
 #define SIM_ANALYSIS_SHRINK_STATE_H
 
@@ -8,60 +8,66 @@
 
 enum { SHRINK_WORD = 160 };
 
-/* What one run of a plan came to; a worker hands it on as bytes. */
+/* A trial is the result of running one candidate scenario. Workers send it as raw bytes. */
 struct shrink_trial {
     bool refused; /* the scenario is invalid, or its run crashed or took too many events */
     enum verdict verdict;
     enum run_end end;
-    uint64_t missed; /* 1 + key of the item that hit nothing; 0: none */
-    bool absent;     /* liveness was owed and absent */
+    uint64_t missed; /* 1 + the key of the item that found no target, or 0 */
+    bool absent;     /* no leader was elected although one was required */
     uint64_t faults; /* actions that took effect */
     uint64_t nodes;
     uint64_t events, simulated_ns;
-    uint64_t popped;        /* taken from the queue, also while the run went on */
-    uint64_t broken_ns;     /* when the rule was broken */
-    bool below;             /* too little happened, or nothing: what missed its bound is under it */
-    char rule[SHRINK_WORD]; /* broken or "" */
-    char key[SHRINK_WORD];  /* of the first expectation missed, or "" */
-    char wanted[SHRINK_WORD]; /* it was, */
-    char turned[SHRINK_WORD]; /* and the bound that what came meets */
+    uint64_t popped;          /* events taken from the queue, including those of the sequel */
+    uint64_t broken_ns;       /* when the rule was broken */
+    bool below;               /* the missed expectation's value is too low, or is missing */
+    char rule[SHRINK_WORD];   /* the safety rule that was broken, or "" */
+    char key[SHRINK_WORD];    /* the key of the first missed expectation, or "" */
+    char wanted[SHRINK_WORD]; /* the bound of that expectation */
+    char turned[SHRINK_WORD]; /* the inverted bound, which the actual value meets */
     char got[48];
-    char why[240]; /* undecided; liveness absent; the user's code failed */
+    char why[240]; /* why it is undecided, liveness failed, or the user's code failed */
     struct last_output last_output;
-    uint32_t harms, expected, outweighed; /* of its account */
-    uint32_t late_harms; /* those that are harms only by what came after the duration */
-    char harm_text[240]; /* the words for shrink_harm_of */
+    uint32_t harms, expected, outweighed; /* copied from the run's account */
+    uint32_t late_harms; /* harms that count only because of events after the duration */
+    char harm_text[240]; /* a description of the trial's main harm */
     uint64_t ran_on_ns;
     bool strict_missed;
     bool all_held;     /* every expectation was checked and met */
     bool in_doubt;     /* an expectation could not be judged, because a harm had not ended */
     bool absent_late;  /* liveness was absent only after the duration */
     bool of_objective; /* `key` names an objective */
-    bool ends_well; /* given time to run on, it meets the expectation that the first run missed */
+    bool ends_well;    /* the sequel meets the expectation that the run missed */
 };
 
-/* How large a plan is. */
+/* These numbers measure the size of a scenario. */
 struct shrink_size {
     uint64_t faults, nodes, events, simulated_ns, bytes;
 };
 
 struct shrink {
-    char *file;            /* where samples are found, and for messages */
+    char *file;            /* the scenario's path, for messages and to find sample files */
     struct scenario given; /* as the user wrote it */
-    cJSON *plan;           /* the smallest so far; its expectations are what fails, turned round */
-    struct shrink_trial first, outcome; /* of the plan as it was, and as it is */
+    /* The smallest scenario so far. Its expectations are inverted, so that they describe the
+     * failure. */
+    cJSON *plan;
+    struct shrink_trial first, outcome; /* the trials of the original and of the current plan */
     struct shrink_size before;
-    enum harm_id harm; /* must stay the gravest, besides graver ones that were expected; HARM_COUNT:
-                          none */
-    bool may_be_late;  /* the failure shows only after the duration, however long that is */
-    uint64_t seed;     /* of the failure */
-    uint64_t runs;     /* plans tried */
-    bool program;      /* its Raft is a program, which a second worker would start for each batch */
-    uint32_t jobs;     /* workers; 0: one for each processor, but one alone for a program */
+    /* This harm must stay the most serious, apart from expected ones. HARM_COUNT means no harm. */
+    enum harm_id harm;
+    bool may_be_late; /* the failure shows only after the duration, however long that is */
+    uint64_t seed;    /* the seed that fails */
+    uint64_t runs;    /* plans tried */
+    /* The backend is an external program, which a second worker would restart for each batch. */
+    bool program;
+    /* The number of workers. 0 means one per processor, or just one for an external program. */
+    uint32_t jobs;
     bool ended_early;
     bool lists_harms; /* shrink_finish has listed the harms of the run as expected */
-    bool keeps; /* faults, nodes, options and time: something is missing that they should cause */
-    /* Asked again and again; false: that will do. May be NULL. */
+    /* Keep the faults, nodes, options and duration, because the failure is that something they
+     * should cause does not happen. */
+    bool keeps;
+    /* This optional callback is polled during shrinking, and returns false to stop it. */
     bool (*go_on)(const struct shrink *shrink);
     void *context;
     struct shrink_state *state;
