@@ -1,4 +1,4 @@
-/* Bar charts with a lane for each fault: the clients' longest wait, and each objective. */
+/* Draws bar charts with one bar per fault: the clients' longest wait, and each objective. */
 #include "sim/analysis/compare/limit_charts.h"
 #include "sim/analysis/standard/parts.h"
 #include "sim/show/objectives.h"
@@ -20,7 +20,7 @@ void standard_declare_charts(struct out_folder *folder)
         draw_file_names(&folder->declared, OBJECTIVE_NAME, i);
 }
 
-static struct diagram lanes_of(const struct standard *standard, struct axis x)
+static struct diagram new_fault_diagram(const struct standard *standard, struct axis x)
 {
     enum { LANE_PIXELS = 36 };
     const struct suite *suite = standard->suite;
@@ -37,7 +37,7 @@ struct bar {
     struct value value;
     const char *value_text;
     enum light light;
-    const char *meaning; /* of the colour, for the key */
+    const char *meaning; /* what the colour means, for the legend */
 };
 
 static void add_bar(struct diagram *diagram, const struct standard *standard,
@@ -57,9 +57,9 @@ static void add_bar(struct diagram *diagram, const struct standard *standard,
     text_close(&words);
 }
 
-/* Closes the diagram. */
-static enum drawn draw(const struct canvas *canvas, struct diagram *diagram, const char *name,
-                       const char *caption)
+/* Draws the diagram, adds it to the page, and closes it. */
+static enum drawn draw_chart(const struct canvas *canvas, struct diagram *diagram, const char *name,
+                             const char *caption)
 {
     diagram->x.to = diagram->x.to > 0 ? diagram->x.to * 1.06 : 1;
     enum drawn drawn = diagram_draw(diagram, canvas->folder, name, canvas->error);
@@ -74,7 +74,8 @@ static enum drawn draw_waits(const struct canvas *canvas)
     static const char *const meanings[] = {
         [LIGHT_GREEN] = "survived", [LIGHT_AMBER] = "weakness", [LIGHT_RED] = "did not pass"};
     const struct standard *standard = canvas->standard;
-    struct diagram diagram = lanes_of(standard, (struct axis){.label = "wait", .time = true});
+    struct diagram diagram =
+        new_fault_diagram(standard, (struct axis){.label = "wait", .time = true});
     text_add(&diagram.title, "Longest wait of a client");
     for (uint32_t i = 0; i < standard->count; i++) {
         const struct standard_row *row = &standard->rows[i];
@@ -88,7 +89,7 @@ static enum drawn draw_waits(const struct canvas *canvas)
                              light,
                              meanings[light]});
     }
-    return draw(canvas, &diagram, WAITS_NAME, "Each bar is the longest wait in any run.");
+    return draw_chart(canvas, &diagram, WAITS_NAME, "Each bar is the longest wait in any run.");
 }
 
 static enum drawn draw_objective(const struct canvas *canvas, uint32_t position)
@@ -99,7 +100,7 @@ static enum drawn draw_objective(const struct canvas *canvas, uint32_t position)
     const struct standard *standard = canvas->standard;
     const struct objective_answer *first = &standard->suite->cases->objectives.items[position];
     const struct bound *limit = first->limit;
-    struct diagram diagram = lanes_of(
+    struct diagram diagram = new_fault_diagram(
         standard, (struct axis){.label = "value", .time = limit->time, .to = limit->number});
     objective_name_text(first, &diagram.title);
     for (const struct standard_row *row = standard->rows; row < standard->rows + standard->count;
@@ -114,7 +115,7 @@ static enum drawn draw_objective(const struct canvas *canvas, uint32_t position)
     diagram_mark(&diagram, (double[]){limit->number, diagram.y.to}, BLACK, "limit");
     char name[32];
     snprintf(name, sizeof name, OBJECTIVE_NAME, position + 1);
-    return draw(canvas, &diagram, name, "The vertical line is the objective's limit.");
+    return draw_chart(canvas, &diagram, name, "The vertical line is the objective's limit.");
 }
 
 enum drawn standard_draw_charts(const struct standard *standard, const char *folder,

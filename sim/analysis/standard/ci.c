@@ -1,4 +1,4 @@
-/* The results of the standard faults for CI systems: Markdown and JUnit. */
+/* Writes the results of the standard faults for CI systems, as Markdown and JUnit. */
 #include <stdlib.h>
 
 #include "sim/analysis/standard/files.h"

@@ -1,4 +1,4 @@
-/* The files that `test --preset` writes: a page, a summary for CI, and a JUnit report. */
+/* Writes the files of `test --preset`: a web page, a summary for CI, and a JUnit report. */
 #ifndef SIM_ANALYSIS_STANDARD_FILES_H
 #define SIM_ANALYSIS_STANDARD_FILES_H
 

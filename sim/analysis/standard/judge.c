@@ -1,4 +1,4 @@
-/* The verdict of a row, from the harms and objectives that the suite found. */
+/* Decides the verdict of a row from the harms and objectives that the suite found. */
 #include "sim/analysis/standard/parts.h"
 #include "sim/base/statistics.h"
 
@@ -10,7 +10,7 @@ static bool has_failed_runs(const struct suite_case *one, enum suite_kind kind)
     return false;
 }
 
-static bool always_fails(const struct suite_case *one)
+static bool fails_unconditionally(const struct suite_case *one)
 {
     return one->kind < SUITE_LIVENESS || one->harms & (HARM_BIT(safety) | HARM_BIT(data_lost)) ||
            objectives_find(&one->objectives, OBJECTIVE_MISSED);
@@ -18,22 +18,24 @@ static bool always_fails(const struct suite_case *one)
 
 bool standard_may_be_weakness(const struct suite_case *one)
 {
-    return one->over && one->seeds && standard_harms(one) && !always_fails(one);
+    return one->over && one->seeds && standard_harms(one) && !fails_unconditionally(one);
 }
 
-/* Whether an outage that outlasts its fault also counts as long depends only on the timeouts. */
-static uint64_t runs_with(const struct suite_case *one, enum harm_id id)
+/* Counts the runs with this harm. A fault that is not survived counts as a long outage too, because
+ * only the timeouts decide whether it is reported as one. */
+static uint64_t count_runs_with_harm(const struct suite_case *one, enum harm_id id)
 {
     bool is_outage = id == HARM_long_outage || id == HARM_client_outage;
     return max_u64(one->harm_runs[id], is_outage ? one->harm_runs[HARM_not_survived] : 0);
 }
 
-/* A harm that lasts to the end of a run has its own id, so a passing one cannot excuse it. */
+/* Returns true if the reference cluster has each of the case's harms about as often. A harm that
+ * lasts to the end of a run has its own id, so a temporary one cannot excuse it. */
 static bool is_weakness(const struct suite_case *one, const struct suite_case *reference)
 {
     for (uint32_t left = standard_harms(one); left; left &= left - 1) {
         enum harm_id id = harms_first_in_table(left);
-        uint64_t usual = runs_with(reference, id);
+        uint64_t usual = count_runs_with_harm(reference, id);
         if (!usual || rate_interval((double)one->harm_runs[id], (double)one->seeds).low >
                           rate_interval((double)usual, (double)reference->seeds).high)
             return false;
@@ -52,8 +54,9 @@ static struct result_time median_failover(const struct suite_case *one)
     return failover ? failover->times.p50 : (struct result_time){0};
 }
 
-/* A harm is not the system's own if more voters or replicas would make it much shorter. */
-static bool needs_copies(const struct suite_case *one, const struct suite_case *larger)
+/* Returns true if more voters or replicas make failovers or waits much shorter. The harm is then a
+ * flaw of this cluster, not a weakness of the system. */
+static bool needs_more_replicas(const struct suite_case *one, const struct suite_case *larger)
 {
     return larger && (is_much_longer(median_failover(one), median_failover(larger)) ||
                       is_much_longer(one->results.waits.p50, larger->results.waits.p50));
@@ -63,7 +66,7 @@ static enum standard_verdict verdict_of(const struct suite_case *one,
                                         struct standard_references references)
 {
     const struct suite_case *reference = references.usual;
-    if (always_fails(one))
+    if (fails_unconditionally(one))
         return STANDARD_FAILED;
     if (!standard_is_complete(one) || (reference && !standard_is_complete(reference)) ||
         (references.larger && !standard_is_complete(references.larger)))
@@ -71,7 +74,7 @@ static enum standard_verdict verdict_of(const struct suite_case *one,
     bool harmed = standard_harms(one) || has_failed_runs(one, SUITE_LIVENESS) ||
                   has_failed_runs(one, SUITE_EXPECTATION);
     if (harmed &&
-        (!reference || !is_weakness(one, reference) || needs_copies(one, references.larger)))
+        (!reference || !is_weakness(one, reference) || needs_more_replicas(one, references.larger)))
         return STANDARD_FAILED;
     if (one->harms & HARMS_OF_SCENARIO || one->harm_runs[HARM_fault_not_fired] ||
         has_failed_runs(one, SUITE_UNDECIDED) ||

@@ -1,4 +1,4 @@
-/* The overview page of the standard faults. */
+/* Writes the overview page of the standard faults. */
 #include <string.h>
 
 #include "sim/analysis/batch/batch.h"
@@ -13,7 +13,7 @@
 
 struct faults_page {
     struct standard *standard;
-    const char *final_folder; /* where the files will be once they leave the stage */
+    const char *final_folder; /* where the files go when they leave the staging folder */
 };
 
 void standard_declare_files(struct out_folder *folder)

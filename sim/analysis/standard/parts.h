@@ -1,17 +1,17 @@
-/* What the files of this folder share. */
+/* Declares the helpers that the files of this folder share. */
 #ifndef SIM_ANALYSIS_STANDARD_PARTS_H
 #define SIM_ANALYSIS_STANDARD_PARTS_H
 
 #include "sim/analysis/standard/standard.h"
 #include "sim/show/gnuplot/draw.h"
 
-/* The harms of the cluster, without those that only say that nothing was tested. */
+/* Returns the case's harms, except those that only mean that the scenario tested nothing. */
 static inline uint32_t standard_harms(const struct suite_case *one)
 {
     return one->harms & ~HARMS_OF_SCENARIO;
 }
 
-/* False after an interrupt. */
+/* Returns true if all runs of the case have finished, which an interrupt may prevent. */
 static inline bool standard_is_complete(const struct suite_case *one)
 {
     return one->over && one->ended == one->jobs;
@@ -26,12 +26,13 @@ static inline struct table_figure standard_longest_wait(const struct suite_case 
 
 /* ---- judge.c ---- */
 
-/* Would the case pass if the reference cluster had its harms too? */
+/* Returns true if the case's harms would count as a mere weakness of the system, provided that the
+ * reference cluster has them too. */
 bool standard_may_be_weakness(const struct suite_case *one);
-/* The same fault on other clusters. Each is NULL if it was not run. */
+/* These are the results of the same fault on reference clusters. Each is NULL if it was not run. */
 struct standard_references {
-    const struct suite_case *usual;  /* with default settings and a sound shape */
-    const struct suite_case *larger; /* with the user's settings and that shape */
+    const struct suite_case *usual;  /* with default settings and enough voters and replicas */
+    const struct suite_case *larger; /* with the user's settings, but enough voters and replicas */
 };
 /* Sets the row's verdict, and its case's kind. */
 void standard_judge(struct standard_row *row, struct standard_references references);
@@ -41,7 +42,7 @@ void standard_judge(struct standard_row *row, struct standard_references referen
 /* Sets the reason, cause and seed of a judged row. This may run that seed again. */
 void standard_find_reason(struct standard_row *row);
 /* If a row failed, adds a sentence for each flaw of the cluster, such as having two voters. */
-void standard_flaws(const struct standard *standard, struct text *text);
+void standard_describe_flaws(const struct standard *standard, struct text *text);
 
 /* ---- charts.c ---- */
 

@@ -16,8 +16,9 @@ enum { LABEL_COLUMNS = 12 };
 static const char *const verdict_labels[STANDARD_VERDICTS] = {"Failed", "Undecided", "Weakness",
                                                               "Survived", "Not tested"};
 
-/* Only text has a column for labels. */
-static struct text *labelled(struct doc *doc, const char *label)
+/* Begins a paragraph with a label. Only plain text has a column for it; other formats get a
+ * prefix. */
+static struct text *begin_labelled_paragraph(struct doc *doc, const char *label)
 {
     struct text *text = doc_paragraph(doc, label, LABEL_COLUMNS);
     if (doc->format != DOC_TEXT)
@@ -34,7 +35,7 @@ static void add_size(struct text *text, uint64_t count, const char *noun,
              noun, count == 1 ? "" : "s");
 }
 
-static void add_shape(const struct starter *cluster, struct text *text)
+static void add_cluster_size(const struct starter *cluster, struct text *text)
 {
     if (cluster->brokers) {
         add_size(text, cluster->brokers, "broker", cluster->origins[STARTER_BROKERS]);
@@ -59,7 +60,7 @@ void standard_headline(const struct standard *standard, struct text *text)
              : undecided ? "UNDECIDED"
                          : "PASSED",
              cluster->preset->name);
-    add_shape(cluster, text);
+    add_cluster_size(cluster, text);
     if (failed)
         text_add(text, " failed under %u of %u faults", failed, tested);
     else if (undecided || weak)
@@ -74,23 +75,23 @@ void standard_headline(const struct standard *standard, struct text *text)
     text_add(text, ".");
 }
 
-static bool are_alike(const struct standard_row *a, const struct standard_row *b)
+static bool have_same_cause(const struct standard_row *a, const struct standard_row *b)
 {
     return a->verdict == b->verdict && a->cause && b->cause && strcmp(a->cause, b->cause) == 0;
 }
 
-static uint32_t count_alike(const struct standard_row *row, const struct standard_row *from,
-                            const struct standard_row *end)
+static uint32_t count_same_cause(const struct standard_row *row, const struct standard_row *from,
+                                 const struct standard_row *end)
 {
     uint32_t count = 0;
     for (; from < end; from++)
-        count += are_alike(row, from);
+        count += have_same_cause(row, from);
     return count;
 }
 
 static void print_reason(const struct standard_row *row, uint32_t others, struct doc *doc)
 {
-    struct text *text = labelled(doc, verdict_labels[row->verdict]);
+    struct text *text = begin_labelled_paragraph(doc, verdict_labels[row->verdict]);
     text_add(text, "%s", row->title);
     if (others)
         text_add(text, " (and %s)", short_counted(others, "more fault").text);
@@ -103,10 +104,10 @@ static void print_reasons(const struct standard *standard, enum standard_verdict
 {
     const struct standard_row *end = standard->rows + standard->count;
     if (verdict == STANDARD_FAILED)
-        standard_flaws(standard, doc_paragraph(doc, "", 0));
+        standard_describe_flaws(standard, doc_paragraph(doc, "", 0));
     for (const struct standard_row *row = standard->rows; row < end; row++)
-        if (row->verdict == verdict && !count_alike(row, standard->rows, row))
-            print_reason(row, count_alike(row, row + 1, end), doc);
+        if (row->verdict == verdict && !count_same_cause(row, standard->rows, row))
+            print_reason(row, count_same_cause(row, row + 1, end), doc);
     if (verdict == STANDARD_WEAKNESS && standard_count(standard, verdict))
         text_add(doc_paragraph(doc, "", LABEL_COLUMNS),
                  "A default cluster has the same harm. To fail on it, add --strict.");
@@ -118,14 +119,15 @@ static void print_objectives(const struct suite *suite, struct doc *doc)
         uint32_t met = 0;
         for (const struct suite_case *one = suite->cases; one < suite->cases + suite->count; one++)
             met += one->objectives.count && one->objectives.items[i].state == OBJECTIVE_MET;
-        struct text *text = labelled(doc, "Objective");
+        struct text *text = begin_labelled_paragraph(doc, "Objective");
         objective_name_text(&suite->cases->objectives.items[i], text);
         text_add(text, " is met under %u of %u faults.", met, suite->count);
     }
 }
 
-/* A user who names a file may believe that the whole shape came from it. */
-static void print_missing_shape(const struct starter *cluster, struct doc *doc)
+/* Warns about properties that the settings file lacks, because the user may believe that all of
+ * them came from it. */
+static void print_assumed_properties(const struct starter *cluster, struct doc *doc)
 {
     const struct {
         enum starter_property property;
@@ -143,7 +145,7 @@ static void print_missing_shape(const struct starter *cluster, struct doc *doc)
         if (!parts[i].applies || cluster->origins[parts[i].property].kind != STARTER_ASSUMED)
             continue;
         const char *before = text ? ", nor " : "The settings file does not give ";
-        text = text ? text : labelled(doc, "Check");
+        text = text ? text : begin_labelled_paragraph(doc, "Check");
         text_add(text, "%s%s", before, parts[i].words);
     }
     if (text)
@@ -153,7 +155,7 @@ static void print_missing_shape(const struct starter *cluster, struct doc *doc)
 void standard_print_findings(const struct standard *standard, struct doc *doc)
 {
     if (!standard_count(standard, STANDARD_FAILED))
-        print_missing_shape(standard->cluster, doc);
+        print_assumed_properties(standard->cluster, doc);
     for (enum standard_verdict verdict = 0; verdict < STANDARD_SURVIVED; verdict++)
         print_reasons(standard, verdict, doc);
     print_objectives(standard->suite, doc);
@@ -161,8 +163,8 @@ void standard_print_findings(const struct standard *standard, struct doc *doc)
 
 /* ---- the cluster ---- */
 
-static void print_facts_of(const struct starter *cluster, unsigned kind, const char *label,
-                           struct doc *doc)
+static void print_facts_by_origin(const struct starter *cluster, unsigned kind, const char *label,
+                                  struct doc *doc)
 {
     struct starter_fact facts[STARTER_PROPERTIES];
     struct text *text = NULL;
@@ -174,7 +176,7 @@ static void print_facts_of(const struct starter *cluster, unsigned kind, const c
         if (text)
             text_add(text, "; ");
         else
-            text = labelled(doc, label);
+            text = begin_labelled_paragraph(doc, label);
         text_add(text, "%s: %s", facts[i].name, facts[i].value);
         if (kind != STARTER_FROM_FILE)
             continue;
@@ -188,12 +190,13 @@ void standard_print_facts(const struct standard *standard, struct doc *doc)
 {
     const struct starter *cluster = standard->cluster;
     if (cluster->settings_summary)
-        text_add(labelled(doc, "Read"), "%s", cluster->settings_summary);
-    print_facts_of(cluster, STARTER_FROM_FILE, "Measured", doc);
-    print_facts_of(cluster, STARTER_FROM_FLAG, "Given", doc);
-    print_facts_of(cluster, STARTER_ASSUMED, "Assumed", doc);
+        text_add(begin_labelled_paragraph(doc, "Read"), "%s", cluster->settings_summary);
+    print_facts_by_origin(cluster, STARTER_FROM_FILE, "Measured", doc);
+    print_facts_by_origin(cluster, STARTER_FROM_FLAG, "Given", doc);
+    print_facts_by_origin(cluster, STARTER_ASSUMED, "Assumed", doc);
     if (standard->change_flags.count)
-        text_add(labelled(doc, "Changed by"), "%s", text_of(&standard->change_flags) + 1);
+        text_add(begin_labelled_paragraph(doc, "Changed by"), "%s",
+                 text_of(&standard->change_flags) + 1);
     notes_print(&standard->suite->cases->scenario, NULL, doc);
     print_reasons(standard, STANDARD_NOT_TESTED, doc);
 }
@@ -246,8 +249,8 @@ void standard_print_table(const struct standard *standard, struct doc *doc)
 
 /* ---- the screen ---- */
 
-/* Without an objective, the verdict rests on a limit that the timeouts imply. The suggested
- * objective is one that the survived faults meet. */
+/* Prints the limit that the timeouts imply, on which the verdict rests if there is no objective. It
+ * suggests an objective that all survived faults meet. */
 static void print_default_limit(const struct standard *standard, struct doc *doc)
 {
     struct default_limits limits = {0};
@@ -265,7 +268,7 @@ static void print_command(const struct standard_row *row, struct doc *doc)
     text_add(doc_command(doc, "Explain", LABEL_COLUMNS), "%s", text_of(&row->command));
 }
 
-/* Prints a command for the first causes of the most serious verdict. */
+/* Prints an `explain` command for the first few distinct causes of the most serious verdict. */
 static void print_commands(const struct standard *standard, struct doc *doc)
 {
     enum { COMMANDS_MAX = 2 };
@@ -277,7 +280,7 @@ static void print_commands(const struct standard *standard, struct doc *doc)
     for (uint32_t i = 0; i < standard->count; i++) {
         const struct standard_row *row = &standard->rows[i];
         not_survived += row->verdict < STANDARD_SURVIVED;
-        if (row->verdict != worst || count_alike(row, standard->rows, row) ||
+        if (row->verdict != worst || count_same_cause(row, standard->rows, row) ||
             printed == COMMANDS_MAX)
             continue;
         print_command(row, doc);
@@ -289,7 +292,7 @@ static void print_commands(const struct standard *standard, struct doc *doc)
 
 void standard_print_details(const struct standard_row *row, struct doc *doc)
 {
-    text_add(labelled(doc, verdict_labels[row->verdict]), "%s%s%s", row->title,
+    text_add(begin_labelled_paragraph(doc, verdict_labels[row->verdict]), "%s%s%s", row->title,
              row->reason.count ? ": " : "", text_of(&row->reason));
     objectives_write(&row->one->objectives, NULL, doc);
     doc_print(doc, "%s", doc->format == DOC_MARKDOWN ? "\n" : "");
@@ -359,7 +362,7 @@ cJSON *standard_tree(const struct standard *standard)
     cJSON *object = cJSON_CreateObject();
     struct text headline = {0};
     standard_headline(standard, &headline);
-    standard_flaws(standard, &headline);
+    standard_describe_flaws(standard, &headline);
     tree_add_text(object, "schema", "raftsim-faults/1");
     tree_add_text(object, "headline", text_of(&headline));
     tree_add_text(object, "light", light_name(standard_light(standard)));

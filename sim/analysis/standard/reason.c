@@ -1,4 +1,4 @@
-/* Why a cluster did not survive a fault, in sentences. */
+/* Explains in sentences why a cluster did not survive a fault. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -14,7 +14,7 @@ static struct text *next_sentence(struct text *text)
 }
 
 /* A sweep keeps only the names of harms, so the seed runs again for the details. */
-static void add_run(struct standard_row *row, enum harm_id id)
+static void add_seed_details(struct standard_row *row, enum harm_id id)
 {
     if (interrupt_signal())
         return;
@@ -25,7 +25,7 @@ static void add_run(struct standard_row *row, enum harm_id id)
         account_harm_text(run, id, &words);
     else
         text_add(&words, "%s", run->liveness_absent ? run_liveness(run).text : run->why);
-    /* The previous sentence already has the predicate. */
+    /* Skip the harm's predicate, which the previous sentence already contains. */
     const char *repeated = id < HARM_COUNT ? strstr(text_of(&words), harm_at(id)->predicate) : NULL;
     const char *rest = repeated ? strstr(repeated, ": ") : NULL;
     if (words.count)
@@ -44,7 +44,7 @@ static void add_harm(struct standard_row *row, uint32_t harms)
     if (one->harm_runs[id])
         text_add(&row->reason, "In %s of %s, the cluster %s.", short_count(one->harm_runs[id]).text,
                  short_counted(one->seeds, "run").text, harm_at(id)->predicate);
-    add_run(row, id);
+    add_seed_details(row, id);
 }
 
 static void add_objective(struct standard_row *row, const struct objective_answer *answer)
@@ -72,7 +72,7 @@ static void add_failure(struct standard_row *row, enum suite_kind first)
         text_add(&row->reason, "The result of %s is \"%s\".",
                  short_counted(max_u64(failure->runs, 1), "run").text, row->cause);
         if (failure->kind != SUITE_FAULT) /* that seed would crash this process too */
-            add_run(row, HARM_COUNT);
+            add_seed_details(row, HARM_COUNT);
     }
 }
 
@@ -142,7 +142,7 @@ static void add_timeout_flaw(const struct starter *cluster, struct text *text)
                  short_duration(timeout_ns).text, short_duration(cluster->zones.longest_ns).text);
 }
 
-void standard_flaws(const struct standard *standard, struct text *text)
+void standard_describe_flaws(const struct standard *standard, struct text *text)
 {
     if (!standard_count(standard, STANDARD_FAILED))
         return;

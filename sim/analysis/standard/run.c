@@ -12,7 +12,7 @@
 
 /* ---- the rows ---- */
 
-/* A change to these keys would make the printed cluster, or a verdict, untrue. */
+/* Refuses a change to keys that would make the printed cluster or a verdict wrong. */
 static bool check_change(const char *item, struct error *error)
 {
     static const char *const fixed[] = {"cluster.nodes",
@@ -31,7 +31,7 @@ static bool check_change(const char *item, struct error *error)
                                         "sweep",
                                         "seed",
                                         STRICT_KEY};
-    /* These are Kafka's names for keys of all topics. */
+    /* These Kafka settings change all topics. */
     static const char *const of_topics[] = {
         "replication.factor=", "min.insync.replicas=", "offsets.topic.replication.factor="};
     for (size_t i = 0; i < countof(of_topics); i++)
@@ -48,8 +48,9 @@ static bool check_change(const char *item, struct error *error)
     return true;
 }
 
-/* The scenarios are already strict, and have the values of the settings file. */
-static bool take_changes(struct standard *standard, struct error *error)
+/* Collects the user's changes. It skips --strict and the settings file, because the generated
+ * scenarios already include both. */
+static bool collect_changes(struct standard *standard, struct error *error)
 {
     const struct settings *all = standard->suite->settings;
     standard->strict = settings_are_strict(all);
@@ -77,7 +78,7 @@ bool standard_open(struct standard *standard, const struct starter *cluster, str
         .cluster = cluster, .suite = suite, .table = {.keys = {"fault"}, .key_count = 1}};
     standard->count = (uint32_t)starter_rows(cluster, standard->faults);
     standard->rows = allocate(standard->count, sizeof *standard->rows);
-    if (!take_changes(standard, error))
+    if (!collect_changes(standard, error))
         return false;
     for (uint32_t i = 0; i < standard->count; i++) {
         const struct starter_row *fault = &standard->faults[i];
@@ -100,7 +101,7 @@ bool standard_open(struct standard *standard, const struct starter *cluster, str
 
 /* ---- running them ---- */
 
-/* The reference needs more runs to show a harm that is rare. */
+/* Returns the number of seeds for the reference cluster, which needs more to show a rare harm. */
 static uint64_t reference_seeds(const struct suite_case *one)
 {
     enum { WANTED_HITS = 10 };
@@ -110,7 +111,8 @@ static uint64_t reference_seeds(const struct suite_case *one)
     return one->seeds * WANTED_HITS / hits;
 }
 
-/* A row of another cluster, run to tell a weakness of the system from a flaw of this cluster. */
+/* A reference runs a fault on another cluster, to distinguish a weakness of the system from a flaw
+ * of the user's cluster. */
 struct reference {
     struct settings unchanged;
     struct text scenario;
@@ -157,7 +159,7 @@ static void judge_row(struct standard *standard, uint32_t number, const struct s
     struct standard_references references = {0};
     if (!standard->strict && standard_may_be_weakness(row->one))
         references.usual = run_reference(&usual, standard, number, &sound, plan);
-    if (references.usual && starter_lacks_copies(standard->cluster)) {
+    if (references.usual && starter_lacks_redundancy(standard->cluster)) {
         struct starter larger = starter_with_shape(standard->cluster, &sound);
         references.larger = run_reference(&reshaped, standard, number, &larger, plan);
     }

@@ -1,4 +1,4 @@
-/* The standard faults of one cluster, each with its verdict. */
+/* Holds the results of the standard faults on one cluster: a row with a verdict for each fault. */
 #ifndef SIM_ANALYSIS_STANDARD_STANDARD_H
 #define SIM_ANALYSIS_STANDARD_STANDARD_H
 
@@ -6,7 +6,7 @@
 #include "sim/analysis/suite/suite.h"
 #include "sim/show/table.h"
 
-/* The most serious comes first. */
+/* Verdicts are ordered from the most serious to the least. */
 enum standard_verdict {
     STANDARD_FAILED,
     STANDARD_UNDECIDED, /* also after an interrupt */
@@ -17,16 +17,17 @@ enum standard_verdict {
 };
 
 struct standard_row {
-    const char *name;     /* as `new --fault` takes it */
-    const char *title;    /* "the leader crashes" */
-    struct text scenario; /* as `new --fault` writes it */
-    /* NULL if the row is not tested. Once it is judged, its `kind` agrees with `verdict`. */
+    const char *name;     /* the argument for `new --fault` */
+    const char *title;    /* for example "the leader crashes" */
+    struct text scenario; /* the text that `new --fault` prints */
+    /* The row's case, or NULL if it is not tested. After judging, its `kind` agrees with
+     * `verdict`. */
     struct suite_case *one;
     enum standard_verdict verdict;
     const char *cause;   /* the harm, objective or obstacle behind the verdict, or NULL */
     struct text reason;  /* whole sentences; empty if the cluster survived */
-    uint64_t seed;       /* shows what `reason` says; otherwise the first seed */
-    struct text command; /* explains that seed; empty if the row is not tested */
+    uint64_t seed;       /* a seed that shows `reason`, or else the first seed */
+    struct text command; /* the `explain` command for that seed; empty if not tested */
 };
 
 struct standard {
@@ -37,12 +38,12 @@ struct standard {
     struct results_table table; /* one row for each of `rows`, with its figures and light */
     struct starter_row faults[STARTER_ROWS_MAX];
     bool strict;             /* a weakness fails too */
-    struct settings changes; /* to each scenario */
+    struct settings changes; /* the changes that apply to each scenario */
     const char **change_items;
-    struct text change_flags; /* the same for a shell, without --objective */
+    struct text change_flags; /* `changes` as shell flags, without --objective */
 };
 
-/* "survived", "weakness", "failed", "undecided" or "not tested". */
+/* Returns "survived", "weakness", "failed", "undecided" or "not tested". */
 const char *standard_verdict_name(enum standard_verdict verdict);
 uint32_t standard_count(const struct standard *standard, enum standard_verdict verdict);
 enum light standard_light(const struct standard *standard);
