@@ -32,7 +32,7 @@ struct starter starter_reference(const struct starter *given)
     return sound;
 }
 
-bool starter_lacks_copies(const struct starter *given)
+bool starter_lacks_redundancy(const struct starter *given)
 {
     const struct starter sound = starter_reference(given);
     return given->nodes < sound.nodes || given->brokers < sound.brokers ||

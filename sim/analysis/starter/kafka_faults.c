@@ -1,4 +1,4 @@
-/* The standard faults of a Kafka cluster. */
+/* Plans the standard faults of a Kafka cluster. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -32,13 +32,13 @@ struct kafka_times {
     uint64_t rejoin_ns;
 };
 
-/* Can one fault hit a broker and the active controller, on either side of a comparison? */
-static bool shares_nodes(const struct starter *given)
+/* Returns true if a node is both broker and controller, on either side of a comparison. */
+static bool has_combined_nodes(const struct starter *given)
 {
     return given->combined || (given->other && given->other->combined);
 }
 
-static struct kafka_times times_of(const struct starter_plan *plan)
+static struct kafka_times kafka_times_of(const struct starter_plan *plan)
 {
     struct kafka_times at = {0};
     uint64_t trips_ns = 5 * plan->given->zones.longest_ns;
@@ -46,9 +46,9 @@ static struct kafka_times times_of(const struct starter_plan *plan)
     at.begin_ns = at.up_ns + plan->timing.broker_heartbeat_ns;
     at.failover_ns =
         whole_seconds(plan->timing.session_ns + plan->timing.broker_heartbeat_ns + trips_ns);
-    /* A new active controller begins the session of every broker anew. */
+    /* A new active controller restarts every broker's session. */
     at.with_controller_ns = at.failover_ns + 5 * plan->timing.slowest_ns;
-    if (shares_nodes(plan->given))
+    if (has_combined_nodes(plan->given))
         at.failover_ns = whole_seconds(at.with_controller_ns);
     /* The producer leaves a silent broker only when its request times out. It may then try the
      * same broker once more, before new metadata has arrived. */
@@ -87,7 +87,7 @@ static uint32_t coordinated_partition(const struct starter *given)
 }
 
 /* Returns the name of a group whose offsets are stored in this partition. */
-static struct short_text group_in(uint32_t partition, uint64_t partitions)
+static struct short_text group_name_for_partition(uint32_t partition, uint64_t partitions)
 {
     struct short_text name = {"billing"};
     for (uint32_t number = 1; group_hash(name.text) % partitions != partition; number++)
@@ -101,10 +101,10 @@ static void add_topic(struct starter_plan *plan, const char *name, uint64_t part
     const struct starter *given = plan->given;
     struct text *text = &plan->keys;
     text_add(text, "    {\"name\": \"%s\", \"partitions\": %" PRIu64, name, partitions);
-    if (starter_copies(given, replicas))
+    if (starter_inlines_value(given, replicas))
         text_add(text, ", \"replication_factor\": %" PRIu64,
                  replicas == STARTER_REPLICAS ? given->replicas : given->offsets_replicas);
-    if (starter_copies(given, STARTER_MIN_ISR))
+    if (starter_inlines_value(given, STARTER_MIN_ISR))
         text_add(text, ", \"min_insync_replicas\": %" PRIu64, given->min_isr);
     if (given->topic && !given->follows)
         add_keys(text, given->topic->child->next); /* after its name */
@@ -116,7 +116,7 @@ static struct kafka_times begin_timeline(struct starter_plan *plan, const char *
 {
     const struct starter *given = plan->given;
     struct text *text = &plan->keys;
-    struct kafka_times at = times_of(plan);
+    struct kafka_times at = kafka_times_of(plan);
     uint32_t coordinated = coordinated_partition(given);
     uint64_t partitions = max_u64(given->brokers, given->other ? given->other->brokers : 0);
     uint64_t offsets_partitions = max_u64(partitions, coordinated + 1);
@@ -134,7 +134,8 @@ static struct kafka_times begin_timeline(struct starter_plan *plan, const char *
              "    {\"consume\": {\"topic\": \"orders\", \"group\": \"%s\", \"from\": \"%s\"}%s}\n"
              "  ],\n"
              "  \"timeline\": [\n",
-             duration_write(at.up_ns).text, group_in(coordinated, offsets_partitions).text,
+             duration_write(at.up_ns).text,
+             group_name_for_partition(coordinated, offsets_partitions).text,
              duration_write(at.up_ns - JOIN_NS).text, consumer_keys);
     return at;
 }
@@ -153,7 +154,7 @@ static struct kafka_times begin_fault(struct starter_plan *plan, const char *con
  * have time to join the ISR again. */
 static void end_fault(struct starter_plan *plan, uint64_t failover_ns, uint64_t wait_ns)
 {
-    struct kafka_times at = times_of(plan);
+    struct kafka_times at = kafka_times_of(plan);
     uint64_t for_ns = whole_seconds(wait_ns + plan->timing.session_ns);
     text_add(&plan->keys, ", \"for\": \"%s\"}\n  ],\n", duration_write(for_ns).text);
     plan->limits = (struct starter_limits){failover_ns, wait_ns};
@@ -176,12 +177,12 @@ static void plan_crash(struct starter_plan *plan)
     plan->limits = (struct starter_limits){for_ns, at.failover_ns + 3 * NS_PER_S};
     plan->end_ns = at.begin_ns + for_ns + at.rejoin_ns;
     /* If the quorum was lost too, the broker's old session expires only after its return. */
-    if (shares_nodes(plan->given))
+    if (has_combined_nodes(plan->given))
         plan->end_ns += at.failover_ns;
 }
 
-static void silence_broker(struct starter_plan *plan, const char *words, const char *action,
-                           const char *consumer_keys)
+static void plan_silent_broker(struct starter_plan *plan, const char *words, const char *action,
+                               const char *consumer_keys)
 {
     struct kafka_times at = begin_fault(plan, consumer_keys);
     text_add(&plan->description, THE_BROKER "%s", words);
@@ -191,68 +192,68 @@ static void silence_broker(struct starter_plan *plan, const char *words, const c
 
 static void plan_power(struct starter_plan *plan)
 {
-    silence_broker(plan, "loses power", "\"crash\", \"node\": " BROKER ", \"power\": true", "");
+    plan_silent_broker(plan, "loses power", "\"crash\", \"node\": " BROKER ", \"power\": true", "");
 }
 
 static void plan_pause(struct starter_plan *plan)
 {
-    silence_broker(plan, "pauses", "\"pause\", \"node\": " BROKER, "");
+    plan_silent_broker(plan, "pauses", "\"pause\", \"node\": " BROKER, "");
 }
 
-/* The consumer runs beside another broker, so it is cut off from the first one too. The one-way
- * cut covers the other case, in which a deposed leader keeps answering the consumer. */
+/* The consumer runs on another broker's node, so it is cut off from the first broker too. The
+ * one-way cut covers the other case, in which a deposed leader keeps answering the consumer. */
 static void plan_partition(struct starter_plan *plan)
 {
-    silence_broker(plan, "is cut off from all other nodes",
-                   "\"partition\", \"sides\": [[" BROKER "], [\"others\"]]",
-                   plan->given->brokers > 1 ? ", \"at\": \"b2\"" : "");
+    plan_silent_broker(plan, "is cut off from all other nodes",
+                       "\"partition\", \"sides\": [[" BROKER "], [\"others\"]]",
+                       plan->given->brokers > 1 ? ", \"at\": \"b2\"" : "");
     plan->churns = plan->given->combined && !plan->given->setup.options.raft.pre_vote;
 }
 
 static void plan_one_way(struct starter_plan *plan)
 {
-    silence_broker(plan, "receives nothing from other nodes, but still answers clients",
-                   "\"cut\", \"from\": \"others\", \"to\": " BROKER, "");
+    plan_silent_broker(plan, "receives nothing from other nodes, but still answers clients",
+                       "\"cut\", \"from\": \"others\", \"to\": " BROKER, "");
 }
 
 static void plan_hung_disk(struct starter_plan *plan)
 {
-    silence_broker(plan, "has a hung disk", "\"disk-stall\", \"node\": " BROKER, "");
+    plan_silent_broker(plan, "has a hung disk", "\"disk-stall\", \"node\": " BROKER, "");
     plan->seeds = SEEDS_WITHOUT_FAILOVER;
 }
 
 /* ---- faults of the active controller ---- */
 
-static void depose_controller(struct starter_plan *plan, const char *words, const char *action)
+static void plan_controller_fault(struct starter_plan *plan, const char *words, const char *action)
 {
     struct kafka_times at = begin_fault(plan, "");
     text_add(&plan->description, "the active controller %s", words);
     text_add(&plan->keys, "\"do\": \"%s\", \"node\": \"controller\"", action);
     end_fault(plan, at.with_controller_ns,
-              shares_nodes(plan->given) ? at.silent_ns : at.with_controller_ns);
+              has_combined_nodes(plan->given) ? at.silent_ns : at.with_controller_ns);
 }
 
 static void plan_controller_crash(struct starter_plan *plan)
 {
-    depose_controller(plan, "crashes", "crash");
+    plan_controller_fault(plan, "crashes", "crash");
 }
 
 static void plan_controller_partition(struct starter_plan *plan)
 {
-    depose_controller(plan, "is cut off from all other nodes", "isolate");
+    plan_controller_fault(plan, "is cut off from all other nodes", "isolate");
     plan->churns = !plan->given->setup.options.raft.pre_vote;
 }
 
 static void plan_controller_hung_disk(struct starter_plan *plan)
 {
-    depose_controller(plan, "has a hung disk", "disk-stall");
+    plan_controller_fault(plan, "has a hung disk", "disk-stall");
 }
 
 static void plan_slow_disk(struct starter_plan *plan)
 {
     struct kafka_times at = begin_fault(plan, "");
     /* On a broker the fault delays records too, and the disk must keep up with the producer. */
-    int sync_ms = shares_nodes(plan->given) ? 40 : 200;
+    int sync_ms = has_combined_nodes(plan->given) ? 40 : 200;
     text_add(&plan->description, "each sync of the active controller takes %d ms for a while",
              sync_ms);
     text_add(&plan->keys, "\"do\": \"disk-slow\", \"node\": \"leader\", \"fsync\": \"%dms\"",

@@ -1,12 +1,12 @@
-/* One set of objectives applies to all standard faults, but not every fault causes what they limit.
- */
+/* Adjusts the objectives of the standard faults. The same objectives apply to all faults, but not
+ * every fault causes the event that they limit. */
 #ifndef SIM_ANALYSIS_STARTER_OBJECTIVES_H
 #define SIM_ANALYSIS_STARTER_OBJECTIVES_H
 
 #include "sim/observe/run/objective.h"
 
-/* Settles the objectives whose metric a fault causes rarely or never. `rows` has each fault's
- * answers. */
+/* Marks an undecided objective as met if the fault rarely or never causes its metric. `rows` has
+ * the answers for each fault. */
 void starter_settle_objectives(struct objective_answers *const *rows, size_t count);
 
 #endif

@@ -1,4 +1,4 @@
-/* The tables of standard faults, and the helpers that their rows share (plan.c). */
+/* Declares the tables of standard faults, and the helpers that their rows share (plan.c). */
 #ifndef SIM_ANALYSIS_STARTER_PARTS_H
 #define SIM_ANALYSIS_STARTER_PARTS_H
 
@@ -12,21 +12,22 @@ enum { SEEDS_WITH_FAILOVER = 400, SEEDS_WITHOUT_FAILOVER = 200 };
 /* All times of a plan derive from these values, which both sides of a comparison share. */
 struct starter_timing {
     uint64_t heartbeat_ns;
-    uint64_t phase_ns;   /* the period within which a fault's instant affects the election: the
-                            time between heartbeats, or a timeout that heartbeats do not restart */
-    uint64_t slowest_ns; /* the greatest timeout of followers and candidates */
-    uint64_t first_ns;   /* the greatest first timeout of a node that starts again */
+    /* The period within which a fault's timing affects the election: the heartbeat interval, or a
+     * timeout that heartbeats do not restart. */
+    uint64_t phase_ns;
+    uint64_t slowest_ns; /* the longest timeout of followers and candidates */
+    uint64_t first_ns;   /* the longest first timeout after a restart */
     uint64_t request_ns; /* the timeout of a Raft client */
     uint64_t session_ns, broker_heartbeat_ns;
     uint64_t voters;
 };
 
-/* The longest times that a starter accepts until its user edits them. 0 sets no limit. */
+/* These limits are suggested as a starter scenario's objectives. 0 means no limit. */
 struct starter_limits {
     uint64_t failover_ns, wait_ns;
 };
 
-/* A plan says what happens in a scenario. A fault's `plan` function fills in the second half. */
+/* A plan describes a scenario. A fault's `plan` function fills in the fields after `timing`. */
 struct starter_plan {
     const struct starter *given;
     const struct starter_row *row;
@@ -42,7 +43,7 @@ struct starter_plan {
 
 struct starter_fault {
     const char *name;  /* NULL ends the table */
-    const char *title; /* NULL: only `new` offers this fault */
+    const char *title; /* NULL if only `new` offers this fault */
     void (*plan)(struct starter_plan *plan);
     /* Returns why the fault cannot be tested on this cluster, or NULL. Optional. */
     const char *(*why_not)(const struct starter *given);
@@ -55,8 +56,10 @@ void starter_plan_close(struct starter_plan *plan);
 /* Plans a run without faults, to compare its leader changes with the measured ones. */
 void plan_long_run(struct starter_plan *plan);
 
-/* Does the scenario state this value, rather than read it from the settings file? */
-static inline bool starter_copies(const struct starter *given, enum starter_property property)
+/* Returns true if the scenario states this value itself, rather than read it from the settings
+ * file. */
+static inline bool starter_inlines_value(const struct starter *given,
+                                         enum starter_property property)
 {
     const struct starter_origin *origin = &given->origins[property];
     return !given->follows || origin->kind != STARTER_FROM_FILE || !origin->line;
@@ -67,8 +70,8 @@ static inline uint64_t whole_seconds(uint64_t ns)
     return (ns + NS_PER_S - 1) / NS_PER_S * NS_PER_S;
 }
 
-/* Begins an item of the timeline at a random instant in [first_ns, first_ns + spread_ns]. The time
- * counts from `when`, or for NULL from the start. */
+/* Begins a timeline item at a random instant in [first_ns, first_ns + spread_ns]. The time counts
+ * from the trigger `when`, or from the start of the run if `when` is NULL. */
 void plan_begin_item(struct text *text, const char *when, uint64_t first_ns, uint64_t spread_ns);
 
 #endif

@@ -2,7 +2,8 @@
 #include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"
 
-static uint64_t elector_ns(const struct starter *given, const char *key, uint64_t default_ns)
+static uint64_t elector_duration_ns(const struct starter *given, const char *key,
+                                    uint64_t default_ns)
 {
     const char *time = cJSON_GetStringValue(json_member(given->elector, key));
     uint64_t ns;
@@ -14,7 +15,7 @@ static void raise_to(uint64_t *value, uint64_t least)
     *value = max_u64(*value, least);
 }
 
-/* Raises each value to what this cluster needs. */
+/* Raises each value of `timing` to at least what this cluster needs. */
 static void fit_timing(struct starter_timing *timing, const struct starter *given)
 {
     const struct node_options *options = &given->setup.options;
@@ -31,8 +32,9 @@ static void fit_timing(struct starter_timing *timing, const struct starter *give
     raise_to(&timing->slowest_ns, slowest * unit);
     raise_to(&timing->first_ns, (slowest - (skips ? raft->election_min - TICKS_LEFT : 0)) * unit);
     raise_to(&timing->request_ns, client_timeout_ns(&options->host, raft));
-    raise_to(&timing->session_ns, elector_ns(given, "timeout", kafka->timeout_ns));
-    raise_to(&timing->broker_heartbeat_ns, elector_ns(given, "heartbeat", kafka->heartbeat_ns));
+    raise_to(&timing->session_ns, elector_duration_ns(given, "timeout", kafka->timeout_ns));
+    raise_to(&timing->broker_heartbeat_ns,
+             elector_duration_ns(given, "heartbeat", kafka->heartbeat_ns));
     raise_to(&timing->voters, given->nodes);
 }
 

@@ -1,12 +1,12 @@
-/* The standard faults of a Raft cluster. */
+/* Plans the standard faults of a Raft cluster. */
 #include <inttypes.h>
 
 #include "sim/analysis/starter/parts.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"
 
-/* Between two writes of the client, unless metrics say how often the real log was synced. */
-#define EVERY_NS (100 * NS_PER_MS)
+/* The client writes at this interval, unless metrics say how often the real log was synced. */
+#define WRITE_INTERVAL_NS (100 * NS_PER_MS)
 /* However short the timeouts are, a lost quorum and a stuck leader must last long enough to count
  * as not survived. */
 #define CRASH_MIN_NS (3 * NS_PER_S)
@@ -23,7 +23,7 @@ static void add_client(struct starter_plan *plan, uint64_t every_ns)
 
 static void begin_timeline(struct starter_plan *plan)
 {
-    add_client(plan, EVERY_NS);
+    add_client(plan, WRITE_INTERVAL_NS);
     text_add(&plan->keys, "  \"timeline\": [\n");
     plan->seeds = 100;
     plan->limits.failover_ns = 5 * plan->timing.slowest_ns;
@@ -36,11 +36,11 @@ static void end_timeline(struct starter_plan *plan, uint64_t recovered_ns)
              duration_write(recovered_ns).text);
 }
 
-/* The run is as short as its question allows. The leader crashes soon after it first works, and
- * returns once its successor works: the third "serving" record, as the second tells of the loss.
- * The run goes on for the old leader's first timeout, after which it could disturb the new one.
- * Only a run that does not recover lasts for its duration, which is long enough to judge liveness.
- */
+/* Plans the shortest run that measures a failover. The leader crashes soon after it first works,
+ * and returns once its successor works (the third "serving" record; the second reports the loss).
+ * The run continues for the old leader's first timeout, after which it could disturb the new one.
+ * Only a run that does not recover lasts its full duration, which is long enough to check
+ * liveness. */
 static void plan_crash(struct starter_plan *plan)
 {
     const struct starter_timing *at = &plan->timing;
@@ -76,7 +76,7 @@ static void end_fault(struct starter_plan *plan, enum fault_reach reach)
     uint64_t for_ns = whole_seconds(plan->limits.wait_ns + plan->timing.slowest_ns) + NS_PER_S;
     for_ns = max_u64(for_ns, FAULT_MIN_NS);
     text_add(&plan->keys, ", \"for\": \"%s\"}", duration_write(for_ns).text);
-    /* TCP doubles its wait, so a link that was cut can stay silent for as long again. */
+    /* TCP doubles its retransmission timeout, so a cut link can stay silent for as long again. */
     end_timeline(plan, reach == CUTS_LINKS
                            ? for_ns
                            : max_u64(whole_seconds(2 * plan->timing.slowest_ns), CRASH_MIN_NS));
@@ -243,29 +243,30 @@ const struct starter_fault raft_faults[] = {
 
 /* ---- measured leader changes ---- */
 
-/* A run without faults, to compare its leader changes with the measured ones. */
+/* These parameters define a run without faults, whose leader changes are compared with measured
+ * ones. */
 struct long_run {
     uint64_t every_ns, end_ns, seeds;
 };
 
-/* Each sync can be a slow one, so the client writes as often as the real log was synced. The run
- * lasts for CHANGES changes at the measured rate, unless that takes more than EVENTS events, which
- * are about a second of work. The sweep makes up for a run that is too short. */
+/* Any sync can be slow, so the client writes as often as the real log was synced. The run lasts for
+ * CHANGES leader changes at the measured rate, but at most for EVENTS events (about one CPU
+ * second). A run that is too short is made up for by more seeds. */
 static struct long_run long_run_of(const struct starter *given, const struct starter_timing *timing)
 {
     enum { CHANGES = 30, EVENTS = 3000000, SEEDS_MIN = 10, SEEDS_MAX = 100 };
     enum { HEARTBEAT_EVENTS = 2, WRITE_EVENTS = 5 }; /* for each node */
     const uint64_t minute_ns = 60 * NS_PER_S;
     const struct leader_changes *changes = &given->changes;
-    uint64_t every_ns = EVERY_NS, wanted_ns = 60 * minute_ns;
+    uint64_t every_ns = WRITE_INTERVAL_NS, wanted_ns = 60 * minute_ns;
     if (changes->over_ns && changes->syncs)
         every_ns = round_near(max_u64(changes->over_ns / changes->syncs, NS_PER_MS), 2);
     if (changes->over_ns)
         wanted_ns = min_u64(changes->over_ns / changes->count, NS_MAX / CHANGES) * CHANGES;
     every_ns = min_u64(every_ns, minute_ns);
-    double events_a_ns =
+    double events_per_ns =
         HEARTBEAT_EVENTS / (double)timing->heartbeat_ns + WRITE_EVENTS / (double)every_ns;
-    uint64_t most_ns = (uint64_t)(EVENTS / (events_a_ns * (double)given->nodes));
+    uint64_t most_ns = (uint64_t)(EVENTS / (events_per_ns * (double)given->nodes));
     uint64_t end_ns = min_u64(max_u64(wanted_ns, 10 * minute_ns), most_ns);
     end_ns = whole_seconds(max_u64(end_ns, 15 * timing->slowest_ns));
     if (end_ns > minute_ns)

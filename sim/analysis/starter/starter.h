@@ -1,5 +1,6 @@
-/* A cluster that flags and a settings file describe, and a scenario for each standard fault.
- * `new` prints one of these scenarios; `test --preset` and `compare --preset` run all of them. */
+/* Generates a scenario for each standard fault, for a cluster that flags and a settings file
+ * describe. `new` prints one of these scenarios; `test --preset` and `compare --preset` run all of
+ * them. */
 #ifndef SIM_ANALYSIS_STARTER_STARTER_H
 #define SIM_ANALYSIS_STARTER_STARTER_H
 
@@ -26,9 +27,10 @@ enum starter_property {
 
 struct starter_origin {
     enum { STARTER_ASSUMED, STARTER_FROM_FLAG, STARTER_FROM_FILE } kind;
-    const char *source;               /* the flag or the unescaped path; NULL if assumed */
-    uint32_t line;                    /* 0 if the value has no single line */
-    const struct shape_fact *unclear; /* if assumed: a bound or an unreadable value, or NULL */
+    const char *source; /* the flag or the unescaped path; NULL if assumed */
+    uint32_t line;      /* 0 if the value has no single line */
+    /* For an assumed value, the bound or unreadable value that the file gave instead, or NULL. */
+    const struct shape_fact *unclear;
 };
 
 #define STARTER_RTT_NS (2 * NS_PER_MS)
@@ -52,27 +54,30 @@ struct starter {
     const struct starter *other;
 
     /* Only `new` sets these. */
-    bool follows;                  /* the scenario refers to `file` instead of copying its values */
-    const char *name;              /* NULL: the scenario is named after preset and fault */
-    struct leader_changes changes; /* with any, the scenario is a long run without faults */
+    bool follows;     /* the scenario refers to `file` instead of copying its values */
+    const char *name; /* if NULL, it is named after preset and fault */
+    /* If there are any measured leader changes, the scenario is a long run without faults. */
+    struct leader_changes changes;
 };
 
 struct starter_fact {
     enum starter_property property;
-    const char *name; /* "voters" */
-    char value[200];  /* "3" */
+    const char *name; /* for example "voters" */
+    char value[200];  /* for example "3" */
     struct starter_origin origin;
 };
 /* Lists the facts that apply to this system, and returns their number. */
 size_t starter_facts(const struct starter *given, struct starter_fact facts[STARTER_PROPERTIES]);
-/* Adds "etcd.yaml:3", "--nodes" or "assumed", with the reason if the file is unclear. */
+/* Adds a value's origin, such as "etcd.yaml:3", "--nodes" or "assumed", and the reason if the file
+ * is unclear. */
 void starter_add_origin(struct text *text, const struct starter_origin *origin);
 
-/* Returns the same system with default settings, the default network and a sound shape. Each row
- * that applies to `given` also applies to the result, which has no objectives and no flags. */
+/* Returns the same system with default settings, the default network, and enough voters, brokers
+ * and replicas. Each row that applies to `given` also applies to the result, which has no
+ * objectives and no flags. */
 struct starter starter_reference(const struct starter *given);
-/* Has the cluster fewer voters, brokers or replicas than that reference? */
-bool starter_lacks_copies(const struct starter *given);
+/* Returns true if the cluster has fewer voters, brokers or replicas than its starter_reference. */
+bool starter_lacks_redundancy(const struct starter *given);
 /* Returns `given` with the numbers of voters, brokers and replicas that `shape` has. */
 struct starter starter_with_shape(const struct starter *given, const struct starter *shape);
 /* Returns the number of voters in a zone. The first zone is the largest. */
@@ -81,8 +86,8 @@ uint64_t starter_zone_voters(const struct starter *given, uint64_t zone);
 /* ---- the standard faults (rows.c) ---- */
 
 struct starter_row {
-    char name[48];       /* as --fault takes it: "crash", "zone:eu" */
-    char title[64];      /* "leader crashes" */
+    char name[48];       /* the argument for --fault, such as "crash" or "zone:eu" */
+    char title[64];      /* for example "leader crashes" */
     const char *why_not; /* why the row cannot be tested on this cluster; NULL if it can */
     const struct starter_fault *fault;
     uint64_t zone; /* for a fault with one row per zone */
@@ -106,7 +111,7 @@ enum starter_use {
     STARTER_TO_TEST, /* has only the user's objectives, and excuses no harm */
     STARTER_TO_EDIT, /* suggests objectives if the user gave none, and names the schema */
 };
-/* Adds the scenario's text. Returns false if no scenario can have the cluster's values. */
+/* Adds the scenario's text. Returns false if the cluster's values make no valid scenario. */
 bool starter_write(struct text *text, const struct starter *given, const struct starter_row *row,
                    enum starter_use use, struct error *error);
 /* Returns the suggested objective for failovers, or 0 if there is none. */

@@ -36,7 +36,7 @@ static void add_nodes(struct text *text, const struct starter *given, uint64_t f
 static void add_members(struct text *text, const struct starter *given)
 {
     if (!given->brokers) {
-        if (starter_copies(given, STARTER_VOTERS))
+        if (starter_inlines_value(given, STARTER_VOTERS))
             text_add(text, "    \"nodes\": %" PRIu64 ",\n", given->nodes);
         return;
     }
@@ -68,14 +68,14 @@ static void add_zones(struct text *text, const struct starter *given)
     text_add(text, "%s,\n", given->brokers ? "}" : "]");
 }
 
-/* Latency has a tail, as on any real network: one message in a hundred takes about 1.6 times the
- * median. Without it and without loss every timeout above a round trip would do. */
+/* Adds a latency with a tail, as on any real network: 1 % of messages take about 1.6 times the
+ * median. Without a tail or loss, every timeout above the round trip would be safe. */
 static void add_latency(struct text *text, uint64_t rtt_ns)
 {
     text_add(text, "\"latency\": {\"lognormal\": [\"%s\", 0.2]}", duration_write(rtt_ns / 2).text);
 }
 
-/* As many buckets a line as there is room for. */
+/* Adds the histogram, with as many buckets per line as fit. */
 static void add_histogram(struct text *text, const char *buckets)
 {
     enum { LINE_MAX_SIZE = 90 };
@@ -172,14 +172,14 @@ static void add_raft(struct text *text, const struct starter *given)
         add_string(text, given->file);
     }
     struct text snapshot = {0};
-    for (uint32_t i = 0, told = 0; !given->follows && i < given->setup.count; i++) {
+    for (uint32_t i = 0, written = 0; !given->follows && i < given->setup.count; i++) {
         const char *dot = strchr(options[i].key, '.');
         if (dot)
             text_add(&snapshot, "%s\"%s\": %s", snapshot.count ? ", " : "", dot + 1,
                      options[i].value.text);
         else
-            text_add(text, "%s\"%s\": %s", told++ % 3 ? ", " : ",\n             ", options[i].key,
-                     options[i].value.text);
+            text_add(text, "%s\"%s\": %s", written++ % 3 ? ", " : ",\n             ",
+                     options[i].key, options[i].value.text);
     }
     if (snapshot.count)
         text_add(text, ",\n             \"snapshot\": {%s}", text_of(&snapshot));
@@ -204,7 +204,8 @@ static void add_file_url(struct text *text, const char *path)
  * of the other lines are the same on every machine. */
 static void add_schema(struct text *text)
 {
-    static const char *const places[] = {"", "/share/raftsim"}; /* each a folder further up */
+    /* Each is tried one folder further up. */
+    static const char *const places[] = {"", "/share/raftsim"};
     char folder[4096];
     struct text path = {0};
     bool found = false, known = system_program_path(folder, sizeof folder);
@@ -246,7 +247,8 @@ static void add_suggested_objectives(struct text *text, struct starter_limits li
              duration_write(whole_seconds(limits.wait_ns)).text);
 }
 
-/* "expect" bounds no time, because that would allow a fault that the cluster does not survive. */
+/* Adds objectives and expectations. "expect" gets no time limit, because that would excuse a fault
+ * that the cluster does not survive. */
 static void add_checks(struct text *text, const struct starter_plan *plan, enum starter_use use)
 {
     const struct starter *given = plan->given;

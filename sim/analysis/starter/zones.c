@@ -5,7 +5,7 @@
 
 #include "sim/base/quantity.h"
 
-/* Copies the next item of a list with commas, without spaces around it. False: there is none. */
+/* Copies the next item of a comma-separated list, trimmed of spaces. Returns false at the end. */
 static bool next_item(const char **list, struct text *item)
 {
     if (!*list)
@@ -20,7 +20,8 @@ static bool next_item(const char **list, struct text *item)
     return true;
 }
 
-/* The zone of the name's first `size` characters; zones->count: none. */
+/* Returns the zone named by the first `size` characters of `name`, or zones->count if there is
+ * none. */
 static uint64_t find_zone(const struct zones *zones, const char *name, size_t size)
 {
     uint64_t zone = 0;
@@ -95,8 +96,8 @@ static bool read_pair_rtt(struct zones *zones, const char *time, uint64_t *ns, s
            (*ns || refuse(error, "--rtt: expected more than 0s between two zones"));
 }
 
-/* "A:B=70ms" */
-static bool read_named(struct zones *zones, const char *item, struct error *error)
+/* Parses the round trip of one named pair of zones, such as "A:B=70ms". */
+static bool read_named_pair(struct zones *zones, const char *item, struct error *error)
 {
     const char *colon = strchr(item, ':'), *equals = colon ? strchr(colon, '=') : NULL;
     uint64_t one = zones->count, other = zones->count;
@@ -118,7 +119,7 @@ static bool read_pairs(struct zones *zones, const char *list, struct text *item,
 {
     bool named = strchr(list, '=');
     while (named && next_item(&list, item))
-        if (!read_named(zones, text_of(item), error))
+        if (!read_named_pair(zones, text_of(item), error))
             return false;
     for (uint64_t one = 0; one < zones->count; one++)
         for (uint64_t other = one + 1; other < zones->count; other++) {

@@ -1,4 +1,4 @@
-/* The zones of a starter scenario and the round trips between them: --zones and --rtt. */
+/* Parses --zones and --rtt: the zones of a starter scenario and the round trips between them. */
 #ifndef SIM_ANALYSIS_STARTER_ZONES_H
 #define SIM_ANALYSIS_STARTER_ZONES_H
 
@@ -9,15 +9,17 @@ enum { ZONES_MAX = 26, ZONE_NAME_ROOM = 32 };
 struct zones {
     uint64_t count;
     char names[ZONES_MAX][ZONE_NAME_ROOM];
-    uint64_t rtt_ns[ZONES_MAX][ZONES_MAX]; /* [i][j] with i < j; all 0 if one time is for all */
-    uint64_t shortest_ns, longest_ns;      /* of all round trips */
+    /* Indexed [i][j] with i < j. All are 0 if one time applies to all pairs. */
+    uint64_t rtt_ns[ZONES_MAX][ZONES_MAX];
+    uint64_t shortest_ns, longest_ns; /* of all round trips */
 };
 
 /* Names the zones a, b, c and so on. */
 void zones_set_count(struct zones *zones, uint64_t count);
-/* "3" or "us-east,eu-west,ap-south". */
+/* Parses a number of zones ("3") or their names ("us-east,eu-west,ap-south"). */
 bool zones_read(struct zones *zones, const char *list, struct error *error);
-/* One time, a time for each pair in the order A-B, A-C, B-C, or "A:B=70ms,..." for all pairs. */
+/* Parses one time for all pairs, a time per pair in the order A-B, A-C, B-C, or a list such as
+ * "A:B=70ms,..." that names every pair. */
 bool zones_read_rtts(struct zones *zones, const char *list, struct error *error);
 
 #endif
