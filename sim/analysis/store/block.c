@@ -1,7 +1,7 @@
-/* Episodes of partitions in blocks. A large cluster has thousands in each run, and neighbours have
- * nearly the same times, so a block stores the least number of each field and, as decimal digits of
- * one width, how far each episode is above it. The view partition_episode reads that in plain SQL.
- */
+/* Stores the episodes of partitions in compact blocks. A large cluster has thousands per run, and
+ * neighbours have nearly the same times. So a block stores the minimum of each field, and each
+ * episode's offset from it as fixed-width decimal digits. The view partition_episode decodes that
+ * in plain SQL. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,12 +9,12 @@
 #include "sim/analysis/store/parts.h"
 #include "sim/analysis/store/sql.h"
 
-/* With more episodes a row could outgrow its share of a page, and take a page of its own. */
+/* With more episodes per block, a row could overflow into an SQLite page of its own. */
 enum { BLOCK_MAX = 16, DIGITS_MAX = 19 };
 
-/* Columns of the table. Two for each field follow: its least number, and its digits. */
+/* These are the table's first columns. Two per field follow: its minimum and its offsets. */
 enum { SEED, NUMBER, COUNT, CAUSE, OUTCOME, COLUMNS_FIXED };
-/* Fields of an episode. One for each metric follows. */
+/* These are an episode's first fields. One per metric follows. */
 enum { PARTITION, AT, LOST, LEADER, FIELDS_FIXED };
 
 static uint32_t field_count(const struct columns *columns)
@@ -92,7 +92,7 @@ void block_schema(struct text *sql, const struct columns *columns)
     add_view(sql, columns);
 }
 
-static bool part_has(struct store *store, const char *table, const char *column)
+static bool attached_has_column(struct store *store, const char *table, const char *column)
 {
     sqlite3_stmt *row = store_prepare(
         store, "SELECT 1 FROM pragma_table_info('%s', 'part') WHERE name = '%s'", table, column);
@@ -106,12 +106,12 @@ static bool part_has(struct store *store, const char *table, const char *column)
  */
 bool block_copy(struct store *store, const char *where)
 {
-    if (part_has(store, "partition_block", "convergence_ms_least"))
+    if (attached_has_column(store, "partition_block", "convergence_ms_least"))
         return store_copy_table(store, "partition_block", where);
     struct text numbers = {0};
     for (uint32_t i = 0; i < field_count(store->columns); i++) {
         struct block_field field = field_at(store->columns, i);
-        if (part_has(store, "partition_episode", field.name))
+        if (attached_has_column(store, "partition_episode", field.name))
             text_add(&numbers, ", round(\"%s\"%s), ''", field.name, field.is_time ? " * 1e6" : "");
         else if (strcmp(field.name, "convergence_ms") == 0)
             text_add(&numbers,
@@ -134,17 +134,17 @@ bool block_copy(struct store *store, const char *where)
 
 #define UNKNOWN UINT64_MAX
 
-/* Episodes in a row that agree in cause and outcome, and in which fields are unknown. */
+/* A block holds consecutive episodes with the same cause, outcome and set of unknown fields. */
 struct block {
     uint32_t count, cause, outcome;
     uint32_t fields;
-    uint64_t *numbers; /* [place * fields + field], with room for one episode more */
-    char *digits;      /* [field * BLOCK_MAX * DIGITS_MAX] */
+    uint64_t *numbers; /* Indexed [place * fields + field], with room for one extra episode. */
+    char *digits;      /* BLOCK_MAX * DIGITS_MAX characters per field */
 };
 
-/* Whole nanoseconds that give exactly these milliseconds again. Only beyond 2^51 ns may the rounded
- * product miss them. */
-static uint64_t ns_of(double ms)
+/* Converts milliseconds to whole nanoseconds that convert back exactly. The loops are needed only
+ * beyond 2^51 ns, where the rounded product may be off. */
+static uint64_t ms_to_exact_ns(double ms)
 {
     if (isnan(ms))
         return UNKNOWN;
@@ -156,18 +156,18 @@ static uint64_t ns_of(double ms)
     return (uint64_t)ns;
 }
 
-static void take_numbers(uint64_t *numbers, const struct episode_result *episode, uint32_t fields)
+static void encode_episode(uint64_t *numbers, const struct episode_result *episode, uint32_t fields)
 {
     numbers[PARTITION] = episode->partition;
     numbers[AT] = episode->begin_ns;
     numbers[LOST] = episode->lost;
     numbers[LEADER] = episode->leader;
     for (uint32_t i = FIELDS_FIXED; i < fields; i++)
-        numbers[i] = ns_of(episode->values[i - FIELDS_FIXED]);
+        numbers[i] = ms_to_exact_ns(episode->values[i - FIELDS_FIXED]);
 }
 
-static bool fits(const struct block *block, const struct episode_result *episode,
-                 const uint64_t *numbers)
+static bool fits_block(const struct block *block, const struct episode_result *episode,
+                       const uint64_t *numbers)
 {
     for (uint32_t i = FIELDS_FIXED; i < block->fields; i++)
         if ((numbers[i] == UNKNOWN) != (block->numbers[i] == UNKNOWN))
@@ -202,7 +202,7 @@ static void bind_field(sqlite3_stmt *statement, const struct block *block, uint3
 }
 
 /* Inserts the block that ends before episode `end`, and empties it. */
-static void insert(struct store *store, struct block *block, uint64_t seed, uint32_t end)
+static void flush_block(struct store *store, struct block *block, uint64_t seed, uint32_t end)
 {
     sqlite3_stmt *statement = store->partition;
     if (block->count == 0)
@@ -233,21 +233,21 @@ uint32_t block_add_all(struct store *store, const struct result *run)
         struct episode_result episode = unpack_partition(&store->unpacking);
         if (store->omits_starts && episode.cause == PARTITION_LOST_START &&
             episode.outcome == PARTITION_ELECTED) {
-            insert(store, &block, run->seed, number);
+            flush_block(store, &block, run->seed, number);
             omitted++;
             continue;
         }
         uint64_t *numbers = block.numbers + (size_t)block.count * fields;
-        take_numbers(numbers, &episode, fields);
-        if (block.count > 0 && !fits(&block, &episode, numbers)) {
-            insert(store, &block, run->seed, number);
+        encode_episode(numbers, &episode, fields);
+        if (block.count > 0 && !fits_block(&block, &episode, numbers)) {
+            flush_block(store, &block, run->seed, number);
             memcpy(block.numbers, numbers, fields * sizeof *numbers);
         }
         block.cause = episode.cause;
         block.outcome = episode.outcome;
         block.count++;
     }
-    insert(store, &block, run->seed, run->partition_count);
+    flush_block(store, &block, run->seed, run->partition_count);
     free(block.numbers);
     free(block.digits);
     return omitted;
@@ -255,7 +255,8 @@ uint32_t block_add_all(struct store *store, const struct result *run)
 
 /* ---- reading ---- */
 
-/* Anybody may have written the file: whatever a row holds gives some numbers. */
+/* Decodes one field of all episodes in a row. The file is untrusted, so any content must be
+ * safe. */
 static void read_field(sqlite3_stmt *row, uint32_t field, uint32_t count, uint64_t *numbers)
 {
     int at = COLUMNS_FIXED + 2 * (int)field;
@@ -271,7 +272,7 @@ static void read_field(sqlite3_stmt *row, uint32_t field, uint32_t count, uint64
     }
 }
 
-static const char *cause_at(uint32_t cause)
+static const char *cause_name_at(uint32_t cause)
 {
     return partition_cause_name((enum partition_cause)cause);
 }
@@ -281,7 +282,7 @@ uint32_t block_read(const struct columns *columns, sqlite3_stmt *row, struct byt
     uint32_t count = (uint32_t)min_u64((uint64_t)sqlite3_column_int64(row, COUNT), BLOCK_MAX);
     uint64_t(*numbers)[BLOCK_MAX] = allocate(field_count(columns), sizeof *numbers);
     struct episode_result episode = {
-        .cause = store_name_at(store_text(row, CAUSE), cause_at, PARTITION_CAUSE_COUNT, 0),
+        .cause = store_name_at(store_text(row, CAUSE), cause_name_at, PARTITION_CAUSE_COUNT, 0),
         .outcome = store_name_at(store_text(row, OUTCOME), store_partition_outcome,
                                  STORE_PARTITION_OUTCOMES, PARTITION_OPEN),
         .values = columns->values};

@@ -60,7 +60,7 @@ struct sampling {
     double failovers_ms;      /* the sum over all partitions */
 };
 
-static void add(const struct sampling *at, uint32_t kind, double value)
+static void add_sample(const struct sampling *at, uint32_t kind, double value)
 {
     objectives_add_sample(at->tally, at->run.seed,
                           (struct expectation_sample){at->position, kind, value});
@@ -69,7 +69,7 @@ static void add(const struct sampling *at, uint32_t kind, double value)
 static void add_value(const struct sampling *at, double value, bool unended)
 {
     if (unended ? !at->cut_off : !isnan(value))
-        add(at, SAMPLE_MEASURED, unended ? (double)NAN : value);
+        add_sample(at, SAMPLE_MEASURED, unended ? (double)NAN : value);
 }
 
 /* Other versions count lost data differently, and do not record which random faults fired. */
@@ -157,7 +157,7 @@ static void read_partitions(struct sampling *at)
         bool missing = isnan(row.values[at->column]);
         add_value(at, row.values[at->column], open && missing);
         if (missing && !open && at->run.open) /* the phase may have come after the duration */
-            add(at, SAMPLE_NOT_STORED, 0);
+            add_sample(at, SAMPLE_NOT_STORED, 0);
     }
 }
 
@@ -167,9 +167,9 @@ static void add_run_value(const struct sampling *at, double value)
     const struct column *column = &at->unpacking.columns->run[at->column];
     bool growing = column->grows_in & at->run.open;
     if (!isnan(value))
-        add(at, growing ? SAMPLE_AT_LEAST : SAMPLE_MEASURED, value);
+        add_sample(at, growing ? SAMPLE_AT_LEAST : SAMPLE_MEASURED, value);
     else if (growing || at->run.older || (column->completed && at->any_open))
-        add(at, SAMPLE_NOT_STORED, 0);
+        add_sample(at, SAMPLE_NOT_STORED, 0);
 }
 
 static void read_columns(struct sampling *at)
@@ -186,13 +186,13 @@ static void read_columns(struct sampling *at)
     read_partitions(at);
     if (at->from_column && objective_counts_stuck_leaders(&at->ref) &&
         may_have_stuck_leader(at, longest_ms, unavailable_ms))
-        add(at, SAMPLE_NOT_STORED, 0);
+        add_sample(at, SAMPLE_NOT_STORED, 0);
     if (of_run)
         add_run_value(at, value);
     else if (at->from_column && at->never_led && !at->ref.startup)
         add_value(at, NAN, true);
     if (at->from_column && at->cut_off)
-        add(at, SAMPLE_CUT_OFF, 0);
+        add_sample(at, SAMPLE_CUT_OFF, 0);
 }
 
 /* Samples that were stored for an objective are more complete than a column, so they come first. */
@@ -203,21 +203,21 @@ static void read_run(struct sampling *at, bool counts_faults)
     uint32_t stored;
     bool sampled = stored_objective_find(at->unpacking.columns, objective, &stored);
     if (objective_obstacle(scenario, objective, &at->ref)) {
-        add(at, SAMPLE_UNMEASURED, 0);
+        add_sample(at, SAMPLE_UNMEASURED, 0);
         if (objective_needs_answer(scenario, objective))
-            add(at, SAMPLE_CUT_OFF, 0);
+            add_sample(at, SAMPLE_CUT_OFF, 0);
     } else if (!sampled) {
         bool omitted = at->run.lacks_starts && metric_is_of_starts(&at->ref);
         at->from_column = !objective->window && !omitted && !is_outdated(at) && find_column(at);
         if (!at->from_column)
-            add(at, SAMPLE_NOT_STORED, 0);
+            add_sample(at, SAMPLE_NOT_STORED, 0);
     }
     read_columns(at);
     for (uint32_t i = 0; i < at->run.asked_count; i++) {
         struct expectation_sample sample = unpack_asked(&at->unpacking);
         bool own = sampled && sample.expectation == scenario->sweep_expect.count + stored;
         if (sample.kind == SAMPLE_NOT_FIRED ? counts_faults : own)
-            add(at, sample.kind, sample.value);
+            add_sample(at, sample.kind, sample.value);
     }
 }
 

@@ -1,4 +1,4 @@
-/* Samples for objectives that were given after the runs were stored. */
+/* Extracts samples from stored runs for objectives that were given after the runs were stored. */
 #ifndef SIM_ANALYSIS_STORE_OBJECTIVES_H
 #define SIM_ANALYSIS_STORE_OBJECTIVES_H
 

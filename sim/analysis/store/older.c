@@ -1,5 +1,6 @@
-/* Stores of an older raftsim: their tables may lack columns, or name others. What they hold is read
- * into tables of this version, so that it can be reported; the file itself stays as it is. */
+/* Reads stores of older raftsim versions, whose tables may have other columns. Their rows are
+ * copied into tables of this version, so that they can be reported; the file itself is not
+ * changed. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -8,7 +9,7 @@
 #include "sim/analysis/store/sql.h"
 #include "sim/analysis/store/store.h"
 
-/* The columns that a table has both here and there, as SQL. */
+/* Returns an SQL list of the table's columns that both stores have. The caller frees it. */
 static char *shared_columns(struct store *store, const char *table)
 {
     struct text list = {0};
@@ -35,8 +36,8 @@ bool store_copy_table(struct store *store, const char *table, const char *where)
     return ok;
 }
 
-/* The scenario decides which metrics a store has. */
-static bool lacks(const struct store *store, const char *metric)
+/* Returns true if the store has no column for this metric, which depends on its scenario. */
+static bool lacks_metric(const struct store *store, const char *metric)
 {
     for (uint32_t i = 0; i < store->columns->run_count; i++)
         if (strcmp(store->columns->run[i].name, metric) == 0)
@@ -44,8 +45,8 @@ static bool lacks(const struct store *store, const char *metric)
     return true;
 }
 
-/* Outages follow from the episodes, which every version has kept; the start is none, unless it
- * never ended. */
+/* Derives the outage metrics from the episodes, which every version stores. The startup counts as
+ * an outage only if it never ended. */
 static bool fill_raft_outages(struct store *store)
 {
     return store_do(store,
@@ -62,10 +63,11 @@ static bool fill_raft_outages(struct store *store)
                     "DROP TABLE temp.outage");
 }
 
-/* Older stores know only the times in which partitions lost or changed their leaders. */
+/* Derives the longest partition outage from leader losses and changes, as older stores have no
+ * more. */
 static bool fill_partition_outages(struct store *store)
 {
-    return lacks(store, "partition.longest_outage_ms") ||
+    return lacks_metric(store, "partition.longest_outage_ms") ||
            store_do(store,
                     "UPDATE main.run SET \"partition.longest_outage_ms\" = "
                     "(SELECT coalesce(max(coalesce(total_ms, run.simulated_ms - at_ms)), 0) "
@@ -74,13 +76,14 @@ static bool fill_partition_outages(struct store *store)
                     "WHERE \"partition.longest_outage_ms\" IS NULL AND simulated_ms NOT NULL");
 }
 
-/* Liveness was judged if it was absent, or if no outage was open at the end. */
-static bool fill_end(struct store *store)
+/* Fills in outage.open_ms and `judged`. Liveness counts as judged if it failed, or if no outage was
+ * open at the end. */
+static bool fill_end_state(struct store *store)
 {
     static const char of_open[] =
         "FROM main.episode e WHERE e.seed = run.seed AND outcome = 'open') "
         "WHERE judged IS NULL AND simulated_ms NOT NULL";
-    return (lacks(store, "outage.open_ms") ||
+    return (lacks_metric(store, "outage.open_ms") ||
             store_do(store,
                      "UPDATE main.run SET \"outage.open_ms\" = "
                      "(SELECT coalesce(run.simulated_ms - max(at_ms), 0) %s",
@@ -89,8 +92,8 @@ static bool fill_end(struct store *store)
                     of_open);
 }
 
-/* These runs did not go on after `until`, so an election that it cut off converged at its first
- * commit. */
+/* Fills in the election metrics. Older runs did not continue after `until`, so an election that it
+ * cut off counts as converged at its first commit. */
 static bool fill_elections(struct store *store)
 {
     const struct scenario *scenario = store->columns->scenario;
@@ -106,7 +109,7 @@ static bool fill_elections(struct store *store)
                     value_ms(scenario->duration_ns).number);
 }
 
-/* The metrics of sim/observe/metrics/results.c. */
+/* Fills in the metrics that sim/observe/metrics/results.c defines. */
 static bool fill_results(struct store *store)
 {
     return store_do(store,
@@ -125,16 +128,16 @@ static bool fill_results(struct store *store)
                     "> 0) END "
                     "FROM main.episode e WHERE e.seed = run.seed) "
                     "WHERE not_converged IS NULL AND simulated_ms NOT NULL") &&
-           (lacks(store, "leaderless_share") ||
+           (lacks_metric(store, "leaderless_share") ||
             store_do(store,
                      "UPDATE main.run SET leaderless_share = \"outage.total_ms\" / simulated_ms "
                      "WHERE leaderless_share IS NULL"));
 }
 
-/* After fill_results: the times of partitions, if there are any, replace the controller's. */
+/* Replaces the controller's times by those of partitions, if any. Call it after fill_results. */
 static bool fill_partition_results(struct store *store)
 {
-    return lacks(store, "partition.not_converged") ||
+    return lacks_metric(store, "partition.not_converged") ||
            store_do(
                store,
                "UPDATE main.run SET (\"partition.not_converged\", \"partition.reelections\", "
@@ -151,11 +154,12 @@ static bool fill_partition_results(struct store *store)
                "WHERE \"partition.not_converged\" IS NULL AND simulated_ms NOT NULL");
 }
 
-/* The wait that those versions printed. For Raft it includes the cold start. */
+/* Fills in client.wait_ms with the wait that older versions printed. For Raft, that includes the
+ * cold start. */
 static bool fill_waits(struct store *store)
 {
     const struct scenario *scenario = store->columns->scenario;
-    return lacks(store, "client.wait_ms") ||
+    return lacks_metric(store, "client.wait_ms") ||
            store_do(
                store,
                "UPDATE main.run SET \"client.wait_ms\" = \"%s\" WHERE \"client.wait_ms\" IS NULL",
@@ -164,22 +168,23 @@ static bool fill_waits(struct store *store)
 
 bool store_fill_columns(struct store *store)
 {
-    return fill_raft_outages(store) && fill_partition_outages(store) && fill_end(store) &&
+    return fill_raft_outages(store) && fill_partition_outages(store) && fill_end_state(store) &&
            fill_elections(store) && fill_results(store) && fill_partition_results(store) &&
            fill_waits(store);
 }
 
-/* Does any value above 0 of that metric show the harm? An excess needs the run's timeouts. */
-static bool shows(const struct harm *harm, const char *metric)
+/* Returns true if any positive value of the metric proves the harm. That is never so for
+ * HARM_EXCESS, which depends on the run's timeouts. */
+static bool metric_proves_harm(const struct harm *harm, const char *metric)
 {
     return harm->kind != HARM_EXCESS && !harm->shares_metric &&
            (strcmp(harm->metric, metric) == 0 ||
             (harm->kind == HARM_EVENT && metric_list_contains(harm->counts_in, metric)));
 }
 
-/* These runs did not go on after their end, so every state that was open then counts, unless the
- * scenario's `until` or a broken rule stopped the run. Of the expectations, only the verdict is
- * known: a run that passes with broken safety or absent liveness was expected to. */
+/* Older runs had no sequel, so every bad state at their end counts as a harm, unless `until` or a
+ * broken rule stopped the run. Only the verdict of the expectations is known: if a run passed
+ * despite a safety or liveness failure, its harms were expected. */
 void store_derive_harms(const struct columns *columns, struct result *run)
 {
     bool has_end = !run->broken && !result_met_until(run, columns->scenario);
@@ -187,7 +192,7 @@ void store_derive_harms(const struct columns *columns, struct result *run)
     for (uint32_t i = 0; i < columns->run_count; i++)
         for (enum harm_id id = 0; run->values[i] > 0 && id < HARM_COUNT; id++) {
             bool is_state = harm_at(id)->kind == HARM_STATE;
-            if (!shows(harm_at(id), columns->run[i].name))
+            if (!metric_proves_harm(harm_at(id), columns->run[i].name))
                 continue;
             run->open |= is_state ? 1U << id : 0;
             run->harms |= has_end || !is_state ? 1U << id : 0;

@@ -3,7 +3,7 @@
 #include <math.h>
 #include <string.h>
 
-static uint32_t find(const struct column *columns, uint32_t count, const char *name)
+static uint32_t find_column(const struct column *columns, uint32_t count, const char *name)
 {
     uint32_t at = 0;
     while (at < count && strcmp(columns[at].name, name) != 0)
@@ -18,21 +18,22 @@ void packed_results_open(struct packed_results *results, const struct columns *c
     *results = (struct packed_results){
         .columns = columns,
         .tally = results_tally_new(columns->scenario),
-        .at = {.outage_total = find(run, columns->run_count, "outage.total_ms"),
-               .wait = find(run, columns->run_count, RESULTS_WAIT),
-               .cold_wait = find(run, columns->run_count, RESULTS_COLD_WAIT),
-               .outage = find(episode, columns->episode_count, "outage_ms"),
-               .convergence = find(episode, columns->episode_count, "convergence_ms"),
-               .first_term = find(episode, columns->episode_count, "won_in_first_term"),
-               .announce = find(episode, columns->episode_count, "announce_ms"),
-               .partition_failover = find(partition, columns->partition_count, "failover_ms"),
+        .at = {.outage_total = find_column(run, columns->run_count, "outage.total_ms"),
+               .wait = find_column(run, columns->run_count, RESULTS_WAIT),
+               .cold_wait = find_column(run, columns->run_count, RESULTS_COLD_WAIT),
+               .outage = find_column(episode, columns->episode_count, "outage_ms"),
+               .convergence = find_column(episode, columns->episode_count, "convergence_ms"),
+               .first_term = find_column(episode, columns->episode_count, "won_in_first_term"),
+               .announce = find_column(episode, columns->episode_count, "announce_ms"),
+               .partition_failover =
+                   find_column(partition, columns->partition_count, "failover_ms"),
                .partition_convergence =
-                   find(partition, columns->partition_count, "convergence_ms")}};
+                   find_column(partition, columns->partition_count, "convergence_ms")}};
     for (enum tallied_count i = 0; i < TALLIED_COUNTS; i++)
-        results->at.counts[i] = find(run, columns->run_count, tallied_metric(i));
+        results->at.counts[i] = find_column(run, columns->run_count, tallied_metric(i));
 }
 
-void packed_results_head(struct packed_results *results, const struct result *run)
+void packed_results_add_head(struct packed_results *results, const struct result *run)
 {
     const struct columns *columns = results->columns;
     bool has_wait = results->at.wait < columns->run_count;
@@ -51,7 +52,8 @@ void packed_results_head(struct packed_results *results, const struct result *ru
     results_begin_run(results->tally, &tallied);
 }
 
-void packed_results_episode(struct packed_results *results, const struct episode_result *episode)
+void packed_results_add_episode(struct packed_results *results,
+                                const struct episode_result *episode)
 {
     const double *values = episode->values;
     results_add_episode(
@@ -61,7 +63,8 @@ void packed_results_episode(struct packed_results *results, const struct episode
                                   values[results->at.first_term], values[results->at.announce]});
 }
 
-void packed_results_partition(struct packed_results *results, const struct episode_result *episode)
+void packed_results_add_partition(struct packed_results *results,
+                                  const struct episode_result *episode)
 {
     const double *values = episode->values;
     results_add_partition(
@@ -79,14 +82,14 @@ void packed_results_add(struct packed_results *results, const struct bytes *pack
     struct result run = unpack_head(&results->unpacking);
     if (run.verdict == VERDICT_DIED)
         return;
-    packed_results_head(results, &run);
+    packed_results_add_head(results, &run);
     for (uint32_t i = 0; i < run.episode_count; i++) {
         struct episode_result episode = unpack_episode(&results->unpacking);
-        packed_results_episode(results, &episode);
+        packed_results_add_episode(results, &episode);
     }
     for (uint32_t i = 0; i < run.partition_count; i++) {
         struct episode_result episode = unpack_partition(&results->unpacking);
-        packed_results_partition(results, &episode);
+        packed_results_add_partition(results, &episode);
     }
     results_end_run(results->tally);
 }

@@ -1,4 +1,4 @@
-/* Stored runs, read back as their workers packed them: one pass over each table. */
+/* Reads stored runs back in the packed form that workers send, in one pass over each table. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -6,7 +6,7 @@
 #include "sim/analysis/store/parts.h"
 #include "sim/analysis/store/store.h"
 
-/* Reads a table in the order of seeds, which are its first column. */
+/* A cursor reads a table in the order of its first column, the seed. */
 struct cursor {
     sqlite3_stmt *row;
     bool has_row;
@@ -16,7 +16,7 @@ struct scan {
     struct store *store;
     struct cursor run, episode, partition, asked;
     double *values;
-    struct bytes rows, packed; /* what follows the head of a run; the whole */
+    struct bytes rows, packed; /* the current run without its head, and with it */
 };
 
 static void advance(struct scan *scan, struct cursor *cursor)
@@ -37,8 +37,8 @@ static uint64_t number_at(sqlite3_stmt *row, int column)
     return (uint64_t)sqlite3_column_int64(row, column);
 }
 
-/* Skips the rows of seeds that have no run. */
-static bool is_at(struct scan *scan, struct cursor *cursor, uint64_t seed)
+/* Skips the rows of lower seeds, and returns true if the cursor is then at a row of `seed`. */
+static bool seek_seed(struct scan *scan, struct cursor *cursor, uint64_t seed)
 {
     while (cursor->has_row && number_at(cursor->row, 0) < seed)
         advance(scan, cursor);
@@ -97,15 +97,15 @@ static void read_rows(struct scan *scan, struct result *run)
 {
     const struct columns *columns = scan->store->columns;
     scan->rows.size = 0;
-    for (; is_at(scan, &scan->episode, run->seed); advance(scan, &scan->episode)) {
+    for (; seek_seed(scan, &scan->episode, run->seed); advance(scan, &scan->episode)) {
         read_episode(scan, scan->episode.row);
         run->episode_count++;
     }
-    for (; columns->partition_count && is_at(scan, &scan->partition, run->seed);
+    for (; columns->partition_count && seek_seed(scan, &scan->partition, run->seed);
          advance(scan, &scan->partition))
         run->partition_count += block_read(columns, scan->partition.row, &scan->rows);
     run->older = scan->store->older;
-    for (; is_at(scan, &scan->asked, run->seed); advance(scan, &scan->asked)) {
+    for (; seek_seed(scan, &scan->asked, run->seed); advance(scan, &scan->asked)) {
         sqlite3_stmt *row = scan->asked.row;
         run->lacks_starts |= strcmp(store_text(row, 3), STARTS_OMITTED) == 0;
         if (number_at(row, 1) >=

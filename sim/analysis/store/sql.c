@@ -27,7 +27,7 @@ static char *literal_path(const char *path)
 bool store_connect(sqlite3 **handle, const char *path, int flags)
 {
     char *literal = path ? literal_path(path) : NULL;
-    /* One thread: no mutex. */
+    /* Only one thread uses the connection, so it needs no mutex. */
     int code = sqlite3_open_v2(literal ? literal : "", handle, flags | SQLITE_OPEN_NOMUTEX, NULL);
     sqlite3_free(literal);
     return code == SQLITE_OK && sqlite3_busy_timeout(*handle, STORE_WAIT_S * 1000) == SQLITE_OK;

@@ -1,5 +1,5 @@
-/* SQL on an open store. A call that fails returns false or NULL, and store_error keeps the first
- * failure. */
+/* Runs SQL on an open store. A call that fails returns false or NULL, and store_error returns the
+ * first failure. */
 #ifndef SIM_ANALYSIS_STORE_SQL_H
 #define SIM_ANALYSIS_STORE_SQL_H
 
@@ -9,18 +9,18 @@
 struct store;
 
 const char *store_error(const struct store *store);
-/* For those who ask with SQL of their own. */
+/* Returns the SQLite connection, for callers that run their own queries. */
 sqlite3 *store_handle(const struct store *store);
-/* Runs SQL without results, made as printf does. */
+/* Formats SQL as printf does, and runs it. Any rows that it returns are ignored. */
 bool store_do(struct store *store, const char *format, ...) __attribute__((format(printf, 2, 3)));
-/* Prepares a question. */
+/* Formats a query as printf does, and prepares it. The caller finalizes the statement. */
 sqlite3_stmt *store_prepare(struct store *store, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-/* True while there is a row. */
+/* Advances to the next row. Returns false after the last row or on an error. */
 bool store_step(struct store *store, sqlite3_stmt *statement);
-/* A column of that row; null is "". A loan until the next step. */
+/* Returns a column of the row as text, or "" for null. The text is valid until the next step. */
 const char *store_text(sqlite3_stmt *row, int column);
-/* What was added is safe from now on. */
+/* Commits the open transaction, so that all runs added so far are saved. */
 bool store_save(struct store *store);
 
 #endif
