@@ -1,4 +1,4 @@
-/* The baseline beside a scenario, as part of its case. */
+/* Checks a case against the baseline file next to its scenario. */
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -6,7 +6,7 @@
 #include "sim/analysis/batch/batch.h"
 #include "sim/analysis/suite/parts.h"
 
-static void share_seeds(struct suite_case *one)
+static void find_shared_seeds(struct suite_case *one)
 {
     const struct runs *runs = one->baseline->runs;
     if (!one->seeds)
@@ -34,7 +34,7 @@ void suite_baseline_open(struct suite *suite, struct suite_case *one)
     if (variant_read(one->gated, one->scenario.file, NULL, &suite->lenient, &error) &&
         baseline_check_open(one->baseline, &error)) {
         runs_prepare(one->baseline->runs);
-        share_seeds(one);
+        find_shared_seeds(one);
         return;
     }
     struct text detail = {0};
@@ -52,7 +52,7 @@ void suite_baseline_close(struct suite_case *one)
     one->baseline = NULL;
 }
 
-/* UINT64_MAX: no run became worse. */
+/* Returns the seed that best shows the regression, or UINT64_MAX if no run became worse. */
 static uint64_t worst_seed(const struct baseline_check *check)
 {
     const struct harm_comparison *harms = &check->change.harms;
@@ -69,7 +69,7 @@ static uint64_t worst_seed(const struct baseline_check *check)
     return deciding->worse == WORSE_LOWER ? deciding->fell.seed : deciding->rose.seed;
 }
 
-static void note_change(struct suite_case *one)
+static void record_change(struct suite_case *one)
 {
     const struct baseline_check *check = one->baseline;
     const struct change_verdict *change = &check->change;
@@ -89,8 +89,10 @@ static void note_change(struct suite_case *one)
         text_add(&one->change_words, "; a symptom that the scenario checks for is gone");
 }
 
-/* A seed of the baseline, which no sweep need have, broke safety or had no leader. */
-static void write_broken(const struct suite *suite, const struct suite_case *one, struct doc *doc)
+/* Reports a safety or liveness failure on a seed of the baseline, which may be outside the
+ * sweep. */
+static void print_safety_or_liveness_failure(const struct suite *suite,
+                                             const struct suite_case *one, struct doc *doc)
 {
     uint64_t seed = worst_seed(one->baseline);
     doc_print(doc, "    %s at seed %" PRIu64 " of the baseline\n",
@@ -98,12 +100,12 @@ static void write_broken(const struct suite *suite, const struct suite_case *one
     suite_seed_line(suite, one, seed, "again", doc);
 }
 
-static char *words_for(const struct suite *suite, const struct suite_case *one)
+static char *describe_failure(const struct suite *suite, const struct suite_case *one)
 {
     enum verdict verdict = one->baseline->verdict;
     struct doc doc = {.columns = COLUMNS_USUAL};
     if (verdict == VERDICT_SAFETY || verdict == VERDICT_LIVENESS) {
-        write_broken(suite, one, &doc);
+        print_safety_or_liveness_failure(suite, one, &doc);
     } else {
         if (one->baseline->why)
             doc_print(&doc, "    %s\n", one->baseline->why);
@@ -116,7 +118,7 @@ static char *words_for(const struct suite *suite, const struct suite_case *one)
     return doc_take(&doc);
 }
 
-/* What it is about in a word: why it is undecided, or what became worse first. */
+/* Adds the failure's key: why the check is undecided, or else what became worse. */
 static void add_key(const struct baseline_check *check, struct text *key)
 {
     if (check->why)
@@ -128,7 +130,7 @@ static void add_key(const struct baseline_check *check, struct text *key)
 bool suite_baseline_judge(const struct suite *suite, struct suite_case *one)
 {
     struct baseline_check *check = one->baseline;
-    /* A worker that died has left a failure already. */
+    /* The check is incomplete if a worker died, which is already recorded as a failure. */
     if (!check || check->runs->done <= check->runs->last - check->runs->first) {
         suite_baseline_close(one);
         return true;
@@ -146,7 +148,7 @@ void suite_baseline_finish(struct suite *suite, struct suite_case *one)
     suite_added_seeds_finish(suite, one);
     suite->jobs += one->added_seeds;
     suite->ended += one->added_seeds;
-    note_change(one);
+    record_change(one);
     baseline_veto_text(check, &one->veto);
     if (check->verdict != VERDICT_PASS) {
         struct text key = {0};
@@ -155,7 +157,7 @@ void suite_baseline_finish(struct suite *suite, struct suite_case *one)
         add_key(check, &key);
         struct suite_failure *failure =
             suite_add_failure(one, kind, SUITE_OF_BASELINE, text_of(&key));
-        failure->detail = words_for(suite, one);
+        failure->detail = describe_failure(suite, one);
         failure->runs = check->runs->done;
         failure->seed = worst_seed(check);
         text_close(&key);

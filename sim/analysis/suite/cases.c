@@ -34,7 +34,7 @@ enum suite_kind suite_kind_of(enum verdict verdict)
     return kinds[verdict];
 }
 
-/* Cases without jobs (refused) begin where the next one does. */
+/* A refused case has no jobs, and its first_job equals the next case's, so the last match wins. */
 uint32_t suite_case_of(const struct suite *suite, uint64_t job)
 {
     uint32_t low = 0, high = suite->count;

@@ -1,4 +1,5 @@
-/* The cases of a suite: their jobs, their failures and their results. */
+/* Defines a suite and its cases. A case is one scenario, with its jobs (runs), failures and
+ * results. */
 #ifndef SIM_ANALYSIS_SUITE_CASES_H
 #define SIM_ANALYSIS_SUITE_CASES_H
 
@@ -7,8 +8,8 @@
 #include "sim/observe/measure/silent_node.h"
 #include "sim/show/results.h"
 
-/* What came of a scenario, the gravest first: id, name, exit status, what JUnit calls it. An error
- * is no verdict of the scenario's. */
+/* Lists the outcomes of a case, most serious first, as id, name, exit status and JUnit outcome.
+ * ERROR means that the scenario could not be judged. */
 #define SUITE_KINDS(X)                                                                             \
     X(REFUSED, "scenario error", 2, ERROR)                                                         \
     X(FAULT, "fault of raftsim", 70, ERROR)                                                        \
@@ -49,84 +50,94 @@ static inline bool suite_kind_passes(enum suite_kind kind)
 
 struct baseline_check;
 
-/* What a failure was found in. */
+/* Says where a failure was found: in single runs, in the sweep as a whole, or in the baseline
+ * check. */
 enum suite_source { SUITE_OF_RUNS, SUITE_OF_SWEEP, SUITE_OF_BASELINE };
 
 enum { SUITE_SEEDS_KEPT = 3 };
 
-/* Runs of one scenario that failed alike, or what its sweep as a whole or its baseline shows. */
+/* A failure groups the runs of a scenario that failed in the same way, or reports a problem with
+ * its whole sweep or its baseline. */
 struct suite_failure {
     enum suite_kind kind;
     enum suite_source source;
-    char *key;    /* what makes them alike: the rule, harm, expectation, item or metric */
-    char *detail; /* lines for a person (of runs: about that of `seed`), with a command to replay */
-    uint32_t line; /* of the scenario's file that it is about, or 0 */
-    uint64_t seed; /* of runs: the scenario's own, else the least; else the worst, or UINT64_MAX */
-    uint64_t runs; /* of runs: how many of the sweep; of a baseline: its seeds */
+    char *key; /* the rule, harm, expectation, item or metric that failed */
+    /* A description with a command to replay it. For failed runs, it describes the run of
+     * `seed`. */
+    char *detail;
+    uint32_t line; /* the relevant line of the scenario's file, or 0 */
+    /* For failed runs, the scenario's own seed if it fails, or else the lowest that does. For other
+     * sources, the worst seed or UINT64_MAX. */
+    uint64_t seed;
+    uint64_t runs; /* the number of failed runs in the sweep, or of the baseline's seeds */
     uint64_t least[SUITE_SEEDS_KEPT]; /* the lowest seeds of those runs, in order */
-    bool own;                         /* the scenario's own seed fails so */
-    struct short_text needs; /* "needs 368 runs", if that is why it is undecided; else empty */
-    bool loses;              /* committed data was lost, and `key` is the rule that shows it */
+    bool own;                         /* the scenario's own seed has this failure */
+    /* A text such as "needs 368 runs" if too few runs left it undecided, or else empty. */
+    struct short_text needs;
+    bool loses; /* committed data was lost, and `key` is the rule that shows it */
 };
 
-/* One harm of a case: as its sweep has it, or else as its own seed has it. */
+/* Describes one harm of a case, as found in its sweep or else in the run of its own seed. */
 struct suite_harm {
     char *words;
-    uint64_t seed; /* of a run that has it */
+    uint64_t seed; /* the seed of a run with this harm */
 };
 
 struct suite_case {
-    struct scenario scenario; /* of a refused one only `file` is good */
-    bool swarm;               /* each seed is a drawn scenario; `scenario` is the first */
+    struct scenario scenario; /* if it was refused, only `file` is valid */
+    bool swarm;               /* each seed is a random scenario; `scenario` is the first */
     bool generated;           /* the scenario has no file, and so no baseline or accepted run */
     bool left_out;            /* a file that is reported but not run, such as an unused baseline */
     struct text qualified;    /* "NAME (FILE)" if another case has the same name; else empty */
     bool has_baseline, over;
     bool sweep_dropped; /* the own seed failed without ever electing a leader */
     enum suite_kind kind;
-    char *refusal;                   /* why it is refused or skipped; NULL: it was read */
-    char *errors;                    /* This has a line for each error in the file, or is NULL. */
-    uint64_t first_job, jobs, ended; /* the own seed, then the sweep's, then the baseline's */
-    uint64_t seeds;                  /* of the sweep; 0: none */
-    uint64_t first_shared, shared;   /* the seeds of the sweep that serve the baseline too */
-    uint64_t added_seeds;            /* by a baseline check that had too few */
-    struct baseline_check *baseline; /* NULL: there is none, or it is over */
+    char *refusal; /* why it was refused or skipped, or NULL */
+    char *errors;  /* one line per error in the file, or NULL */
+    /* Jobs run in this order: the scenario's own seed, the sweep, the baseline. */
+    uint64_t first_job, jobs, ended;
+    uint64_t seeds;                /* the number of seeds in the sweep, or 0 */
+    uint64_t first_shared, shared; /* the sweep's seeds that the baseline check also uses */
+    uint64_t added_seeds;          /* seeds that the baseline check added because it had too few */
+    struct baseline_check *baseline; /* NULL without a baseline, or after its check */
     struct scenario *gated;          /* the scenario that `baseline` checks: without --strict */
-    struct text veto;               /* on a timeout that is shorter than its baseline's; or empty */
-    struct columns columns;         /* of the sweep, if there is one, while it is run */
-    struct store *store;            /* of its results, while they come in */
-    struct suite_failure *failures; /* once it has ended: the most serious first */
+    struct text veto; /* A warning about a timeout that is shorter than the baseline's, or empty. */
+    struct columns columns;         /* the sweep's columns, while it runs */
+    struct store *store;            /* receives the results while the case runs */
+    struct suite_failure *failures; /* sorted most serious first when the case ends */
     uint32_t failure_count;
     size_t failure_room;
-    /* Sets, without the harms that only follow from a graver one. */
+    /* These are bit sets of harms. They omit harms that only follow from a more serious one. */
     uint32_t harms, unexpected, outweighed;
     struct suite_harm harm[HARM_COUNT];
-    uint64_t harm_runs[HARM_COUNT];      /* in the sweep, also where a graver harm implies it */
-    struct silent_node silence;          /* of the own seed */
-    struct results results;              /* of the sweep, or else of the own seed */
-    struct objective_answers objectives; /* the same */
-    const char *change;                  /* against the baseline, in a word; or NULL */
+    /* The number of the sweep's runs with each harm, even if a more serious harm implies it. */
+    uint64_t harm_runs[HARM_COUNT];
+    struct silent_node silence;          /* found in the run of the scenario's own seed */
+    struct results results;              /* from the sweep, or else from the own seed */
+    struct objective_answers objectives; /* from the same runs as `results` */
+    const char *change;                  /* one word for the change from the baseline, or NULL */
     struct text change_words;            /* what changed; or empty */
-    uint64_t work_ns;                    /* of all its runs */
-    uint64_t weight;                     /* what a run of it may cost, for estimates */
+    uint64_t work_ns;                    /* the time spent on all its runs */
+    uint64_t weight;                     /* the estimated cost of one run */
 };
 
-/* A rule that broke in scenarios which accept it. */
+/* Counts the violations of a safety rule in scenarios that accept them. */
 struct suite_accepted {
     const char *rule;
     uint64_t runs;
-    uint64_t job; /* the first of them */
+    uint64_t job; /* the first job that violated it */
 };
 
 struct suite {
-    const char *program; /* as it was called */
+    const char *program; /* the name by which raftsim was started */
     const struct settings *settings;
-    struct settings lenient;      /* the same without --strict */
-    const char **lenient_items;   /* of those */
-    double tolerance;             /* of baselines */
-    bool quick;                   /* each scenario's own seed only: no sweep, no baseline */
-    uint64_t first_seed, runs;    /* the seeds of every scenario; 0 runs: its own sweep.seeds */
-    bool can_shrink, can_explain; /* commands that a page may name */
+    struct settings lenient;    /* `settings` without --strict */
+    const char **lenient_items; /* storage for the items of `lenient` */
+    double tolerance;           /* the tolerance of baseline checks */
+    bool quick;                 /* each scenario's own seed only: no sweep, no baseline */
+    /* The seeds for every scenario. If `runs` is 0, each uses its own sweep.seeds. */
+    uint64_t first_seed, runs;
+    bool can_shrink, can_explain; /* whether output may suggest these commands */
     struct paths found_by_name;   /* the files and folders that operands such as "library" meant */
     struct paths exercised;       /* the changed settings that any case exercised */
     struct suite_case *cases;
@@ -134,41 +145,43 @@ struct suite {
     size_t room;
     struct suite_accepted *accepted; /* in the order of their names */
     size_t accepted_count, accepted_room;
-    uint64_t jobs, ended;  /* runs */
+    uint64_t jobs, ended;  /* the numbers of all runs and of finished runs */
     uint32_t shown;        /* cases that were handed to `show` */
-    char store_error[480]; /* why results could not be kept, which ended it; or "" */
+    char store_error[480]; /* the store error that stopped the suite, or "" */
 };
 
-/* The case that a job is of. */
+/* Returns the index of the case that a job belongs to. */
 uint32_t suite_case_of(const struct suite *suite, uint64_t job);
-/* The seed of a job: first the scenario's own, then those of its sweep and of its baseline. */
+/* Returns a job's seed. The scenario's own seed comes first, then the sweep's, then the
+ * baseline's. */
 uint64_t suite_seed_of(const struct suite_case *one, uint64_t job);
-/* The first of its jobs that is for the baseline. */
+/* Returns the case's first job for the baseline check. */
 uint64_t suite_baseline_job(const struct suite_case *one);
-/* Does this job of the sweep serve the baseline too? */
+/* Returns true if the baseline check also uses this job of the sweep. */
 bool suite_job_is_shared(const struct suite_case *one, uint64_t job);
-/* Adds a failure; the rest of it is for the caller to fill. It is good until the next one. */
+/* Adds a failure for the caller to fill in. The pointer is valid until the next failure is
+ * added. */
 struct suite_failure *suite_add_failure(struct suite_case *one, enum suite_kind kind,
                                         enum suite_source source, const char *key);
-/* The failure of runs that is of this kind and key; it is added if there is none. */
+/* Returns the failure of single runs with this kind and key, adding it if there is none. */
 struct suite_failure *suite_failure_like(struct suite_case *one, enum suite_kind kind,
                                          const char *key);
-/* Notes a harm, in place of what was noted of it before. */
+/* Records a harm of the case, replacing any earlier description of that harm. */
 void suite_set_harm(struct suite_case *one, enum harm_id id, const char *words, uint64_t seed);
 
 uint32_t suite_count(const struct suite *suite, enum suite_kind kind);
-/* Cases that are over and did not pass. */
+/* Counts the cases that finished and did not pass. */
 uint32_t suite_failed(const struct suite *suite);
-/* Cases that have the harm and do not expect it. */
+/* Counts the cases that have this harm and do not expect it. */
 uint32_t suite_count_harm(const struct suite *suite, enum harm_id id);
-/* Cases that passed, with or without harms. */
+/* Counts the cases that passed, with or without harms. */
 uint32_t suite_passed(const struct suite *suite);
-/* Did a run of it lose committed data? */
+/* Returns true if a run of the case lost committed data. */
 bool suite_loses(const struct suite_case *one);
-/* The positions of all cases: those that lose data, then by kind, then by their gravest harm. The
- * caller frees them. */
+/* Returns the indexes of all cases, sorted with data loss first, then by kind, then by most serious
+ * harm. The caller frees the array. */
 uint32_t *suite_most_serious_first(const struct suite *suite);
-/* The gravest kind of all cases. */
+/* Returns the most serious failing kind among all cases, or SUITE_PASSED. */
 enum suite_kind suite_most_serious(const struct suite *suite);
 
 #endif

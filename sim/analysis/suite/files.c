@@ -9,7 +9,7 @@
 #include "sim/scenario/find.h"
 #include "sim/scenario/folder.h"
 
-/* Other tools use this ending too. */
+/* Checks the file's content too, because other tools also use the extension ".baseline". */
 static bool is_baseline(const char *path)
 {
     return ends_with(path, ".baseline") && path_is_regular(path) && baseline_file_exists(path);
@@ -48,7 +48,8 @@ static void find_orphans(struct suite_files *files)
     paths_close(&used);
 }
 
-/* A baseline of that name shows that the user meant a scenario of their own, which is gone. */
+/* Refuses the name if a baseline has it: the user meant a scenario of their own, which is
+ * missing. */
 static bool check_name(const char *name, struct error *error)
 {
     static const char *const folders[] = {"", "scenarios/"}, *const endings[] = {"",

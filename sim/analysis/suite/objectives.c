@@ -1,4 +1,5 @@
-/* The objectives of a suite's cases: their failures, and their table in summaries and pages. */
+/* Turns missed or undecided objectives into failures of a case, and prints the table of
+ * objectives. */
 #include <stdio.h>
 
 #include "sim/analysis/batch/needless.h"

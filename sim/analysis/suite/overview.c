@@ -13,7 +13,7 @@
 #include "sim/show/json/tree.h"
 #include "sim/show/notes.h"
 
-/* A picture takes some 100 kB. A change that fails more scenarios shows in these too. */
+/* A picture takes about 100 kB. If more scenarios fail, this many are enough to show the cause. */
 enum { PICTURES_MAX = 50 };
 
 /* ---- rows ---- */
@@ -24,8 +24,8 @@ static enum light light_of_kind(enum suite_kind kind)
     return light_of(!suite_kind_fails(kind), kind != SUITE_PASSED);
 }
 
-/* Is the scenario undecided only because its sweep has too few runs? */
-static bool needs_runs(const struct suite_case *one)
+/* Returns true if the scenario is undecided only because its sweep has too few runs. */
+static bool needs_more_runs(const struct suite_case *one)
 {
     for (uint32_t i = 0; i < one->failure_count; i++)
         if (!*one->failures[i].needs.text)
@@ -33,8 +33,9 @@ static bool needs_runs(const struct suite_case *one)
     return one->failure_count > 0;
 }
 
-/* A check with two bounds has a failure for each. */
-static void add_needs(const struct suite_case *one, struct text *text)
+/* Adds how many runs each check needs. A check with two bounds has two failures, but is listed
+ * once. */
+static void add_runs_needed(const struct suite_case *one, struct text *text)
 {
     for (uint32_t i = 0; i < one->failure_count; i++)
         if (i == 0 || strcmp(one->failures[i].key, one->failures[i - 1].key) != 0)
@@ -54,8 +55,8 @@ static void add_row(struct overview *overview, const struct suite_case *one)
         text_add(&row->details, "%s", one->refusal);
     else if (one->over)
         suite_seeds(one, &row->details);
-    if (needs_runs(one))
-        add_needs(one, &row->details);
+    if (needs_more_runs(one))
+        add_runs_needed(one, &row->details);
     else if (*suite_key(one) && one->kind != SUITE_HARM && one->kind != SUITE_WORSE)
         text_add(&row->details, ": %s", suite_key(one));
     if (one->change_words.count)
@@ -100,7 +101,7 @@ static void add_counts(const struct suite *suite, struct text *text)
     uint32_t undecided = suite_count(suite, SUITE_UNDECIDED), short_of_runs = 0;
     uint32_t failed = suite_failed(suite) - undecided;
     for (uint32_t i = 0; i < suite->count; i++)
-        short_of_runs += needs_runs(&suite->cases[i]);
+        short_of_runs += needs_more_runs(&suite->cases[i]);
     if (failed || !undecided)
         text_add(text, "%u of %u scenarios %s", failed ? failed : suite_passed(suite), suite->count,
                  failed ? "failed" : "passed");
@@ -200,7 +201,8 @@ cJSON *overview_tree(const struct overview *overview)
 
 /* ---- the page ---- */
 
-/* False: no run of the scenario shows what is wrong, or it would crash this process too. */
+/* Finds the seed to draw a picture of. Returns false if no single run shows the problem, or if that
+ * run would crash this process too. */
 static bool find_worst_seed(const struct suite_case *one, uint64_t *seed)
 {
     if (one->swarm || one->kind <= SUITE_FAULT || one->kind > SUITE_AMBER)
@@ -214,7 +216,7 @@ static bool find_worst_seed(const struct suite_case *one, uint64_t *seed)
     return true;
 }
 
-/* Files begin with the row's number, because scenarios may have the same name. */
+/* File names begin with the row's number, because scenarios may have the same name. */
 static bool write_pictures(struct overview *overview, const char *folder, struct error *error)
 {
     const struct suite *suite = overview->suite;

@@ -12,7 +12,8 @@
 #include "sim/scenario/settings.h"
 #include "sim/show/document.h"
 
-/* The runs end the search at the same scenario on any machine. The time ends it for slow code. */
+/* The limit on runs gives the same result on any machine. The time limit is a fallback for slow
+ * code. */
 enum { RUNS_MAX = 600, SECONDS_MAX = 3 };
 
 struct chosen {
@@ -20,7 +21,7 @@ struct chosen {
     const struct suite_failure *failure;
 };
 
-/* Only of a storm is it known which faults a missed expectation can do without. */
+/* A missed expectation is shrunk only in a storm, where it is known which faults can be removed. */
 static bool can_shrink(const struct suite_case *one, const struct suite_failure *failure)
 {
     return failure->source == SUITE_OF_RUNS &&
@@ -28,7 +29,7 @@ static bool can_shrink(const struct suite_case *one, const struct suite_failure 
             failure->kind == SUITE_LIVENESS || (failure->kind == SUITE_EXPECTATION && one->swarm));
 }
 
-static struct chosen choose(const struct suite *suite)
+static struct chosen choose_failure(const struct suite *suite)
 {
     struct chosen chosen = {0};
     uint32_t *order = suite_most_serious_first(suite);
@@ -48,9 +49,9 @@ static bool go_on(const struct shrink *shrink)
     return shrink->runs < RUNS_MAX && wall_ns() < *end_ns && !interrupt_signal();
 }
 
-/* The scenario is part of the command, so that a test writes no file unasked. */
-static void print(const struct suite *suite, const struct suite_case *one,
-                  const struct shrink *shrink, FILE *out)
+/* Prints the replay command with the scenario inline, so that a test writes no unrequested file. */
+static void print_shrunk(const struct suite *suite, const struct suite_case *one,
+                         const struct shrink *shrink, FILE *out)
 {
     const struct shrink_trial *first = &shrink->first;
     struct doc doc = doc_terminal();
@@ -90,22 +91,22 @@ static void shrink_and_print(const struct suite *suite, struct chosen chosen, co
         shrink.go_on = go_on;
         shrink.context = &end_ns;
         (chosen.failure->kind == SUITE_EXPECTATION ? shrink_run_gently : shrink_run)(&shrink);
-        print(suite, chosen.one, &shrink, out);
+        print_shrunk(suite, chosen.one, &shrink, out);
     }
     shrink_close(&shrink);
 }
 
 void suite_page_smallest(const struct suite *suite, FILE *out)
 {
-    struct scenario drawn = {0};
+    struct scenario storm = {0};
     struct error error;
-    const struct chosen chosen = choose(suite);
+    const struct chosen chosen = choose_failure(suite);
     if (!chosen.one)
         return;
-    fflush(out); /* the workers are forked */
+    fflush(out); /* forked workers must not inherit buffered output */
     if (!chosen.one->swarm)
         shrink_and_print(suite, chosen, chosen.one->scenario.text, out);
-    else if (suite_swarm_read(suite->settings, chosen.failure->seed, false, &drawn, &error))
-        shrink_and_print(suite, chosen, drawn.text, out);
-    scenario_close(&drawn);
+    else if (suite_swarm_read(suite->settings, chosen.failure->seed, false, &storm, &error))
+        shrink_and_print(suite, chosen, storm.text, out);
+    scenario_close(&storm);
 }

@@ -1,4 +1,4 @@
-/* One failure of a suite, shrunk. */
+/* Shrinks one failure of a suite to a small scenario that reproduces it. */
 #ifndef SIM_ANALYSIS_SUITE_SMALLEST_H
 #define SIM_ANALYSIS_SUITE_SMALLEST_H
 

@@ -13,12 +13,12 @@
 
 enum {
     LIBRARY_SCHEDULES = 6000,
-    PROGRAM_SCHEDULES = 2000, /* a call of a program takes some 50 times as long */
-    ELECTOR_SCHEDULES = 100   /* their runs are never brief */
+    PROGRAM_SCHEDULES = 2000, /* a call to an external program is about 50 times slower */
+    ELECTOR_SCHEDULES = 100   /* elector storms always run in full */
 };
 
-/* "Schedule 17: nodes: 3, raft: {preset: paper}" */
-static void describe(cJSON *plan, uint64_t seed)
+/* Gives the plan a description such as "Schedule 17: nodes: 3, raft: {preset: paper}". */
+static void add_description(cJSON *plan, uint64_t seed)
 {
     struct text text = {0};
     char *cluster = cJSON_PrintUnformatted(json_member(plan, "cluster"));
@@ -32,16 +32,16 @@ static void describe(cJSON *plan, uint64_t seed)
     free(cluster);
 }
 
-static bool draw(const struct settings *settings, uint64_t seed, bool brief, struct text *text,
-                 struct error *error)
+static bool generate_storm_text(const struct settings *settings, uint64_t seed, bool brief,
+                                struct text *text, struct error *error)
 {
     const struct swarm swarm = swarm_of_settings(SUITE_SWARM, settings);
     cJSON *plan = storm_draw(&swarm, seed, brief, error);
     if (!plan)
         return false;
-    if (suite_swarm_library(settings)) /* the flag names it */
+    if (suite_swarm_library(settings)) /* --backend already names the library */
         cJSON_DeleteItemFromObjectCaseSensitive(json_member(plan, "cluster"), "backend");
-    describe(plan, seed);
+    add_description(plan, seed);
     tree_write_plan(plan, text);
     text_add(text, "\n");
     cJSON_Delete(plan);
@@ -87,7 +87,7 @@ bool suite_swarm_read(const struct settings *settings, uint64_t seed, bool brief
 {
     struct text text = {0};
     *scenario = (struct scenario){0};
-    bool read = draw(settings, seed, brief, &text, error) &&
+    bool read = generate_storm_text(settings, seed, brief, &text, error) &&
                 variant_read(scenario, suite_swarm_file(seed).text, text.data, settings, error);
     text_close(&text);
     return read;
@@ -98,8 +98,9 @@ bool suite_swarm_write(const struct settings *settings, uint64_t seed, struct er
     struct text text = {0};
     struct file_out file = {0};
     struct out_folder folder = {.path = "."};
-    const char *stage =
-        draw(settings, seed, false, &text, error) ? out_folder_begin(&folder, error) : NULL;
+    const char *stage = generate_storm_text(settings, seed, false, &text, error)
+                            ? out_folder_begin(&folder, error)
+                            : NULL;
     bool opened =
         stage && file_out_open(&file, path_join(stage, suite_swarm_file(seed).text).text, error);
     if (opened)

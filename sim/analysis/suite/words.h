@@ -1,29 +1,29 @@
-/* The result of a case in words, for the page, JUnit and Markdown. */
+/* Describes the result of a case in text, for the terminal, JUnit and Markdown. */
 #ifndef SIM_ANALYSIS_SUITE_WORDS_H
 #define SIM_ANALYSIS_SUITE_WORDS_H
 
 #include "sim/analysis/suite/cases.h"
 
-/* Which seeds it was run with, such as "seed 7" or "12 of 1,000 seeds"; of the gravest failure, or
- * of all runs when it passed. The caller closes the text. */
+/* Adds the seeds of the most serious failure, or of all runs if the case passed, such as "seed 7"
+ * or "12 of 1,000 seeds". The caller closes the text. */
 void suite_seeds(const struct suite_case *one, struct text *text);
-/* The name of its kind; under "strict", that of the harm which fails it. */
+/* Returns the name of the case's kind, or of the harm that fails it under "strict". */
 const char *suite_what(const struct suite_case *one);
-/* The scenario whose notes are shown; NULL: it has none, was refused, or is a random one. */
+/* Returns the scenario whose notes are shown, or NULL if it has none, was refused, or is random. */
 const struct scenario *suite_noted(const struct suite_case *one);
-/* Adds the harms of a case, the gravest first; or nothing. */
+/* Adds the harms of a case, if any, the most serious first. */
 void suite_harms(const struct suite_case *one, struct text *text);
-/* What is wrong in a word: the rule, harm, expectation, item or metric; or "". */
+/* Returns the name of the rule, harm, expectation, item or metric that failed, or "". */
 const char *suite_key(const struct suite_case *one);
-/* All that there is to say of a case that is not green: lines indented by 4. */
+/* Adds the full details of a case that is not green, as lines indented by 4 spaces. */
 void suite_detail(const struct suite *suite, const struct suite_case *one, struct text *text);
-/* The command that shows its gravest failure again, or else its gravest harm. */
+/* Adds the command that replays the most serious failure, or else the most serious harm. */
 void suite_replay(const struct suite *suite, const struct suite_case *one, struct text *text);
-/* The line of the scenario's file where what is wrong stands, or 1. */
+/* Returns the line of the scenario's file that the failure refers to, or 1. */
 uint32_t suite_line(const struct suite_case *one);
-/* The scenario's name, or the file of one that has none. */
+/* Returns the scenario's name, or its file if it has no name. */
 const char *suite_plain_name(const struct suite_case *one);
-/* The same, followed by the file if another case has that name. */
+/* Returns the scenario's name, followed by its file if another case has the same name. */
 const char *suite_name(const struct suite_case *one);
 /* Adds, after `before`, sentences on the options that the library ignores, and on what was read
  * from settings files. */
