@@ -1,25 +1,25 @@
-/* What sweep.expect comes to. Summaries have each run's values at its duration; an expectation is
- * judged by how a time went on after that. */
+/* Computes the values that the checks in sweep.expect test. Summaries hold each run's values at its
+ * duration, but a check also counts how long an unfinished time lasted after that. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/analysis/sweep/parts.h"
 
-/* Appends the values of a pool; `items` has room for them. */
-static size_t append(double *items, size_t count, const struct totals *totals,
-                     const struct pool *pool)
+/* Appends a pool's values to `items`, which must have room for them. Returns the new count. */
+static size_t append_pool(double *items, size_t count, const struct totals *totals,
+                          const struct pool *pool)
 {
     spool_read(&pool->values, &totals->file, items + count);
     return count + spool_count(&pool->values);
 }
 
-/* Copies the samples of the columns but for those that are replaced. Returns how many. */
-static size_t copy_kept(double *items, const struct samples *samples, const struct totals *totals,
-                        const struct pool *replaced)
+/* Copies the samples, except those in `replaced`. Returns how many it copied. */
+static size_t copy_unreplaced(double *items, const struct samples *samples,
+                              const struct totals *totals, const struct pool *replaced)
 {
     double *gone = allocate(spool_count(&replaced->values) + 1, sizeof *gone);
-    size_t gone_count = append(gone, 0, totals, replaced), next = 0, count = 0;
+    size_t gone_count = append_pool(gone, 0, totals, replaced), next = 0, count = 0;
     if (gone_count > 1)
         statistics_sort(gone, gone_count);
     for (uint32_t i = 0; i < samples->count; i++) {
@@ -42,8 +42,8 @@ static bool has_corrections(const struct asked_pools *asked)
     return false;
 }
 
-static struct answer answer_of(const struct totals *totals, const struct asked_pools *asked,
-                               const struct samples *samples, const char *statistic)
+static struct answer compute_answer(const struct totals *totals, const struct asked_pools *asked,
+                                    const struct samples *samples, const char *statistic)
 {
     if (!has_corrections(asked))
         return (struct answer){.got = sample_statistic(samples, statistic),
@@ -56,8 +56,9 @@ static struct answer answer_of(const struct totals *totals, const struct asked_p
     size_t room =
         samples->count + spool_count(&added->values) + spool_count(&open->values) + unended + 1;
     double *least = allocate(2 * room, sizeof *least), *most = least + room;
-    size_t ended = append(least, copy_kept(least, samples, totals, replaced), totals, added);
-    size_t count = append(least, ended, totals, open);
+    size_t ended =
+        append_pool(least, copy_unreplaced(least, samples, totals, replaced), totals, added);
+    size_t count = append_pool(least, ended, totals, open);
     for (uint64_t i = 0; i < unended; i++)
         least[count++] = INFINITY;
     for (size_t i = 0; i < count; i++)
@@ -80,7 +81,7 @@ void sweep_open_answers(struct sweep *sweep, const struct totals *totals)
         const char *statistic;
         if (!expect->items[i].word && expectation_resolve(&expect->items[i], &ref, &statistic))
             sweep->answers[i] =
-                answer_of(totals, &totals->asked[i], &(struct samples){0}, statistic);
+                compute_answer(totals, &totals->asked[i], &(struct samples){0}, statistic);
     }
 }
 
@@ -99,7 +100,7 @@ void sweep_answer(struct sweep *sweep, const struct totals *totals, const struct
             continue;
         if (one->text[size] != '\0' && (!statistic || one->text[size] != '.'))
             continue;
-        sweep->answers[i] = answer_of(totals, &totals->asked[i], samples, statistic);
+        sweep->answers[i] = compute_answer(totals, &totals->asked[i], samples, statistic);
         if (summary->independent < summary->count + summary->unended)
             sweep->answers[i].samples = summary->independent;
     }

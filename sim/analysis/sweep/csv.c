@@ -1,4 +1,4 @@
-/* A sweep as CSV: a row for each run, in the order of seeds. */
+/* Writes a sweep as CSV, with one row per run in the order of seeds. */
 #include "sim/base/csv.h"
 
 #include <math.h>
@@ -10,7 +10,9 @@ struct writing {
     struct csv csv;
     const struct columns *columns;
     struct unpacking unpacking;
-    double *largest; /* [column of episodes], in the open row; NaN: none, infinity: not ended */
+    /* The current row's maximum for each episode column: NaN if none, infinity if it did not
+     * end. */
+    double *largest;
 };
 
 static void add_titles(struct csv *csv, const char *prefix, const struct column *columns,
@@ -24,7 +26,7 @@ static void add_titles(struct csv *csv, const char *prefix, const struct column 
     }
 }
 
-/* The metrics have the names that `expect` takes. */
+/* Writes the header row. Metrics have the same names as in `expect`. */
 static void write_titles(struct csv *csv, const struct columns *columns)
 {
     static const char *const fixed[] = {"seed",        "verdict", "harms",  "unexpected_harms",
@@ -50,7 +52,7 @@ static void add_harms(struct csv *csv, uint32_t harms, uint32_t outweighed, bool
     text_close(&names);
 }
 
-/* Reads so many episodes, and adds the largest value of each metric. */
+/* Reads the next `episodes` episodes, and adds the largest value of each metric to the row. */
 static void add_largest(struct writing *writing, enum metric_kind kind, uint32_t episodes)
 {
     bool raft = kind == METRIC_EPISODE;

@@ -44,7 +44,7 @@ static void add_seed(cJSON *list, uint64_t seed, struct text *why)
     cJSON_AddItemToArray(list, item);
 }
 
-/* Failed runs come first, then a missed objective, then the longest outage. */
+/* Lists the seeds to look at: a failed run, then a missed objective, then the longest outage. */
 static void add_worst_seeds(cJSON *list, const struct sweep *sweep)
 {
     struct text why = {0};

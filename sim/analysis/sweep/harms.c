@@ -1,4 +1,4 @@
-/* The harms of all runs of a sweep: as a colour, in words and as JSON. */
+/* Summarises the harms of all runs of a sweep as a colour, as text and as JSON. */
 #include <string.h>
 
 #include "sim/analysis/sweep/sweep.h"
@@ -50,8 +50,8 @@ static bool all_are_expected(const struct sweep *sweep)
     return sweep->runs > 0 && !sweep->harms_unknown && !sweep_unexpected_harms(sweep);
 }
 
-/* Why a sweep without any harm is amber, or NULL. */
-static const char *only_caution(const struct sweep *sweep)
+/* Returns why a sweep without any harm is amber, or NULL. */
+static const char *caution_without_harm(const struct sweep *sweep)
 {
     bool other_reason = !sweep->runs || sweep_harms(sweep) || sweep->harms_unknown;
     return other_reason ? NULL : objectives_caution(&sweep->objectives);
@@ -59,7 +59,7 @@ static const char *only_caution(const struct sweep *sweep)
 
 const char *sweep_amber_words(const struct sweep *sweep)
 {
-    return amber_separator(!all_are_expected(sweep) || only_caution(sweep));
+    return amber_separator(!all_are_expected(sweep) || caution_without_harm(sweep));
 }
 
 void sweep_runs_text(const struct sweep *sweep, uint64_t runs, struct text *text)
@@ -88,8 +88,8 @@ const char *sweep_unsafe_headline(const struct sweep *sweep)
                                             : "SAFETY BROKEN";
 }
 
-/* If every harm is expected, a passing headline has said so; beside an unexpected one, each does.
- */
+/* Adds "as expected" only if some other harm is unexpected; otherwise the headline already says
+ * it. */
 void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *text)
 {
     const struct harm_runs *harm = &sweep->news[id];
@@ -102,7 +102,7 @@ void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *te
                  short_count(harm->runs - harm->unexpected).text);
 }
 
-/* Beside the bits of harms: an older store does not say which harms its runs had. */
+/* This extra bit in a set of harms means that an older store did not record all harms. */
 #define UNKNOWN_HARMS (1U << HARM_COUNT)
 
 static uint32_t with_unknown(const struct sweep *sweep, uint32_t harms)
@@ -110,8 +110,9 @@ static uint32_t with_unknown(const struct sweep *sweep, uint32_t harms)
     return sweep->harms_unknown ? harms | UNKNOWN_HARMS : harms;
 }
 
-/* Removes the most serious harm from `left`, and adds its clause. HARM_COUNT: the unknown ones. */
-static enum harm_id add_next(const struct sweep *sweep, uint32_t *left, struct text *text)
+/* Removes the most serious harm from `left`, describes it, and returns its id. Returns HARM_COUNT
+ * for UNKNOWN_HARMS. */
+static enum harm_id describe_next_harm(const struct sweep *sweep, uint32_t *left, struct text *text)
 {
     enum harm_id id = harms_pop_most_serious(left, sweep->outweighed);
     if (id != HARM_COUNT) {
@@ -131,14 +132,14 @@ void sweep_harm_sentences(const struct sweep *sweep, uint32_t harms, const char 
     const char *further = further_harm_prefix(all_are_expected(sweep));
     if (!opening)
         opening = all_are_expected(sweep) ? "Expected harm: " : further;
-    if (paint == PAINT_WARN && only_caution(sweep)) {
-        text_add(doc_paragraph(doc, "", 0), "%s%s.", opening, only_caution(sweep));
+    if (paint == PAINT_WARN && caution_without_harm(sweep)) {
+        text_add(doc_paragraph(doc, "", 0), "%s%s.", opening, caution_without_harm(sweep));
         doc_paint(doc, paint);
     }
     for (uint32_t left = with_unknown(sweep, harms); left; opening = further) {
         struct text *text = doc_paragraph(doc, "", 0);
         text_add(text, "%s", opening);
-        enum harm_id id = add_next(sweep, &left, text);
+        enum harm_id id = describe_next_harm(sweep, &left, text);
         text_add(text, ".");
         if (id != HARM_COUNT && !sweep->news[id].unexpected)
             account_limit_text(sweep->scenario, id, text);
@@ -151,15 +152,15 @@ void sweep_harms_text(const struct sweep *sweep, struct text *text)
     if (sweep->runs == 0)
         text_add(text, "there are no runs");
     for (uint32_t left = with_unknown(sweep, sweep_news(sweep)); left;) {
-        add_next(sweep, &left, text);
+        describe_next_harm(sweep, &left, text);
         text_add(text, "%s", left ? "; " : "");
     }
 }
 
 void sweep_amber_text(const struct sweep *sweep, struct text *text)
 {
-    if (only_caution(sweep))
-        text_add(text, "%s", only_caution(sweep));
+    if (caution_without_harm(sweep))
+        text_add(text, "%s", caution_without_harm(sweep));
     sweep_harms_text(sweep, text);
 }
 

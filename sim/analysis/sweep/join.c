@@ -1,11 +1,11 @@
-/* The stores of shards as one sweep, without a copy of them. */
+/* Combines the stores of several shards into one sweep, without copying them. */
 #include <inttypes.h>
 #include <stdlib.h>
 
 #include "sim/analysis/sweep/sweep.h"
 #include "sim/base/map.h"
 
-/* What is known of a seed: one of these, or the hash of its run with the lowest bit set. */
+/* The state of a seed is one of these constants, or the hash of its run with the lowest bit set. */
 enum { SEED_UNSEEN = 0, SEED_DIED = 2 };
 enum { PAGE_SEEDS = 512 };
 
@@ -13,15 +13,15 @@ struct joining {
     struct totals *totals;
     struct unpacking unpacking;
     const struct columns *columns;
-    /* Seeds may lie far apart, so they are kept by pages. */
-    struct map pages; /* seed / PAGE_SEEDS: its position in `seen` */
+    /* Seeds may lie far apart, so their states are kept in pages. */
+    struct map pages; /* maps seed / PAGE_SEEDS to the page's index in `seen` */
     uint64_t **seen;
     size_t page_room;
     bool two_runs;
-    uint64_t seed; /* the first that gave two runs */
+    uint64_t seed; /* the first seed that gave two different runs */
 };
 
-static uint64_t *seen_of(struct joining *joining, uint64_t seed)
+static uint64_t *seed_state(struct joining *joining, uint64_t seed)
 {
     size_t count = joining->pages.count;
     uint64_t page = *map_put(&joining->pages, seed / PAGE_SEEDS, 0, count);
@@ -33,13 +33,14 @@ static uint64_t *seen_of(struct joining *joining, uint64_t seed)
     return &joining->seen[page][seed % PAGE_SEEDS];
 }
 
-/* A seed that several parts have counts once. */
+/* Adds a run to the totals. A seed that is in several shards counts once, and its runs must
+ * agree. */
 static void add_once(void *context, const struct bytes *packed)
 {
     struct joining *joining = context;
     unpack_begin(&joining->unpacking, joining->columns, packed);
     struct result run = unpack_head(&joining->unpacking);
-    uint64_t *seen = seen_of(joining, run.seed);
+    uint64_t *seen = seed_state(joining, run.seed);
     uint64_t now = run.verdict == VERDICT_DIED ? SEED_DIED : run.trace_hash | 1;
     if (*seen == SEED_UNSEEN) {
         *seen = now;
@@ -50,8 +51,8 @@ static void add_once(void *context, const struct bytes *packed)
     }
 }
 
-static enum join_end add_part(struct joining *joining, const char *path, const char *where,
-                              struct error *error)
+static enum join_end add_shard(struct joining *joining, const char *path, const char *where,
+                               struct error *error)
 {
     struct store *store;
     if (store_open_to_read(&store, path, joining->columns, NULL, error) != STORE_OPEN)
@@ -72,7 +73,7 @@ enum join_end sweep_join(struct sweep *sweep, const struct columns *columns,
     struct text where = {0};
     enum join_end end = JOINED;
     for (int i = 0; i < shards->count && end == JOINED; i++)
-        end = add_part(&joining, shards->paths[i], range_where(&shards->range, &where), error);
+        end = add_shard(&joining, shards->paths[i], range_where(&shards->range, &where), error);
     for (size_t i = 0; i < joining.pages.count; i++)
         free(joining.seen[i]);
     free(joining.seen);

@@ -1,13 +1,13 @@
-/* Times without a working leader over all runs: how many, how long, and what share of the time. */
+/* Reports the outages of all runs: how many, how long, and what share of the simulated time. */
 #include "sim/analysis/sweep/page.h"
 #include "sim/show/json/tree.h"
 
-/* All outages of all runs; a run in which no leader ever worked is one that has not ended. */
+/* Summarises all outages. A run that never had a working leader counts as one unfinished outage. */
 struct outages {
-    bool known; /* else the store is of a version that did not keep them */
+    bool known; /* false if an older store did not record outages */
     uint64_t count, open;
-    struct value median, p99, longest; /* in ms; not known: above what has ended */
-    struct value share;                /* of the simulated time */
+    struct value median, p99, longest; /* in ms; unknown if it falls among the unfinished outages */
+    struct value share;                /* share of the simulated time */
 };
 
 static struct outages sweep_outages(const struct sweep *sweep)
@@ -41,8 +41,8 @@ static void add_estimate(struct text *text, const char *name, struct estimate ms
              result_time_text((struct result_time){ms.at.known, ms.at_least, ms.at.number}).text);
 }
 
-/* "p50 8.21 s, p99 9.3 s, longest 9.4 s" */
-static void add_spread(struct text *text, const struct summary *summary)
+/* Adds the distribution, such as "p50 8.21 s, p99 9.3 s, longest 9.4 s". */
+static void add_distribution(struct text *text, const struct summary *summary)
 {
     add_estimate(text, "p50", summary->quantiles[0]);
     add_estimate(text, ", p99", summary->quantiles[2]);
@@ -63,10 +63,11 @@ static void partitions_text(const struct sweep *sweep, struct text *text)
 {
     text_add(text, "A partition was unavailable for writes in %s of %s. Longest outage per run: ",
              short_count(sweep->partition_outages).text, short_counted(sweep->runs, "run").text);
-    add_spread(text, sweep_find(sweep, "partition.longest_outage_ms"));
+    add_distribution(text, sweep_find(sweep, "partition.longest_outage_ms"));
 }
 
-/* Otherwise the failover's line has said as much. */
+/* Returns true if the longest outage clearly exceeds the longest failover, which is already
+ * printed. */
 static bool outlasts_failover(const struct sweep *sweep)
 {
     const struct summary *outage = sweep_find(sweep, "partition.longest_outage_ms");
@@ -91,7 +92,7 @@ static void snapshots_text(const struct sweep *sweep, struct text *text)
                  followers == 1 ? "its run" : "their runs");
     text_add(text, "Leaders sent %s per run on average. Longest catch-up per run: ",
              short_number(sent->mean.number, 1).text);
-    add_spread(text, time);
+    add_distribution(text, time);
 }
 
 /* ---- all of them ---- */

@@ -15,7 +15,7 @@ uint32_t pools_find(const struct pools *pools, const char *name)
     return column;
 }
 
-static struct pools pools_of(const struct column *columns, uint32_t count)
+static struct pools new_pools(const struct column *columns, uint32_t count)
 {
     return (struct pools){columns, count,
                           .items = allocate((size_t)SCOPES * count, sizeof(struct pool))};
@@ -28,9 +28,9 @@ struct totals *totals_new(const struct columns *columns, const struct seed_range
     totals->columns = columns;
     totals->objectives.scenario = columns->scenario;
     totals->sweep = (struct sweep){.scenario = columns->scenario, .range = *range};
-    pools[METRIC_RUN] = pools_of(columns->run, columns->run_count);
-    pools[METRIC_EPISODE] = pools_of(columns->episode, columns->episode_count);
-    pools[METRIC_PARTITION] = pools_of(columns->partition, columns->partition_count);
+    pools[METRIC_RUN] = new_pools(columns->run, columns->run_count);
+    pools[METRIC_EPISODE] = new_pools(columns->episode, columns->episode_count);
+    pools[METRIC_PARTITION] = new_pools(columns->partition, columns->partition_count);
     totals->cut_short = allocate(columns->run_count, sizeof *totals->cut_short);
     totals->asked = allocate(columns->scenario->sweep_expect.count, sizeof *totals->asked);
     totals->at.longest = pools_find(&pools[METRIC_RUN], "outage.longest_ms");
@@ -66,7 +66,7 @@ static enum harm_id strict_harm(const struct result *run)
     return harms_most_serious(strict ? run->harms & ~run->expected : 0, run->outweighed);
 }
 
-static bool is_of(const struct failure_group *group, const struct result *run)
+static bool belongs_to_group(const struct failure_group *group, const struct result *run)
 {
     return group->verdict == run->verdict && strcmp(group->rule, run->rule) == 0 &&
            (run->verdict != VERDICT_EXPECTATION ||
@@ -76,7 +76,7 @@ static bool is_of(const struct failure_group *group, const struct result *run)
 static void add_failure(struct sweep *sweep, const struct result *run)
 {
     size_t at = 0;
-    while (at < sweep->group_count && !is_of(&sweep->groups[at], run))
+    while (at < sweep->group_count && !belongs_to_group(&sweep->groups[at], run))
         at++;
     if (at == sweep->group_count) {
         sweep->groups = make_room(sweep->groups, &sweep->group_room, at + 1, sizeof *sweep->groups);
@@ -113,7 +113,7 @@ static void add_later_rules(struct sweep *sweep, const struct result *run)
     free(rules);
 }
 
-static void rank(struct ranking *ranking, double by, struct worst worst)
+static void insert_ranked(struct ranking *ranking, double by, struct worst worst)
 {
     uint32_t at = ranking->count;
     ranking->count += ranking->count < WORST_MAX;
@@ -165,13 +165,13 @@ static void add_run(struct totals *totals, const struct result *run)
         double ms = fmax(run->values[totals->at.partition_longest], run->values[totals->at.stall]);
         bool open = pools->columns[totals->at.partition_longest].grows_in & run->open;
         sweep->partition_outages++;
-        rank(&totals->worst_partitions, ms,
-             (struct worst){run->seed, ms, .open = open, .of_partition = true,
-                            .with_consumers = sweep->scenario->consumer_count > 0});
+        insert_ranked(&totals->worst_partitions, ms,
+                      (struct worst){run->seed, ms, .open = open, .of_partition = true,
+                                     .with_consumers = sweep->scenario->consumer_count > 0});
     }
 }
 
-/* The pools for one more episode of the present run. */
+/* Begins another episode of the current run, and returns the pools for its values. */
 static struct pool *next_row(struct totals *totals, struct pools *pools, size_t scope, bool first)
 {
     spool_add(&pools->runs[scope], &totals->file, (double)(totals->sweep.runs - 1));
@@ -188,7 +188,7 @@ static void add_value(struct totals *totals, struct pool *pool, double value, bo
     spool_add(&pool->values, &totals->file, unended ? (double)INFINITY : value);
 }
 
-/* `worst` becomes this episode if it is the run's longest outage so far. */
+/* Adds the next episode, and stores it in `worst` if it is the run's longest outage so far. */
 static void add_episode(struct totals *totals, const struct result *run, uint32_t number,
                         struct worst *worst)
 {
@@ -197,7 +197,7 @@ static void add_episode(struct totals *totals, const struct result *run, uint32_
     size_t scope = number == 0 ? SCOPE_FIRST : SCOPE_OF_CAUSE + episode.cause;
     struct pool *row = next_row(totals, pools, scope, number == 0);
     bool open = episode.outcome == OUTCOME_OPEN;
-    packed_results_episode(&totals->results, &episode);
+    packed_results_add_episode(&totals->results, &episode);
     for (uint32_t i = 0; i < pools->count; i++)
         add_value(totals, &row[i], episode.values[i], open);
     if (number == 0 && !open)
@@ -254,13 +254,13 @@ static void add_harms(struct sweep *sweep, const struct result *run)
         !run->judged && harms_have(run->harms & ~run->expected, HARM_no_leader);
 }
 
-/* The phases that an open episode of a partition has reached have their values. */
+/* Adds the next episode of a partition. If it is unfinished, its completed phases still count. */
 static void add_partition(struct totals *totals)
 {
     struct pools *pools = &totals->pools[METRIC_PARTITION];
     struct episode_result episode = unpack_partition(&totals->unpacking);
     bool open = episode.outcome == PARTITION_OPEN;
-    packed_results_partition(&totals->results, &episode);
+    packed_results_add_partition(&totals->results, &episode);
     if (totals->without_starts && episode.cause == PARTITION_LOST_START)
         return;
     struct pool *row = next_row(totals, pools, SCOPE_OF_CAUSE + episode.cause, false);
@@ -268,11 +268,11 @@ static void add_partition(struct totals *totals)
         add_value(totals, &row[i], episode.values[i], open && isnan(episode.values[i]));
 }
 
-static void add_asked(struct totals *totals, const struct result *run)
+static void add_expectation_sample(struct totals *totals, const struct result *run)
 {
     struct expectation_sample sample = unpack_asked(&totals->unpacking);
     if (sample.expectation >= totals->columns->scenario->sweep_expect.count)
-        return; /* of an objective */
+        return; /* the sample belongs to an objective */
     struct asked_pools *asked = &totals->asked[sample.expectation];
     if (isnan(sample.value))
         asked->kinds[sample.kind].unended++;
@@ -283,7 +283,7 @@ static void add_asked(struct totals *totals, const struct result *run)
 
 /* Each version that added harms also added a metric. A stored run without that metric was not
  * checked for those harms. */
-static bool predates(const struct totals *totals, const struct result *run, size_t column)
+static bool predates_metric(const struct totals *totals, const struct result *run, size_t column)
 {
     return !run->harms_known || (column < totals->columns->run_count && isnan(run->values[column]));
 }
@@ -301,10 +301,10 @@ void totals_add(struct totals *totals, const struct bytes *packed)
         return;
     add_run(totals, &run);
     stored_objectives_add(&totals->objectives, totals->columns, packed);
-    totals->sweep.predates_doubt |= predates(totals, &run, totals->at.steps);
-    totals->sweep.harms_unknown +=
-        predates(totals, &run, totals->at.steps) || predates(totals, &run, totals->at.wrong_model);
-    packed_results_head(&totals->results, &run);
+    totals->sweep.predates_doubt |= predates_metric(totals, &run, totals->at.steps);
+    totals->sweep.harms_unknown += predates_metric(totals, &run, totals->at.steps) ||
+                                   predates_metric(totals, &run, totals->at.wrong_model);
+    packed_results_add_head(&totals->results, &run);
     if (run.later[0])
         add_later_rules(&totals->sweep, &run);
     double longest_ms = run.values[totals->at.longest];
@@ -313,12 +313,12 @@ void totals_add(struct totals *totals, const struct bytes *packed)
         add_episode(totals, &run, i, &worst);
     add_harms(&totals->sweep, &run);
     if (longest_ms > 0 && worst.ms >= 0)
-        rank(&totals->worst, longest_ms, worst);
+        insert_ranked(&totals->worst, longest_ms, worst);
     for (uint32_t i = 0; i < run.partition_count; i++)
         add_partition(totals);
     results_end_run(totals->results.tally);
     for (uint32_t i = 0; i < run.asked_count; i++)
-        add_asked(totals, &run);
+        add_expectation_sample(totals, &run);
     unpack_end(&totals->unpacking);
 }
 
@@ -337,14 +337,14 @@ bool totals_read(struct totals *totals, struct store *store)
 
 /* ---- all runs ---- */
 
-static int by_seed(const void *a, const void *b)
+static int compare_seeds(const void *a, const void *b)
 {
     const struct failure_group *x = a, *y = b;
     return (x->seed > y->seed) - (x->seed < y->seed);
 }
 
-/* Words for pages: a store is a file that anybody may have written. Frees `raw`. */
-static char *escaped(char *raw)
+/* Returns `raw` escaped for output, because a store is untrusted input. Frees `raw`. */
+static char *escape_and_free(char *raw)
 {
     struct text words = {0};
     text_escape(&words, raw);
@@ -352,8 +352,8 @@ static char *escaped(char *raw)
     return words.data;
 }
 
-/* Runs whose liveness could not be judged are the one group with the verdict "pass". They are
- * undecided if there are no other runs, and otherwise no failure. */
+/* Runs whose liveness could not be judged form the only group with the verdict "pass". If all runs
+ * are in it, they become undecided; otherwise the group is dropped, as it is no failure. */
 static void settle_unjudged(struct sweep *sweep)
 {
     size_t at = 0;
@@ -376,11 +376,11 @@ static void settle_unjudged(struct sweep *sweep)
 static void finish_groups(struct sweep *sweep)
 {
     settle_unjudged(sweep);
-    stable_sort(sweep->groups, sweep->group_count, sizeof *sweep->groups, by_seed);
+    stable_sort(sweep->groups, sweep->group_count, sizeof *sweep->groups, compare_seeds);
     for (size_t i = 0; i < sweep->group_count; i++) {
         struct failure_group *group = &sweep->groups[i];
-        group->detail = escaped(group->detail);
-        group->rule = escaped(group->rule);
+        group->detail = escape_and_free(group->detail);
+        group->rule = escape_and_free(group->rule);
         if (!group->rule[0]) {
             free(group->rule);
             group->rule = NULL;
@@ -388,7 +388,7 @@ static void finish_groups(struct sweep *sweep)
     }
 }
 
-static int by_runs(const void *a, const void *b)
+static int compare_run_counts(const void *a, const void *b)
 {
     const struct later_rule *x = a, *y = b;
     return x->runs != y->runs ? compare_numbers(&y->runs, &x->runs) : strcmp(x->rule, y->rule);
@@ -396,12 +396,13 @@ static int by_runs(const void *a, const void *b)
 
 static void finish_later_rules(struct sweep *sweep)
 {
-    stable_sort(sweep->later, sweep->later_count, sizeof *sweep->later, by_runs);
+    stable_sort(sweep->later, sweep->later_count, sizeof *sweep->later, compare_run_counts);
     for (size_t i = 0; i < sweep->later_count; i++)
-        sweep->later[i].rule = escaped(sweep->later[i].rule);
+        sweep->later[i].rule = escape_and_free(sweep->later[i].rule);
 }
 
-/* Outages of partitions go before those of the controller, unless they are brief and shorter. */
+/* Prefers the ranking of partition outages to the controller's, unless the longest partition outage
+ * is both brief and shorter. */
 static const struct ranking *choose_worst(const struct totals *totals)
 {
     const struct ranking *partitions = &totals->worst_partitions;
