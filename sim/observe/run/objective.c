@@ -81,12 +81,12 @@ void objectives_close(struct objective_tally *tally)
 
 /* ---- one answer ---- */
 
-static bool is_lower(const struct bound *limit)
+static bool is_lower_bound(const struct bound *limit)
 {
     return limit->op == BOUND_GE || limit->op == BOUND_GT;
 }
 
-static bool is_named(const char *statistic, const char *name)
+static bool statistic_is(const char *statistic, const char *name)
 {
     return statistic && strcmp(statistic, name) == 0;
 }
@@ -104,11 +104,11 @@ static struct value statistic_of(double *items, size_t count, const char *statis
         samples.unended++;
     if (!limit)
         return sample_statistic(&samples, statistic);
-    if (samples.unended && is_named(statistic, "mean"))
+    if (samples.unended && statistic_is(statistic, "mean"))
         return (struct value){0};
     struct value value = sample_statistic(&samples, statistic);
     for (uint32_t i = 0; !statistic && value.known && i < samples.count; i++)
-        if (is_lower(limit) ||
+        if (is_lower_bound(limit) ||
             (bound_holds(limit, value) && !bound_holds(limit, value_of(items[i]))))
             return value_of(items[i]);
     return value;
@@ -149,7 +149,7 @@ static void describe_value(struct objective_answer *answer, const struct metric 
 
 static bool is_too_high(const struct objective_answer *answer)
 {
-    return answer->beyond && !is_lower(answer->limit) && answer->limit->op != BOUND_NE &&
+    return answer->beyond && !is_lower_bound(answer->limit) && answer->limit->op != BOUND_NE &&
            (!answer->value.known || answer->value.number >= answer->limit->number);
 }
 
@@ -163,11 +163,11 @@ static void judge_samples(struct objective_answer *answer, const struct objectiv
     answer->value = least;
     answer->beyond = !bound_holds(limit, least);
     answer->state = answer->beyond ? OBJECTIVE_MISSED : OBJECTIVE_MET;
-    bool low = least.known && (answer->beyond ? !is_too_high(answer) : is_lower(limit));
-    answer->has_seed = pool->count > 0 && !is_named(statistic, "count");
+    bool low = least.known && (answer->beyond ? !is_too_high(answer) : is_lower_bound(limit));
+    answer->has_seed = pool->count > 0 && !statistic_is(statistic, "count");
     answer->seed = low ? pool->lowest.seed : pool->highest.seed;
     describe_value(answer, metric, statistic, range.can_grow);
-    if (!answer->beyond && !is_lower(limit) && !bound_holds(limit, range.most))
+    if (!answer->beyond && !is_lower_bound(limit) && !bound_holds(limit, range.most))
         leave_undecided(answer, "it had not ended; set a longer duration");
 }
 
@@ -182,7 +182,7 @@ static void judge_limit(struct objective_answer *answer, const struct objective_
         leave_undecided(answer, "the results file cannot tell; run the scenario again");
         return;
     }
-    bool empty = !pool->count && !is_named(statistic, "count");
+    bool empty = !pool->count && !statistic_is(statistic, "count");
     if (pool->unmeasured || (empty && !pool->cut_off && !metric_is_completed(&ref))) {
         const char *obstacle = objective_obstacle(tally->scenario, answer->objective, &ref);
         leave_undecided(answer, obstacle ? obstacle : "no run has a value for it");
@@ -190,7 +190,7 @@ static void judge_limit(struct objective_answer *answer, const struct objective_
             !pool->cut_off && !expectation_is_measured(tally->scenario, answer->objective, &ref);
         return;
     }
-    if (empty && is_lower(answer->limit) && ref.metric->unit == UNIT_MS) {
+    if (empty && is_lower_bound(answer->limit) && ref.metric->unit == UNIT_MS) {
         leave_undecided(answer, "no failover happened");
     } else if (empty) {
         bool of_controller =
@@ -214,8 +214,8 @@ static void judge_limit(struct objective_answer *answer, const struct objective_
     }
 }
 
-/* Runs cannot show that a limit holds under a fault that none of them had. */
-static void doubt_untested(struct objective_answer *answer, const struct objective_tally *tally)
+/* Makes a met objective undecided if a random fault fired in no run, so that it was not tested. */
+static void mark_untested(struct objective_answer *answer, const struct objective_tally *tally)
 {
     for (uint32_t i = 0; tally->unfired && i < tally->scenario->item_count; i++) {
         if (answer->state != OBJECTIVE_MET || tally->unfired[i] < tally->runs)
@@ -242,12 +242,12 @@ struct objective_answers objectives_judge(struct objective_tally *tally)
                                                 .state = OBJECTIVE_UNDECIDED,
                                                 .value_text = "not measured"};
             judge_limit(answer, tally, tally->pools ? &tally->pools[i] : &none);
-            doubt_untested(answer, tally);
+            mark_untested(answer, tally);
         }
     return answers;
 }
 
-/* Would a batch miss the objective, whatever its other runs are? */
+/* Returns true if any batch with this run would miss the objective, whatever its other runs are. */
 static bool proves_miss(const struct objective_answer *answer)
 {
     struct metric_ref ref;
@@ -255,10 +255,10 @@ static bool proves_miss(const struct objective_answer *answer)
     if (!expectation_resolve(answer->objective, &ref, &statistic) || !statistic)
         return true;
     if (!is_too_high(answer))
-        return is_named(statistic, "min") && answer->limit->op != BOUND_NE;
+        return statistic_is(statistic, "min") && answer->limit->op != BOUND_NE;
     bool no_mean_fits = !answer->value.known || answer->limit->number <= 0;
-    return is_named(statistic, "max") || is_named(statistic, "count") ||
-           (is_named(statistic, "mean") && no_mean_fits);
+    return statistic_is(statistic, "max") || statistic_is(statistic, "count") ||
+           (statistic_is(statistic, "mean") && no_mean_fits);
 }
 
 struct objective_answers run_objectives(const struct run *run)

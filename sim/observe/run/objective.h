@@ -7,35 +7,37 @@
 
 enum objective_state { OBJECTIVE_MET, OBJECTIVE_UNDECIDED, OBJECTIVE_MISSED };
 
-/* The answer for one limit. Its pointers are into the scenario. */
+/* An answer says whether one limit is met. Its pointers point into the scenario. */
 struct objective_answer {
     const struct expectation *objective;
     const struct bound *limit;
     enum objective_state state;
-    struct value value; /* not known: nothing happened, it never ended, or it was not measured */
+    struct value value; /* unknown if nothing happened, it never ended, or it was not measured */
     bool beyond;        /* the value is outside the limit, whether or not that proves a miss */
-    bool needs_sweep;   /* undecided until a sweep of whole runs tells; this changes no verdict */
+    bool needs_sweep;   /* only a sweep of whole runs can decide; this changes no verdict */
     bool untested;      /* undecided, because a random fault fired in no run */
     bool has_seed;
-    uint64_t seed;        /* of the run with the worst value */
-    uint64_t runs_needed; /* not 0: undecided, because the percentile needs this many runs */
-    char value_text[48];  /* "3.39 s", "at least 9 s", "no failover", "never ended" */
+    uint64_t seed;        /* the seed of the run with the worst value */
+    uint64_t runs_needed; /* if not 0, it is undecided until the percentile has this many runs */
+    char value_text[48];  /* for example "3.39 s", "at least 9 s" or "no failover" */
     char reason[64];      /* why it is undecided, or "" */
 };
 
-/* In the scenario's order; {0} for a scenario without objectives. There is nothing to free. */
+/* Holds the answers in the scenario's order, or {0} without objectives. There is nothing to
+ * free. */
 struct objective_answers {
     uint32_t count;
     uint64_t runs;
     struct objective_answer items[OBJECTIVES_MAX];
 };
 
-/* The samples of a batch of runs, added in any order. Begin with {.scenario = scenario}. */
+/* A tally collects the samples of a batch of runs, in any order. Initialise it with {.scenario =
+ * scenario}. */
 struct objective_tally {
     const struct scenario *scenario;
     uint64_t runs;
-    struct objective_pool *pools; /* [objective]; NULL until the first sample */
-    uint64_t *unfired;            /* [item]: runs in which it never began; may be NULL */
+    struct objective_pool *pools; /* one per objective; NULL until the first sample */
+    uint64_t *unfired;            /* per item, the runs in which it never began; may be NULL */
 };
 
 /* A statistic lies in a range if some of its times were still growing. */
@@ -43,8 +45,9 @@ struct statistic_range {
     struct value least, most;
     bool can_grow;
 };
-/* Sorts both arrays. A time that was still growing is INFINITY in `most`, and one that never ended
- * is INFINITY in both. `limit` is an objective's limit, or NULL for a check in sweep.expect. */
+/* Returns the range of a statistic, and sorts both arrays. A time that was still growing is
+ * INFINITY in `most`, and one that never ended is INFINITY in both. `limit` is an objective's
+ * limit, or NULL for a check in sweep.expect. */
 struct statistic_range statistic_range(double *least, double *most, size_t count,
                                        const char *statistic, const struct bound *limit);
 
@@ -53,33 +56,35 @@ void objectives_add_run(struct objective_tally *tally, const struct run *run);
 /* Adds one sample; the caller counts the run in `runs`. */
 void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
                            struct expectation_sample sample);
-/* needless_per_month stays undecided until objectives_answer_needless. */
+/* Judges all objectives. needless_per_month stays undecided until objectives_answer_needless. */
 struct objective_answers objectives_judge(struct objective_tally *tally);
 void objectives_close(struct objective_tally *tally);
 
-/* The answers of a single run: it misses only what no other runs could make up for. */
+/* Judges the objectives on a single run. One counts as missed only if no other runs could change
+ * that. */
 struct objective_answers run_objectives(const struct run *run);
-/* run->verdict ignores objectives, because a batch judges them over all its runs. This is the
- * verdict of a run on its own. */
+/* Returns the verdict of a single run, including its objectives. run->verdict ignores them, because
+ * a batch judges them over all its runs. */
 enum verdict run_verdict_alone(const struct run *run);
 
-/* The limit of needless_per_month, or 0 if the scenario has none. */
+/* Returns the limit of needless_per_month, or 0 if the scenario has none. */
 double objectives_needless_limit(const struct scenario *scenario);
-/* All figures are per month. `rate` is not known if the estimate has only its 95 % bounds. */
+/* Judges needless_per_month by a rate and its bounds, all per month. `rate` is unknown if the
+ * estimate has only its 95 % bounds. */
 void objectives_answer_needless(struct objective_answers *answers, struct value rate,
                                 struct confidence bounds, const char *value_text);
 
-/* The first answer in that state, apart from those that need a sweep; or NULL. */
+/* Returns the first answer in this state, ignoring those that need a sweep, or NULL. */
 const struct objective_answer *objectives_find(const struct objective_answers *answers,
                                                enum objective_state state);
-/* The first answer whose value is outside its limit, or NULL. */
+/* Returns the first answer whose value is outside its limit, or NULL. */
 const struct objective_answer *objectives_beyond(const struct objective_answers *answers);
 /* Returns `verdict`, or the answers' verdict (EXPECTATION or UNDECIDED) if it is more serious. */
 enum verdict objectives_verdict(const struct objective_answers *answers, enum verdict verdict);
 
-/* The fewest runs that can meet the objective; more than 1 only for a percentile. */
+/* Returns the fewest runs that can meet the objective, which is 1 unless it is a percentile. */
 uint64_t objective_runs_needed(const struct expectation *objective);
-/* `usual`, or a round number above it if a percentile needs more runs. */
+/* Returns `usual`, or a round number above it if a percentile needs more runs. */
 uint64_t objectives_default_runs(const struct scenario *scenario, uint64_t usual);
 
 #endif

@@ -19,7 +19,8 @@ static bool has_producer(const struct scenario *scenario)
     return false;
 }
 
-/* Some of these metrics are 0 without their client, which would meet any limit. */
+/* Some of these metrics are 0 if the scenario lacks the matching client, and 0 would meet any
+ * limit. */
 const char *objective_obstacle(const struct scenario *scenario, const struct expectation *objective,
                                const struct metric_ref *ref)
 {
@@ -48,7 +49,8 @@ bool objective_needs_answer(const struct scenario *scenario, const struct expect
            starts_with(objective->place.path, "--");
 }
 
-static void add(struct run *run, uint32_t position, enum expectation_sample_kind kind, double value)
+static void add_sample(struct run *run, uint32_t position, enum expectation_sample_kind kind,
+                       double value)
 {
     run->objective_samples =
         make_room(run->objective_samples, &run->objective_sample_room,
@@ -57,7 +59,8 @@ static void add(struct run *run, uint32_t position, enum expectation_sample_kind
         (struct expectation_sample){position, kind, value};
 }
 
-/* `until` may end a run before the objective's window. */
+/* Returns true if the run ended normally, and `until` did not end it before the objective's
+ * window. */
 static bool is_finished(const struct run *run, const struct expectation *objective)
 {
     if (run->end == RUN_UNTIL)
@@ -66,7 +69,8 @@ static bool is_finished(const struct run *run, const struct expectation *objecti
     return run->end == RUN_DURATION || run->end == RUN_NOTHING_LEFT;
 }
 
-/* A time can still grow if `until` ended the run during it, even if it is no harm yet. */
+/* Returns true if `until` ended the run while the measured time was still growing, even if that
+ * time is not yet long enough to be a harm. */
 static bool is_growing(const struct run *run, const struct expectation *objective,
                        const struct metric_ref *ref)
 {
@@ -118,12 +122,12 @@ static void add_stuck_leaders(struct run *run, uint32_t position)
         if (from_ns < within.from_ns || from_ns >= within.to_ns)
             continue;
         if (stuck[i].to_ns != NS_MAX)
-            add(run, position, SAMPLE_MEASURED, value_ms(stuck[i].to_ns - from_ns).number);
+            add_sample(run, position, SAMPLE_MEASURED, value_ms(stuck[i].to_ns - from_ns).number);
         else if (partitions_stay_down(run) && is_finished(run, objective))
-            add(run, position, SAMPLE_MEASURED, NAN);
+            add_sample(run, position, SAMPLE_MEASURED, NAN);
         else
-            add(run, position, SAMPLE_AT_LEAST,
-                value_ms(measures_end_ns(measures) - from_ns).number);
+            add_sample(run, position, SAMPLE_AT_LEAST,
+                       value_ms(measures_end_ns(measures) - from_ns).number);
     }
     free(stuck);
 }
@@ -146,9 +150,9 @@ static void sample_objective(struct run *run, uint32_t position, const struct me
     const struct expectation *objective = &run->scenario->objectives.items[position];
     bool finished = is_finished(run, objective);
     if (objective_obstacle(run->scenario, objective, ref) || !measure_is_seen(run->measures, ref)) {
-        add(run, position, SAMPLE_UNMEASURED, 0);
+        add_sample(run, position, SAMPLE_UNMEASURED, 0);
         if (objective_needs_answer(run->scenario, objective))
-            add(run, position, SAMPLE_CUT_OFF, 0);
+            add_sample(run, position, SAMPLE_CUT_OFF, 0);
         return;
     }
     if (metric_is_completed(ref))
@@ -159,20 +163,21 @@ static void sample_objective(struct run *run, uint32_t position, const struct me
         at_least || run_was_cut_short(run, objective, ref) || is_growing(run, objective, ref);
     size_t first = run->objective_sample_count;
     for (uint32_t i = 0; i < samples.count; i++)
-        add(run, position, at_least ? SAMPLE_AT_LEAST : SAMPLE_MEASURED, samples.items[i]);
+        add_sample(run, position, at_least ? SAMPLE_AT_LEAST : SAMPLE_MEASURED, samples.items[i]);
     if (objective_counts_stuck_leaders(ref))
         add_stuck_leaders(run, position);
     if (run->objective_sample_count == first && !samples.unended && metric_is_completed(ref))
         samples.unended = lacks_failover(run, ref);
     for (uint32_t i = 0; finished && i < samples.unended; i++)
-        add(run, position, SAMPLE_MEASURED, NAN);
+        add_sample(run, position, SAMPLE_MEASURED, NAN);
     if (ref->metric->kind == METRIC_RUN) /* such a metric has one value per run */
         keep_longest(run, first);
     if (!finished)
-        add(run, position, SAMPLE_CUT_OFF, 0);
+        add_sample(run, position, SAMPLE_CUT_OFF, 0);
 }
 
-/* These samples are also kept without objectives, because a store can be given some later. */
+/* Records the random faults that never fired. This is done even without objectives, because they
+ * can be applied to a store later. */
 static void sample_unfired_chaos(struct run *run)
 {
     const struct item_outcomes *outcomes = measures_state(run->measures, &family_items);
@@ -180,7 +185,7 @@ static void sample_unfired_chaos(struct run *run)
         const struct item *item = &run->scenario->items[i];
         if (item->chaos && !item->optional && !action_does(item->action, EFFECT(HEALS)) &&
             !outcomes->items[i].began)
-            add(run, 0, SAMPLE_NOT_FIRED, i);
+            add_sample(run, 0, SAMPLE_NOT_FIRED, i);
     }
 }
 

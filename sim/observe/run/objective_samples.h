@@ -1,4 +1,4 @@
-/* The values that one run contributes to each of the scenario's objectives. */
+/* Collects the values that one run contributes to each of the scenario's objectives. */
 #ifndef SIM_OBSERVE_RUN_OBJECTIVE_SAMPLES_H
 #define SIM_OBSERVE_RUN_OBJECTIVE_SAMPLES_H
 
@@ -6,12 +6,13 @@
 
 /* Fills run->objective_samples. Call it once the run has its verdict. */
 void run_sample_objectives(struct run *run);
-/* Why no run of the scenario can measure the objective, or NULL. */
+/* Returns why no run of the scenario can measure the objective, or NULL if one can. */
 const char *objective_obstacle(const struct scenario *scenario, const struct expectation *objective,
                                const struct metric_ref *ref);
-/* With --strict, or for a limit from a flag, a run that stops at its failover counts as cut off. */
+/* Returns true with --strict, or if the limit comes from a flag. A run that cannot measure the
+ * objective, because it stops at its failover, then counts as cut off. */
 bool objective_needs_answer(const struct scenario *scenario, const struct expectation *objective);
-/* Does an objective on this metric count a stuck partition leader as a failover? */
+/* Returns true if an objective on this metric counts a stuck partition leader as a failover. */
 bool objective_counts_stuck_leaders(const struct metric_ref *ref);
 
 #endif
