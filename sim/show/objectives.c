@@ -82,7 +82,7 @@ const struct objective_answer *objectives_deciding(const struct objective_answer
 
 const char *objectives_caution(const struct objective_answers *answers)
 {
-    if (objectives_beyond(answers))
+    if (objectives_find_beyond_limit(answers))
         return "a value is outside its objective";
     for (uint32_t i = 0; i < answers->count; i++) {
         const struct objective_answer *answer = &answers->items[i];

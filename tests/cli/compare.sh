@@ -203,7 +203,7 @@ expect "test passes with it too" 0 "$program" test "$folder/far.json" --runs 400
     --junit "$folder/far.xml" --summary "$folder/far.md"
 tells "  and objects in the same words" "PASS, but" "A shorter timeout is not advised. The delays" "passed, but not advised 1"
 holds "  also in both summaries" test "$(cat "$folder/far.xml" "$folder/far.md" | grep -c 'A shorter timeout is not')" -eq 2
-holds "  and in the summary's title" grep -q '^## .*; a shorter timeout is not advised in 1$' "$folder/far.md"
+holds "  and in the summary's title" grep -q '^## .*In 1 scenario, a shorter timeout is not advised' "$folder/far.md"
 
 "$program" compare scenarios/leader-crash.json --runs 2 --set network.loss=5% >"$folder/out"
 tells "loss under B counts as tested" "paused processes, clock skew"

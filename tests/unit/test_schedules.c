@@ -87,9 +87,9 @@ static void assert_never_expects(bool (*situation)(const cJSON *, const struct s
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
         struct scenario cluster;
         struct error error;
-        if (storm_is_of_partitions(&swarm, seed))
+        if (storm_tests_partitions(&swarm, seed))
             continue;
-        cJSON *storm = storm_draw(&swarm, seed, false, &error);
+        cJSON *storm = storm_generate(&swarm, seed, false, &error);
         const cJSON *expect = json_member(storm, "expect");
         swarm_read("swarm", storm, &cluster);
         if (cJSON_GetArraySize(expect) > 1 && situation(storm, &cluster)) {
@@ -144,9 +144,9 @@ TEST(a_storm_draws_latencies_for_the_timeouts_that_a_flag_sets)
     for (uint64_t seed = 1; seed <= 100; seed++) {
         struct scenario cluster;
         struct error error;
-        if (storm_is_of_partitions(&swarm, seed))
+        if (storm_tests_partitions(&swarm, seed))
             continue;
-        cJSON *storm = storm_draw(&swarm, seed, false, &error);
+        cJSON *storm = storm_generate(&swarm, seed, false, &error);
         swarm_read("swarm", storm, &cluster);
         ck_assert_uint_lt(swarm_timeout_ns(&cluster), 50 * NS_PER_MS);
         ck_assert_uint_lt(2 * swarm_latency_ns(&cluster), swarm_timeout_ns(&cluster));

@@ -148,7 +148,7 @@ static bool clients_depend_on_luck(const struct cluster_state *cluster)
     const struct fault_query by_chance = {.running = true,
                                           .effects = EFFECT(FLAPS_LINKS) | EFFECT(LOSES_PACKETS) |
                                                      EFFECT(HANGS_WRITES)};
-    return schedule_clients_go_on(cluster->scenario) && fault_find(cluster, by_chance);
+    return schedule_clients_send_to_end(cluster->scenario) && fault_find(cluster, by_chance);
 }
 
 /* The rest of a settled run without a sign of harm would be the same over and over, so it ends
@@ -315,7 +315,7 @@ static bool must_stay(const struct testbed *bed, const cJSON *schedule, const cJ
 {
     if (trial->end == EXPLORE_EXPECTATION ||
         (bed->style == STYLE_RECOVERY && bed->aim < HARM_COUNT))
-        return !storm_item_is_passing(member);
+        return !storm_item_is_temporary(member);
     return bed->aim < HARM_COUNT && member == swarm_heal(schedule);
 }
 
@@ -458,7 +458,8 @@ static bool passes_briefly(struct testbed *bed, const struct swarm *swarm, uint6
 {
     struct scenario scenario;
     struct error error;
-    cJSON *storm = storm_tries_brief(swarm, seed) ? storm_draw(swarm, seed, true, &error) : NULL;
+    cJSON *storm =
+        storm_tries_brief(swarm, seed) ? storm_generate(swarm, seed, true, &error) : NULL;
     if (!storm)
         return false;
     swarm_read(bed->file, storm, &scenario);
@@ -480,7 +481,7 @@ void testbed_try_storm(struct testbed *bed, const struct swarm *swarm, uint64_t 
     bed->style = swarm->base ? STYLE_STORM : STYLE_RECOVERY;
     if (passes_briefly(bed, swarm, seed, trial))
         return;
-    cJSON *storm = storm_draw(swarm, seed, false, &error);
+    cJSON *storm = storm_generate(swarm, seed, false, &error);
     must(storm != NULL);
     run_once(bed, storm, trial);
     trial->faults = UINT32_MAX; /* scattered faults make a better example of a harm */

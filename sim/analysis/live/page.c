@@ -236,7 +236,7 @@ static void add_verdict(const struct live_study *study, struct doc *doc)
               agreement_headline(study->agreement), study->slight ? " SLIGHTLY" : "",
               doc_colour(doc, PAINT_NONE));
     if (light == LIGHT_AMBER)
-        sweep_amber_text(&study->all, doc_paragraph(doc, sweep_amber_words(&study->all), 0));
+        sweep_amber_text(&study->all, doc_paragraph(doc, sweep_amber_separator(&study->all), 0));
     live_study_reason(
         study, doc_paragraph(doc, light == LIGHT_AMBER ? "" : "   ", light == LIGHT_AMBER ? 4 : 0));
     if (light == LIGHT_RED && study->agreement != AGREEMENT_HARM)

@@ -81,7 +81,7 @@ static enum light add_headline(const struct study *study, struct text *words)
     bool whole = !incomplete.count, says_but = light == LIGHT_AMBER && whole;
     (says_but ? sweep_amber_text : sweep_harms_text)(sweep, &harms);
     if (says_but)
-        text_add(words, "Passed%s%s.", sweep_amber_words(sweep), text_of(&harms));
+        text_add(words, "Passed%s%s.", sweep_amber_separator(sweep), text_of(&harms));
     else if (light != LIGHT_RED)
         text_add(words, whole ? "Passed." : "Incomplete.");
     else
@@ -143,7 +143,7 @@ void part_harms(const struct report_page *report_page, struct doc *doc)
     struct run *run = run_new();
     web_section(doc, "harms", "Harms");
     doc_print(doc, "<ul class=\"harms\">\n");
-    for (uint32_t left = sweep_news(sweep); left;)
+    for (uint32_t left = sweep_primary_harms(sweep); left;)
         add_harm(report_page, harms_pop_most_serious(&left, sweep->outweighed), run, doc);
     doc_print(doc, "</ul>\n");
     run_free(run);

@@ -6,7 +6,7 @@
 #include "sim/observe/metrics/waits.h"
 #include "sim/observe/run/verdict.h"
 
-bool schedule_clients_go_on(const struct scenario *scenario)
+bool schedule_clients_send_to_end(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->client_count; i++)
         if (client_stops_ns(&scenario->clients[i]) >= scenario->duration_ns)
@@ -108,7 +108,7 @@ bool schedule_excuses(const struct cluster_state *cluster, enum harm_id id,
 {
     return is_always_excused(id) ||
            (ends_with_fault(cluster, id) && fault_began_after_heal(cluster)) ||
-           (id == HARM_clients_unserved && !schedule_clients_go_on(cluster->scenario)) ||
+           (id == HARM_clients_unserved && !schedule_clients_send_to_end(cluster->scenario)) ||
            (id == HARM_followers_behind && only_broken_nodes_lag(cluster, sign));
 }
 

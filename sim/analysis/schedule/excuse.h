@@ -18,6 +18,6 @@ uint32_t schedule_unexcused_harms(const struct run *run);
 void schedule_expect_harms(cJSON *storm, uint32_t harms);
 
 /* Returns true if some client keeps sending until the run ends. */
-bool schedule_clients_go_on(const struct scenario *scenario);
+bool schedule_clients_send_to_end(const struct scenario *scenario);
 
 #endif

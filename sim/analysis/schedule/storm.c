@@ -40,7 +40,7 @@ struct schedule {
     struct draft *draft;
     cJSON *plan;
     uint64_t seed;
-    bool brief;         /* see storm_draw */
+    bool brief;         /* see storm_generate */
     bool strict;        /* --strict was given */
     bool small;         /* the cluster comes from storm_cluster_begin */
     uint64_t faults_ns; /* when the faults end */
@@ -539,12 +539,12 @@ static cJSON *generate_on_base(const struct swarm *swarm, uint64_t seed)
     return schedule.plan;
 }
 
-bool storm_is_of_partitions(const struct swarm *swarm, uint64_t seed)
+bool storm_tests_partitions(const struct swarm *swarm, uint64_t seed)
 {
     return !swarm->base && (swarm->elector || (!swarm->backend && seed % 5 == 0));
 }
 
-cJSON *storm_draw(const struct swarm *swarm, uint64_t seed, bool brief, struct error *error)
+cJSON *storm_generate(const struct swarm *swarm, uint64_t seed, bool brief, struct error *error)
 {
     const struct settings *settings = swarm->settings ? swarm->settings : &(struct settings){0};
     const char *core = swarm->core ? swarm->core : seed % 5 == 1 ? raft_kraft.name : raft_core.name;
@@ -557,7 +557,7 @@ cJSON *storm_draw(const struct swarm *swarm, uint64_t seed, bool brief, struct e
             core = raft_core.name; /* the changes may need an option that KRaft lacks */
         struct draft draft = {.dice = {chance_draw(chance_draw(seed, 0), attempt), 0},
                               .file = swarm->file};
-        if (storm_is_of_partitions(swarm, seed))
+        if (storm_tests_partitions(swarm, seed))
             plan = partitions_storm(&draft, swarm, seed, error);
         else if (generate_cluster(&draft, swarm->backend ? swarm->backend : core, small, settings,
                                   error) &&
@@ -575,10 +575,10 @@ cJSON *storm_draw(const struct swarm *swarm, uint64_t seed, bool brief, struct e
 
 bool storm_tries_brief(const struct swarm *swarm, uint64_t seed)
 {
-    return !swarm->base && !storm_is_of_partitions(swarm, seed) && seed % FULL_EVERY != 0;
+    return !swarm->base && !storm_tests_partitions(swarm, seed) && seed % FULL_EVERY != 0;
 }
 
-bool storm_item_is_passing(const cJSON *item)
+bool storm_item_is_temporary(const cJSON *item)
 {
     return json_member(item, "for") && !item_has_effect(item, EFFECTS_ON_MEMBERS);
 }

@@ -299,7 +299,7 @@ void shrink_run(struct shrink *shrink)
 void shrink_run_gently(struct shrink *shrink)
 {
     for (size_t i = items_count(shrink->plan); i-- > 0 && !shrink->keeps;) {
-        if (!storm_item_is_passing(items_at(shrink->plan, i)))
+        if (!storm_item_is_temporary(items_at(shrink->plan, i)))
             continue;
         cJSON *copy = cJSON_Duplicate(shrink->plan, true);
         items_remove(copy, i);

@@ -72,7 +72,7 @@ static void note_missed(const struct run *run, struct shrink_trial *outcome)
     }
     /* A value outside its objective is reduced like a failed check with the same limit. */
     struct objective_answers answers = run_objectives(run);
-    const struct objective_answer *beyond = objectives_beyond(&answers);
+    const struct objective_answer *beyond = objectives_find_beyond_limit(&answers);
     const struct episode *episodes;
     /* No check sees a wait for a first leader that never came: that run's harm is reduced. */
     bool started = measures_episodes(run->measures, &episodes) && episodes->outcome != OUTCOME_OPEN;

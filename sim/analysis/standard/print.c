@@ -206,7 +206,7 @@ void standard_print_facts(const struct standard *standard, struct doc *doc)
 static bool loses_data(const struct suite_case *one)
 {
     return one->harm_runs[HARM_data_lost] || harms_have(one->harms, HARM_data_lost) ||
-           suite_loses(one);
+           suite_case_lost_data(one);
 }
 
 static void print_row(const struct standard_row *row, const struct table_row *line, struct doc *doc)

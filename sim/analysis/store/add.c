@@ -146,7 +146,7 @@ void store_omit_starts(struct store *store)
 static bool begin(struct store *store)
 {
     if (!store->open)
-        store->open = store_do(store, "BEGIN");
+        store->open = store_exec(store, "BEGIN");
     return store->open;
 }
 
@@ -172,8 +172,8 @@ bool store_add(struct store *store, const struct bytes *packed)
 
 bool store_ask(struct store *store, uint64_t first, uint64_t last)
 {
-    return store_do(store, "UPDATE sweep SET first_seed = %" PRIu64 ", last_seed = %" PRIu64, first,
-                    last);
+    return store_exec(store, "UPDATE sweep SET first_seed = %" PRIu64 ", last_seed = %" PRIu64,
+                      first, last);
 }
 
 bool store_each_seed(struct store *store, uint64_t first, uint64_t last,

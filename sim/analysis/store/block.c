@@ -122,10 +122,11 @@ bool block_copy(struct store *store, const char *where)
         else
             text_add(&numbers, ", NULL, ''");
     }
-    bool ok = store_do(store,
-                       "INSERT INTO main.partition_block SELECT seed, number, 1, cause, outcome%s "
-                       "FROM part.partition_episode p %s",
-                       text_of(&numbers), where);
+    bool ok =
+        store_exec(store,
+                   "INSERT INTO main.partition_block SELECT seed, number, 1, cause, outcome%s "
+                   "FROM part.partition_episode p %s",
+                   text_of(&numbers), where);
     text_close(&numbers);
     return ok;
 }
@@ -282,9 +283,9 @@ uint32_t block_read(const struct columns *columns, sqlite3_stmt *row, struct byt
     uint32_t count = (uint32_t)min_u64((uint64_t)sqlite3_column_int64(row, COUNT), BLOCK_MAX);
     uint64_t(*numbers)[BLOCK_MAX] = allocate(field_count(columns), sizeof *numbers);
     struct episode_result episode = {
-        .cause = store_name_at(store_text(row, CAUSE), cause_name_at, PARTITION_CAUSE_COUNT, 0),
-        .outcome = store_name_at(store_text(row, OUTCOME), store_partition_outcome,
-                                 STORE_PARTITION_OUTCOMES, PARTITION_OPEN),
+        .cause = store_find_name(store_text(row, CAUSE), cause_name_at, PARTITION_CAUSE_COUNT, 0),
+        .outcome = store_find_name(store_text(row, OUTCOME), store_partition_outcome,
+                                   STORE_PARTITION_OUTCOMES, PARTITION_OPEN),
         .values = columns->values};
     for (uint32_t field = 0; count > 0 && field < field_count(columns); field++)
         read_field(row, field, count, numbers[field]);

@@ -113,18 +113,18 @@ static bool copy(struct store *store)
 {
     static const char *const tables[] = {"episode", "asked", "run"};
     const char *where = "WHERE NOT EXISTS (SELECT 1 FROM main.run m WHERE m.seed = p.seed)";
-    bool ok = store_do(store, "BEGIN") && block_copy(store, where);
+    bool ok = store_exec(store, "BEGIN") && block_copy(store, where);
     for (size_t i = 0; i < countof(tables) && ok; i++)
         ok = store_copy_table(store, tables[i], where);
-    return ok && store_fill_columns(store) && store_do(store, "COMMIT");
+    return ok && store_fill_columns(store) && store_exec(store, "COMMIT");
 }
 
 /* An empty store takes results of any version, and then only of that one. */
 static bool adopt_version(struct store *store)
 {
-    return store_do(store, "UPDATE main.sweep SET (raftsim, tables, trace_version) = "
-                           "(SELECT raftsim, tables, trace_version FROM part.sweep) "
-                           "WHERE NOT EXISTS (SELECT 1 FROM main.run)");
+    return store_exec(store, "UPDATE main.sweep SET (raftsim, tables, trace_version) = "
+                             "(SELECT raftsim, tables, trace_version FROM part.sweep) "
+                             "WHERE NOT EXISTS (SELECT 1 FROM main.run)");
 }
 
 /* Of the same plan and program? The rows of sweep say it all. */
@@ -157,5 +157,5 @@ bool store_absorb(struct store *store, const char *path, bool *two_runs, struct 
         refuse(error, "%s contains runs from another scenario or another version of raftsim", path);
     else if (!ok)
         *error = store->error;
-    return store_do(store, "DETACH part") && ok;
+    return store_exec(store, "DETACH part") && ok;
 }

@@ -30,8 +30,8 @@ static char *shared_columns(struct store *store, const char *table)
 bool store_copy_table(struct store *store, const char *table, const char *where)
 {
     char *columns = shared_columns(store, table);
-    bool ok = *columns && store_do(store, "INSERT INTO main.%s (%s) SELECT %s FROM part.%s p %s",
-                                   table, columns, columns, table, where);
+    bool ok = *columns && store_exec(store, "INSERT INTO main.%s (%s) SELECT %s FROM part.%s p %s",
+                                     table, columns, columns, table, where);
     free(columns);
     return ok;
 }
@@ -49,18 +49,18 @@ static bool lacks_metric(const struct store *store, const char *metric)
  * an outage only if it never ended. */
 static bool fill_raft_outages(struct store *store)
 {
-    return store_do(store,
-                    "CREATE TEMP TABLE outage AS SELECT r.seed, "
-                    "count(e.number) AS n, "
-                    "total(coalesce(e.outage_ms, r.simulated_ms - e.at_ms)) AS total, "
-                    "coalesce(max(coalesce(e.outage_ms, r.simulated_ms - e.at_ms)), 0) AS longest "
-                    "FROM main.run r LEFT JOIN main.episode e ON e.seed = r.seed AND "
-                    "(e.number > 0 OR e.outcome = 'open') "
-                    "WHERE r.\"outage.count\" IS NULL AND r.simulated_ms NOT NULL GROUP BY r.seed;"
-                    "CREATE UNIQUE INDEX temp.outage_seed ON outage (seed);"
-                    "UPDATE main.run SET \"outage.count\" = o.n, \"outage.total_ms\" = o.total, "
-                    "\"outage.longest_ms\" = o.longest FROM temp.outage o WHERE o.seed = run.seed;"
-                    "DROP TABLE temp.outage");
+    return store_exec(
+        store, "CREATE TEMP TABLE outage AS SELECT r.seed, "
+               "count(e.number) AS n, "
+               "total(coalesce(e.outage_ms, r.simulated_ms - e.at_ms)) AS total, "
+               "coalesce(max(coalesce(e.outage_ms, r.simulated_ms - e.at_ms)), 0) AS longest "
+               "FROM main.run r LEFT JOIN main.episode e ON e.seed = r.seed AND "
+               "(e.number > 0 OR e.outcome = 'open') "
+               "WHERE r.\"outage.count\" IS NULL AND r.simulated_ms NOT NULL GROUP BY r.seed;"
+               "CREATE UNIQUE INDEX temp.outage_seed ON outage (seed);"
+               "UPDATE main.run SET \"outage.count\" = o.n, \"outage.total_ms\" = o.total, "
+               "\"outage.longest_ms\" = o.longest FROM temp.outage o WHERE o.seed = run.seed;"
+               "DROP TABLE temp.outage");
 }
 
 /* Derives the longest partition outage from leader losses and changes, as older stores have no
@@ -68,12 +68,12 @@ static bool fill_raft_outages(struct store *store)
 static bool fill_partition_outages(struct store *store)
 {
     return lacks_metric(store, "partition.longest_outage_ms") ||
-           store_do(store,
-                    "UPDATE main.run SET \"partition.longest_outage_ms\" = "
-                    "(SELECT coalesce(max(coalesce(total_ms, run.simulated_ms - at_ms)), 0) "
-                    "FROM main.partition_episode e WHERE e.seed = run.seed AND outcome <> 'kept' "
-                    "AND (cause <> 'start' OR outcome = 'open')) "
-                    "WHERE \"partition.longest_outage_ms\" IS NULL AND simulated_ms NOT NULL");
+           store_exec(store,
+                      "UPDATE main.run SET \"partition.longest_outage_ms\" = "
+                      "(SELECT coalesce(max(coalesce(total_ms, run.simulated_ms - at_ms)), 0) "
+                      "FROM main.partition_episode e WHERE e.seed = run.seed AND outcome <> 'kept' "
+                      "AND (cause <> 'start' OR outcome = 'open')) "
+                      "WHERE \"partition.longest_outage_ms\" IS NULL AND simulated_ms NOT NULL");
 }
 
 /* Fills in outage.open_ms and `judged`. Liveness counts as judged if it failed, or if no outage was
@@ -84,12 +84,12 @@ static bool fill_end_state(struct store *store)
         "FROM main.episode e WHERE e.seed = run.seed AND outcome = 'open') "
         "WHERE judged IS NULL AND simulated_ms NOT NULL";
     return (lacks_metric(store, "outage.open_ms") ||
-            store_do(store,
-                     "UPDATE main.run SET \"outage.open_ms\" = "
-                     "(SELECT coalesce(run.simulated_ms - max(at_ms), 0) %s",
-                     of_open)) &&
-           store_do(store, "UPDATE main.run SET judged = (SELECT NOT run.live OR count(*) = 0 %s",
-                    of_open);
+            store_exec(store,
+                       "UPDATE main.run SET \"outage.open_ms\" = "
+                       "(SELECT coalesce(run.simulated_ms - max(at_ms), 0) %s",
+                       of_open)) &&
+           store_exec(store, "UPDATE main.run SET judged = (SELECT NOT run.live OR count(*) = 0 %s",
+                      of_open);
 }
 
 /* Fills in the election metrics. Older runs did not continue after `until`, so an election that it
@@ -98,47 +98,49 @@ static bool fill_elections(struct store *store)
 {
     const struct scenario *scenario = store->columns->scenario;
     bool has_until = scenario->until.given || scenario->recovered_ns;
-    return store_do(store,
-                    "UPDATE main.episode SET won_in_first_term = terms <= 1, convergence_ms = CASE "
-                    "WHEN announce_ms NOT NULL THEN max(outage_ms, elected_ms + announce_ms) "
-                    "WHEN %d OR (%d AND number = (SELECT max(number) FROM main.episode e "
-                    "WHERE e.seed = episode.seed) AND (SELECT NOT %d OR simulated_ms < %.6f "
-                    "FROM main.run r WHERE r.seed = episode.seed)) THEN outage_ms END "
-                    "WHERE outcome = 'elected' AND won_in_first_term IS NULL",
-                    scenario->until_failover, has_until, scenario->duration_given,
-                    value_ms(scenario->duration_ns).number);
+    return store_exec(
+        store,
+        "UPDATE main.episode SET won_in_first_term = terms <= 1, convergence_ms = CASE "
+        "WHEN announce_ms NOT NULL THEN max(outage_ms, elected_ms + announce_ms) "
+        "WHEN %d OR (%d AND number = (SELECT max(number) FROM main.episode e "
+        "WHERE e.seed = episode.seed) AND (SELECT NOT %d OR simulated_ms < %.6f "
+        "FROM main.run r WHERE r.seed = episode.seed)) THEN outage_ms END "
+        "WHERE outcome = 'elected' AND won_in_first_term IS NULL",
+        scenario->until_failover, has_until, scenario->duration_given,
+        value_ms(scenario->duration_ns).number);
 }
 
 /* Fills in the metrics that sim/observe/metrics/results.c defines. */
 static bool fill_results(struct store *store)
 {
-    return store_do(store,
-                    "UPDATE main.run SET (not_converged, leader_changes, cold_start_ms, "
-                    "first_term_share, "
-                    "convergence_ms, failover_ms) = (SELECT "
-                    "total(outcome <> 'resumed' AND e.convergence_ms IS NULL), "
-                    "total(outcome = 'elected' AND lost > 0 AND leader <> lost), "
-                    "max(e.convergence_ms) FILTER (WHERE number = 0), "
-                    "coalesce(avg(won_in_first_term) FILTER (WHERE number > 0), "
-                    "avg(won_in_first_term)), "
-                    "CASE total(outcome <> 'resumed' AND e.convergence_ms IS NULL) WHEN 0 THEN "
-                    "coalesce(max(e.convergence_ms) FILTER (WHERE number > 0), "
-                    "max(e.convergence_ms)) END, "
-                    "CASE total(outcome = 'open') WHEN 0 THEN max(outage_ms) FILTER (WHERE number "
-                    "> 0) END "
-                    "FROM main.episode e WHERE e.seed = run.seed) "
-                    "WHERE not_converged IS NULL AND simulated_ms NOT NULL") &&
+    return store_exec(
+               store,
+               "UPDATE main.run SET (not_converged, leader_changes, cold_start_ms, "
+               "first_term_share, "
+               "convergence_ms, failover_ms) = (SELECT "
+               "total(outcome <> 'resumed' AND e.convergence_ms IS NULL), "
+               "total(outcome = 'elected' AND lost > 0 AND leader <> lost), "
+               "max(e.convergence_ms) FILTER (WHERE number = 0), "
+               "coalesce(avg(won_in_first_term) FILTER (WHERE number > 0), "
+               "avg(won_in_first_term)), "
+               "CASE total(outcome <> 'resumed' AND e.convergence_ms IS NULL) WHEN 0 THEN "
+               "coalesce(max(e.convergence_ms) FILTER (WHERE number > 0), "
+               "max(e.convergence_ms)) END, "
+               "CASE total(outcome = 'open') WHEN 0 THEN max(outage_ms) FILTER (WHERE number "
+               "> 0) END "
+               "FROM main.episode e WHERE e.seed = run.seed) "
+               "WHERE not_converged IS NULL AND simulated_ms NOT NULL") &&
            (lacks_metric(store, "leaderless_share") ||
-            store_do(store,
-                     "UPDATE main.run SET leaderless_share = \"outage.total_ms\" / simulated_ms "
-                     "WHERE leaderless_share IS NULL"));
+            store_exec(store,
+                       "UPDATE main.run SET leaderless_share = \"outage.total_ms\" / simulated_ms "
+                       "WHERE leaderless_share IS NULL"));
 }
 
 /* Replaces the controller's times by those of partitions, if any. Call it after fill_results. */
 static bool fill_partition_results(struct store *store)
 {
     return lacks_metric(store, "partition.not_converged") ||
-           store_do(
+           store_exec(
                store,
                "UPDATE main.run SET (\"partition.not_converged\", \"partition.reelections\", "
                "convergence_ms, failover_ms) = (SELECT "
@@ -160,7 +162,7 @@ static bool fill_waits(struct store *store)
 {
     const struct scenario *scenario = store->columns->scenario;
     return lacks_metric(store, "client.wait_ms") ||
-           store_do(
+           store_exec(
                store,
                "UPDATE main.run SET \"client.wait_ms\" = \"%s\" WHERE \"client.wait_ms\" IS NULL",
                scenario->layout.partition_count ? "produce.stall_ms" : "client.outage_ms");
@@ -201,16 +203,16 @@ void store_derive_harms(const struct columns *columns, struct result *run)
         run->expected = run->harms;
 }
 
-bool store_take_older(struct store *store, const char *path)
+bool store_import_older(struct store *store, const char *path)
 {
     static const char *const tables[] = {"run", "episode", "asked"};
-    bool ok = store_attach(store, path) && store_do(store, "BEGIN");
+    bool ok = store_attach(store, path) && store_exec(store, "BEGIN");
     for (size_t i = 0; i < countof(tables) && ok; i++)
         ok = store_copy_table(store, tables[i], "");
     return ok && block_copy(store, "") && store_fill_columns(store) &&
-           store_do(store, "UPDATE main.sweep SET (first_seed, last_seed) = "
-                           "(SELECT first_seed, last_seed FROM part.sweep);"
-                           "COMMIT; DETACH part");
+           store_exec(store, "UPDATE main.sweep SET (first_seed, last_seed) = "
+                             "(SELECT first_seed, last_seed FROM part.sweep);"
+                             "COMMIT; DETACH part");
 }
 
 uint64_t store_file_runs_hash(const char *path)

@@ -39,8 +39,8 @@ const char *store_partition_outcome(uint32_t outcome);
 /* The same for enum expectation_sample_kind. */
 const char *store_asked_kind(uint32_t kind);
 /* Which of `count` names the text is; `unknown` if it is none. */
-uint32_t store_name_at(const char *text, const char *(*name)(uint32_t), uint32_t count,
-                       uint32_t unknown);
+uint32_t store_find_name(const char *text, const char *(*name)(uint32_t), uint32_t count,
+                         uint32_t unknown);
 
 /* Opens a connection that waits so long for another process's lock; path NULL: a temporary file.
  * The caller closes the handle, also after false. */
@@ -62,7 +62,7 @@ bool store_fill_columns(struct store *store);
 /* Gives a run that was stored without its harms those that its columns show. */
 void store_derive_harms(const struct columns *columns, struct result *run);
 /* Fills an empty store with the results of another version's. */
-bool store_take_older(struct store *store, const char *path);
+bool store_import_older(struct store *store, const char *path);
 
 /* ---- block.c: the episodes of partitions ---- */
 

@@ -64,8 +64,8 @@ static uint64_t ns_at(sqlite3_stmt *row, int column)
     return (uint64_t)fmin(fmax(ns, 0), (double)INT64_MAX);
 }
 
-uint32_t store_name_at(const char *text, const char *(*name)(uint32_t), uint32_t count,
-                       uint32_t unknown)
+uint32_t store_find_name(const char *text, const char *(*name)(uint32_t), uint32_t count,
+                         uint32_t unknown)
 {
     for (uint32_t i = 0; i < count; i++)
         if (strcmp(name(i), text) == 0)
@@ -83,8 +83,8 @@ static void read_episode(struct scan *scan, sqlite3_stmt *row)
 {
     uint32_t count = scan->store->columns->episode_count;
     struct episode_result episode = {
-        .cause = store_name_at(store_text(row, 2), episode_cause, CAUSE_COUNT, 0),
-        .outcome = store_name_at(store_text(row, 3), store_outcome, STORE_OUTCOMES, OUTCOME_OPEN),
+        .cause = store_find_name(store_text(row, 2), episode_cause, CAUSE_COUNT, 0),
+        .outcome = store_find_name(store_text(row, 3), store_outcome, STORE_OUTCOMES, OUTCOME_OPEN),
         .begin_ns = ns_at(row, 4),
         .lost = (uint32_t)number_at(row, 5),
         .leader = (uint32_t)number_at(row, 6),
@@ -111,10 +111,10 @@ static void read_rows(struct scan *scan, struct result *run)
         if (number_at(row, 1) >=
             columns->scenario->sweep_expect.count + columns->scenario->objectives.count)
             continue;
-        struct expectation_sample asked = {
-            (uint32_t)number_at(row, 1),
-            store_name_at(store_text(row, 3), store_asked_kind, SAMPLE_KIND_COUNT, SAMPLE_MEASURED),
-            value_at(row, 2)};
+        struct expectation_sample asked = {(uint32_t)number_at(row, 1),
+                                           store_find_name(store_text(row, 3), store_asked_kind,
+                                                           SAMPLE_KIND_COUNT, SAMPLE_MEASURED),
+                                           value_at(row, 2)};
         bytes_add(&scan->rows, &asked, sizeof asked);
         run->asked_count++;
     }
@@ -125,7 +125,7 @@ static void read_run(struct scan *scan, sqlite3_stmt *row)
     const struct columns *columns = scan->store->columns;
     struct result run = {
         .seed = number_at(row, 0),
-        .verdict = store_name_at(store_text(row, 1), store_verdict, VERDICT_DIED, VERDICT_DIED),
+        .verdict = store_find_name(store_text(row, 1), store_verdict, VERDICT_DIED, VERDICT_DIED),
         .rule = store_text(row, 2),
         .detail = store_text(row, 3),
         .broken = !number_at(row, 4),

@@ -38,7 +38,7 @@ bool store_attach(struct store *store, const char *path)
     char *literal = literal_path(path), *sql = sqlite3_mprintf("ATTACH %Q AS part", literal);
     sqlite3_free(literal);
     must(sql != NULL);
-    bool ok = store_do(store, "%s", sql);
+    bool ok = store_exec(store, "%s", sql);
     sqlite3_free(sql);
     return ok;
 }
@@ -90,7 +90,7 @@ static char *format_sql(const char *format, va_list arguments)
     return sql;
 }
 
-bool store_do(struct store *store, const char *format, ...)
+bool store_exec(struct store *store, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
@@ -135,5 +135,5 @@ bool store_save(struct store *store)
     if (!store->open)
         return true;
     store->open = false;
-    return store_do(store, "COMMIT");
+    return store_exec(store, "COMMIT");
 }

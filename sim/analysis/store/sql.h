@@ -12,7 +12,7 @@ const char *store_error(const struct store *store);
 /* Returns the SQLite connection, for callers that run their own queries. */
 sqlite3 *store_handle(const struct store *store);
 /* Formats SQL as printf does, and runs it. Any rows that it returns are ignored. */
-bool store_do(struct store *store, const char *format, ...) __attribute__((format(printf, 2, 3)));
+bool store_exec(struct store *store, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Formats a query as printf does, and prepares it. The caller finalizes the statement. */
 sqlite3_stmt *store_prepare(struct store *store, const char *format, ...)
     __attribute__((format(printf, 2, 3)));

@@ -51,7 +51,7 @@ static bool describe(struct store *store, const struct settings *settings)
         (unsigned long long)scenario->digest, RAFTSIM_VERSION,
         (unsigned long long)tables_digest(store), TRACE_HASH_VERSION);
     must(sql != NULL);
-    bool ok = store_do(store, "%s", sql);
+    bool ok = store_exec(store, "%s", sql);
     sqlite3_free(sql);
     cJSON_free(list);
     return ok;
@@ -61,10 +61,10 @@ static bool make_tables(struct store *store, const struct settings *settings)
 {
     struct text sql = {0};
     store_schema(&sql, store->columns);
-    bool ok = store_do(store, "BEGIN") && store_do(store, "%s", text_of(&sql)) &&
-              store_do(store, "PRAGMA application_id = %d", STORE_APPLICATION) &&
-              store_do(store, "PRAGMA user_version = %d", STORE_VERSION) &&
-              describe(store, settings) && store_do(store, "COMMIT");
+    bool ok = store_exec(store, "BEGIN") && store_exec(store, "%s", text_of(&sql)) &&
+              store_exec(store, "PRAGMA application_id = %d", STORE_APPLICATION) &&
+              store_exec(store, "PRAGMA user_version = %d", STORE_VERSION) &&
+              describe(store, settings) && store_exec(store, "COMMIT");
     text_close(&sql);
     return ok;
 }
@@ -129,15 +129,15 @@ static bool check_plan(struct store *store, struct error *error)
  * save fail. A reader holds a read transaction, which keeps only writers out. */
 static bool set_up(struct store *store)
 {
-    if (!store_do(store, "PRAGMA page_size = 8192; PRAGMA cache_size = -8192;"
-                         "PRAGMA temp_store = FILE"))
+    if (!store_exec(store, "PRAGMA page_size = 8192; PRAGMA cache_size = -8192;"
+                           "PRAGMA temp_store = FILE"))
         return false;
     if (!store->path)
-        return store_do(store, "PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = OFF;"
-                               "PRAGMA synchronous = OFF");
+        return store_exec(store, "PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = OFF;"
+                                 "PRAGMA synchronous = OFF");
     if (store->only_reads)
-        return (store->open = store_do(store, "BEGIN; SELECT count(*) FROM sqlite_schema"));
-    return store_do(store, "BEGIN EXCLUSIVE; PRAGMA locking_mode = EXCLUSIVE; COMMIT");
+        return (store->open = store_exec(store, "BEGIN; SELECT count(*) FROM sqlite_schema"));
+    return store_exec(store, "BEGIN EXCLUSIVE; PRAGMA locking_mode = EXCLUSIVE; COMMIT");
 }
 
 static void add_marks(struct text *sql, const char *table, uint32_t count)
@@ -204,7 +204,7 @@ static bool read_older(struct store *store, const struct settings *settings)
     store->path = NULL;
     store->open = false;
     return store_connect(&store->handle, NULL, SQLITE_OPEN_READWRITE) && set_up(store) &&
-           make_tables(store, settings) && store_take_older(store, path);
+           make_tables(store, settings) && store_import_older(store, path);
 }
 
 /* Frees the store unless it is opened. */

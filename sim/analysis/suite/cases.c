@@ -81,8 +81,8 @@ struct suite_failure *suite_add_failure(struct suite_case *one, enum suite_kind 
     return failure;
 }
 
-struct suite_failure *suite_failure_like(struct suite_case *one, enum suite_kind kind,
-                                         const char *key)
+struct suite_failure *suite_find_or_add_failure(struct suite_case *one, enum suite_kind kind,
+                                                const char *key)
 {
     for (uint32_t i = 0; i < one->failure_count; i++)
         if (one->failures[i].source == SUITE_OF_RUNS && one->failures[i].kind == kind &&
@@ -115,7 +115,7 @@ uint32_t suite_count_harm(const struct suite *suite, enum harm_id id)
     return count;
 }
 
-uint32_t suite_passed(const struct suite *suite)
+uint32_t suite_count_passed(const struct suite *suite)
 {
     uint32_t count = 0;
     for (uint32_t i = 0; i < suite->count; i++)
@@ -123,13 +123,13 @@ uint32_t suite_passed(const struct suite *suite)
     return count;
 }
 
-uint32_t suite_failed(const struct suite *suite)
+uint32_t suite_count_failed(const struct suite *suite)
 {
-    return suite->count - suite_passed(suite) - suite_count(suite, SUITE_SKIPPED) -
+    return suite->count - suite_count_passed(suite) - suite_count(suite, SUITE_SKIPPED) -
            suite_count(suite, SUITE_NOT_RUN);
 }
 
-bool suite_loses(const struct suite_case *one)
+bool suite_case_lost_data(const struct suite_case *one)
 {
     for (uint32_t i = 0; i < one->failure_count; i++)
         if (one->failures[i].loses)
@@ -139,7 +139,7 @@ bool suite_loses(const struct suite_case *one)
 
 static uint32_t rank_of(const struct suite_case *one)
 {
-    uint32_t kind = suite_loses(one) ? 0 : 1U + one->kind;
+    uint32_t kind = suite_case_lost_data(one) ? 0 : 1U + one->kind;
     return kind * (HARM_COUNT + 1U) +
            harms_first_in_table(one->unexpected ? one->unexpected : one->harms);
 }

@@ -164,20 +164,20 @@ bool suite_job_is_shared(const struct suite_case *one, uint64_t job);
 struct suite_failure *suite_add_failure(struct suite_case *one, enum suite_kind kind,
                                         enum suite_source source, const char *key);
 /* Returns the failure of single runs with this kind and key, adding it if there is none. */
-struct suite_failure *suite_failure_like(struct suite_case *one, enum suite_kind kind,
-                                         const char *key);
+struct suite_failure *suite_find_or_add_failure(struct suite_case *one, enum suite_kind kind,
+                                                const char *key);
 /* Records a harm of the case, replacing any earlier description of that harm. */
 void suite_set_harm(struct suite_case *one, enum harm_id id, const char *words, uint64_t seed);
 
 uint32_t suite_count(const struct suite *suite, enum suite_kind kind);
 /* Counts the cases that finished and did not pass. */
-uint32_t suite_failed(const struct suite *suite);
+uint32_t suite_count_failed(const struct suite *suite);
 /* Counts the cases that have this harm and do not expect it. */
 uint32_t suite_count_harm(const struct suite *suite, enum harm_id id);
 /* Counts the cases that passed, with or without harms. */
-uint32_t suite_passed(const struct suite *suite);
+uint32_t suite_count_passed(const struct suite *suite);
 /* Returns true if a run of the case lost committed data. */
-bool suite_loses(const struct suite_case *one);
+bool suite_case_lost_data(const struct suite_case *one);
 /* Returns the indexes of all cases, sorted with data loss first, then by kind, then by most serious
  * harm. The caller frees the array. */
 uint32_t *suite_most_serious_first(const struct suite *suite);

@@ -60,8 +60,8 @@ static void add_message(const struct suite_case *one, struct text *line)
         text_add(line, ": ");
         objective_text(objectives_deciding(&one->objectives), line);
     } else if (one->kind != SUITE_NOT_RUN) {
-        text_add(line, "%s%s, ", *suite_key(one) ? ": " : "", suite_key(one));
-        suite_seeds(one, line);
+        text_add(line, "%s%s, ", *suite_failure_key(one) ? ": " : "", suite_failure_key(one));
+        suite_describe_seeds(one, line);
     }
 }
 
@@ -78,11 +78,11 @@ static void add_case(struct junit *junit, const struct suite *suite, const struc
     junit_add_case(junit, &(struct junit_case){.class = text_of(&class),
                                                .name = name_of(suite, one, text_of(&class)),
                                                .file = one->scenario.file,
-                                               .line = suite_line(one),
+                                               .line = suite_failure_line(one),
                                                .work_ns = one->work_ns,
                                                .outcome = outcome,
                                                .message = text_of(&message),
-                                               .type = suite_what(one),
+                                               .type = suite_outcome_name(one),
                                                .detail = text_of(&detail)});
     text_close(&class);
     text_close(&message);
@@ -138,16 +138,17 @@ void suite_junit_properties(const struct suite *suite, struct junit *junit)
 static void add_output(const struct suite *suite, struct text *lines)
 {
     uint32_t *order = suite_most_serious_first(suite);
-    suite_scope(suite, "", lines);
+    suite_describe_scope(suite, "", lines);
     text_add(lines, "%s", lines->count ? "\n" : "");
     for (size_t i = 0; i < suite->accepted_count; i++)
         text_add(lines, "The accepted rule %s was violated in %s.\n", suite->accepted[i].rule,
                  short_counted(suite->accepted[i].runs, "run").text);
     for (uint32_t i = 0; i < suite->count; i++) {
         const struct suite_case *one = &suite->cases[order[i]];
-        if (!suite_kind_passes(one->kind) || (!one->harms && !one->veto.count && !suite_noted(one)))
+        if (!suite_kind_passes(one->kind) ||
+            (!one->harms && !one->veto.count && !suite_scenario_with_notes(one)))
             continue;
-        text_add(lines, "%s: %s\n", suite_name(one), suite_what(one));
+        text_add(lines, "%s: %s\n", suite_name(one), suite_outcome_name(one));
         suite_detail(suite, one, lines);
     }
     free(order);

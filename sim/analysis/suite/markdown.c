@@ -27,7 +27,7 @@ static void add_details(const struct suite *suite, const struct suite_case *one,
     suite_detail(suite, one, &detail);
     text_add(text, "\n<details><summary>");
     markdown_lines(text, suite_name(one));
-    text_add(text, ": %s</summary>\n\n<pre>\n", suite_what(one));
+    text_add(text, ": %s</summary>\n\n<pre>\n", suite_outcome_name(one));
     markdown_lines(text, text_of(&detail));
     text_add(text, "</pre>\n\n</details>\n");
     text_close(&detail);
@@ -159,7 +159,8 @@ void suite_markdown(const struct overview *overview, const struct suite_end *end
     doc_print(&doc, "\n");
     add_harms(suite, &doc);
     for (uint32_t i = 0; i < suite->count; i++)
-        notes_print(suite_noted(&suite->cases[i]), suite_name(&suite->cases[i]), &doc);
+        notes_print(suite_scenario_with_notes(&suite->cases[i]), suite_name(&suite->cases[i]),
+                    &doc);
     add_edits(suite, true, &doc);
     add_edits(suite, false, &doc);
     add_objectives(overview, &doc);
@@ -167,7 +168,7 @@ void suite_markdown(const struct overview *overview, const struct suite_end *end
     struct text *scope = doc_paragraph(&doc, "", 0);
     text_add(scope, "%s in %s, raftsim %s.", short_counted(suite->ended, "run").text,
              short_span_ms(end->elapsed_s * 1e3).text, RAFTSIM_VERSION);
-    overview_limits(suite, scope);
+    overview_caveats(suite, scope);
     comment_fold(&doc, "Legend and limits");
     table_legend(&overview->table, &doc);
     suite_default_limits(suite, &doc);

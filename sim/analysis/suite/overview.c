@@ -49,22 +49,23 @@ static void add_row(struct overview *overview, const struct suite_case *one)
     struct table_row *row = table_add(&overview->table, results, results_main_failover(results));
     text_add(&row->keys[0], "%s", suite_name(one));
     row->light = light_of_kind(one->kind);
-    text_add(&row->verdict, "%s%s", suite_what(one), suite_loses(one) ? ", data lost" : "");
+    text_add(&row->verdict, "%s%s", suite_outcome_name(one),
+             suite_case_lost_data(one) ? ", data lost" : "");
     text_add(&row->change, "%s", one->change ? one->change : "");
     if (one->refusal)
         text_add(&row->details, "%s", one->refusal);
     else if (one->over)
-        suite_seeds(one, &row->details);
+        suite_describe_seeds(one, &row->details);
     if (needs_more_runs(one))
         add_runs_needed(one, &row->details);
-    else if (*suite_key(one) && one->kind != SUITE_HARM && one->kind != SUITE_WORSE)
-        text_add(&row->details, ": %s", suite_key(one));
+    else if (*suite_failure_key(one) && one->kind != SUITE_HARM && one->kind != SUITE_WORSE)
+        text_add(&row->details, ": %s", suite_failure_key(one));
     if (one->change_words.count)
         text_add(table_detail(row), "%s", text_of(&one->change_words));
     if (one->harms)
-        suite_harms(one, table_detail(row));
+        suite_describe_harms(one, table_detail(row));
     if (one->kind <= SUITE_AS_EXPECTED)
-        suite_replay(overview->suite, one, &row->command);
+        suite_add_replay_command(overview->suite, one, &row->command);
 }
 
 struct overview overview_open(const struct suite *suite)
@@ -91,7 +92,7 @@ void overview_close(struct overview *overview)
 
 static enum light light_of_suite(const struct suite *suite)
 {
-    return light_of(!suite_failed(suite) && !suite_count(suite, SUITE_NOT_RUN),
+    return light_of(!suite_count_failed(suite) && !suite_count(suite, SUITE_NOT_RUN),
                     suite_count(suite, SUITE_PASSED) < suite->count);
 }
 
@@ -99,12 +100,12 @@ static enum light light_of_suite(const struct suite *suite)
 static void add_counts(const struct suite *suite, struct text *text)
 {
     uint32_t undecided = suite_count(suite, SUITE_UNDECIDED), short_of_runs = 0;
-    uint32_t failed = suite_failed(suite) - undecided;
+    uint32_t failed = suite_count_failed(suite) - undecided;
     for (uint32_t i = 0; i < suite->count; i++)
         short_of_runs += needs_more_runs(&suite->cases[i]);
     if (failed || !undecided)
-        text_add(text, "%u of %u scenarios %s", failed ? failed : suite_passed(suite), suite->count,
-                 failed ? "failed" : "passed");
+        text_add(text, "%u of %u scenarios %s", failed ? failed : suite_count_passed(suite),
+                 suite->count, failed ? "failed" : "passed");
     if (!undecided)
         return;
     if (failed)
@@ -118,7 +119,7 @@ static void add_counts(const struct suite *suite, struct text *text)
 
 void overview_title(const struct suite *suite, struct text *text)
 {
-    uint32_t failed = suite_failed(suite);
+    uint32_t failed = suite_count_failed(suite);
     uint32_t amber = suite_count(suite, SUITE_AMBER);
     uint32_t expected = suite_count(suite, SUITE_AS_EXPECTED);
     uint32_t vetoed = suite_count(suite, SUITE_VETOED);
@@ -140,7 +141,7 @@ void overview_title(const struct suite *suite, struct text *text)
                  short_counted(vetoed, "scenario").text);
 }
 
-void overview_limits(const struct suite *suite, struct text *text)
+void overview_caveats(const struct suite *suite, struct text *text)
 {
     uint32_t not_run = suite_count(suite, SUITE_NOT_RUN);
     uint32_t baselines = 0;
@@ -154,8 +155,8 @@ void overview_limits(const struct suite *suite, struct text *text)
     }
     if (unsupported)
         text_add(text, " Skipped because the library lacks a required feature: %u.", unsupported);
-    suite_ignored(suite, " ", text);
-    suite_scope(suite, " ", text);
+    suite_describe_ignored(suite, " ", text);
+    suite_describe_scope(suite, " ", text);
     for (size_t i = 0; i < suite->accepted_count; i++)
         text_add(text, " The accepted rule %s was violated in %s.", suite->accepted[i].rule,
                  short_counted(suite->accepted[i].runs, "run").text);
@@ -170,12 +171,12 @@ cJSON *overview_tree(const struct overview *overview)
     cJSON *object = cJSON_CreateObject();
     overview_title(suite, &headline);
     text_add(&headline, ".");
-    overview_limits(suite, &headline);
+    overview_caveats(suite, &headline);
     tree_add_text(object, "schema", "raftsim-test/1");
     tree_add_text(object, "headline", text_of(&headline));
     tree_add_text(object, "light", light_name(light_of_suite(suite)));
-    tree_add_count(object, "passed", suite_passed(suite));
-    tree_add_count(object, "failed", suite_failed(suite));
+    tree_add_count(object, "passed", suite_count_passed(suite));
+    tree_add_count(object, "failed", suite_count_failed(suite));
     tree_add_count(object, "skipped", suite_count(suite, SUITE_SKIPPED));
     tree_add_count(object, "not_run", suite_count(suite, SUITE_NOT_RUN));
     cJSON *rows = cJSON_AddArrayToObject(object, "rows");
@@ -190,8 +191,8 @@ cJSON *overview_tree(const struct overview *overview)
             enum harm_id id = harms_pop_most_serious(&left, one->outweighed);
             cJSON_AddItemToArray(harms, tree_of_harm(id, !harms_have(one->unexpected, id)));
         }
-        if (suite_noted(one))
-            notes_add_json(row, suite_noted(one));
+        if (suite_scenario_with_notes(one))
+            notes_add_json(row, suite_scenario_with_notes(one));
         silent_node_add_json(row, one->silence);
         cJSON_AddItemToArray(rows, row);
     }
@@ -252,7 +253,7 @@ static void add_failures(const struct overview *overview, struct doc *doc)
     for (size_t i = 0; i < overview->noted; i++) {
         const struct suite_case *one = &overview->suite->cases[overview->order[i]];
         struct text words = {0};
-        text_add(&words, "%s: %s", suite_name(one), suite_what(one));
+        text_add(&words, "%s: %s", suite_name(one), suite_outcome_name(one));
         doc_print(doc, "<details>");
         html_element(doc_text(doc), "summary", text_of(&words));
         text_clear(&words);
@@ -276,12 +277,13 @@ static bool write_page(struct overview *overview, const char *folder, struct err
     overview_title(suite, &title);
     text_add(&title, ".");
     text_add(&limits, "%s.", short_counted(suite->ended, "run").text);
-    overview_limits(suite, &limits);
+    overview_caveats(suite, &limits);
     web_verdict(&doc, light_of_suite(suite), text_of(&title), text_of(&limits));
     suite_objectives_table(suite, overview->order, &doc);
     suite_default_limits(suite, &doc);
     for (uint32_t i = 0; i < suite->count; i++)
-        notes_print(suite_noted(&suite->cases[i]), suite_name(&suite->cases[i]), &doc);
+        notes_print(suite_scenario_with_notes(&suite->cases[i]), suite_name(&suite->cases[i]),
+                    &doc);
     bool has_links = false;
     for (size_t i = 0; i < overview->noted; i++)
         has_links |= overview->table.rows[i].link.count > 0;

@@ -18,7 +18,7 @@ void overview_close(struct overview *overview);
 /* Adds a headline such as "3 of 40 scenarios failed, and 1 more has a harm". */
 void overview_title(const struct suite *suite, struct text *text);
 /* Adds sentences on what was not run or not checked, each preceded by a space. */
-void overview_limits(const struct suite *suite, struct text *text);
+void overview_caveats(const struct suite *suite, struct text *text);
 /* Returns the overview as JSON, which the caller owns. */
 struct cJSON *overview_tree(const struct overview *overview);
 /* Writes index.html, results.csv, results.json and the pictures in runs/, and links the rows to the

@@ -31,9 +31,9 @@ static void add_headline(struct text *text, const struct suite_case *one)
     if (one->kind == SUITE_AMBER || one->kind == SUITE_UNCONFIRMED || one->kind == SUITE_VETOED)
         text_add(text, "PASS, but");
     else if (one->kind == SUITE_AS_EXPECTED)
-        text_add(text, "%s", suite_what(one));
+        text_add(text, "%s", suite_outcome_name(one));
     else if (one->kind != SUITE_PASSED)
-        for (const char *at = suite_what(one); *at; at++)
+        for (const char *at = suite_outcome_name(one); *at; at++)
             text_add(text, "%c", toupper((unsigned char)*at));
 }
 
@@ -65,12 +65,12 @@ void suite_page_case(const struct suite *suite, uint32_t number, FILE *out)
     add_headline(&text, one);
     if (!one->refusal) {
         text_column(&text, SEEDS_COLUMN - narrower, green ? 0 : 2);
-        suite_seeds(one, &text);
+        suite_describe_seeds(one, &text);
     }
     if (green)
         text_add(&text, ", %s", short_span(one->work_ns).text);
     text_add(&text, "\n");
-    if (!green || suite_noted(one) || one->objectives.count)
+    if (!green || suite_scenario_with_notes(one) || one->objectives.count)
         suite_detail(suite, one, &text);
     fprintf(out, "%s%s", green ? "" : "\n", text_of(&text));
     text_close(&text);
@@ -131,7 +131,7 @@ static void print_losses(const struct suite *suite, FILE *out)
     struct text *names = NULL;
     for (uint32_t i = 0; i < suite->count; i++) {
         const struct suite_case *one = &suite->cases[i];
-        if (!suite_loses(one) && !harms_have(one->unexpected, HARM_data_lost))
+        if (!suite_case_lost_data(one) && !harms_have(one->unexpected, HARM_data_lost))
             continue;
         if (names)
             text_add(names, ", ");
@@ -146,8 +146,8 @@ static void print_untested(const struct suite *suite, FILE *out)
 {
     struct doc doc = doc_terminal();
     struct text *text = doc_paragraph(&doc, "", 0);
-    suite_ignored(suite, "", text);
-    suite_scope(suite, text->count ? " " : "", text);
+    suite_describe_ignored(suite, "", text);
+    suite_describe_scope(suite, text->count ? " " : "", text);
     doc_write(&doc, out);
 }
 
@@ -186,8 +186,8 @@ static void print_harms(const struct suite *suite, FILE *out)
 
 static void print_library_verdict(const struct suite *suite, FILE *out)
 {
-    if (settings_have_backend(suite->settings) && !suite_failed(suite) && !suite->accepted_count &&
-        !suite_count(suite, SUITE_NOT_RUN))
+    if (settings_have_backend(suite->settings) && !suite_count_failed(suite) &&
+        !suite->accepted_count && !suite_count(suite, SUITE_NOT_RUN))
         fprintf(out, "Your library passed every scenario%s.\n",
                 suite_count(suite, SUITE_SKIPPED) ? " that it supports" : "");
 }
@@ -235,7 +235,7 @@ void suite_page_end(const struct suite *suite, const struct suite_end *end, FILE
         fputs("interrupted: further runs may show other failures\n", out);
     else
         print_library_verdict(suite, out);
-    fprintf(out, "%u passed, %u failed", suite_passed(suite), suite_failed(suite));
+    fprintf(out, "%u passed, %u failed", suite_count_passed(suite), suite_count_failed(suite));
     if (suite_count(suite, SUITE_SKIPPED))
         fprintf(out, ", %u skipped", suite_count(suite, SUITE_SKIPPED));
     fputc('\n', out);

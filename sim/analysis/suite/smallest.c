@@ -96,7 +96,7 @@ static void shrink_and_print(const struct suite *suite, struct chosen chosen, co
     shrink_close(&shrink);
 }
 
-void suite_page_smallest(const struct suite *suite, FILE *out)
+void suite_print_shrunk_failure(const struct suite *suite, FILE *out)
 {
     struct scenario storm = {0};
     struct error error;

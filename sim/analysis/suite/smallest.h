@@ -8,6 +8,6 @@
 
 /* Shrinks the most serious failure of a run for a few seconds, and prints a command that replays
  * the result. Prints nothing if there is no such failure. */
-void suite_page_smallest(const struct suite *suite, FILE *out);
+void suite_print_shrunk_failure(const struct suite *suite, FILE *out);
 
 #endif

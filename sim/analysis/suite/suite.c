@@ -254,7 +254,7 @@ static void add_result(struct running *running, uint64_t job, const struct bytes
     if (head.own && !one->seeds && !one->swarm)
         memcpy(&one->objectives, answers, sizeof one->objectives);
     if (head.kind != SUITE_PASSED) {
-        struct suite_failure *failure = suite_failure_like(one, head.kind, key);
+        struct suite_failure *failure = suite_find_or_add_failure(one, head.kind, key);
         failure->line = head.line;
         failure->loses = head.loses;
         add_run(failure, suite_seed_of(one, job), head.own, detail);
@@ -270,7 +270,7 @@ static void add_death(struct running *running, uint64_t job, const char *why)
     struct suite_case *one = &running->suite->cases[suite_case_of(running->suite, job)];
     uint64_t seed = suite_seed_of(one, job);
     char *detail = suite_words_of_death(running->suite, one, seed, why);
-    add_run(suite_failure_like(one, SUITE_FAULT, why), seed, job == one->first_job, detail);
+    add_run(suite_find_or_add_failure(one, SUITE_FAULT, why), seed, job == one->first_job, detail);
     free(detail);
     count_run(running, one);
 }

@@ -36,7 +36,7 @@ static bool generate_storm_text(const struct settings *settings, uint64_t seed, 
                                 struct text *text, struct error *error)
 {
     const struct swarm swarm = swarm_of_settings(SUITE_SWARM, settings);
-    cJSON *plan = storm_draw(&swarm, seed, brief, error);
+    cJSON *plan = storm_generate(&swarm, seed, brief, error);
     if (!plan)
         return false;
     if (suite_swarm_library(settings)) /* --backend already names the library */

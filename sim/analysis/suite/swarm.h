@@ -16,8 +16,8 @@ const char *suite_swarm_folder(const struct settings *settings);
 uint64_t suite_swarm_size(const struct settings *settings);
 /* Returns the file name for the storm of this seed, such as "swarm-17.json". */
 struct short_text suite_swarm_file(uint64_t seed);
-/* Reads the storm for this seed (see storm_draw), with the settings applied. Returns false if no
- * random cluster fits them. The caller closes the scenario in either case. */
+/* Reads the storm for this seed (see storm_generate), with the settings applied. Returns false if
+ * no random cluster fits them. The caller closes the scenario in either case. */
 bool suite_swarm_read(const struct settings *settings, uint64_t seed, bool brief,
                       struct scenario *scenario, struct error *error);
 /* Returns true if a brief run of this seed that passes may replace the full run. */

@@ -284,7 +284,7 @@ static void add_unjudged(const struct suite *suite, struct suite_case *one,
     if (sweep->verdicts[VERDICT_UNDECIDED] == 0)
         return;
     must(sweep->group_count == 1);
-    struct suite_failure *failure = suite_failure_like(one, SUITE_UNDECIDED, "liveness");
+    struct suite_failure *failure = suite_find_or_add_failure(one, SUITE_UNDECIDED, "liveness");
     failure->runs = sweep->runs;
     if (failure->own)
         return;

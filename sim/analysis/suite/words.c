@@ -54,7 +54,8 @@ struct text *suite_seed_line(const struct suite *suite, const struct suite_case 
     return text;
 }
 
-void suite_replay(const struct suite *suite, const struct suite_case *one, struct text *text)
+void suite_add_replay_command(const struct suite *suite, const struct suite_case *one,
+                              struct text *text)
 {
     static const char *const commands[] = {"run", "sweep", "baseline check"};
     const struct suite_failure *failure = one->failure_count ? &one->failures[0] : NULL;
@@ -80,14 +81,14 @@ static const char *name_of(const struct suite_failure *failure)
     return failure->kind == SUITE_HARM ? failure->key : suite_kind_name(failure->kind);
 }
 
-const char *suite_what(const struct suite_case *one)
+const char *suite_outcome_name(const struct suite_case *one)
 {
     if (one->kind == SUITE_LIBRARY && only_elector_is_user_code(&one->scenario))
         return "elector failed";
-    return one->kind == SUITE_HARM ? suite_key(one) : suite_kind_name(one->kind);
+    return one->kind == SUITE_HARM ? suite_failure_key(one) : suite_kind_name(one->kind);
 }
 
-void suite_harms(const struct suite_case *one, struct text *text)
+void suite_describe_harms(const struct suite_case *one, struct text *text)
 {
     const char *gap = "";
     for (uint32_t left = one->harms; left; gap = "; ")
@@ -105,7 +106,7 @@ static void add_deployed(const struct suite *suite, const char *before, struct t
     }
 }
 
-void suite_ignored(const struct suite *suite, const char *before, struct text *text)
+void suite_describe_ignored(const struct suite *suite, const char *before, struct text *text)
 {
     struct ignored_options all = {.bits = {0}};
     struct text names = {0};
@@ -121,7 +122,7 @@ void suite_ignored(const struct suite *suite, const char *before, struct text *t
     add_deployed(suite, before, text);
 }
 
-void suite_scope(const struct suite *suite, const char *before, struct text *text)
+void suite_describe_scope(const struct suite *suite, const char *before, struct text *text)
 {
     uint32_t sweeps = 0, baselines = 0;
     for (size_t i = 0; i < suite->found_by_name.count; i++, before = " ") {
@@ -167,12 +168,12 @@ const char *suite_name(const struct suite_case *one)
     return one->qualified.count ? text_of(&one->qualified) : suite_plain_name(one);
 }
 
-const char *suite_key(const struct suite_case *one)
+const char *suite_failure_key(const struct suite_case *one)
 {
     return one->failure_count > 0 ? one->failures[0].key : "";
 }
 
-uint32_t suite_line(const struct suite_case *one)
+uint32_t suite_failure_line(const struct suite_case *one)
 {
     uint32_t line = one->failure_count > 0 ? one->failures[0].line : 0;
     return line ? line : 1;
@@ -194,7 +195,7 @@ static void add_seeds(const struct suite_case *one, const struct suite_failure *
         text_add(text, "seed %" PRIu64, failure->seed);
 }
 
-void suite_seeds(const struct suite_case *one, struct text *text)
+void suite_describe_seeds(const struct suite_case *one, struct text *text)
 {
     if (one->refusal)
         return;
@@ -277,7 +278,7 @@ static void add_schedules(const struct suite_failure *failure, struct text *text
     text_add(text, "\n");
 }
 
-const struct scenario *suite_noted(const struct suite_case *one)
+const struct scenario *suite_scenario_with_notes(const struct suite_case *one)
 {
     return !one->refusal && !one->swarm && scenario_has_notes(&one->scenario) ? &one->scenario
                                                                               : NULL;
@@ -297,7 +298,7 @@ void suite_detail(const struct suite *suite, const struct suite_case *one, struc
     uint32_t runs = 0, shown = one->swarm ? SWARM_FAILURES_SHOWN : FAILURES_SHOWN;
     struct doc notes = doc_terminal();
     objectives_write(&one->objectives, " ", &notes);
-    notes_print(suite_noted(one), NULL, &notes);
+    notes_print(suite_scenario_with_notes(one), NULL, &notes);
     if (one->left_out)
         text_add(doc_paragraph(&notes, "", 4), "%s", one->refusal);
     char *lines = doc_take(&notes);

@@ -13,7 +13,7 @@ uint32_t sweep_harms(const struct sweep *sweep)
     return harms;
 }
 
-uint32_t sweep_news(const struct sweep *sweep)
+uint32_t sweep_primary_harms(const struct sweep *sweep)
 {
     uint32_t harms = 0;
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
@@ -57,7 +57,7 @@ static const char *caution_without_harm(const struct sweep *sweep)
     return other_reason ? NULL : objectives_caution(&sweep->objectives);
 }
 
-const char *sweep_amber_words(const struct sweep *sweep)
+const char *sweep_amber_separator(const struct sweep *sweep)
 {
     return amber_separator(!all_are_expected(sweep) || caution_without_harm(sweep));
 }
@@ -119,7 +119,7 @@ static enum harm_id describe_next_harm(const struct sweep *sweep, uint32_t *left
         sweep_harm_text(sweep, id, text);
         return id;
     }
-    text_add(text, "%sharms are unknown", sweep_news(sweep) ? "other " : "");
+    text_add(text, "%sharms are unknown", sweep_primary_harms(sweep) ? "other " : "");
     sweep_runs_text(sweep, sweep->harms_unknown, text);
     text_add(text,
              " (an older raftsim did not record them; repeat the sweep with a new --store file)");
@@ -151,7 +151,7 @@ void sweep_harms_text(const struct sweep *sweep, struct text *text)
 {
     if (sweep->runs == 0)
         text_add(text, "there are no runs");
-    for (uint32_t left = with_unknown(sweep, sweep_news(sweep)); left;) {
+    for (uint32_t left = with_unknown(sweep, sweep_primary_harms(sweep)); left;) {
         describe_next_harm(sweep, &left, text);
         text_add(text, "%s", left ? "; " : "");
     }

@@ -86,7 +86,7 @@ void sweep_harm_commands(const struct sweep_report *report, struct doc *doc)
     size_t widest = 0;
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
         widest = max_u64(widest, news[id].runs ? strlen(harm_at(id)->name) : 0);
-    for (uint32_t left = sweep_news(report->sweep); left;) {
+    for (uint32_t left = sweep_primary_harms(report->sweep); left;) {
         enum harm_id id = harms_pop_most_serious(&left, report->sweep->outweighed);
         struct text label = {0};
         text_add(&label, "  %s", harm_at(id)->name);
@@ -133,12 +133,12 @@ static void print_headline(const struct sweep_report *report, struct doc *doc)
     const struct sweep *sweep = report->sweep;
     int status = sweep_status(sweep, report->findings, report->finding_count);
     enum light light = sweep_light(sweep, status);
-    uint32_t harms = sweep_news(sweep);
+    uint32_t harms = sweep_primary_harms(sweep);
     struct text words = {0};
     if (light == LIGHT_GREEN)
         text_add(&words, "PASS, and no harm was found");
     else if (light == LIGHT_AMBER)
-        text_add(&words, "PASS%s%s", sweep_amber_words(sweep),
+        text_add(&words, "PASS%s%s", sweep_amber_separator(sweep),
                  sweep->runs ? "" : "there are no runs");
     else
         add_failure(report, status, &words);

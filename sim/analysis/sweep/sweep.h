@@ -156,14 +156,14 @@ int sweep_status(const struct sweep *sweep, const struct expectation_result *fin
 /* The harms that any run has, and those that any run has without expecting them. */
 uint32_t sweep_harms(const struct sweep *sweep);
 /* Those that pages print: see `news`. */
-uint32_t sweep_news(const struct sweep *sweep);
+uint32_t sweep_primary_harms(const struct sweep *sweep);
 uint32_t sweep_unexpected_harms(const struct sweep *sweep);
 /* Strict runs that failed for an unexpected harm. */
 uint64_t sweep_failed_by_harm(const struct sweep *sweep);
 /* The colour of a sweep with that exit status. Without runs, or with unknown harms, it is amber. */
 enum light sweep_light(const struct sweep *sweep, int status);
 /* What follows "PASS" in amber, before sweep_amber_text: ", but " or ", with expected harm: ". */
-const char *sweep_amber_words(const struct sweep *sweep);
+const char *sweep_amber_separator(const struct sweep *sweep);
 /* Adds why it is amber: its harms, or else an undecided objective. */
 void sweep_amber_text(const struct sweep *sweep, struct text *text);
 /* Is each of the unsafe runs one in which the library failed, and no rule broke before? */

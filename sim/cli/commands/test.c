@@ -139,7 +139,7 @@ struct session {
 /* The page of a library begins with lost data, so its other failures wait for the end. */
 static bool waits(const struct session *session, const struct suite_case *one)
 {
-    return session->of_library && one->kind != SUITE_PASSED && !suite_loses(one);
+    return session->of_library && one->kind != SUITE_PASSED && !suite_case_lost_data(one);
 }
 
 static bool is_listed(const struct session *session, const struct suite_case *one)
@@ -147,7 +147,8 @@ static bool is_listed(const struct session *session, const struct suite_case *on
     bool needs_no_look = one->kind == SUITE_PASSED || one->kind == SUITE_AS_EXPECTED ||
                          (one->kind == SUITE_SKIPPED && session->of_library);
     return session->given->format == FORMAT_TEXT && one->kind != SUITE_NOT_RUN &&
-           (session->given->verbose || !needs_no_look || suite_noted(one) || one->objectives.count);
+           (session->given->verbose || !needs_no_look || suite_scenario_with_notes(one) ||
+            one->objectives.count);
 }
 
 static void show_case(void *context, const struct suite *suite, uint32_t number)
@@ -205,7 +206,7 @@ static bool tick(void *context, const struct suite *suite)
         double passed_s = wall_s() - session->began_s;
         uint64_t left_s = (uint64_t)(passed_s * (1 - share) / share) + 1;
         progress_line(&session->progress, "%u of %u scenarios, %u failed, about %s left, now %.*s",
-                      suite->shown, suite->count, suite_failed(suite),
+                      suite->shown, suite->count, suite_count_failed(suite),
                       short_duration(left_s * NS_PER_S).text,
                       (int)text_fitting(text_of(&name), NAME_COLUMNS), text_of(&name));
         text_close(&name);
@@ -254,7 +255,7 @@ static void print_end(const struct overview *overview, const struct suite_end *e
     }
     if (format == FORMAT_CSV) {
         struct doc note = doc_terminal();
-        suite_scope(overview->suite, "", doc_paragraph(&note, "", 0));
+        suite_describe_scope(overview->suite, "", doc_paragraph(&note, "", 0));
         doc_write(&note, stderr);
         table_csv(&overview->table, stdout);
         return;
@@ -321,7 +322,7 @@ static int run_suite(struct session *session, struct suite *suite)
     show_waiting(session, suite);
     if (session->given->format == FORMAT_TEXT && !suite->quick && !interrupt_signal() &&
         suite_swarm_folder(suite->settings))
-        suite_page_smallest(suite, stdout);
+        suite_print_shrunk_failure(suite, stdout);
     struct suite_end end = {
         .elapsed_s = wall_s() - session->began_s,
         .signal = interrupt_signal(),

@@ -323,7 +323,7 @@ const struct objective_answer *objectives_find(const struct objective_answers *a
     return NULL;
 }
 
-const struct objective_answer *objectives_beyond(const struct objective_answers *answers)
+const struct objective_answer *objectives_find_beyond_limit(const struct objective_answers *answers)
 {
     for (uint32_t i = 0; i < answers->count; i++)
         if (answers->items[i].beyond)

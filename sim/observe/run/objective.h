@@ -78,7 +78,8 @@ void objectives_answer_needless(struct objective_answers *answers, struct value 
 const struct objective_answer *objectives_find(const struct objective_answers *answers,
                                                enum objective_state state);
 /* Returns the first answer whose value is outside its limit, or NULL. */
-const struct objective_answer *objectives_beyond(const struct objective_answers *answers);
+const struct objective_answer *
+objectives_find_beyond_limit(const struct objective_answers *answers);
 /* Returns `verdict`, or the answers' verdict (EXPECTATION or UNDECIDED) if it is more serious. */
 enum verdict objectives_verdict(const struct objective_answers *answers, enum verdict verdict);
 

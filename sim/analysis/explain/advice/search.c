@@ -125,7 +125,7 @@ static bool make_shortened_variant(const struct search *search, struct trial_var
 static bool is_beyond_objective(const struct run *run)
 {
     const struct objective_answers answers = run_objectives(run);
-    return objectives_beyond(&answers) != NULL;
+    return objectives_find_beyond_limit(&answers) != NULL;
 }
 
 /* Chooses the run that the advice is about. Returns false if the scenario cannot be run again. */

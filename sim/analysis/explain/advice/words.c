@@ -303,7 +303,7 @@ static bool objective_conflict_line(const struct explain *explain, const struct 
         if (!*fix->misses)
             continue;
         const struct objective_answers answers = run_objectives(explain->run);
-        const struct objective_answer *beyond = objectives_beyond(&answers);
+        const struct objective_answer *beyond = objectives_find_beyond_limit(&answers);
         struct text *text = lines_add(lines, "trade-off");
         text_add(text, "The following change helps");
         if (beyond && !strstr(fix->misses, beyond->objective->text))
