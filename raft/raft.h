@@ -37,6 +37,7 @@ static inline void raft_set_remove(struct raft_set *set, uint32_t id)
 static inline bool raft_set_is_small(const struct raft_set *set)
 {
     uint64_t others = 0;
+#pragma GCC unroll 16 /* every check of a quorum comes here */
     for (size_t i = 1; i < sizeof set->bits / sizeof *set->bits; i++)
         others |= set->bits[i];
     return others == 0;
