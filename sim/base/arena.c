@@ -12,13 +12,13 @@ struct arena_block {
     size_t bytes;
 };
 
-static unsigned char *align(void *address, size_t alignment)
+static unsigned char *align_up(void *address, size_t alignment)
 {
     return (unsigned char *)address + -(uintptr_t)address % alignment;
 }
 
-/* Each block is twice as large as the last, since untouched pages cost nothing. Under
- * AddressSanitizer each object gets its own block, so that overruns are detected. */
+/* Makes each block at least twice as large as the previous one; pages that stay untouched cost
+ * nothing. Under AddressSanitizer each object gets its own block, so that overruns are detected. */
 void arena_grow(struct arena *arena, size_t bytes)
 {
 #ifdef __SANITIZE_ADDRESS__
@@ -29,7 +29,7 @@ void arena_grow(struct arena *arena, size_t bytes)
 #endif
     struct arena_block *block = allocate(1, sizeof *block + alignment - 1 + bytes);
     *block = (struct arena_block){arena->blocks, bytes};
-    *arena = (struct arena){align(block + 1, alignment), bytes, block};
+    *arena = (struct arena){align_up(block + 1, alignment), bytes, block};
     if (alignment == HUGE_PAGE)
         system_prefer_huge_pages(arena->next, bytes / HUGE_PAGE * HUGE_PAGE);
 }

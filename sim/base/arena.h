@@ -10,7 +10,7 @@
 
 /* A zeroed struct is an empty arena. */
 struct arena {
-    unsigned char *next; /* start of the `left` free bytes */
+    unsigned char *next; /* first free byte; `left` bytes are free from here */
     size_t left;
     struct arena_block *blocks; /* linked list, newest block first */
 };
@@ -29,7 +29,8 @@ static inline void *arena_alloc(struct arena *arena, size_t count, size_t size)
     return arena->next - bytes;
 }
 
-/* Grows an array like make_room, but in the arena. The old array's memory is not reused. */
+/* Returns an array with room for `need` elements of `size` bytes: `array` itself, or a larger copy
+ * in the arena. The old array's memory is not reused. */
 void *arena_make_room(struct arena *arena, void *array, size_t *room, size_t need, size_t size);
 
 void arena_close(struct arena *arena);

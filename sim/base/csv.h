@@ -12,8 +12,8 @@ struct csv {
     size_t cells; /* cells written so far in the current row */
 };
 
-/* Writes a cell of untrusted text. Adds a leading apostrophe if a spreadsheet would read it as a
- * formula, and quotes if it contains a comma, a quote or a line break. */
+/* Writes a cell of untrusted text. Prefixes an apostrophe if a spreadsheet would read the text as a
+ * formula. Quotes the cell if it contains a comma, a quote or a line break. */
 void csv_text(struct csv *csv, const char *words);
 /* Writes a number with at most six decimal places, as in JSON. NaN and infinity give an empty
  * cell. */

@@ -2,21 +2,21 @@
 
 #include <string.h>
 
-/* Returns the path after EMBEDDED_ROOT, or NULL if it does not begin with that prefix. */
+/* Strips the "built-in:" prefix from a path. Returns NULL if the path lacks that prefix. */
 static const char *without_root(const char *path)
 {
     size_t length = strlen(EMBEDDED_ROOT);
     return strncmp(path, EMBEDDED_ROOT, length) == 0 ? path + length : NULL;
 }
 
-static const char *text_after(const char *name)
+static const char *skip_string(const char *name)
 {
     return name + strlen(name) + 1;
 }
 
 static const char *next_file(const char *name)
 {
-    return text_after(text_after(name));
+    return skip_string(skip_string(name));
 }
 
 const char *embedded_text(const char *path)
@@ -24,7 +24,7 @@ const char *embedded_text(const char *path)
     const char *wanted = without_root(path);
     for (const char *name = embedded_files; wanted && *name; name = next_file(name))
         if (strcmp(name, wanted) == 0)
-            return text_after(name);
+            return skip_string(name);
     return NULL;
 }
 

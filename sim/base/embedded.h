@@ -5,8 +5,9 @@
 
 #define EMBEDDED_ROOT "built-in:"
 
-/* scripts/compile/embed generates this array. For each file it holds the path without the root,
- * then the text, both NUL-terminated. The paths are sorted, and an empty one ends the list. */
+/* Holds two NUL-terminated strings per embedded file: its path without EMBEDDED_ROOT, then its
+ * content. The paths are sorted, and an empty path ends the array. scripts/compile/embed generates
+ * it. */
 extern const char embedded_files[];
 
 /* Returns the text of the embedded file at this path, or NULL. */

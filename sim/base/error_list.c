@@ -3,7 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Ignores the key's path, because YAML aliases give one position several paths. */
+/* Compares only the position and the message. The key path is ignored, because YAML aliases make
+ * one position reachable by several paths. */
 static bool is_same_error(const struct listed_error *a, const struct listed_error *b)
 {
     return a->order == b->order && strcmp(a->sentence, b->sentence) == 0;

@@ -22,7 +22,7 @@ struct listed_error {
 struct error_list {
     struct listed_error *items;
     size_t count, room;
-    size_t failures; /* This also counts duplicates, and values that failed without a message. */
+    size_t failures; /* all failed checks, including duplicates and those without a message */
 };
 
 static inline bool error_list_is_full(const struct error_list *errors)
@@ -30,12 +30,13 @@ static inline bool error_list_is_full(const struct error_list *errors)
     return errors->count >= ERRORS_MAX || errors->failures >= FAILURES_MAX;
 }
 
-/* Adds the error that refuse_place wrote for this place. The first that is added is also copied to
- * `first`, for callers that show only one. */
+/* Inserts an error in order of position, unless it is a duplicate or the list is full. `error` must
+ * come from refuse_place for this `place`. The first error added is also copied to `first`, for
+ * callers that show only one error. */
 void error_list_add(struct error_list *errors, const struct place *place, const struct error *error,
                     struct error *first);
-/* Writes a line for each of the first ERRORS_SHOWN errors, then one that counts the rest or says
- * that reading stopped. */
+/* Writes the first ERRORS_SHOWN errors, one per line. If needed, a last line says how many more
+ * there are, or that the rest of the file was not checked. */
 void error_list_write(const struct error_list *errors, const char *file, struct text *lines);
 void error_list_close(struct error_list *errors);
 

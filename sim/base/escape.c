@@ -37,7 +37,7 @@ size_t utf8_decode(const char *text, uint32_t *code)
 
 /* Returns true for control characters (C0, DEL, C1), line and paragraph separators, bidirectional
  * formatting characters, the two noncharacters that XML forbids, and surrogates. */
-static bool is_unsafe(uint32_t code)
+static bool needs_escaping(uint32_t code)
 {
     return code < 0x20 || (code >= 0x7f && code < 0xa0) || code == 0x61c || code == 0x200e ||
            code == 0x200f || (code >= 0x2028 && code <= 0x202e) ||
@@ -51,7 +51,7 @@ size_t safe_prefix_length(const char *text)
     while (text[at]) {
         uint32_t code;
         size_t size = utf8_decode(text + at, &code);
-        if (is_unsafe(code))
+        if (needs_escaping(code))
             break;
         at += size;
     }

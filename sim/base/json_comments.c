@@ -10,7 +10,7 @@ static bool is_space(char byte)
     return byte == ' ' || byte == '\t' || byte == '\n' || byte == '\r';
 }
 
-static bool begins_pair(const char *at, const char *end, const char *pair)
+static bool starts_with_two_chars(const char *at, const char *end, const char *pair)
 {
     return end - at >= 2 && memcmp(at, pair, 2) == 0;
 }
@@ -19,15 +19,15 @@ static bool begins_pair(const char *at, const char *end, const char *pair)
  * NULL if it is not closed. */
 static const char *comment_end(const char *at, const char *end)
 {
-    if (*at == '#' || begins_pair(at, end, "//")) {
+    if (*at == '#' || starts_with_two_chars(at, end, "//")) {
         while (at < end && *at != '\n' && *at != '\r')
             at++;
         return at;
     }
-    if (!begins_pair(at, end, "/*"))
+    if (!starts_with_two_chars(at, end, "/*"))
         return at;
     for (at += 2; at < end; at++)
-        if (begins_pair(at, end, "*/"))
+        if (starts_with_two_chars(at, end, "*/"))
             return at + 2;
     return NULL;
 }
@@ -44,9 +44,10 @@ static const char *string_end(const char *at, const char *end)
     return at;
 }
 
-/* Writes the text to `strict`, which has room for it. Returns where it stopped: at `end`, or at a
- * comment that is not closed. */
-static const char *make_strict(const char *at, const char *end, char *strict, size_t *size)
+/* Copies the text to `strict`, replacing comments and trailing commas with spaces. `strict` must be
+ * as large as the text. Returns `end`, or the start of a comment that is never closed. */
+static const char *blank_comments_and_commas(const char *at, const char *end, char *strict,
+                                             size_t *size)
 {
     /* `last` is the last byte outside comments and whitespace. `comma` is the same byte if it is a
      * comma after a value, and otherwise NULL. */
@@ -76,7 +77,7 @@ bool json_open_commented(struct json *json, const char *file, const char *text, 
 {
     char *strict = allocate(size + 1, 1);
     size_t count = 0;
-    bool ok = make_strict(text, text + size, strict, &count) == text + size;
+    bool ok = blank_comments_and_commas(text, text + size, strict, &count) == text + size;
     *json = (struct json){.file = file};
     if (ok) {
         ok = json_open(json, file, strict, count, error);

@@ -14,32 +14,32 @@ struct loader {
     struct error *error;
     yaml_parser_t parser;
     yaml_event_t event; /* the current event */
-    /* Holds a mark for each value that was read. Until the tree is complete, a node's `valueint` is
-     * its index here; the nodes inside an alias's copy keep the indexes of their originals. */
+    /* Holds the source position of each value that was read. While loading, a node's `valueint` is
+     * its index in this array. Nodes copied through an alias keep the index of their original. */
     struct json_mark *marks;
     size_t mark_count, mark_room;
     size_t values, bytes; /* totals so far, with aliases expanded */
     struct map anchors;   /* hash of a name -> index of `marks`, or OPEN_ANCHOR */
-    cJSON *merged;        /* owns the values of merge keys and x- keys, for their anchors */
+    cJSON *merged;        /* keeps values of << and x- keys alive, since aliases may use them */
 };
 
 #define OPEN_ANCHOR UINT64_MAX /* the anchor's value is still being parsed */
 
 /* ---- events and errors ---- */
 
-static struct spot spot_of(yaml_mark_t mark)
+static struct spot line_and_column_of(yaml_mark_t mark)
 {
     return (struct spot){(uint32_t)mark.line + 1, (uint32_t)mark.column + 1};
 }
 
-static bool refuse_spot(const struct loader *loader, struct spot spot, const char *why)
+static bool refuse_at_position(const struct loader *loader, struct spot spot, const char *why)
 {
     return refuse(loader->error, "%.120s:%u:%u: %s", loader->file, spot.line, spot.column, why);
 }
 
-static bool refuse_event(const struct loader *loader, const char *why)
+static bool refuse_at_current_event(const struct loader *loader, const char *why)
 {
-    return refuse_spot(loader, spot_of(loader->event.start_mark), why);
+    return refuse_at_position(loader, line_and_column_of(loader->event.start_mark), why);
 }
 
 /* Returns the byte at a libyaml mark, whose index counts characters rather than bytes. */
@@ -57,10 +57,10 @@ bool yaml_lacks_blank(const char *text)
     return key > 0 && text[key] == ':' && text[key + 1] && !strchr(" \t\r\n", text[key + 1]);
 }
 
-/* YAML reads "nodes:3" as a string that may continue on the next line, so libyaml reports the error
- * late. Returns the position of such a key if it is on the last line with content before line
- * `end`; otherwise the result's line is 0. */
-static struct spot key_without_blank(const struct loader *loader, size_t end)
+/* Looks for a key without a space after its colon, such as "nodes:3", on the last line with content
+ * before line `end`. Returns its position, or line 0 if there is no such key. YAML reads such a key
+ * as a multi-line string, so libyaml reports the error on a later line. */
+static struct spot find_key_lacking_space(const struct loader *loader, size_t end)
 {
     struct spot spot = {0, 0};
     struct text line = {0};
@@ -90,13 +90,14 @@ static bool report_malformed_key(const struct loader *loader)
     if (!no_colon && !strstr(problem, "mapping values") && !strstr(problem, "expected key") &&
         !strstr(problem, "expected <document start>"))
         return false;
-    struct spot spot = key_without_blank(loader, no_colon ? parser->context_mark.line + 1
-                                                          : parser->problem_mark.line);
+    struct spot spot = find_key_lacking_space(loader, no_colon ? parser->context_mark.line + 1
+                                                               : parser->problem_mark.line);
     if (spot.line)
-        refuse_spot(loader, spot, "invalid YAML: " YAML_NEEDS_BLANK);
+        refuse_at_position(loader, spot, "invalid YAML: " YAML_NEEDS_BLANK);
     else if (no_colon)
-        refuse_spot(loader, spot_of(parser->context_mark),
-                    "invalid YAML: expected a key, a colon and a space, such as \"nodes: 3\"");
+        refuse_at_position(
+            loader, line_and_column_of(parser->context_mark),
+            "invalid YAML: expected a key, a colon and a space, such as \"nodes: 3\"");
     return spot.line || no_colon;
 }
 
@@ -125,11 +126,11 @@ static bool next_event(struct loader *loader)
         return false;
     struct spot spot = parser->error == YAML_READER_ERROR
                            ? scan_spot(loader->text, min_u64(parser->problem_offset, loader->size))
-                           : spot_of(parser->problem_mark);
+                           : line_and_column_of(parser->problem_mark);
     const char *problem = parser->problem ? parser->problem : "out of memory";
     struct error why;
     refuse(&why, "invalid YAML: %s%s", problem, syntax_hint(loader, problem));
-    return refuse_spot(loader, spot, why.text);
+    return refuse_at_position(loader, spot, why.text);
 }
 
 static const char no_tags[] =
@@ -137,29 +138,31 @@ static const char no_tags[] =
 
 /* Refuses %TAG directives before parsing, because libyaml takes quadratic time on many of them
  * before its first event. */
-static bool has_no_tag_lines(const struct loader *loader)
+static bool check_no_tag_directives(const struct loader *loader)
 {
     static const char directive[] = "%TAG";
     const char *text = loader->text;
     for (size_t i = 0; i + strlen(directive) <= loader->size; i++) {
         unsigned char before = i ? (unsigned char)text[i - 1] : '\n';
         if ((before < ' ' || before > '~') && memcmp(text + i, directive, strlen(directive)) == 0)
-            return refuse_spot(loader, scan_spot(text, i), "YAML tags are not supported");
+            return refuse_at_position(loader, scan_spot(text, i), "YAML tags are not supported");
     }
     return true;
 }
 
-/* Counts one more value of `bytes` bytes against the limits of the JSON scanner. */
-static bool count_value(struct loader *loader, unsigned depth, size_t bytes)
+/* Adds a value of `bytes` bytes to the totals. Fails if the document then exceeds the JSON parser's
+ * limit on depth, number of values or size. */
+static bool charge_value_against_limits(struct loader *loader, unsigned depth, size_t bytes)
 {
     loader->bytes += bytes;
     if (depth >= SCAN_DEPTH_MAX)
-        return refuse_event(loader, "lists and objects are nested more than 64 deep");
+        return refuse_at_current_event(loader, "lists and objects are nested more than 64 deep");
     if (++loader->values > SCAN_VALUES_MAX)
-        return refuse_event(loader,
-                            "the file has more than a million values once aliases are expanded");
+        return refuse_at_current_event(
+            loader, "the file has more than a million values once aliases are expanded");
     return loader->bytes <= SCAN_SIZE_MAX ||
-           refuse_event(loader, "the file is larger than 16 MiB once aliases are expanded");
+           refuse_at_current_event(loader,
+                                   "the file is larger than 16 MiB once aliases are expanded");
 }
 
 /* ---- scalars ---- */
@@ -178,7 +181,7 @@ static int count_digits(const char *at)
 /* Appends a YAML 1.2 decimal number in JSON notation: +1 and 1. become 1, and .5 becomes 0.5.
  * Returns false if the text is not a number. Leading zeros are kept so that the scanner refuses
  * them, because 010 is 8 in YAML 1.1 and 10 in 1.2. */
-static bool add_number(const char *at, struct text *json)
+static bool append_as_json_number(const char *at, struct text *json)
 {
     const char *sign = *at == '-' ? "-" : "", *whole = at + (*at == '-' || *at == '+');
     int wholes = count_digits(whole);
@@ -205,7 +208,7 @@ static cJSON *load_number(const struct loader *loader, const char *text)
     bool ok = scan_open(&scan, text, strlen(text));
     if (!ok) {
         refuse(&why, "%s; if this is a string, put it in quotes", scan.why);
-        refuse_event(loader, why.text);
+        refuse_at_current_event(loader, why.text);
     }
     scan_close(&scan);
     return ok ? cJSON_CreateRaw(text) : NULL;
@@ -216,9 +219,9 @@ static const char *text_of_scalar(const struct loader *loader)
 {
     const char *text = (const char *)loader->event.data.scalar.value;
     if (loader->event.data.scalar.tag)
-        refuse_event(loader, no_tags);
+        refuse_at_current_event(loader, no_tags);
     else if (strlen(text) != loader->event.data.scalar.length)
-        refuse_event(loader, "a string cannot contain \\0");
+        refuse_at_current_event(loader, "a string cannot contain \\0");
     else
         return text;
     return NULL;
@@ -238,21 +241,21 @@ static cJSON *load_scalar(const struct loader *loader)
     if (matches_keyword(text, "false", "False", "FALSE"))
         return cJSON_CreateFalse();
     struct text number = {0};
-    cJSON *node = add_number(text, &number) ? load_number(loader, text_of(&number))
-                                            : cJSON_CreateString(text);
+    cJSON *node = append_as_json_number(text, &number) ? load_number(loader, text_of(&number))
+                                                       : cJSON_CreateString(text);
     text_close(&number);
     return node;
 }
 
 /* ---- aliases and merge keys ---- */
 
-static bool count_copy(struct loader *loader, const cJSON *node, unsigned depth)
+static bool charge_copy_against_limits(struct loader *loader, const cJSON *node, unsigned depth)
 {
     size_t bytes = (node->string ? strlen(node->string) : 0) +
                    (node->valuestring ? strlen(node->valuestring) : 0);
-    bool ok = count_value(loader, depth, bytes);
+    bool ok = charge_value_against_limits(loader, depth, bytes);
     for (const cJSON *child = node->child; ok && child; child = child->next)
-        ok = count_copy(loader, child, depth + 1);
+        ok = charge_copy_against_limits(loader, child, depth + 1);
     return ok;
 }
 
@@ -261,12 +264,12 @@ static cJSON *load_alias(struct loader *loader, unsigned depth)
     const char *name = (const char *)loader->event.data.alias.anchor;
     const uint64_t *index = map_find(&loader->anchors, name_hash(name), 0);
     if (!index || *index == OPEN_ANCHOR) {
-        refuse_event(loader, index ? "this alias refers to a value that contains it"
-                                   : "invalid YAML: this alias has no anchor before it");
+        refuse_at_current_event(loader, index ? "this alias refers to a value that contains it"
+                                              : "invalid YAML: this alias has no anchor before it");
         return NULL;
     }
     const cJSON *original = loader->marks[*index].node;
-    if (!count_copy(loader, original, depth))
+    if (!charge_copy_against_limits(loader, original, depth))
         return NULL;
     cJSON *copy = cJSON_Duplicate(original, true);
     cJSON_free(copy->string);
@@ -277,15 +280,15 @@ static cJSON *load_alias(struct loader *loader, unsigned depth)
 static bool merge_members(struct loader *loader, cJSON *object, const cJSON *from, struct map *keys)
 {
     if (!cJSON_IsObject(from))
-        return refuse_spot(loader, loader->marks[from->valueint].value,
-                           "expected an object after <<, or a list of objects");
+        return refuse_at_position(loader, loader->marks[from->valueint].value,
+                                  "expected an object after <<, or a list of objects");
     for (const cJSON *member = from->child; member; member = member->next) {
         /* A key that occurs twice in `from` is copied twice, so that the check for duplicates
          * refuses it later. */
         uint64_t source = (uint64_t)from->valueint + 1;
         if (*map_put(keys, name_hash(member->string), 0, source) != source)
             continue;
-        if (!count_copy(loader, member, 0))
+        if (!charge_copy_against_limits(loader, member, 0))
             return false;
         cJSON_AddItemToObject(object, member->string, cJSON_Duplicate(member, true));
     }
@@ -315,14 +318,15 @@ static bool load_member(struct loader *loader, cJSON *object, unsigned depth, cJ
 {
     const yaml_event_t *event = &loader->event;
     if (event->type != YAML_SCALAR_EVENT || event->data.scalar.anchor)
-        return refuse_event(loader, "a key must be a string, not a list, object, anchor or alias");
+        return refuse_at_current_event(
+            loader, "a key must be a string, not a list, object, anchor or alias");
     const char *text = text_of_scalar(loader);
     if (!text)
         return false;
     bool is_merge = event->data.scalar.style == YAML_PLAIN_SCALAR_STYLE && strcmp(text, "<<") == 0;
     if (is_merge && *merges)
-        return refuse_event(loader, "duplicate key \"<<\": write <<: [*a, *b]");
-    struct spot spot = spot_of(event->start_mark);
+        return refuse_at_current_event(loader, "duplicate key \"<<\": write <<: [*a, *b]");
+    struct spot spot = line_and_column_of(event->start_mark);
     char *key = copy_text(text);
     loader->bytes += strlen(key);
     cJSON *value = next_event(loader) ? load_value(loader, depth) : NULL;
@@ -349,7 +353,7 @@ static bool load_members(struct loader *loader, cJSON *object, unsigned depth)
     return false;
 }
 
-static bool load_items(struct loader *loader, cJSON *list, unsigned depth)
+static bool load_list_elements(struct loader *loader, cJSON *list, unsigned depth)
 {
     while (next_event(loader)) {
         if (loader->event.type == YAML_SEQUENCE_END_EVENT)
@@ -367,11 +371,11 @@ static cJSON *load_collection(struct loader *loader, unsigned depth)
     const yaml_event_t *event = &loader->event;
     bool object = event->type == YAML_MAPPING_START_EVENT;
     if (object ? event->data.mapping_start.tag : event->data.sequence_start.tag) {
-        refuse_event(loader, no_tags);
+        refuse_at_current_event(loader, no_tags);
         return NULL;
     }
     cJSON *node = object ? cJSON_CreateObject() : cJSON_CreateArray();
-    if ((object ? load_members : load_items)(loader, node, depth + 1))
+    if ((object ? load_members : load_list_elements)(loader, node, depth + 1))
         return node;
     cJSON_Delete(node);
     return NULL;
@@ -389,8 +393,9 @@ static cJSON *load_value(struct loader *loader, unsigned depth)
                                     : event->data.sequence_start.anchor;
     bool anchored = anchor != NULL;
     uint64_t name = anchored ? name_hash((const char *)anchor) : 0;
-    struct spot spot = spot_of(event->start_mark);
-    if (!alias && !count_value(loader, depth, scalar ? event->data.scalar.length : 0))
+    struct spot spot = line_and_column_of(event->start_mark);
+    if (!alias &&
+        !charge_value_against_limits(loader, depth, scalar ? event->data.scalar.length : 0))
         return NULL;
     if (anchored)
         *map_put(&loader->anchors, name, 0, 0) = OPEN_ANCHOR;
@@ -424,17 +429,17 @@ static bool load_document(struct loader *loader, cJSON **root)
     const yaml_event_t *event = &loader->event;
     while (next_event(loader)) {
         if (event->type == YAML_STREAM_END_EVENT)
-            return *root || refuse_spot(loader, (struct spot){1, 1}, "the file is empty");
+            return *root || refuse_at_position(loader, (struct spot){1, 1}, "the file is empty");
         if (event->type != YAML_DOCUMENT_START_EVENT)
             continue;
-        struct spot spot = spot_of(event->start_mark);
+        struct spot spot = line_and_column_of(event->start_mark);
         if (!next_event(loader))
             return false;
         if (is_empty_document(event))
             continue;
         if (*root)
-            return refuse_spot(loader, spot,
-                               "a second YAML document begins here, but only one is allowed");
+            return refuse_at_position(
+                loader, spot, "a second YAML document begins here, but only one is allowed");
         *root = load_value(loader, 0);
         if (!*root)
             return false;
@@ -442,9 +447,10 @@ static bool load_document(struct loader *loader, cJSON **root)
     return false;
 }
 
-/* Gives each node a mark of its own, as json_open does. */
-static void mark_tree(struct json *json, const struct loader *loader, cJSON *node,
-                      struct json_mark mark)
+/* Stores each node's source position and parent in json->marks, for error messages. Nodes that were
+ * copied through an alias get their own entries. */
+static void assign_source_positions(struct json *json, const struct loader *loader, cJSON *node,
+                                    struct json_mark mark)
 {
     mark.node = node;
     mark.value = loader->marks[node->valueint].value;
@@ -454,12 +460,12 @@ static void mark_tree(struct json *json, const struct loader *loader, cJSON *nod
     json->marks = make_room(json->marks, &json->mark_room, json->mark_count, sizeof *json->marks);
     json->marks[inner.parent] = mark;
     for (cJSON *child = node->child; child; child = child->next, inner.position++)
-        mark_tree(json, loader, child, inner);
+        assign_source_positions(json, loader, child, inner);
 }
 
 /* Checks the size limit again after conversion, because results files and baselines store the
  * document as JSON. */
-static bool fits_as_json(struct json *json, struct error *error)
+static bool check_size_as_json(struct json *json, struct error *error)
 {
     char *text = json_text(json->root);
     json->size = max_u64(json->size, strlen(text));
@@ -482,13 +488,13 @@ bool json_open_yaml(struct json *json, const char *file, const char *text, size_
     must(ok);
     yaml_parser_set_encoding(&loader.parser, YAML_UTF8_ENCODING);
     yaml_parser_set_input_string(&loader.parser, (const unsigned char *)text, size);
-    ok = has_no_tag_lines(&loader) && load_document(&loader, &json->root);
+    ok = check_no_tag_directives(&loader) && load_document(&loader, &json->root);
     if (ok)
-        mark_tree(json, &loader, json->root, (struct json_mark){0});
+        assign_source_positions(json, &loader, json->root, (struct json_mark){0});
     yaml_event_delete(&loader.event);
     yaml_parser_delete(&loader.parser);
     map_close(&loader.anchors);
     cJSON_Delete(loader.merged);
     free(loader.marks);
-    return ok && json_keys_differ(json, error) && fits_as_json(json, error);
+    return ok && json_keys_differ(json, error) && check_size_as_json(json, error);
 }

@@ -5,7 +5,8 @@
 
 #include "sim/base/escape.h"
 
-/* Node and Go print an exception above its stack trace, so a few lines would not include it. */
+/* Keep as many as 20 lines: Node.js and Go print the error above its stack trace, so a shorter tail
+ * would miss the error. */
 enum { LINES_MAX = 20, LINE_SIZE = 240 };
 
 void last_output_set(struct last_output *output, const char *raw)

@@ -5,8 +5,8 @@
 #include "raft/varint.h"
 
 enum {
-    OPEN_MIN = 4,       /* minimum of cached unpacked pages; packed_at relies on it */
-    CANDIDATES_MAX = 16 /* most earlier positions that find_repetition tries */
+    OPEN_MIN = 4,       /* cache at least this many unpacked pages; packed_at relies on it */
+    CANDIDATES_MAX = 16 /* find_repetition tries at most this many earlier positions */
 };
 
 /* An open (unpacked) page may have been modified, so it is packed again when it is closed. */
@@ -29,27 +29,28 @@ struct packed_pages {
  * from the previous row. A column is a sequence of varints. An even one encodes a difference. An
  * odd one encodes the length of a repetition, and the next varint says how far back that begins. */
 
-/* Holds a column's differences, and hash chains for finding earlier positions with the same
- * difference. */
+/* Holds one column of a page during compression: the differences between consecutive rows, and hash
+ * chains that find earlier rows with the same difference. */
 struct column {
     uint32_t steps[PACKED_PAGE];
     uint16_t latest[256], earlier[PACKED_PAGE]; /* chain heads and links: position + 1, or 0 */
     size_t chained;                             /* positions before this one are in the chains */
 };
 
-static uint16_t *chain_of(struct column *column, size_t place)
+static uint16_t *hash_chain_head(struct column *column, size_t place)
 {
     return &column->latest[(uint32_t)(column->steps[place] * UINT32_C(2654435761)) >> 24];
 }
 
-/* Returns the length of the longest repetition found at `place`. */
+/* Finds the longest earlier run of differences that repeats at `place`, as in LZ77. Returns its
+ * length, and stores how far back it starts in `*distance`. */
 static size_t find_repetition(struct column *column, size_t place, size_t *distance)
 {
     for (; column->chained < place; column->chained++) {
-        column->earlier[column->chained] = *chain_of(column, column->chained);
-        *chain_of(column, column->chained) = (uint16_t)(column->chained + 1);
+        column->earlier[column->chained] = *hash_chain_head(column, column->chained);
+        *hash_chain_head(column, column->chained) = (uint16_t)(column->chained + 1);
     }
-    size_t longest = 0, from = *chain_of(column, place);
+    size_t longest = 0, from = *hash_chain_head(column, place);
     for (int tries = 0; from && tries < CANDIDATES_MAX && place + longest < PACKED_PAGE; tries++) {
         size_t length = 0;
         while (place + length < PACKED_PAGE &&
@@ -133,8 +134,9 @@ static void *unpack_page(const struct row_type *type, const unsigned char *bytes
 
 /* ---- pages ---- */
 
-/* Closes the pages that have been open longest, until `count` are left. */
-static void close_pages(struct packed_pages *pages, const struct row_type *type, size_t count)
+/* Compresses the pages that have been unpacked longest, until only `count` are left unpacked. */
+static void repack_oldest_pages(struct packed_pages *pages, const struct row_type *type,
+                                size_t count)
 {
     if (pages->open_count <= count)
         return;
@@ -157,7 +159,7 @@ static void open_page(struct packed_pages *pages, const struct row_type *type, s
         pages->open_max *= 4;
         pages->opened = 0;
     }
-    close_pages(pages, type, pages->open_max - 1);
+    repack_oldest_pages(pages, type, pages->open_max - 1);
     void *bytes = pages->items[number].bytes;
     pages->items[number] = (struct page){.bytes = unpack_page(type, bytes), .open = true};
     free(bytes);
@@ -166,8 +168,9 @@ static void open_page(struct packed_pages *pages, const struct row_type *type, s
     pages->open[pages->open_count++] = number;
 }
 
-/* Moves a page that was just accessed to the end of the queue if it would soon be closed. */
-static void keep_open(struct packed_pages *pages, size_t number)
+/* Moves a page that was just accessed to the back of the eviction queue, if it is among the next to
+ * be repacked. */
+static void postpone_page_eviction(struct packed_pages *pages, size_t number)
 {
     for (size_t i = 0; i < OPEN_MIN && i + 1 < pages->open_count; i++) {
         if (pages->open[i] != number)
@@ -179,12 +182,12 @@ static void keep_open(struct packed_pages *pages, size_t number)
     }
 }
 
-void *packed_old_row(const struct packed *array, const struct row_type *type, uint64_t index)
+void *packed_access_old_row(const struct packed *array, const struct row_type *type, uint64_t index)
 {
     struct packed_pages *pages = array->pages;
     size_t number = (size_t)(index / PACKED_PAGE);
     if (pages->items[number].open)
-        keep_open(pages, number);
+        postpone_page_eviction(pages, number);
     else
         open_page(pages, type, number);
     return (unsigned char *)pages->items[number].bytes + index % PACKED_PAGE * type->size;
@@ -206,7 +209,7 @@ static void pack_older_half(struct packed *array, const struct row_type *type)
     memmove(array->recent, array->recent + half * type->size, half * type->size);
     array->first += half;
     if (pages->opened == 0 && pages->open_max > OPEN_MIN)
-        close_pages(pages, type, pages->open_max /= 2);
+        repack_oldest_pages(pages, type, pages->open_max /= 2);
     pages->opened = 0;
 }
 
@@ -225,7 +228,7 @@ void packed_make_room(struct packed *array, const struct row_type *type)
     array->lent = false;
 }
 
-static void drop_pages(struct packed_pages *pages, size_t count)
+static void drop_pages_from(struct packed_pages *pages, size_t count)
 {
     size_t kept = 0;
     for (size_t i = 0; i < pages->open_count; i++)
@@ -241,8 +244,8 @@ void packed_truncate(struct packed *array, const struct row_type *type, uint64_t
     must(count <= array->count);
     if (count < array->first) {
         uint64_t first = count - count % PACKED_PAGE;
-        memcpy(array->recent, packed_old_row(array, type, first), PACKED_PAGE * type->size);
-        drop_pages(array->pages, (size_t)(first / PACKED_PAGE));
+        memcpy(array->recent, packed_access_old_row(array, type, first), PACKED_PAGE * type->size);
+        drop_pages_from(array->pages, (size_t)(first / PACKED_PAGE));
         array->first = first;
     }
     array->count = count;
@@ -253,7 +256,7 @@ void packed_clear(struct packed *array)
     array->count = array->first = 0;
     if (!array->pages)
         return;
-    drop_pages(array->pages, 0);
+    drop_pages_from(array->pages, 0);
     free(array->pages->items);
     free(array->pages->open);
     free(array->pages);

@@ -1,11 +1,11 @@
-/* A compressed array for data that grows with simulated time, such as a row for each command, call
- * or record of a run.
+/* A compressed array for data that grows with simulated time, such as one row per command, client
+ * call or Kafka record.
  *
- * Old rows cannot simply be dropped, because a wiped replica fetches its log from the beginning and
- * a paused node may handle a call hours later. So the latest rows are a plain array, and older ones
- * are packed in pages. Fields that no reader needs any more are erased first; the rest mostly
- * repeats or counts up, so a page of 1,024 rows takes some tens of bytes. A page is unpacked when
- * one of its rows is accessed, so no result depends on what is packed. */
+ * Old rows cannot simply be dropped: a wiped replica fetches its log from the beginning, and a
+ * paused node may handle a call hours later. So the latest rows are a plain array, and older rows
+ * are compressed in pages. Fields that no reader needs any more are erased first. The other fields
+ * mostly repeat or count up, so a page of 1,024 rows takes some tens of bytes. A page is unpacked
+ * on access, so compression never changes a result. */
 #ifndef SIM_BASE_PACKED_H
 #define SIM_BASE_PACKED_H
 
@@ -42,8 +42,10 @@ struct packed {
     bool lent;                  /* `recent` belongs to an arena */
 };
 
-/* These are the slow paths of packed_at and packed_add. */
-void *packed_old_row(const struct packed *array, const struct row_type *type, uint64_t index);
+/* Slow paths: packed_at calls the first to read a compressed row, and packed_add calls the second
+ * when `recent` is full. */
+void *packed_access_old_row(const struct packed *array, const struct row_type *type,
+                            uint64_t index);
 void packed_make_room(struct packed *array, const struct row_type *type);
 
 /* Returns an empty array whose first rows are allocated in the arena, which must outlive it. */
@@ -59,7 +61,7 @@ static inline void *packed_at(const struct packed *array, const struct row_type 
                               uint64_t index)
 {
     if (__builtin_expect(index < array->first, 0))
-        return packed_old_row(array, type, index);
+        return packed_access_old_row(array, type, index);
     return array->recent + (size_t)(index - array->first) * type->size;
 }
 

@@ -136,7 +136,7 @@ static void add_embedded_below(struct paths *paths, const char *folder,
     text_close(&path);
 }
 
-/* Links to folders are not followed, because they may form a cycle. */
+/* Does not follow symbolic links to folders, because they may form a cycle. */
 bool paths_add_recursively(struct paths *paths, const char *folder,
                            bool (*is_wanted)(const char *path), struct error *error)
 {

@@ -19,8 +19,8 @@ void run_hits_add(struct run_hits *sums, uint64_t hits, uint64_t count)
     sums->count_squares += count * count;
 }
 
-/* Estimates the variance of the total hits from the differences between runs. Scales it up by
- * Student's t, because few runs give only a rough estimate. */
+/* Estimates the variance of the total number of hits from how much the runs differ. The estimate is
+ * rough with few runs, so it is inflated using Student's t. */
 static double variance_of_hits(const struct run_hits *sums)
 {
     double share = (double)sums->hits / (double)sums->count, runs = (double)sums->runs;
@@ -41,7 +41,8 @@ static bool can_estimate_variance(const struct run_hits *sums)
     return sums->runs > 1 && sums->hits > 0 && sums->hits < sums->count;
 }
 
-/* Returns how many independent cases would give a share with the same variance. */
+/* Returns the effective sample size: how many independent cases would estimate the hit rate equally
+ * precisely. */
 static double effective_size(const struct run_hits *sums)
 {
     if (!can_estimate_variance(sums))
@@ -60,7 +61,8 @@ struct confidence share_interval_by_run(const struct run_hits *sums)
                          effective);
 }
 
-/* Treats bursts as fewer independent events, each of several hits. */
+/* Hits that cluster in a few runs are treated as fewer independent events of several hits each,
+ * which widens the interval. */
 struct confidence hits_interval_by_run(const struct run_hits *sums)
 {
     must(sums->count == sums->runs);

@@ -16,13 +16,14 @@ struct run_hits {
     uint64_t hit_squares, products, count_squares;
 };
 
-/* Adds a run with `hits` among `count` cases. A run without cases is ignored. */
+/* Adds one run in which `hits` out of `count` observed cases had the outcome of interest. A run
+ * with no cases is ignored. */
 void run_hits_add(struct run_hits *sums, uint64_t hits, uint64_t count);
 /* Returns the confidence interval for the fraction of cases that are hits. */
 struct confidence share_interval_by_run(const struct run_hits *sums);
-/* Returns the confidence interval for the expected total of hits. Each run must have been added
- * with a count of 1. This is the Poisson interval if there is only one run, or if runs differ no
- * more than chance explains; bursts widen it. */
+/* Returns the confidence interval for the expected total number of hits. Each run must have been
+ * added with a count of 1. This is the Poisson interval if there is only one run, or if runs differ
+ * no more than chance explains. It is wider if the hits cluster in a few runs. */
 struct confidence hits_interval_by_run(const struct run_hits *sums);
 
 /* ---- quantiles ---- */
@@ -43,12 +44,13 @@ struct dependence {
 };
 struct dependence dependence_open(struct sorted_values values, size_t run_count);
 void dependence_add(struct dependence *dependence, size_t run, double value);
-/* Frees the state and returns the effective sample size. This is at most the number of values, and
- * at least the size that results if all values within a run are equal. */
+/* Frees the state and returns the effective sample size. The size ranges from about one per run, if
+ * all values within a run are equal, up to the number of values. */
 uint64_t dependence_finish(struct dependence *dependence);
 
-/* Finds the ranks among `all` values that bound the quantile share / of, given an effective sample
- * size of `independent`. Returns false if that size is too small. */
+/* Finds the ranks, among `all` sorted values, that bound the 95 % confidence interval of the
+ * quantile share / of (such as 99 / 100). `independent` is the effective sample size. Returns false
+ * if that size is too small for an interval. */
 bool quantile_ranks_by_run(uint64_t all, uint64_t independent, uint64_t share, uint64_t of,
                            struct ranks *ranks);
 

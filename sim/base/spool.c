@@ -19,7 +19,7 @@ struct spool_block {
 };
 
 /* Checks the file size limit (`ulimit -f`), because a write beyond it would kill the process. */
-static bool may_grow_to(uint64_t size)
+static bool is_within_file_size_limit(uint64_t size)
 {
     struct rlimit limit;
     return getrlimit(RLIMIT_FSIZE, &limit) == 0 && size <= limit.rlim_cur;
@@ -29,12 +29,13 @@ static bool write_block(struct spool_file *file, const double *items)
 {
     if (!file->stream && !file->failed)
         file->stream = open_temporary();
-    file->failed = file->failed || !file->stream || !may_grow_to(file->size + BLOCK_SIZE) ||
+    file->failed = file->failed || !file->stream ||
+                   !is_within_file_size_limit(file->size + BLOCK_SIZE) ||
                    pwrite(fileno(file->stream), items, BLOCK_SIZE, (off_t)file->size) != BLOCK_SIZE;
     return !file->failed;
 }
 
-static bool is_constant(const void *block)
+static bool are_all_values_equal(const void *block)
 {
     return memcmp(block, (const char *)block + sizeof(double), BLOCK_SIZE - sizeof(double)) == 0;
 }
@@ -47,7 +48,7 @@ void spool_make_room(struct spool *spool, struct spool_file *file)
         return;
     }
     struct spool_block block;
-    if (is_constant(spool->items)) {
+    if (are_all_values_equal(spool->items)) {
         block = (struct spool_block){BLOCK_CONSTANT, .constant = spool->items[0]};
     } else if (write_block(file, spool->items)) {
         block = (struct spool_block){BLOCK_IN_FILE, .offset = file->size};

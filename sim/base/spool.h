@@ -6,8 +6,8 @@
 
 #include "sim/base/base.h"
 
-/* Many spools share one file, which is created on first use; start with a zeroed struct. If the
- * file cannot be created or written, blocks stay in memory. */
+/* The temporary file that several spools share. Start with a zeroed struct; the file is created on
+ * first use. If it cannot be created or written, blocks stay in memory. */
 struct spool_file {
     FILE *stream;
     uint64_t size;

@@ -26,7 +26,7 @@
 #include "sim/base/text.h"
 
 /* Reads up to two numbers from a file. A missing number, or a word such as "max", gives 0. */
-static void read_numbers(const char *folder, const char *name, int64_t numbers[2])
+static void read_two_numbers(const char *folder, const char *name, int64_t numbers[2])
 {
     struct text path = {0};
     text_add(&path, "%s/%s", folder, name);
@@ -41,9 +41,9 @@ static void read_numbers(const char *folder, const char *name, int64_t numbers[2
 static uint64_t cgroup_quota(const char *folder, bool is_v2)
 {
     int64_t first[2], second[2];
-    read_numbers(folder, is_v2 ? "cpu.max" : "cpu.cfs_quota_us", first);
+    read_two_numbers(folder, is_v2 ? "cpu.max" : "cpu.cfs_quota_us", first);
     if (!is_v2)
-        read_numbers(folder, "cpu.cfs_period_us", second);
+        read_two_numbers(folder, "cpu.cfs_period_us", second);
     int64_t quota = first[0], period = is_v2 ? first[1] : second[0];
     return quota > 0 && period > 0 ? (uint64_t)((quota - 1) / period + 1) : UINT32_MAX;
 }
@@ -102,7 +102,7 @@ uint32_t system_processors(void)
 
 #ifdef LINUX
 /* Returns the rest of the file's first line that begins with `label`, or "" if there is none. */
-static char *find_line(const char *path, const char *label, char *line, int size)
+static char *read_line_after_label(const char *path, const char *label, char *line, int size)
 {
     FILE *file = fopen(path, "r");
     bool found = false;
@@ -120,7 +120,7 @@ struct system_load system_load(void)
     struct system_load load = {0};
 #ifdef LINUX
     enum { IDLE = 3, STEAL = 7, FIELDS = 8 }; /* columns; see proc_stat(5) */
-    char line[256], *at = find_line("/proc/stat", "cpu ", line, sizeof line);
+    char line[256], *at = read_line_after_label("/proc/stat", "cpu ", line, sizeof line);
     for (int field = 0; field < FIELDS; field++) {
         uint64_t ticks = strtoull(at, &at, 10);
         load.ticks += ticks;
@@ -128,7 +128,8 @@ struct system_load system_load(void)
         load.steal_ticks += field == STEAL ? ticks : 0;
     }
     load.free_bytes =
-        1024 * strtoull(find_line("/proc/meminfo", "MemAvailable:", line, sizeof line), NULL, 10);
+        1024 * strtoull(read_line_after_label("/proc/meminfo", "MemAvailable:", line, sizeof line),
+                        NULL, 10);
 #endif
     return load;
 }

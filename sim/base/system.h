@@ -14,7 +14,7 @@ uint32_t system_processors(void);
  * rounded up to whole CPUs, or UINT32_MAX if there is none. `root` is the folder that holds proc/
  * and sys/; it is "" except in tests. */
 uint32_t system_cpu_limit(const char *root);
-/* Holds the whole machine's CPU time so far and its free memory. The fallback gives all zeros. */
+/* Holds the whole machine's CPU time so far and its free memory. All fields are 0 outside Linux. */
 struct system_load {
     uint64_t ticks, idle_ticks, steal_ticks, free_bytes;
 };

@@ -45,7 +45,7 @@ struct progress progress_begin(const char *what)
         .what = what, .since_s = wall_s(), .rewrites = terminal_can_rewrite_line()};
 }
 
-static bool is_due(const struct progress *progress)
+static bool is_progress_update_due(const struct progress *progress)
 {
     enum { LOG_EVERY_S = 15 };
     if (progress->rewrites)
@@ -56,7 +56,7 @@ static bool is_due(const struct progress *progress)
 
 void progress_line(struct progress *progress, const char *format, ...)
 {
-    if (!is_due(progress))
+    if (!is_progress_update_due(progress))
         return;
     va_list arguments;
     progress->shown_s = wall_s();
@@ -69,7 +69,7 @@ void progress_line(struct progress *progress, const char *format, ...)
 
 void progress_show(struct progress *progress, uint64_t done, uint64_t all)
 {
-    if (!is_due(progress))
+    if (!is_progress_update_due(progress))
         return;
     double passed_s = wall_s() - progress->since_s;
     struct text rest = {0};

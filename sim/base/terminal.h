@@ -24,7 +24,8 @@ struct progress progress_begin(const char *what);
 /* Prints a progress line, unless the previous one was printed too recently. */
 void progress_line(struct progress *progress, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-/* Calls progress_line with the number of items done and an estimate of the remaining time. */
+/* Prints how many of `all` units are done and the estimated time left, unless a progress line was
+ * printed too recently. */
 void progress_show(struct progress *progress, uint64_t done, uint64_t all);
 /* Erases the progress line from a terminal. */
 void progress_end(struct progress *progress);
