@@ -51,7 +51,7 @@ static const char *find_preset_argument(int argc, char **argv)
     return word;
 }
 
-static size_t find_setting(const char *preset, const char *word)
+static size_t setting_index_for_flag(const char *preset, const char *word)
 {
     const char *name = word + strspn(word, "-");
     size_t position = 0;
@@ -71,7 +71,7 @@ bool cluster_flags_extract_system_flags(struct cluster_flags *flags, int *argc, 
     const char *preset = system->name;
     int left = 1;
     for (int i = 1; i < *argc; i++) {
-        size_t position = find_setting(preset, argv[i]);
+        size_t position = setting_index_for_flag(preset, argv[i]);
         if (position == system_setting_count()) {
             argv[left++] = argv[i];
             continue;
@@ -106,8 +106,9 @@ static bool is_kafka(const struct starter *starter)
     return preset_is_of("kraft", starter->preset->name);
 }
 
-/* Reads the settings file into a minimal scenario, and into those `values` that are not given yet.
- * That scenario's topic is named "*", like no real topic, so it gets only the brokers' defaults. */
+/* Reads the settings file by applying it to a minimal scenario. Also fills the entries of `values`
+ * that are not given yet. The scenario's only topic is named "*", which matches no per-topic
+ * setting, so it receives just the broker-wide settings. */
 static bool read_settings_file(struct described_cluster *cluster, const char *file,
                                bool may_be_empty, struct system_value *values, struct error *error)
 {
@@ -116,11 +117,12 @@ static bool read_settings_file(struct described_cluster *cluster, const char *fi
     cJSON *raft = cJSON_AddObjectToObject(cJSON_AddObjectToObject(root, "cluster"), "raft");
     cJSON_AddStringToObject(raft, "preset", starter->preset->name);
     cJSON_AddStringToObject(raft, "settings", file);
-    /* Only a file that is marked as given by a flag may lack known settings. */
+    /* To allow a file without any known setting, mark its path as coming from the command line:
+     * only such files may be empty. */
     static const char *const flag[] = {DEPLOYED_KEY};
     cluster->deployed = (struct json){.file = "new", .root = root, .settings = flag};
     json_adopt(&cluster->deployed, root, &(struct json_mark){.setting = may_be_empty});
-    if (!deployed_read_values(&cluster->deployed, values, &cluster->found, error))
+    if (!settings_file_apply_and_extract(&cluster->deployed, values, &cluster->found, error))
         return false;
     starter->topic = cJSON_GetArrayItem(json_member(root, "topics"), 0);
     starter->elector = json_member(root, "elector");
@@ -150,10 +152,11 @@ static bool resolve_settings(struct described_cluster *cluster, const struct clu
            system_set_up(starter->preset->name, values, &starter->setup, error);
 }
 
-/* Returns the number that the settings file states, or else `assumed`, and records where it came
- * from. */
-static uint64_t stated_or_assumed(struct described_cluster *cluster, enum starter_property property,
-                                  enum shape_part part, uint64_t assumed)
+/* Returns a count, such as the number of voters, from the settings file, or `assumed` if the file
+ * does not state it. Also stores the count's origin. */
+static uint64_t count_from_file_or_default(struct described_cluster *cluster,
+                                           enum starter_property property, enum shape_part part,
+                                           uint64_t assumed)
 {
     const struct shape_fact *fact = &cluster->found.shape.facts[part];
     struct starter_origin *origin = &cluster->starter.origins[property];
@@ -166,8 +169,8 @@ static uint64_t stated_or_assumed(struct described_cluster *cluster, enum starte
     return fact->state == SHAPE_AT_LEAST ? max_u64(fact->value, assumed) : assumed;
 }
 
-static bool check_count(const struct starter_origin *origin, uint64_t count, uint64_t most,
-                        const char *what, struct error *error)
+static bool check_count_in_range(const struct starter_origin *origin, uint64_t count, uint64_t most,
+                                 const char *what, struct error *error)
 {
     if (count >= 1 && count <= most)
         return true;
@@ -184,13 +187,14 @@ static bool resolve_voters(struct described_cluster *cluster, const struct clust
 {
     struct starter *starter = &cluster->starter;
     struct starter_origin *origin = &starter->origins[STARTER_VOTERS];
-    starter->nodes = stated_or_assumed(cluster, STARTER_VOTERS, SHAPE_VOTERS,
-                                       flags->to_edit && !is_kafka(starter) ? 5 : 3);
+    starter->nodes = count_from_file_or_default(cluster, STARTER_VOTERS, SHAPE_VOTERS,
+                                                flags->to_edit && !is_kafka(starter) ? 5 : 3);
     if (flags->nodes) {
         starter->nodes = flags->nodes;
         *origin = flag_origin("--nodes");
     }
-    return check_count(origin, starter->nodes, NODES_MAX, flags->nodes ? "" : " voters", error);
+    return check_count_in_range(origin, starter->nodes, NODES_MAX, flags->nodes ? "" : " voters",
+                                error);
 }
 
 static bool resolve_replicas(struct described_cluster *cluster, const struct cluster_flags *flags,
@@ -198,9 +202,10 @@ static bool resolve_replicas(struct described_cluster *cluster, const struct clu
 {
     struct starter *starter = &cluster->starter;
     uint64_t brokers = starter->brokers, usual = min_u64(brokers, 3);
-    starter->replicas = stated_or_assumed(cluster, STARTER_REPLICAS, SHAPE_REPLICAS, usual);
-    starter->offsets_replicas =
-        stated_or_assumed(cluster, STARTER_OFFSETS_REPLICAS, SHAPE_OFFSETS_REPLICAS, usual);
+    starter->replicas =
+        count_from_file_or_default(cluster, STARTER_REPLICAS, SHAPE_REPLICAS, usual);
+    starter->offsets_replicas = count_from_file_or_default(cluster, STARTER_OFFSETS_REPLICAS,
+                                                           SHAPE_OFFSETS_REPLICAS, usual);
     if (flags->to_edit) {
         starter->replicas = min_u64(starter->replicas, brokers);
         starter->offsets_replicas = min_u64(starter->offsets_replicas, brokers);
@@ -209,14 +214,14 @@ static bool resolve_replicas(struct described_cluster *cluster, const struct clu
         starter->replicas = flags->replicas;
         starter->origins[STARTER_REPLICAS] = flag_origin("--replicas");
     }
-    starter->min_isr =
-        stated_or_assumed(cluster, STARTER_MIN_ISR, SHAPE_MIN_ISR,
-                          min_u64(starter->replicas, starter->offsets_replicas) > 2 ? 2 : 1);
-    return check_count(&starter->origins[STARTER_REPLICAS], starter->replicas, brokers,
-                       " (the number of brokers) as replication factor", error) &&
-           check_count(&starter->origins[STARTER_OFFSETS_REPLICAS], starter->offsets_replicas,
-                       brokers, " (the number of brokers) as offsets.topic.replication.factor",
-                       error);
+    starter->min_isr = count_from_file_or_default(
+        cluster, STARTER_MIN_ISR, SHAPE_MIN_ISR,
+        min_u64(starter->replicas, starter->offsets_replicas) > 2 ? 2 : 1);
+    return check_count_in_range(&starter->origins[STARTER_REPLICAS], starter->replicas, brokers,
+                                " (the number of brokers) as replication factor", error) &&
+           check_count_in_range(
+               &starter->origins[STARTER_OFFSETS_REPLICAS], starter->offsets_replicas, brokers,
+               " (the number of brokers) as offsets.topic.replication.factor", error);
 }
 
 static bool resolve_brokers(struct described_cluster *cluster, const struct cluster_flags *flags,
@@ -238,12 +243,12 @@ static bool resolve_brokers(struct described_cluster *cluster, const struct clus
                               facts[SHAPE_OFFSETS_REPLICAS].value);
     uint64_t assumed =
         max_u64(min_u64(needed, BROKERS_MAX), starter->combined ? starter->nodes : 3);
-    starter->brokers = stated_or_assumed(cluster, STARTER_BROKERS, SHAPE_BROKERS, assumed);
+    starter->brokers = count_from_file_or_default(cluster, STARTER_BROKERS, SHAPE_BROKERS, assumed);
     if (flags->brokers) {
         starter->brokers = flags->brokers;
         *origin = flag_origin("--brokers");
     }
-    return check_count(origin, starter->brokers, BROKERS_MAX, " brokers", error) &&
+    return check_count_in_range(origin, starter->brokers, BROKERS_MAX, " brokers", error) &&
            resolve_replicas(cluster, flags, error);
 }
 
@@ -253,8 +258,8 @@ static bool resolve_zones(struct described_cluster *cluster, const struct cluste
     struct starter *starter = &cluster->starter;
     uint64_t most = min_u64(max_u64(starter->nodes, starter->brokers), ZONES_MAX);
     if (!flags->zones) {
-        uint64_t count =
-            stated_or_assumed(cluster, STARTER_ZONES, SHAPE_ZONES, flags->needs_zones ? 3 : 0);
+        uint64_t count = count_from_file_or_default(cluster, STARTER_ZONES, SHAPE_ZONES,
+                                                    flags->needs_zones ? 3 : 0);
         zones_set_count(&starter->zones, min_u64(count, most));
         return true;
     }
@@ -290,7 +295,7 @@ static bool resolve_latencies(struct described_cluster *cluster, const struct cl
     return true;
 }
 
-static void add_flag(struct text *text, const char *name, const char *value)
+static void append_flag_if_given(struct text *text, const char *name, const char *value)
 {
     if (!value)
         return;
@@ -298,15 +303,15 @@ static void add_flag(struct text *text, const char *name, const char *value)
     text_shell(text, value);
 }
 
-/* Builds the flags that reproduce this cluster. An assumed number of nodes is written out, because
- * `new` would assume a different one. */
-static void add_flags(struct described_cluster *cluster, const struct cluster_flags *flags,
-                      const char *file)
+/* Builds the command-line flags that reproduce this cluster. Includes --nodes even if the number
+ * was only a default, because `raftsim new` has a different default. */
+static void build_reproducing_flags(struct described_cluster *cluster,
+                                    const struct cluster_flags *flags, const char *file)
 {
     const struct starter *starter = &cluster->starter;
     struct text *text = &cluster->flags;
-    add_flag(text, "preset", starter->preset->name);
-    add_flag(text, "settings", file);
+    append_flag_if_given(text, "preset", starter->preset->name);
+    append_flag_if_given(text, "settings", file);
     if (flags->nodes ||
         (!starter->brokers && starter->origins[STARTER_VOTERS].kind == STARTER_ASSUMED))
         text_add(text, " --nodes %" PRIu64, starter->nodes);
@@ -314,11 +319,11 @@ static void add_flags(struct described_cluster *cluster, const struct cluster_fl
         text_add(text, " --brokers %" PRIu64, flags->brokers);
     if (flags->replicas)
         text_add(text, " --replicas %" PRIu64, flags->replicas);
-    add_flag(text, "zones", flags->zones);
-    add_flag(text, "rtt", flags->rtt);
-    add_flag(text, "metrics", flags->metrics);
+    append_flag_if_given(text, "zones", flags->zones);
+    append_flag_if_given(text, "rtt", flags->rtt);
+    append_flag_if_given(text, "metrics", flags->metrics);
     for (size_t i = 0; i < system_setting_count(); i++)
-        add_flag(text, system_setting_at(starter->preset->name, i), flags->own[i]);
+        append_flag_if_given(text, system_setting_at(starter->preset->name, i), flags->own[i]);
 }
 
 static bool resolve_objectives(struct described_cluster *cluster, const struct settings *changes,
@@ -345,7 +350,7 @@ bool cluster_describe(struct described_cluster *cluster, const struct cluster_fl
         !resolve_brokers(cluster, flags, error) || !resolve_zones(cluster, flags, error) ||
         !resolve_latencies(cluster, flags, error))
         return false;
-    add_flags(cluster, flags, file);
+    build_reproducing_flags(cluster, flags, file);
     bool ok = resolve_objectives(cluster, changes, error);
     starter->flags = text_of(&cluster->flags);
     return ok;

@@ -11,19 +11,20 @@ struct cluster_flags {
     const struct preset *preset;
     uint64_t nodes, brokers, replicas;
     const char *zones, *rtt, *metrics;
-    const char *own[SYSTEM_SETTINGS_MAX]; /* the values of the system's own flags */
-    /* Set by `new`, which writes a scenario for the user to edit. It assumes five Raft voters
-     * instead of three, and caps the replicas at the number of brokers instead of refusing them. */
+    const char *own[SYSTEM_SETTINGS_MAX]; /* values of flags such as --election-timeout */
+    /* True for `raftsim new`, which writes a scenario for the user to edit. The default is then
+     * five Raft voters instead of three, and a replication factor above the number of brokers is
+     * capped instead of refused. */
     bool to_edit;
     bool needs_zones; /* assume three zones unless a flag or the file gives a number */
-    /* Two settings files are compared. One may then have no known setting, because a change can add
-     * the first or remove the last. */
+    /* True when two settings files are compared. A file without any known setting is then accepted,
+     * because the change under test may add the first setting or remove the last. */
     bool has_two_files;
 };
 
 bool take_preset(void *field, const char *argument, struct error *error);
 
-/* `at` is the offset of the command's struct cluster_flags. */
+/* Defines one flag. `at` is the offset of struct cluster_flags within the command's flags. */
 #define CLUSTER_ROW(name, argument, help, take, at)                                                \
     FLAG_ROW(#name, argument, help, take, (at) + offsetof(struct cluster_flags, name),             \
              REPEAT_REPLACES)
@@ -53,7 +54,8 @@ bool cluster_flags_extract_system_flags(struct cluster_flags *flags, int *argc, 
 /* Refuses flags that describe a cluster if --preset is missing. */
 bool cluster_flags_check(const struct cluster_flags *flags, struct error *error);
 
-/* Holds a starter scenario's description, and owns the memory that it points to. */
+/* Describes the cluster for which a scenario is generated, and owns the memory that `starter`
+ * points to. */
 struct described_cluster {
     struct starter starter;
     struct deployed_file found; /* what was read from the settings file */
@@ -62,12 +64,13 @@ struct described_cluster {
     struct text rtt, fsync, flags;
 };
 
-/* Combines the flags with a settings file, which they override. Of `changes`, only --objective is
- * used. `file` and `changes` may be NULL, and must outlive `cluster`. Always close `cluster`. */
+/* Works out the cluster's size and settings from the flags and a settings file; flags override the
+ * file. Only the --objective entries of `changes` are used. `file` and `changes` may be NULL, and
+ * must outlive `cluster`. The caller must close `cluster`, even after a failure. */
 bool cluster_describe(struct described_cluster *cluster, const struct cluster_flags *flags,
                       const char *file, const struct settings *changes, struct error *error);
 void described_cluster_close(struct described_cluster *cluster);
-/* Returns the argument of FLAG_SETTINGS, or NULL. */
+/* Returns the file given with --settings, or NULL. */
 const char *settings_flag_file(const struct settings_flag *flag);
 
 #endif

@@ -11,9 +11,10 @@
 #include "sim/scenario/folder.h"
 #include "sim/scenario/settings.h"
 
-/* Opens the file and returns true if it looks like a scenario, even an invalid one. raftsim's JSON
- * output, which may be replaced, is recognised by its "schema" key. Always close `json`. */
-static bool open_scenario(struct json *json, const char *path)
+/* Parses the file and returns true if it looks like a scenario, even an invalid one. A file with a
+ * "schema" key is raftsim's own output, not a scenario. The caller must close `json` in either
+ * case. */
+static bool open_if_scenario(struct json *json, const char *path)
 {
     *json = (struct json){.file = path};
     return path_is_regular(path) && scenario_open_file(json, path, &(struct error){""}) &&
@@ -22,24 +23,24 @@ static bool open_scenario(struct json *json, const char *path)
 }
 
 /* Adds the file and, if it is a scenario, the files that it names. */
-static void add_file(struct paths *files, const char *path)
+static void add_file_and_its_inputs(struct paths *files, const char *path)
 {
     struct json json;
     paths_add(files, path);
-    if (open_scenario(&json, path))
+    if (open_if_scenario(&json, path))
         scenario_add_inputs(files, path, json.root);
     json_close(&json);
 }
 
-/* Adds the files that an argument may refer to: the whole argument, or a part of KEY=FILE, of a
- * list, or of a JSON value. */
+/* Adds every file that a flag's argument might name: the whole argument, the value in KEY=FILE, and
+ * anything that looks like a path in a list or JSON value. */
 static void add_argument_files(struct paths *files, const char *argument)
 {
     const char *equals = strchr(argument, '=');
-    add_file(files, argument);
+    add_file_and_its_inputs(files, argument);
     if (!equals)
         return;
-    add_file(files, equals + 1);
+    add_file_and_its_inputs(files, equals + 1);
     char *parts = copy_text(equals + 1), *rest = NULL;
     for (char *part = strtok_r(parts, "=,\"", &rest); part; part = strtok_r(NULL, "=,\"", &rest))
         if (strpbrk(part, "./"))
@@ -58,7 +59,7 @@ static void add_operand_files(struct paths *files, const char *operand)
         paths_add(&scenarios, file);
     paths_add(files, operand);
     for (size_t i = 0; i < scenarios.count; i++)
-        add_file(files, scenarios.items[i]);
+        add_file_and_its_inputs(files, scenarios.items[i]);
     paths_close(&scenarios);
     paths_close(&misnamed);
     free(file);
@@ -96,7 +97,7 @@ const char *protected_kind(const char *path)
     if (baseline_file_exists(path))
         return "a baseline";
     struct json json;
-    bool is_scenario = open_scenario(&json, path);
+    bool is_scenario = open_if_scenario(&json, path);
     json_close(&json);
     return is_scenario ? "a scenario" : NULL;
 }
@@ -106,7 +107,7 @@ bool check_scenario_output(const char *path, bool (*is_own)(const cJSON *scenari
 {
     struct json json;
     const char *kind =
-        open_scenario(&json, path) && is_own(json.root) ? NULL : protected_kind(path);
+        open_if_scenario(&json, path) && is_own(json.root) ? NULL : protected_kind(path);
     json_close(&json);
     return !kind ||
            refuse(error, "%.200s is %s that this command did not write; choose another output file",

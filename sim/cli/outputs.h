@@ -17,20 +17,21 @@ bool operand_refers_to(const char *operand, const char *path);
  * may overwrite. Otherwise returns NULL. */
 const char *protected_kind(const char *path);
 
-/* Checks that a scenario may be written to `path`. The only protected file that may be replaced is
- * a scenario that the same command wrote, as `is_own` decides. */
+/* Checks that a scenario may be written to `path`. Refuses to overwrite a baseline, a results file
+ * or a scenario, unless `is_own` says that the same command wrote that scenario. */
 bool check_scenario_output(const char *path, bool (*is_own)(const cJSON *scenario),
                            struct error *error);
 
-/* Holds a flag that names an output folder. flags_read fills in the command line even if the flag
- * is absent. */
+/* Holds a flag that names an output folder, plus the whole command line, so that files named there
+ * are not overwritten. flags_read stores the command line even if the flag is absent. */
 struct folder_flag {
     const char *path; /* NULL if the flag was not given */
     const char *command;
     char **flags, **operands; /* point into one NULL-terminated array */
 };
-/* Checks an output folder before the first run, if it has a path, and protects the files that the
- * command line names. Returns the exit status, and prints the reason if that is not 0. */
+/* Checks, before the first run, that the command can write to the folder without overwriting a file
+ * named on its command line. Returns 0 if so, or if the folder has no path. Otherwise prints the
+ * reason and returns the exit status. */
 int check_output_folder(struct out_folder *folder, const struct folder_flag *flag);
 
 #endif

@@ -50,7 +50,7 @@ bool take_switch(void *field, const char *argument, struct error *error)
     return true;
 }
 
-bool take_json(void *field, const char *argument, struct error *error)
+bool take_text_or_json_format(void *field, const char *argument, struct error *error)
 {
     *(bool *)field = strcmp(argument, "json") == 0;
     return strcmp(argument, "json") == 0 || strcmp(argument, "text") == 0 ||
@@ -152,7 +152,7 @@ struct seeds_flag seed_range_of(const struct seeds_flag *flag, const struct scen
                                SEEDS_RANGE};
 }
 
-static bool add_setting(struct settings_flag *flag, const char *item, struct error *error)
+static bool add_scenario_override(struct settings_flag *flag, const char *item, struct error *error)
 {
     if (flag->settings.count == SETTINGS_MAX)
         return refuse(error, "at most %d changes", SETTINGS_MAX);
@@ -167,11 +167,11 @@ static bool take_assignment(void *field, const char *argument, const char *form,
     const char *equals = strchr(argument, '=');
     if (!equals || equals == argument)
         return refuse(error, "expected %s, got '%.60s'", form, argument);
-    return add_setting(field, argument, error);
+    return add_scenario_override(field, argument, error);
 }
 
-/* Warns when --settings and --set change the same key. flags_read cannot detect this, because it
- * does not know that --settings FILE is short for a --set. */
+/* Warns that a later flag overrides an earlier one, when both --settings and --set name the
+ * settings file. The general check in flags_read misses this, because they are different flags. */
 static void warn_of_override(const char *later, const char *earlier)
 {
     struct error note;
@@ -217,7 +217,7 @@ bool take_max_events(void *field, const char *argument, struct error *error)
         return false;
     snprintf(flag->max_events_item, sizeof flag->max_events_item, SETTING_MAX_EVENTS "%" PRIu64,
              flag->max_events);
-    return again || add_setting(flag, flag->max_events_item, error);
+    return again || add_scenario_override(flag, flag->max_events_item, error);
 }
 
 bool take_settings_file(void *field, const char *argument, struct error *error)
@@ -232,13 +232,13 @@ bool take_settings_file(void *field, const char *argument, struct error *error)
     for (uint32_t i = 0; i < flag->settings.count; i++)
         if (setting_has_key(flag->items[i], DEPLOYED_KEY))
             warn_of_override(flag->deployed_item, flag->items[i]);
-    return add_setting(flag, flag->deployed_item, error);
+    return add_scenario_override(flag, flag->deployed_item, error);
 }
 
-bool take_strict(void *field, const char *argument, struct error *error)
+bool take_strict_flag(void *field, const char *argument, struct error *error)
 {
     (void)argument;
-    return add_setting(field, SETTING_STRICT, error);
+    return add_scenario_override(field, SETTING_STRICT, error);
 }
 
 bool take_objective(void *field, const char *argument, struct error *error)
@@ -250,11 +250,11 @@ bool take_objective(void *field, const char *argument, struct error *error)
     char *item = flag->objectives[flag->objective_count++];
     if (snprintf(item, (size_t)room, SETTING_OBJECTIVE "%s", argument) >= room)
         return refuse(error, "the objective is too long: '%.60s...'", argument);
-    return add_setting(flag, item, error);
+    return add_scenario_override(flag, item, error);
 }
 
 /* Collects all --accept flags into one list, which replaces the scenario's list. */
-bool take_accept(void *field, const char *argument, struct error *error)
+bool take_accepted_rule(void *field, const char *argument, struct error *error)
 {
     struct settings_flag *flag = field;
     char *item = flag->accept_item;
@@ -264,17 +264,17 @@ bool take_accept(void *field, const char *argument, struct error *error)
                       argument);
     if ((size_t)snprintf(item + end, room, "%s\"%s\"]", size ? "," : "accept=[", argument) >= room)
         return refuse(error, "too many rules");
-    return size || add_setting(flag, item, error);
+    return size || add_scenario_override(flag, item, error);
 }
 
 bool take_until_failover(void *field, const char *argument, struct error *error)
 {
     (void)argument;
-    return add_setting(field, "until=failover", error);
+    return add_scenario_override(field, "until=failover", error);
 }
 
-/* Adds `prefix` followed by `argument` as a scenario change that selects the user's backend or
- * elector. */
+/* Checks the path of the user's Raft backend or elector, and adds `prefix` + `argument` as the
+ * scenario override that selects it. */
 static bool add_user_code_setting(struct settings_flag *flag, const char *prefix,
                                   const char *argument, const char *file, struct error *error)
 {
@@ -291,7 +291,7 @@ static bool add_user_code_setting(struct settings_flag *flag, const char *prefix
             file, file);
     if (!backend_is_file(file))
         return refuse(error, "expected a path, got '%.60s'; did you mean ./%.60s?", file, file);
-    return add_setting(flag, item, error);
+    return add_scenario_override(flag, item, error);
 }
 
 bool take_backend(void *field, const char *argument, struct error *error)

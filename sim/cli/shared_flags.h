@@ -1,4 +1,5 @@
-/* Defines the flags that several commands share: a macro for each flag's row, and its parser. */
+/* Defines the flags that several commands share. Each flag has a macro that gives its entry in a
+ * command's flag table, and a take_ function that parses its argument. */
 #ifndef SIM_CLI_SHARED_FLAGS_H
 #define SIM_CLI_SHARED_FLAGS_H
 
@@ -25,24 +26,24 @@ struct seeds_flag {
     uint64_t first, last;
     enum { SEEDS_RANGE, SEEDS_ONE, SEEDS_RUNS } by; /* written as "1..9", as "7", or as --runs 9 */
 };
-/* Returns the seeds from the flag, or else the scenario's sweep.seeds, or else 1..1000 or as many
- * as its objectives need. */
+/* Returns the seeds to run: those from the flag, or else the scenario's sweep.seeds. The default is
+ * 1..1000, or as many seeds as the scenario's objectives need. */
 struct seeds_flag seed_range_of(const struct seeds_flag *flag, const struct scenario *scenario);
 
-/* struct settings_flag collects repeatable flags that change the scenario, such as --set and
- * --backend. Its `settings` points to its `items`. */
+/* struct settings_flag collects the flags that override parts of the scenario, such as --set and
+ * --backend. Each override is a string in `items`, and `settings` refers to that array. */
 enum { SETTINGS_MAX = 64, BACKENDS_MAX = 8, BACKEND_SIZE = 512 };
 struct settings_flag {
     struct settings settings;
     const char *items[SETTINGS_MAX];
-    char backends[BACKENDS_MAX][BACKEND_SIZE]; /* text of the --backend and --elector items */
+    char backends[BACKENDS_MAX][BACKEND_SIZE]; /* overrides from --backend and --elector */
     uint32_t backend_count;
-    char objectives[OBJECTIVES_MAX][160]; /* text of the --objective items */
+    char objectives[OBJECTIVES_MAX][160]; /* overrides from --objective */
     uint32_t objective_count;
     uint64_t max_events; /* 0 if --max-events was not given */
     char max_events_item[32];
-    char accept_item[1024];   /* one item for all --accept flags, or empty */
-    char deployed_item[4096]; /* the item for --settings, or empty */
+    char accept_item[1024];   /* one override for all --accept flags, or empty */
+    char deployed_item[4096]; /* the override from --settings, or empty */
 };
 
 /* In the macros below, `at` is the offset of the field that the flag's parser fills. */
@@ -65,7 +66,8 @@ struct settings_flag {
     FLAG_ROW("jobs", "N", "number of worker processes (default: one per CPU)", take_count, at,     \
              REPEAT_REPLACES)
 #define FLAG_JSON(at)                                                                              \
-    FLAG_ROW("format", "NAME", "text (the default) or json", take_json, at, REPEAT_REPLACES)
+    FLAG_ROW("format", "NAME", "text (the default) or json", take_text_or_json_format, at,         \
+             REPEAT_REPLACES)
 #define FLAG_RUNS_FORMAT(at)                                                                       \
     FLAG_ROW("format", "NAME", "text (the default), json, or csv with one row per run",            \
              take_sweep_format, at, REPEAT_REPLACES)
@@ -112,11 +114,11 @@ struct settings_flag {
              at, REPEAT_ADDS)
 #define FLAG_STRICT(at)                                                                            \
     FLAG_ROW("strict", NULL, "fail on any unexpected harm, such as lost data or a long outage",    \
-             take_strict, at, REPEAT_REPLACES)
+             take_strict_flag, at, REPEAT_REPLACES)
 #define FLAG_ACCEPT(at)                                                                            \
     FLAG_ROW("accept", "RULE",                                                                     \
              "report violations of this safety rule without failing; may be repeated",             \
-             take_accept, at, REPEAT_ADDS)
+             take_accepted_rule, at, REPEAT_ADDS)
 #define FLAG_UNTIL_FAILOVER(at)                                                                    \
     FLAG_ROW("until-failover", NULL,                                                               \
              "stop each run after its failover; much faster, but availability is not measured",    \
@@ -126,7 +128,8 @@ struct settings_flag {
 #define FLAGS_SCENARIO(at)                                                                         \
     FLAG_SET(at), FLAG_SETTINGS(at), FLAG_OBJECTIVE(at), FLAG_BACKEND(at), FLAG_ELECTOR(at),       \
         FLAG_MAX_EVENTS(at)
-/* Commands that list the violations of accepted rules also have these flags. */
+/* These flags decide what fails a run. Only commands that list the violations of accepted safety
+ * rules have them. */
 #define FLAGS_VERDICT(at) FLAG_STRICT(at), FLAG_ACCEPT(at)
 
 /* These exit statuses mean the same in several commands. */
@@ -162,7 +165,7 @@ bool take_sweep_format(void *field, const char *argument, struct error *error);
 /* Parses "auto", "always" or "never" into an enum colour_mode. */
 bool take_colour(void *field, const char *argument, struct error *error);
 /* Parses "text" or "json" into a bool, which is true for JSON. */
-bool take_json(void *field, const char *argument, struct error *error);
+bool take_text_or_json_format(void *field, const char *argument, struct error *error);
 /* Parses a number or a commit hash into a struct seed_flag. */
 bool take_seed(void *field, const char *argument, struct error *error);
 /* Parses "A..B" or a single seed into a struct seeds_flag. */
@@ -176,18 +179,18 @@ bool take_duration(void *field, const char *argument, struct error *error);
 /* Parses a percentage such as "5%" into a double (0.05). */
 bool take_tolerance(void *field, const char *argument, struct error *error);
 
-/* Each of the remaining parsers adds an item to a struct settings_flag. */
+/* The parsers below each append their flag's value to a struct settings_flag. */
 bool take_metrics(void *field, const char *argument, struct error *error);
 bool take_matrix(void *field, const char *argument, struct error *error);
 bool take_setting(void *field, const char *argument, struct error *error);
 bool take_max_events(void *field, const char *argument, struct error *error);
 bool take_settings_file(void *field, const char *argument, struct error *error);
-bool take_strict(void *field, const char *argument, struct error *error);
+bool take_strict_flag(void *field, const char *argument, struct error *error);
 bool take_objective(void *field, const char *argument, struct error *error);
-bool take_accept(void *field, const char *argument, struct error *error);
+bool take_accepted_rule(void *field, const char *argument, struct error *error);
 bool take_until_failover(void *field, const char *argument, struct error *error);
 bool take_elector(void *field, const char *argument, struct error *error);
-/* Also loads the backend's library. */
+/* Parses --backend FILE or NAME=FILE into a struct settings_flag, and loads that library. */
 bool take_backend(void *field, const char *argument, struct error *error);
 
 #endif

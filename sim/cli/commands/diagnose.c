@@ -78,7 +78,7 @@ static const struct usage usage = {
 };
 
 /* Prints a summary of the scenario that was written, and the command that explains it. */
-static void print_scenario(const char *program, const char *path, const char *summary)
+static void print_scenario_summary(const char *program, const char *path, const char *summary)
 {
     struct doc doc = doc_terminal();
     text_add(doc_paragraph(&doc, "\nscenario", 11), "%s", summary);
@@ -98,8 +98,8 @@ static const char *path_within(const char *path, const char *folder)
     return path + strspn(path, "/");
 }
 
-/* Prints the files and lines that were skipped, with paths relative to `folder`. With JSON output,
- * `out` is standard error. */
+/* Lists the log files that were skipped, relative to `folder`, and counts the lines that could not
+ * be attributed to a member. */
 static void print_skipped(const struct logs *logs, const char *folder, FILE *out)
 {
     enum { NAMED_MAX = 10 };
@@ -145,8 +145,8 @@ static bool write_scenario(const char *path, const struct text *scenario, struct
     return file_out_keep(&file, error);
 }
 
-static bool write_page(const struct incident *incident, const char *path, char **argv,
-                       struct error *error)
+static bool write_html_timeline(const struct incident *incident, const char *path, char **argv,
+                                struct error *error)
 {
     struct text command = {0};
     text_shell(&command, argv[0]);
@@ -196,7 +196,7 @@ static int explain_logs(const struct diagnose_flags *given, char **argv, struct 
     bool refused = !has_events_in_window(&incident) && !refuse_empty_window(logs, &error);
     refused = refused || (given->scenario && !replay_text(&incident, &scenario, &summary, &error));
     if (refused || (given->scenario && !write_scenario(given->scenario, &scenario, &error)) ||
-        (given->page && !write_page(&incident, given->page, argv, &error))) {
+        (given->page && !write_html_timeline(&incident, given->page, argv, &error))) {
         fprintf(stderr, "raftsim diagnose: %s\n", error.text);
         status = refused ? STATUS_USAGE : STATUS_OUTPUT;
     } else {
@@ -205,7 +205,7 @@ static int explain_logs(const struct diagnose_flags *given, char **argv, struct 
         (given->json ? diagnose_json : diagnose_page)(&diagnosis);
         print_skipped(logs, given->folder, given->json ? stderr : stdout);
         if (given->scenario && !given->json)
-            print_scenario(argv[0], given->scenario, text_of(&summary));
+            print_scenario_summary(argv[0], given->scenario, text_of(&summary));
         if (given->page && !given->json)
             print_page_path(given->page);
     }
@@ -215,8 +215,8 @@ static int explain_logs(const struct diagnose_flags *given, char **argv, struct 
     return status;
 }
 
-/* Refuses to overwrite a log. In `diagnose --out *.log`, the shell makes the first log the flag's
- * argument. */
+/* Refuses an output path that holds a log. This guards against `diagnose --out *.log`, where the
+ * shell would make the first log the output file. */
 static bool check_output_is_not_log(const char *path, struct error *error)
 {
     struct stat file;
@@ -231,13 +231,13 @@ static bool check_output_is_not_log(const char *path, struct error *error)
            refuse(error, "the output file %.200s is a log, and would be overwritten", path);
 }
 
-static bool is_replay(const cJSON *scenario)
+static bool is_incident_replay(const cJSON *scenario)
 {
     const char *name = cJSON_GetStringValue(json_member(scenario, "name"));
     return name && strcmp(name, REPLAY_NAME) == 0;
 }
 
-static int command(int argc, char **argv)
+static int run_diagnose_command(int argc, char **argv)
 {
     struct diagnose_flags given = {.advice_seeds = ADVICE_SEEDS};
     int operands;
@@ -247,7 +247,7 @@ static int command(int argc, char **argv)
     struct error error;
     if (!check_output_is_not_log(given.page, &error) ||
         !check_output_is_not_log(given.scenario, &error) ||
-        (given.scenario && !check_scenario_output(given.scenario, is_replay, &error))) {
+        (given.scenario && !check_scenario_output(given.scenario, is_incident_replay, &error))) {
         fprintf(stderr, "raftsim diagnose: %s\n", error.text);
         return STATUS_USAGE;
     }
@@ -276,5 +276,5 @@ const struct command command_diagnose = {
     .name = "diagnose",
     .help = "explain a real cluster's elections from its logs",
     .usage = &usage,
-    .run = command,
+    .run = run_diagnose_command,
 };

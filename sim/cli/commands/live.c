@@ -90,7 +90,7 @@ struct prepared {
     const char *program;
     struct server server;
     struct live_plan plan;
-    struct text added;        /* the changes that live_changes adds */
+    struct text added;        /* extra scenario changes that a live run needs */
     const char **items;       /* the user's changes, then those in `added` */
     struct settings settings; /* refers to all of `items` */
     struct scenario scenario;
@@ -112,7 +112,7 @@ static int report_early_end(enum live_end end, const struct text *trouble)
                                                                   : STATUS_OWN_FAULT);
 }
 
-static void add_flag(struct text *text, const char *name, const char *value)
+static void append_flag_if_given(struct text *text, const char *name, const char *value)
 {
     if (!value)
         return;
@@ -120,7 +120,7 @@ static void add_flag(struct text *text, const char *name, const char *value)
     text_shell(text, value);
 }
 
-static int check_keep_folder(const struct prepared *prepared, const char *path)
+static int check_folder_for_kept_run(const struct prepared *prepared, const char *path)
 {
     struct out_folder folder = {.path = path};
     keep_declare_files(&folder, &prepared->scenario);
@@ -129,8 +129,10 @@ static int check_keep_folder(const struct prepared *prepared, const char *path)
     return status;
 }
 
-/* With --runs, each run is kept in a subfolder: seed-N, or seed-N-repeat-K. */
-static int check_keep_subfolders(const struct prepared *prepared, const struct live_study *study)
+/* Checks that the existing seed-N and seed-N-repeat-K subfolders of --keep that these runs would
+ * use may be overwritten. Returns an exit status. */
+static int check_folders_for_kept_runs(const struct prepared *prepared,
+                                       const struct live_study *study)
 {
     struct paths existing = {0};
     int status = STATUS_HELD;
@@ -143,7 +145,7 @@ static int check_keep_subfolders(const struct prepared *prepared, const struct l
         char *rest;
         uint64_t seed = strtoull(name + strlen("seed-"), &rest, 10);
         if (seed - study->first_seed < study->runs && (!*rest || starts_with(rest, "-repeat-")))
-            status = check_keep_folder(prepared, existing.items[i]);
+            status = check_folder_for_kept_run(prepared, existing.items[i]);
     }
     paths_close(&existing);
     return status;
@@ -152,7 +154,7 @@ static int check_keep_subfolders(const struct prepared *prepared, const struct l
 static int run_once(const struct prepared *prepared)
 {
     const struct live_flags *given = prepared->given;
-    int status = check_keep_folder(prepared, given->keep.path);
+    int status = check_folder_for_kept_run(prepared, given->keep.path);
     if (status != STATUS_HELD)
         return status;
     struct text replay_flags = {0};
@@ -166,8 +168,8 @@ static int run_once(const struct prepared *prepared)
     enum live_end end = live_trial_run(&trial);
     if (terminal_can_rewrite_line())
         fputs("\033[K", stderr);
-    add_flag(&replay_flags, "server", given->server);
-    add_flag(&replay_flags, "data", given->data);
+    append_flag_if_given(&replay_flags, "server", given->server);
+    append_flag_if_given(&replay_flags, "data", given->data);
     struct report report = {.run = trial.run,
                             .strip = trial.strip,
                             .evidence = trial.evidence,
@@ -187,8 +189,8 @@ static int run_once(const struct prepared *prepared)
     return status;
 }
 
-static bool draw_study(const struct drawing_wanted *chart, const struct live_flags *given,
-                       struct doc *doc)
+static bool draw_comparison_chart(const struct drawing_wanted *chart,
+                                  const struct live_flags *given, struct doc *doc)
 {
     struct text path = {0};
     bool drawn = draw_wanted(chart);
@@ -203,8 +205,8 @@ static bool draw_study(const struct drawing_wanted *chart, const struct live_fla
     return drawn;
 }
 
-static int show_study(struct live_study *study, const struct live_flags *given,
-                      const struct drawing_wanted *chart)
+static int report_comparison(struct live_study *study, const struct live_flags *given,
+                             const struct drawing_wanted *chart)
 {
     struct doc doc = doc_terminal();
     doc.colour = colour_wanted(given->colour);
@@ -214,19 +216,19 @@ static int show_study(struct live_study *study, const struct live_flags *given,
     else
         live_study_page(study, &doc);
     bool draws = live_study_chart_figure(study) < FIGURES && chart->folder->path;
-    bool ok = !draws || draw_study(chart, given, &doc);
+    bool ok = !draws || draw_comparison_chart(chart, given, &doc);
     doc_write(&doc, stdout);
     return status_with_files(agreement_status(study->agreement), ok);
 }
 
-/* Runs all seeds and shows the results, including those that finished before Ctrl-C or a
- * failure. */
-static int run_study(struct live_study *study, const struct live_flags *given,
-                     const struct drawing_wanted *chart)
+/* Runs every seed on real processes and prints the results. After Ctrl-C or a failure, still prints
+ * the results of the runs that finished. */
+static int run_seeds_and_report(struct live_study *study, const struct live_flags *given,
+                                const struct drawing_wanted *chart)
 {
     objectives_note_runs(study->scenario, study->runs);
     enum live_end end = live_study_run(study);
-    int status = study->done > 0 ? show_study(study, given, chart) : STATUS_HELD;
+    int status = study->done > 0 ? report_comparison(study, given, chart) : STATUS_HELD;
     fflush(stdout);
     if (end != LIVE_RAN)
         status = report_early_end(end, &study->trouble);
@@ -234,7 +236,7 @@ static int run_study(struct live_study *study, const struct live_flags *given,
     return status;
 }
 
-static int run_many(const struct prepared *prepared)
+static int run_repeatedly_and_compare(const struct prepared *prepared)
 {
     const struct live_flags *given = prepared->given;
     uint64_t jobs = given->jobs ? given->jobs : (uint64_t)JOBS_PER_CPU * system_processors();
@@ -252,11 +254,11 @@ static int run_many(const struct prepared *prepared)
     text_add(&name, "-live-%s", study.plan.server->system->name);
     const struct drawing_wanted chart = {"live", &folder, text_of(&name), &study, live_study_draw};
     draw_file_names(&folder.declared, "%s", chart.name);
-    int status = check_keep_subfolders(prepared, &study);
+    int status = check_folders_for_kept_runs(prepared, &study);
     if (status == STATUS_HELD)
         status = check_output_folder(&folder, &given->out);
     if (status == STATUS_HELD)
-        status = run_study(&study, given, &chart);
+        status = run_seeds_and_report(&study, given, &chart);
     out_folder_close(&folder);
     text_close(&name);
     return status;
@@ -304,7 +306,7 @@ static int run_live(const char *program, const struct scenario *scenario, const 
     if (!live_accepts(&prepared.plan, scenario->file, &given->settings.settings, &refusal))
         fprintf(stderr, "%s\n", text_of(&refusal));
     else if (prepare_scenario(&prepared, scenario, &error))
-        status = given->runs ? run_many(&prepared) : run_once(&prepared);
+        status = given->runs ? run_repeatedly_and_compare(&prepared) : run_once(&prepared);
     else
         fprintf(stderr, "%s\n", error.text);
     scenario_close(&prepared.scenario);
@@ -314,7 +316,7 @@ static int run_live(const char *program, const struct scenario *scenario, const 
     return status;
 }
 
-static int command(int argc, char **argv)
+static int run_live_command(int argc, char **argv)
 {
     struct live_flags given = {.seed = {0}};
     const struct scenario_command about = {&usage, &given, &given.settings.settings, run_live};
@@ -325,5 +327,5 @@ const struct command command_live = {
     .name = "live",
     .help = "run a scenario on real servers, such as etcd, Vault or Kafka",
     .usage = &usage,
-    .run = command,
+    .run = run_live_command,
 };
