@@ -21,8 +21,8 @@ static const struct unit_row sizes[] = {{"B", 8}, {NULL, 0}};
 static const struct unit_row rates[] = {
     {"bit/s", 1}, {"bit", 1}, {"bps", 1}, {"B/s", 8}, {NULL, 0}};
 
-/* Parses a number with a prefix and one of `units` into bits. Returns 0 if it is invalid or too
- * large. */
+/* Converts text such as "64KiB" to bits, using one of `units`. Returns 0 if the text is invalid or
+ * the value is too large. */
 static uint64_t parse_bits(const char *text, const struct unit_row *units)
 {
     const char *rest = NULL;

@@ -1,4 +1,5 @@
-/* Reads "network.connections", and builds the scenario's channels from it and from the preset. */
+/* Reads "network.connections", and decides from it and the preset which TCP connections carry each
+ * kind of message. */
 #include "sim/scenario/read.h"
 
 struct given {
@@ -70,7 +71,8 @@ bool bind_has_tcp(const struct reader *reader, const cJSON *value)
                         "this works only over TCP; add \"transport\": \"tcp\" to \"network\"");
 }
 
-static struct channel_rule with_settings(const struct scenario *scenario, struct channel_rule rule)
+static struct channel_rule apply_scenario_timeouts(const struct scenario *scenario,
+                                                   struct channel_rule rule)
 {
     const struct connections *given = &scenario->connections;
     const struct node_plan *node = &scenario->nodes[1];
@@ -79,7 +81,7 @@ static struct channel_rule with_settings(const struct scenario *scenario, struct
     rule.timeout_ns = given->timeout_ns ? given->timeout_ns : rule.timeout_ns;
     rule.keepalive_ns = min_u64(rule.keepalive_ns, rule.timeout_ns / 3);
     rule.retry_max_ns += rule.retry_max_percent * percent_ns;
-    /* A user's library sends its own heartbeats. */
+    /* Disable the simulated heartbeats for a user's library, which sends its own. */
     rule.beat_ns = node->backend.build ? 0 : rule.beat_percent * percent_ns;
     if (node->host.retry_max_ns && rule.mode != CHANNEL_STREAM &&
         rule.requests & (RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(HEARTBEAT))) {
@@ -110,7 +112,7 @@ uint64_t append_entries_max(const struct scenario *scenario)
 
 /* Sets a default limit on entries per append. If commands have a size, an unlimited append could
  * take longer than any timeout. */
-static void limit_appends(struct scenario *scenario)
+static void set_default_append_limit(struct scenario *scenario)
 {
     uint64_t entries = append_entries_max(scenario);
     for (uint32_t id = 1; id <= scenario->node_count; id++)
@@ -118,9 +120,10 @@ static void limit_appends(struct scenario *scenario)
             scenario->nodes[id].options.entries_max = entries;
 }
 
-/* KRaft's followers fetch snapshots, so SNAPSHOT_REPLY travels like a fetch, and SNAPSHOT like a
- * fetch's reply. */
-static uint64_t with_fetched_snapshots(uint64_t kinds)
+/* Moves the snapshot messages to the fetch channel in this set of message kinds. KRaft's followers
+ * pull snapshots, so SNAPSHOT_REPLY travels like a fetch request, and SNAPSHOT like its
+ * response. */
+static uint64_t reroute_snapshots_for_kraft(uint64_t kinds)
 {
     kinds &= ~(RAFT_MSG_BIT(SNAPSHOT) | RAFT_MSG_BIT(SNAPSHOT_REPLY));
     return kinds | (kinds & RAFT_MSG_BIT(METADATA_FETCH) ? RAFT_MSG_BIT(SNAPSHOT_REPLY) : 0) |
@@ -130,8 +133,8 @@ static uint64_t with_fetched_snapshots(uint64_t kinds)
 void connections_complete(struct scenario *scenario)
 {
     struct connections *connections = &scenario->connections;
-    /* If a node's library requires TCP, default to the plain style: a preset's system may use
-     * several connections to a peer, with no order between them. */
+    /* If a user's library requires TCP, default to one connection per peer, which keeps messages in
+     * order. The preset's system may use several connections, with no order between them. */
     if (!connections->style)
         connections->style = connection_style_of(scenario->needs_tcp ? NULL : scenario->preset);
     for (size_t i = 0; i < COMMON_CHANNELS; i++) {
@@ -141,10 +144,10 @@ void connections_complete(struct scenario *scenario)
         add_channel(connections, rule);
     }
     for (const struct channel_rule *row = connections->style->channels; row->name; row++) {
-        struct channel_rule rule = with_settings(scenario, *row);
+        struct channel_rule rule = apply_scenario_timeouts(scenario, *row);
         if (scenario_is_kraft(scenario)) {
-            rule.requests = with_fetched_snapshots(rule.requests);
-            rule.replies = with_fetched_snapshots(rule.replies);
+            rule.requests = reroute_snapshots_for_kraft(rule.requests);
+            rule.replies = reroute_snapshots_for_kraft(rule.replies);
         }
         connections->recovery_ns =
             max_u64(connections->recovery_ns,
@@ -163,5 +166,5 @@ void connections_complete(struct scenario *scenario)
             connections->channels[connections->channel_of[kind]].mode == CHANNEL_CALLS)
             connections->may_wait |= UINT64_C(1) << kind;
     if (scenario->command_bytes_max)
-        limit_appends(scenario);
+        set_default_append_limit(scenario);
 }

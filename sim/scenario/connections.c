@@ -20,7 +20,8 @@ static const struct connection_style styles[] = {
 #include "sim/scenario/systems/systems.def"
 };
 
-/* Kafka's dials time out by socket.connection.setup.timeout.ms. */
+/* The connections of clients and brokers. The 10 s dial timeout is Kafka's
+ * socket.connection.setup.timeout.ms. */
 const struct channel_rule common_channels[COMMON_CHANNELS] = {
     {"client", "the client's own timeout", .requests = RAFT_MSGS_OF_CLIENT,
      .replies = RAFT_MSGS_TO_CLIENT, .dial_ns = MS(10000)},

@@ -6,11 +6,12 @@
 #include "raft/raft.h"
 
 enum channel_mode {
-    /* Uses one connection, dialed for the first message. It times out when messages wait and no
-     * byte gets through. */
+    /* One connection, opened when the first message is sent. It times out if messages are waiting
+     * and no byte gets through. */
     CHANNEL_PLAIN,
-    /* Uses one connection, which the receiver always keeps open. It times out when nothing arrives,
-     * so the sender writes keep-alives. While it is down, the next channel is used. */
+    /* One long-lived connection, which the receiver keeps open. It times out if nothing arrives, so
+     * the sender writes keep-alives. While it is down, messages use the next channel in the
+     * list. */
     CHANNEL_STREAM,
     /* Each request has a connection to itself until it is answered or times out. */
     CHANNEL_CALLS,
@@ -26,22 +27,23 @@ struct channel_rule {
     bool receiver_dials;
     bool pooled;     /* shares idle connections with the other pooled channels */
     bool of_leader;  /* restarts in each term, and batches all waiting messages in one call */
-    bool pipelined;  /* keeps its connection for the term; a second call may follow the first */
-    bool of_session; /* its timeout is capped at that of a broker heartbeat */
-    /* A new connection needs a second round trip before its first request, and the dialer closes
-     * one on which a request stays unanswered for `timeout_ns`. */
+    bool pipelined;  /* keeps one connection per term; can send before the last reply */
+    bool of_session; /* `timeout_ns` is capped at the broker heartbeat's timeout */
+    /* If true, a new connection needs an extra round trip before its first request. The dialing
+     * node also closes the connection if a request stays unanswered for `timeout_ns`. */
     bool negotiates;
     uint32_t calls; /* limit on concurrent calls, or 0 for none */
     uint32_t queue; /* limit on waiting messages, or 0 for QUEUE_DEFAULT */
     uint64_t dial_ns, timeout_ns, keepalive_ns;
-    /* A call with a snapshot gets one `timeout_ns` for each `timeout_bytes` bytes. With 0 it gets
-     * only one. */
+    /* Scales the timeout of a snapshot transfer: it gets `timeout_ns` per `timeout_bytes` bytes. 0
+     * means that the timeout does not scale. */
     uint64_t timeout_bytes;
     uint64_t retry_min_ns, retry_max_ns; /* backoff after a failure; doubles with each failure */
-    /* The leader sends a heartbeat 1 to 2 times `beat_ns` after the previous one ended. */
+    /* After a heartbeat call ends, the leader waits between 1 and 2 times `beat_ns` before it sends
+     * the next heartbeat. */
     uint64_t beat_ns;
-    /* These percentages of the minimum election timeout are added to the times above when a
-     * scenario is read. */
+    /* These make dial_ns, retry_max_ns and beat_ns depend on the scenario: each is increased by
+     * this percentage of the minimum election timeout. */
     uint64_t dial_percent, retry_max_percent, beat_percent;
 };
 
@@ -56,12 +58,13 @@ _Static_assert(CHANNELS_MAX <= 8, "a set of channels is a uint8_t");
 /* Clients and brokers use these channels, whichever Raft implementation runs. */
 extern const struct channel_rule common_channels[COMMON_CHANNELS];
 
-/* Holds a CONNECTIONS row of systems/systems.def. Its last channel must accept ALL_KINDS. */
+/* Describes how one system uses TCP; it is a CONNECTIONS row of systems/systems.def. The last
+ * channel must accept every kind of message (ALL_KINDS). */
 struct connection_style {
     const char *systems; /* the systems that use this style by default; may be "" */
     const char *name, *help;
-    /* If only some versions of a system use this style, these name the versions and their presets,
-     * and reports warn about it. Otherwise they are NULL. */
+    /* Set if only some versions of a system use connections this way, so that reports can warn
+     * about it: `versions` names those versions and `versions_of` their presets. Otherwise NULL. */
     const char *versions, *versions_of;
     uint64_t append_bytes, append_entries; /* limits per append message, or 0 for none */
     struct channel_rule channels[STYLE_CHANNELS_MAX + 1];
@@ -69,11 +72,12 @@ struct connection_style {
 
 size_t connection_style_count(void);
 const struct connection_style *connection_style_at(size_t index);
-/* Returns the style of a preset's system, or the plain style for NULL and for systems without a
- * row. */
+/* Returns how the preset's system uses TCP. Returns the default, one connection per peer, if
+ * `preset` is NULL or has no CONNECTIONS row. */
 const struct connection_style *connection_style_of(const char *preset);
 
-/* Holds the channels of one scenario: first the common channels, then those of its style. */
+/* Holds a scenario's channels: first those of clients and brokers, then those of the Raft
+ * system. */
 struct connections {
     const struct connection_style *style;
     bool given;                   /* the scenario has "connections" */
@@ -82,8 +86,9 @@ struct connections {
     uint32_t count;
     struct channel_rule channels[CHANNELS_MAX];
     uint8_t channel_of[RAFT_MSG_KINDS];
-    uint64_t replies; /* kinds that go back on the connection of their request */
-    /* These kinds may have to wait even on an idle connection: calls and large messages. */
+    uint64_t replies; /* message kinds that return on their request's connection */
+    /* Message kinds that may be delayed even if their connection is idle: request-response calls
+     * and large messages. */
     uint64_t may_wait;
     uint8_t streams, beating, kept_open; /* sets of channels, one bit per channel */
     uint64_t recovery_ns; /* Raft's messages flow again at most this long after a fault */

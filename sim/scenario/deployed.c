@@ -19,7 +19,8 @@ enum { FILE_MAX = 1 << 20 };
 static const struct broker_setting {
     const char *systems, *name;
     const char *part, *key; /* the scenario's section and key that receive the value */
-    /* VALUE_NEVER is a switch that sets the time to 0 when it is off. */
+    /* VALUE_NEVER marks a boolean setting whose value false sets the scenario's duration `key` to
+     * 0. */
     enum { VALUE_MS, VALUE_SECONDS, VALUE_COUNT, VALUE_SWITCH, VALUE_IS_ONE, VALUE_NEVER } kind;
     bool of_topic_only; /* valid only in a topic's configuration */
     bool of_offsets;    /* applies only to the offsets topic */
@@ -34,14 +35,14 @@ static const struct shape_key shape_keys[] = {
 #include "sim/scenario/systems/systems.def"
 };
 
-/* Identifies the table row of a name that is searched for in the file. */
+/* Links a setting name that is searched for in the file to its definition in systems.def. */
 struct row {
     const char *name;                    /* spelled as in the table */
     const struct broker_setting *broker; /* the BROKER_SETTING row, or NULL for a SETTING row */
     size_t position;                     /* index of the SETTING row */
 };
 
-/* Holds the value that the file gives to a row. */
+/* Holds the value that the configuration file gives for one setting. */
 struct hit {
     const struct found_setting *finding; /* the first occurrence, or NULL */
     double number;
@@ -57,12 +58,12 @@ struct topic {
 struct deployment {
     struct json *json;
     cJSON *raft, *settings; /* cluster.raft and cluster.raft.settings */
-    size_t first_mark;      /* values with this mark or a later one come from the file */
+    size_t first_mark;      /* JSON values from this index of json->marks on come from the file */
     struct json_mark mark;  /* source position for new values: the "settings" key or a --set */
     struct lookup lookup;
     struct wanted wanted[WANTED_MAX];
     const struct shape_key *shape_keys[countof(shape_keys)];
-    bool only_values; /* the caller chooses the shape itself */
+    bool only_values; /* read the values, but leave the numbers of nodes to the caller */
     struct row rows[WANTED_MAX];
     struct hit hits[WANTED_MAX];
     struct system_value values[SYSTEM_SETTINGS_MAX];
@@ -74,8 +75,9 @@ struct deployment {
 
 /* ---- names to search for ---- */
 
-/* Adds a name to search for. Equivalent rows, such as Kubespray's etcd_election_timeout and etcd's
- * election-timeout, share one entry with the program's own spelling. */
+/* Adds a setting name to search the file for. A name that differs from an earlier one only by the
+ * program's prefix replaces it: etcd's election-timeout replaces Kubespray's
+ * etcd_election_timeout. */
 static void add_wanted_name(struct deployment *deployment, struct wanted wanted, struct row row)
 {
     struct lookup *lookup = &deployment->lookup;
@@ -94,21 +96,22 @@ static void add_wanted_name(struct deployment *deployment, struct wanted wanted,
 }
 
 /* Returns the name without a flag's leading dashes or a prefix such as "--etcd-arg=". */
-static const char *plain_name(const char *name)
+static const char *strip_flag_prefix(const char *name)
 {
     const char *argument = strchr(name, '=');
     return argument ? argument + 1 : name + strspn(name, "-");
 }
 
-/* Settings of the offsets topic matter only with a consumer. The exception is its replication
- * factor, which a caller that chooses the shape itself always needs. */
-static bool is_relevant(const struct deployment *deployment, const struct broker_setting *setting)
+/* Returns false for a setting of the offsets topic if the scenario has no consumer. That topic's
+ * replication factor is still needed if the caller sizes the cluster itself (`only_values`). */
+static bool is_broker_setting_relevant(const struct deployment *deployment,
+                                       const struct broker_setting *setting)
 {
     return !setting->of_offsets || deployment->offsets ||
            (deployment->only_values && strcmp(setting->key, "replication_factor") == 0);
 }
 
-static void list_wanted_names(struct deployment *deployment)
+static void list_settings_to_search(struct deployment *deployment)
 {
     struct lookup *lookup = &deployment->lookup;
     lookup->wanted = deployment->wanted;
@@ -123,7 +126,7 @@ static void list_wanted_names(struct deployment *deployment)
         if (!name)
             continue;
         add_wanted_name(deployment,
-                        (struct wanted){plain_name(name), system_setting_is_switch(i),
+                        (struct wanted){strip_flag_prefix(name), system_setting_is_switch(i),
                                         setting_at(i)->section, setting_at(i)->key},
                         (struct row){.name = name, .position = i});
     }
@@ -133,11 +136,11 @@ static void list_wanted_names(struct deployment *deployment)
     deployment->offsets = offsets_topic_add(deployment->json);
     for (size_t i = 0; i < countof(broker_settings); i++)
         if (preset_has_row(broker_settings[i].systems, lookup->preset, INHERITS_SETTINGS) &&
-            is_relevant(deployment, &broker_settings[i]))
+            is_broker_setting_relevant(deployment, &broker_settings[i]))
             add_wanted_name(
                 deployment, (struct wanted){.name = broker_settings[i].name},
                 (struct row){.name = broker_settings[i].name, .broker = &broker_settings[i]});
-    /* Topics of a wrong type are refused when the scenario is read. */
+    /* Skip malformed topics here; they are refused later, when the scenario is validated. */
     deployment->topics = allocate((size_t)cJSON_GetArraySize(topics) + 1, sizeof(struct topic));
     for (cJSON *topic = cJSON_IsArray(topics) ? topics->child : NULL; topic; topic = topic->next)
         if (cJSON_IsString(json_member(topic, "name")))
@@ -159,9 +162,10 @@ static bool broker_value_parse(const struct broker_setting *setting, const char 
     return !text[strspn(text, "0123456789")] && strlen(text) <= DIGITS_MAX && *number >= 1;
 }
 
-/* Returns the slot for a setting found in the file. If there is none, records why it is unused and
- * returns NULL. */
-static struct hit *find_hit_slot(struct deployment *deployment, const struct found_setting *finding)
+/* Returns where to store a setting found in the file: cluster-wide, or with its topic. If the
+ * setting does not apply to this scenario, notes it as unused and returns NULL. */
+static struct hit *slot_for_found_setting(struct deployment *deployment,
+                                          const struct found_setting *finding)
 {
     const struct row *row = &deployment->rows[finding->setting];
     if (!finding->topic && !(row->broker && row->broker->of_topic_only))
@@ -187,7 +191,7 @@ static bool store_found_value(struct deployment *deployment, const struct found_
 {
     const struct row *row = &deployment->rows[finding->setting];
     const char *file = deployment->lookup.file;
-    struct hit *hit = find_hit_slot(deployment, finding);
+    struct hit *hit = slot_for_found_setting(deployment, finding);
     struct system_value value = {0};
     if (!hit)
         return true;
@@ -232,11 +236,12 @@ static bool is_from_flag(const struct deployment *deployment, const cJSON *value
     return deployment->json->marks[value->valueint].setting != 0;
 }
 
-/* Sets a key, giving it the source position of "settings". The scenario's own value overrides a
- * file that the scenario names. But a file from the command line overrides the scenario; otherwise
- * a comparison could miss a change to that file. */
-static void set_key(struct deployment *deployment, cJSON *object, const char *key,
-                    const char *value)
+/* Sets a scenario key to a value from the settings file, unless an existing value takes precedence.
+ * From highest to lowest: a --set flag, a file given with --settings, the scenario's own value, a
+ * file that the scenario names. --settings must beat the scenario, or a comparison could miss a
+ * change to that file. Errors in the new value point to the "settings" key. */
+static void set_key_unless_overridden(struct deployment *deployment, cJSON *object, const char *key,
+                                      const char *value)
 {
     struct json *json = deployment->json, text;
     const cJSON *own = json_member(object, key);
@@ -268,12 +273,13 @@ static void set_option(struct deployment *deployment, const struct option_text *
         struct text name = {0};
         text_bytes(&name, option->key, (size_t)(dot - option->key));
         if (!json_member(object, text_of(&name)))
-            set_key(deployment, object, text_of(&name), "{}");
+            set_key_unless_overridden(deployment, object, text_of(&name), "{}");
         object = json_member(object, text_of(&name));
         text_close(&name);
     }
     if (cJSON_IsObject(object))
-        set_key(deployment, object, dot ? dot + 1 : option->key, option->value.text);
+        set_key_unless_overridden(deployment, object, dot ? dot + 1 : option->key,
+                                  option->value.text);
 }
 
 static void set_broker_key(struct deployment *deployment, cJSON *object,
@@ -289,7 +295,7 @@ static void set_broker_key(struct deployment *deployment, cJSON *object,
     else if (number == 0)
         text_add(&value, "\"0s\"");
     if (value.count && cJSON_IsObject(object))
-        set_key(deployment, object, setting->key, text_of(&value));
+        set_key_unless_overridden(deployment, object, setting->key, text_of(&value));
     text_close(&value);
 }
 
@@ -299,7 +305,7 @@ static void apply_broker_setting(struct deployment *deployment,
 {
     cJSON *root = deployment->json->root;
     if (!json_member(root, setting->part))
-        set_key(deployment, root, setting->part, "{}");
+        set_key_unless_overridden(deployment, root, setting->part, "{}");
     set_broker_key(deployment, json_member(root, setting->part), setting, number);
     for (size_t t = 0; strcmp(setting->part, "topics") == 0 && t < deployment->topic_count; t++)
         if (!setting->of_offsets || deployment->topics[t].object == deployment->offsets)
@@ -322,7 +328,8 @@ static void apply_broker_settings(struct deployment *deployment)
 
 /* ---- what was read ---- */
 
-static void describe_hit(const char *name, const struct found_setting *finding, struct text *text)
+static void describe_found_setting(const char *name, const struct found_setting *finding,
+                                   struct text *text)
 {
     if (!finding)
         return;
@@ -335,16 +342,17 @@ static void describe_hit(const char *name, const struct found_setting *finding, 
     text_add(text, ")");
 }
 
-/* Appends a summary of the settings found. Returns false if the file has none, and no comment
- * saying that it uses the defaults. */
-static bool describe_hits(const struct deployment *deployment, struct text *text)
+/* Appends a summary of the settings found. Returns false if the file has neither a known setting
+ * nor a comment saying that it uses the defaults. */
+static bool summarise_found_settings(const struct deployment *deployment, struct text *text)
 {
     const struct lookup *lookup = &deployment->lookup;
     for (size_t i = 0; i < lookup->wanted_count; i++)
-        describe_hit(deployment->rows[i].name, deployment->hits[i].finding, text);
+        describe_found_setting(deployment->rows[i].name, deployment->hits[i].finding, text);
     for (size_t t = 0; t < deployment->topic_count; t++)
         for (size_t i = 0; i < countof(broker_settings); i++)
-            describe_hit(broker_settings[i].name, deployment->topics[t].hits[i].finding, text);
+            describe_found_setting(broker_settings[i].name, deployment->topics[t].hits[i].finding,
+                                   text);
     if (!text->count && lookup->defaults_line)
         text_add(text, "the defaults of %s (line %u)", lookup->preset, lookup->defaults_line);
     for (size_t part = 0; part < SHAPE_PARTS && !text->count; part++)
@@ -367,7 +375,7 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
     struct system_setup setup;
     struct text text = {0}, summary = {0};
     bool any = false;
-    list_wanted_names(deployment);
+    list_settings_to_search(deployment);
     bool ok = saved_read(lookup->file, FILE_MAX, &text, error) &&
               lookup_run(lookup, text_of(&text), error);
     for (size_t i = 0; ok && i < lookup->found_count; i++)
@@ -378,8 +386,8 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
             set_option(deployment, &setup.texts[i]);
         apply_broker_settings(deployment);
         if (!deployment->only_values)
-            deployed_shape_apply(deployment->json, deployment->mark, &lookup->shape);
-        any = describe_hits(deployment, &summary);
+            apply_topology_to_scenario(deployment->json, deployment->mark, &lookup->shape);
+        any = summarise_found_settings(deployment, &summary);
         if (deployment->overridden.count)
             text_add(&summary, "; overridden by the scenario: %s",
                      text_of(&deployment->overridden));
@@ -387,8 +395,8 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
             text_add(&summary, "; not used: %s", text_of(&lookup->unused));
         for (size_t i = 0; !any && i < lookup->wanted_count; i++)
             text_add(&summary, "%s%s", i ? ", " : "; raftsim looks for ", deployment->rows[i].name);
-        /* A file from the command line may have no settings: a pull request can add the first or
-         * remove the last. */
+        /* Refuse a file without known settings only if the scenario names it. On the command line
+         * such a file is valid: a pull request can add the first setting or remove the last. */
         if (!any && !is_from_flag(deployment, deployment->settings))
             ok = refuse(error, "%.200s: %s", lookup->file, text_of(&summary));
     }
@@ -413,11 +421,12 @@ bool deployed_check_preset(const struct json *json, struct error *error)
 
 bool deployed_read(struct json *json, struct deployed_file *found, struct error *error)
 {
-    return deployed_read_values(json, NULL, found, error);
+    return settings_file_apply_and_extract(json, NULL, found, error);
 }
 
-bool deployed_read_values(struct json *json, struct system_value values[SYSTEM_SETTINGS_MAX],
-                          struct deployed_file *found, struct error *error)
+bool settings_file_apply_and_extract(struct json *json,
+                                     struct system_value values[SYSTEM_SETTINGS_MAX],
+                                     struct deployed_file *found, struct error *error)
 {
     cJSON *raft = json_member(json_member(json->root, "cluster"), "raft");
     cJSON *settings = json_member(raft, "settings"), *preset = json_member(raft, "preset");
@@ -456,15 +465,15 @@ bool deployed_read_values(struct json *json, struct system_value values[SYSTEM_S
     return ok;
 }
 
-bool deployed_read_shape(const char *preset, const char *file, struct cluster_shape *shape,
-                         struct error *error)
+bool settings_file_read_topology(const char *preset, const char *file, struct cluster_shape *shape,
+                                 struct error *error)
 {
     struct json json = {.file = "", .root = cJSON_Parse("{\"topics\": []}")};
     struct deployment *deployment = allocate(1, sizeof *deployment);
     struct text text = {0};
     *deployment = (struct deployment){
         .json = &json, .only_values = true, .lookup = {.file = file, .preset = preset}};
-    list_wanted_names(deployment);
+    list_settings_to_search(deployment);
     bool ok = saved_read(file, FILE_MAX, &text, error) &&
               lookup_run(&deployment->lookup, text_of(&text), error);
     *shape = deployment->lookup.shape;
@@ -506,10 +515,10 @@ static bool is_raft_option(const char *name)
 /* Accepts only the setting's exact name or its environment variable. A looser spelling may be a
  * mistyped option, or another system's setting: election-timeout is not hashicorp's
  * ElectionTimeout. */
-static bool is_setting(const char *preset, size_t position, const char *name)
+static bool names_setting_exactly(const char *preset, size_t position, const char *name)
 {
     const char *own = system_setting_at(preset, position);
-    if (own && strcmp(plain_name(own), plain_name(name)) == 0)
+    if (own && strcmp(strip_flag_prefix(own), strip_flag_prefix(name)) == 0)
         return true;
     return !name[strspn(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_")] &&
            system_setting_matches(preset, position, name, strlen(name));
@@ -530,7 +539,7 @@ static struct named parse_assignment(const char *preset, const char *item)
     if (!preset || is_raft_option(named.name))
         return named;
     for (size_t i = system_setting_count(); i-- > 0;)
-        if (is_setting(preset, i, named.name))
+        if (names_setting_exactly(preset, i, named.name))
             named.position = i;
     for (size_t i = 0; i < countof(broker_settings); i++)
         if (preset_has_row(broker_settings[i].systems, preset, INHERITS_SETTINGS) &&
@@ -552,8 +561,8 @@ bool deployed_is_system_setting(const struct json *json, const char *item)
     return false;
 }
 
-static bool refuse_name(const struct deployment *deployment, const struct named *named,
-                        struct error *error)
+static bool refuse_unknown_setting(const struct deployment *deployment, const struct named *named,
+                                   struct error *error)
 {
     const struct lookup *lookup = &deployment->lookup;
     struct text names = {0};
@@ -578,7 +587,7 @@ static bool store_assignment(struct deployment *deployment, const struct named *
     const char *preset = deployment->lookup.preset;
     struct system_value value = {0};
     if (!named->broker && named->position == system_setting_count())
-        return refuse_name(deployment, named, error);
+        return refuse_unknown_setting(deployment, named, error);
     if (named->broker ? !broker_value_parse(named->broker, named->value, &value.number)
                       : !system_value_parse(named->position, named->value, &value))
         return refuse(error, "--set %.200s: invalid value for %s: %s", named->item, named->name,
@@ -600,13 +609,13 @@ static bool store_assignment(struct deployment *deployment, const struct named *
     for (size_t i = 0; i < system_setting_count(); i++)
         if (deployment->values[i].given && setting_primary(setting_at(i), preset) == primary)
             deployment->values[i].given = NOT_GIVEN;
-    /* This value is not from a real file, so allow a unit even if the system accepts none. */
+    /* Accept a unit in --set even if the real system's configuration file would not. */
     value.given = value.given == GIVEN_WITH_UNIT ? GIVEN : value.given;
     deployment->values[named->position] = value;
     return true;
 }
 
-static bool same_timers(const struct raft_options *a, const struct raft_options *b)
+static bool have_same_timers(const struct raft_options *a, const struct raft_options *b)
 {
     struct option_text left[TIMER_OPTIONS_MAX], right[TIMER_OPTIONS_MAX];
     uint32_t count = timer_options(a, left);
@@ -617,9 +626,11 @@ static bool same_timers(const struct raft_options *a, const struct raft_options 
     return same;
 }
 
-/* Converts the scenario's timers to values of the system's settings, so that changing one keeps the
- * others. Returns false if no values give these timers. */
-static bool timers_to_values(struct deployment *deployment, const char *item, struct error *error)
+/* Converts the scenario's current timers to values of the real system's settings, so that
+ * overriding one setting leaves the other timers unchanged. Returns false if the system's settings
+ * cannot express these timers. */
+static bool derive_settings_from_timers(struct deployment *deployment, const char *item,
+                                        struct error *error)
 {
     const char *preset = deployment->lookup.preset;
     struct reader reader = {.json = deployment->json, .error = error};
@@ -632,17 +643,17 @@ static bool timers_to_values(struct deployment *deployment, const char *item, st
     options_close(&changes);
     if (!ok)
         return false;
-    values_of_options(preset, &options, deployment->values);
+    options_to_setting_values(preset, &options, deployment->values);
     system_options(preset, deployment->values, &again, &ignored);
-    return same_timers(&options.raft, &again) ||
+    return have_same_timers(&options.raft, &again) ||
            refuse(error,
                   "--set %.200s: the timers in cluster.raft cannot be expressed as %s settings; "
                   "change those options directly, or remove them",
                   item, preset);
 }
 
-/* Removes the timer options. No system has a setting for "timeout_grain", so it stays unless the
- * new timers use ticks. */
+/* Removes the timer options from cluster.raft. Keeps "timeout_grain", which no system's setting
+ * would restore, unless the new timers count in ticks. */
 static void drop_timers(cJSON *raft, const struct raft_options *wanted)
 {
     for (size_t i = 0; i < option_count(); i++) {
@@ -652,9 +663,10 @@ static void drop_timers(cJSON *raft, const struct raft_options *wanted)
     }
 }
 
-/* Writes the options that result from the values into the scenario. Includes the timers only if
- * `timers` is true. */
-static bool write_options(struct deployment *deployment, bool timers, struct error *error)
+/* Converts the system's settings to Raft options, and writes those into cluster.raft. Writes the
+ * timer options only if `timers` is true. */
+static bool write_options_to_scenario(struct deployment *deployment, bool timers,
+                                      struct error *error)
 {
     const char *item = deployment->json->settings[deployment->mark.setting - 1];
     struct system_setup setup;
@@ -675,8 +687,8 @@ static bool write_options(struct deployment *deployment, bool timers, struct err
     return true;
 }
 
-/* If `timers` is true, applies the changes to timers and related times, all together. Otherwise
- * applies all other changes, one at a time. */
+/* Applies one of two groups of --set overrides. With `timers`, applies those of timers and related
+ * durations, and validates them together. Without it, applies all the others, one at a time. */
 static bool apply_assignments(struct deployment *deployment, const uint32_t *positions,
                               uint32_t count, bool timers, struct error *error)
 {
@@ -689,28 +701,29 @@ static bool apply_assignments(struct deployment *deployment, const uint32_t *pos
         if (timers != (setting && setting->parts & (TIMERS | COMPANIONS)))
             continue;
         deployment->mark.setting = positions[i] + 1;
-        /* A profile selects all timers, so none is kept. */
+        /* Start from the defaults, unless the current timers must be kept. A profile setting
+         * replaces all timers, so it keeps none. */
         if (!timers || setting->unit == UNIT_OF_PROFILE)
             memset(deployment->values, 0, sizeof deployment->values);
-        else if (!parts && !timers_to_values(deployment, named.item, error))
+        else if (!parts && !derive_settings_from_timers(deployment, named.item, error))
             return false;
         if (!store_assignment(deployment, &named, error) ||
-            (!timers && setting && !write_options(deployment, false, error)))
+            (!timers && setting && !write_options_to_scenario(deployment, false, error)))
             return false;
         parts |= timers ? setting->parts : 0;
     }
-    return !parts || write_options(deployment, (parts & TIMERS) != 0, error);
+    return !parts || write_options_to_scenario(deployment, (parts & TIMERS) != 0, error);
 }
 
 bool deployed_set(struct json *json, const uint32_t *positions, uint32_t count, struct error *error)
 {
-    /* `first_mark` stays 0, so set_key overrides every existing value. */
+    /* `first_mark` stays 0, so set_key_unless_overridden overrides every existing value. */
     struct deployment *deployment = allocate(1, sizeof *deployment);
     deployment->json = json;
     deployment->raft = json_member(json_member(json->root, "cluster"), "raft");
     deployment->lookup.preset = preset_of(json);
     if (deployment->lookup.preset)
-        list_wanted_names(deployment);
+        list_settings_to_search(deployment);
     bool ok = apply_assignments(deployment, positions, count, true, error) &&
               apply_assignments(deployment, positions, count, false, error);
     free(deployment->topics);

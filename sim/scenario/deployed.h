@@ -25,22 +25,22 @@ struct deployed_file {
  * self-contained. Stores what was read in `found`, unless that is NULL. Returns false and sets
  * `error` if the file is invalid. */
 bool deployed_read(struct json *json, struct deployed_file *found, struct error *error);
-/* Works like deployed_read, and also copies the file's values to the entries of `values` that are
- * not given yet. `values` may be NULL. */
-bool deployed_read_values(struct json *json, struct system_value values[SYSTEM_SETTINGS_MAX],
-                          struct deployed_file *found, struct error *error);
+/* Replaces cluster.raft.settings with the Raft options that the file sets. Also copies the file's
+ * values to the entries of `values` that are not given yet; `values` may be NULL. */
+bool settings_file_apply_and_extract(struct json *json,
+                                     struct system_value values[SYSTEM_SETTINGS_MAX],
+                                     struct deployed_file *found, struct error *error);
 
-/* Reads only the cluster's shape (its numbers of nodes, zones and replicas) from a file, without a
- * scenario. */
-bool deployed_read_shape(const char *preset, const char *file, struct cluster_shape *shape,
-                         struct error *error);
+/* Reads only the numbers of nodes, zones and replicas from a settings file, without a scenario. */
+bool settings_file_read_topology(const char *preset, const char *file, struct cluster_shape *shape,
+                                 struct error *error);
 
 /* Returns true if `item` is NAME=VALUE or cluster.raft.NAME=VALUE, where NAME is a real system's
  * setting rather than a Raft option. */
 bool deployed_is_system_setting(const struct json *json, const char *item);
-/* Applies the changes at these positions of json->settings, which must name a real system's
- * settings. Its other settings keep the scenario's values. Returns false and sets `error` if a
- * change is refused. */
+/* Applies --set overrides that name a real system's settings, such as election-timeout=2000.
+ * `positions` are their indexes in json->settings. All other settings keep the scenario's values.
+ * Returns false and sets `error` if an override is refused. */
 bool deployed_set(struct json *json, const uint32_t *positions, uint32_t count,
                   struct error *error);
 

@@ -9,23 +9,24 @@
 
 enum { DEFAULT_FACTOR = 3 };
 
-static void add_value(struct json *json, struct json_mark mark, cJSON *object, const char *key,
-                      cJSON *value)
+static void add_json_member(struct json *json, struct json_mark mark, cJSON *object,
+                            const char *key, cJSON *value)
 {
     mark.parent = (uint32_t)object->valueint;
     must(cJSON_AddItemToObject(object, key, value));
     json_adopt(json, value, &mark);
 }
 
-static void add_count(struct json *json, struct json_mark mark, cJSON *object, const char *key,
-                      uint32_t count)
+static void add_count_member(struct json *json, struct json_mark mark, cJSON *object,
+                             const char *key, uint32_t count)
 {
     char text[16];
     snprintf(text, sizeof text, "%u", count);
-    add_value(json, mark, object, key, cJSON_CreateRaw(text));
+    add_json_member(json, mark, object, key, cJSON_CreateRaw(text));
 }
 
-/* Reads a number or the length of a list. Invalid values are refused later, with the scenario. */
+/* Returns the key's number, or its length if it is a list, or `otherwise` if it is missing. Invalid
+ * values are refused later, when the scenario is validated. */
 static uint32_t read_count(const cJSON *object, const char *key, uint32_t otherwise)
 {
     const cJSON *value = json_member(object, key);
@@ -36,8 +37,8 @@ static uint32_t read_count(const cJSON *object, const char *key, uint32_t otherw
     return (uint32_t)min_u64(strtoull(json_number(value), NULL, 10), RAFT_NODES_MAX);
 }
 
-static void add_nodes(struct json *json, struct json_mark mark, cJSON *cluster,
-                      const struct shape_fact *facts)
+static void add_node_and_zone_counts(struct json *json, struct json_mark mark, cJSON *cluster,
+                                     const struct shape_fact *facts)
 {
     uint32_t voters = facts[SHAPE_VOTERS].value, brokers = 0, nodes = voters;
     if (json_member(json->root, "topics")) {
@@ -46,11 +47,11 @@ static void add_nodes(struct json *json, struct json_mark mark, cJSON *cluster,
             return;
         nodes = facts[SHAPE_COMBINED].value ? brokers : brokers + voters;
     }
-    add_count(json, mark, cluster, "nodes", nodes);
+    add_count_member(json, mark, cluster, "nodes", nodes);
     if (brokers && !json_member(cluster, "brokers") && !json_member(cluster, "controllers") &&
         !json_member(cluster, "voters")) {
-        add_count(json, mark, cluster, "brokers", brokers);
-        add_count(json, mark, cluster, "controllers", voters);
+        add_count_member(json, mark, cluster, "brokers", brokers);
+        add_count_member(json, mark, cluster, "controllers", voters);
     }
     if (!shape_is_known(&facts[SHAPE_ZONES]) || json_member(cluster, "zones"))
         return;
@@ -60,7 +61,7 @@ static void add_nodes(struct json *json, struct json_mark mark, cJSON *cluster,
         snprintf(name, sizeof name, "z%u", i);
         cJSON_AddItemToArray(zones, cJSON_CreateString(name));
     }
-    add_value(json, mark, cluster, "zones", zones);
+    add_json_member(json, mark, cluster, "zones", zones);
 }
 
 static void mark_if_overridden(struct shape_fact *fact, uint32_t value)
@@ -71,8 +72,9 @@ static void mark_if_overridden(struct shape_fact *fact, uint32_t value)
     }
 }
 
-/* Returns the largest usable replication factor. A reassignment lists only enough brokers for the
- * default factor. */
+/* Returns the largest replication factor that a settings file may give to this scenario's topics.
+ * With a "reassign" action this is the default of 3, because the action lists only enough target
+ * brokers for that factor. */
 static uint32_t max_replicas(const cJSON *root)
 {
     const cJSON *timeline = json_member(root, "timeline");
@@ -94,9 +96,9 @@ static void add_replication_factors(struct json *json, struct json_mark mark, ui
             continue;
         uint32_t possible =
             (uint32_t)min_u64(min_u64(factor->value, brokers), max_replicas(json->root));
-        /* A file that omits the factor says nothing about the scenario's topics. */
+        /* Set the topic's replication factor only if the file states one and the topic has none. */
         if (factor->state == SHAPE_STATED && possible && !json_member(topic, "replication_factor"))
-            add_count(json, mark, topic, "replication_factor", possible);
+            add_count_member(json, mark, topic, "replication_factor", possible);
         mark_if_overridden(factor, read_count(topic, "replication_factor",
                                               (uint32_t)min_u64(brokers, DEFAULT_FACTOR)));
     }
@@ -104,12 +106,13 @@ static void add_replication_factors(struct json *json, struct json_mark mark, ui
         mark_if_overridden(factor, 0);
 }
 
-void deployed_shape_apply(struct json *json, struct json_mark mark, struct cluster_shape *shape)
+void apply_topology_to_scenario(struct json *json, struct json_mark mark,
+                                struct cluster_shape *shape)
 {
     struct shape_fact *facts = shape->facts;
     cJSON *cluster = json_member(json->root, "cluster");
     if (!json_member(cluster, "nodes") && shape_is_known(&facts[SHAPE_VOTERS]))
-        add_nodes(json, mark, cluster, facts);
+        add_node_and_zone_counts(json, mark, cluster, facts);
     uint32_t nodes = read_count(cluster, "nodes", 0);
     if (!nodes)
         return;

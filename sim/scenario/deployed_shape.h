@@ -1,13 +1,14 @@
-/* Copies the cluster's shape (its numbers of nodes, zones and replicas) from a settings file into a
- * scenario. */
+/* Copies the numbers of nodes, zones and replicas from a settings file into a scenario. */
 #ifndef SIM_SCENARIO_DEPLOYED_SHAPE_H
 #define SIM_SCENARIO_DEPLOYED_SHAPE_H
 
 #include "sim/base/json.h"
 #include "sim/config/lookup/shape.h"
 
-/* Adds the keys that the scenario omits, giving them the source position `mark`. If the scenario
- * has a different value, that value stays, and the entry in `shape` is marked as overridden. */
-void deployed_shape_apply(struct json *json, struct json_mark mark, struct cluster_shape *shape);
+/* Adds the node, zone and replica counts from `shape` where the scenario omits them; errors in them
+ * point to `mark`. A different count in the scenario wins, and is marked as overridden in
+ * `shape`. */
+void apply_topology_to_scenario(struct json *json, struct json_mark mark,
+                                struct cluster_shape *shape);
 
 #endif

@@ -25,7 +25,7 @@ static const struct field *find_field(const struct walk *walk, const char *key)
     return NULL;
 }
 
-static bool same_text(const cJSON *first, const cJSON *second)
+static bool has_same_json_text(const cJSON *first, const cJSON *second)
 {
     if (!first || !second)
         return first == second;
@@ -37,6 +37,8 @@ static bool same_text(const cJSON *first, const cJSON *second)
     return same;
 }
 
+/* Stores a differing key, together with the second scenario's text as it would be with the key's
+ * `old` value. To get that text, swaps the old value in temporarily. */
 static void add_difference(struct walk *walk, const cJSON *old, cJSON *object, const char *key)
 {
     struct differences *found = &walk->found;
@@ -52,18 +54,19 @@ static void add_difference(struct walk *walk, const cJSON *old, cJSON *object, c
         cJSON_AddItemToObject(object, key, own);
 }
 
-static void walk_key(struct walk *walk, const cJSON *first, cJSON *second, const char *key);
+static void diff_key(struct walk *walk, const cJSON *first, cJSON *second, const char *key);
 
-/* The keys are copied first, because walking a key moves it within its object. */
+/* Compares every key of either object. Iterates over a copy of the keys, because diff_key reorders
+ * the keys of `second`. */
 // NOLINTNEXTLINE(misc-no-recursion): the depth is that of a scenario that was read
-static void walk_object(struct walk *walk, const cJSON *first, cJSON *second)
+static void diff_object(struct walk *walk, const cJSON *first, cJSON *second)
 {
     cJSON *keys = cJSON_Duplicate(second, true);
     for (const cJSON *one = first ? first->child : NULL; one; one = one->next)
         if (!json_member(keys, one->string))
             cJSON_AddNullToObject(keys, one->string);
     for (const cJSON *one = keys->child; one; one = one->next)
-        walk_key(walk, first, second, one->string);
+        diff_key(walk, first, second, one->string);
     cJSON_Delete(keys);
 }
 
@@ -73,24 +76,24 @@ static bool is_list_of_objects(const cJSON *value)
 }
 
 // NOLINTNEXTLINE(misc-no-recursion): as above
-static void walk_key(struct walk *walk, const cJSON *first, cJSON *second, const char *key)
+static void diff_key(struct walk *walk, const cJSON *first, cJSON *second, const char *key)
 {
     const cJSON *old = first ? json_member(first, key) : NULL;
     cJSON *own = json_member(second, key);
-    if (same_text(old, own))
+    if (has_same_json_text(old, own))
         return;
     struct text outer = walk->path;
     walk->path = (struct text){0};
     text_add(&walk->path, "%s%s%s", text_of(&outer), outer.count ? "." : "", key);
     if (!find_field(walk, key) && (!old || cJSON_IsObject(old)) && (!own || cJSON_IsObject(own))) {
-        walk_object(walk, old, own ? own : cJSON_AddObjectToObject(second, key));
+        diff_object(walk, old, own ? own : cJSON_AddObjectToObject(second, key));
         if (!own)
             cJSON_DeleteItemFromObjectCaseSensitive(second, key);
     } else if (is_list_of_objects(old) && is_list_of_objects(own)) {
         for (int i = 0; i < cJSON_GetArraySize(old) && i < cJSON_GetArraySize(own); i++) {
             text_clear(&walk->path);
             text_add(&walk->path, "%s%s%s[%d]", text_of(&outer), outer.count ? "." : "", key, i);
-            walk_object(walk, cJSON_GetArrayItem(old, i), cJSON_GetArrayItem(own, i));
+            diff_object(walk, cJSON_GetArrayItem(old, i), cJSON_GetArrayItem(own, i));
         }
     } else {
         add_difference(walk, old, second, key);
@@ -114,7 +117,7 @@ struct differences differences_find(const struct scenario *first, const struct s
     struct walk walk = {.root = own.root};
     for (size_t i = 0; i < countof(parts); i++) {
         walk.fields = parts[i].fields;
-        walk_key(&walk, old.root, own.root, parts[i].key);
+        diff_key(&walk, old.root, own.root, parts[i].key);
     }
     json_close(&old);
     json_close(&own);
@@ -148,24 +151,24 @@ const char *difference_system_setting(const struct scenario *undone, const struc
         return NULL;
     const struct node_options preset = system_preset_options(changed->preset);
     uint32_t part = 1;
-    while (part < OTHER && option_part_value(&from, part) == option_part_value(&to, part))
+    while (part < OTHER && node_option_value(&from, part) == node_option_value(&to, part))
         part <<= 1;
-    const struct setting *setting = setting_advised(changed->preset, part);
-    return setting && setting_is_coherent(setting, &preset, &to) ? setting->name : NULL;
+    const struct setting *setting = recommended_setting_for(changed->preset, part);
+    return setting && setting_can_express(setting, &preset, &to) ? setting->name : NULL;
 }
 
 /* Structs are compared member by member, because padding has no defined value.
  * tests/unit/test_differences.c changes each option, and fails if one is missing here. */
 #define SAME(member) (a->member == b->member)
 
-static bool same_timers(const struct raft_options *a, const struct raft_options *b)
+static bool have_same_timers(const struct raft_options *a, const struct raft_options *b)
 {
     return SAME(tick_ns) && SAME(election_min) && SAME(election_max) && SAME(election_base) &&
            SAME(heartbeat) && SAME(candidate_min) && SAME(candidate_max) && SAME(backoff) &&
            SAME(election_timer) && SAME(grain) && SAME(quorum_timeout) && SAME(read_lease_ns);
 }
 
-static bool same_protocol(const struct raft_options *a, const struct raft_options *b)
+static bool have_same_protocol_options(const struct raft_options *a, const struct raft_options *b)
 {
     return SAME(flavor) && SAME(protocol) && SAME(pre_vote) && SAME(check_quorum) &&
            SAME(async_storage) && SAME(self_vote_durable) && SAME(leader_writes_first) &&
@@ -175,7 +178,7 @@ static bool same_protocol(const struct raft_options *a, const struct raft_option
            SAME(inflight_max) && SAME(entries_max);
 }
 
-static bool same_host(const struct host_options *a, const struct host_options *b)
+static bool have_same_host_options(const struct host_options *a, const struct host_options *b)
 {
     return SAME(faults) && SAME(sync_blocks) && SAME(monotonic) && SAME(skip_first_ticks) &&
            SAME(hands_over) && SAME(hands_to_oldest) && SAME(closes_clients) && SAME(boltdb) &&
@@ -187,20 +190,22 @@ static bool same_host(const struct host_options *a, const struct host_options *b
            memcmp(&a->snapshot, &b->snapshot, sizeof a->snapshot) == 0;
 }
 
-static bool same_node(const struct node_plan *a, const struct node_plan *b)
+static bool have_same_node_options(const struct node_plan *a, const struct node_plan *b)
 {
-    return same_timers(&a->options, &b->options) && same_protocol(&a->options, &b->options) &&
-           same_host(&a->host, &b->host) && SAME(burst) && SAME(tick_phase_given) &&
+    return have_same_timers(&a->options, &b->options) &&
+           have_same_protocol_options(&a->options, &b->options) &&
+           have_same_host_options(&a->host, &b->host) && SAME(burst) && SAME(tick_phase_given) &&
            SAME(tick_phase_ns);
 }
 
-static bool same_elector(const struct elector_options *a, const struct elector_options *b)
+static bool have_same_elector_options(const struct elector_options *a,
+                                      const struct elector_options *b)
 {
     return SAME(check_ns) && SAME(timeout_ns) && SAME(heartbeat_ns) && SAME(lag_ns) &&
            SAME(rebalance_ns) && SAME(retry_ns) && SAME(elr) && SAME(at_start);
 }
 
-static bool same_topic(const struct metadata_topic *a, const struct metadata_topic *b)
+static bool have_same_topic_options(const struct metadata_topic *a, const struct metadata_topic *b)
 {
     return SAME(count) && SAME(replication_factor) && SAME(min_insync) && SAME(unclean) &&
            SAME(flushes);
@@ -210,10 +215,10 @@ bool scenarios_have_same_settings(const struct scenario *first, const struct sce
 {
     bool same = first->node_count == second->node_count && first->elector == second->elector &&
                 first->layout.topic_count == second->layout.topic_count &&
-                same_elector(&first->elector_options, &second->elector_options);
+                have_same_elector_options(&first->elector_options, &second->elector_options);
     for (uint32_t id = 1; same && id <= first->node_count; id++)
-        same = same_node(&first->nodes[id], &second->nodes[id]);
+        same = have_same_node_options(&first->nodes[id], &second->nodes[id]);
     for (uint32_t i = 0; same && i < first->layout.topic_count; i++)
-        same = same_topic(&first->topics[i], &second->topics[i]);
+        same = have_same_topic_options(&first->topics[i], &second->topics[i]);
     return same;
 }

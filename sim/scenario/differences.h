@@ -4,12 +4,13 @@
 
 #include "sim/scenario/scenario.h"
 
-/* Describes a key that two scenarios write differently. Its meaning may still be the same. */
+/* Describes a key whose JSON text differs between two scenarios. The two texts may still mean the
+ * same value. */
 struct key_difference {
     char *path;                /* such as "cluster.raft.pre_vote" */
     const struct field *field; /* the key's definition, or NULL if it has none, like "preset" */
     char *value;  /* JSON value in the second scenario, or NULL if the key was removed */
-    char *undone; /* the text of the second scenario, with this key as in the first */
+    char *undone; /* the second scenario's JSON, with this key reverted to the first's */
 };
 
 struct differences {
@@ -22,9 +23,9 @@ struct differences differences_find(const struct scenario *first, const struct s
 void difference_close(struct key_difference *difference);
 void differences_close(struct differences *differences);
 
-/* Returns the name of the real system's setting, such as raft_multiplier, that turns `undone` into
- * `changed`. The two must differ in one key. Returns NULL if no value of a setting gives
- * `changed`. */
+/* Given two scenarios that differ in one key, returns the name of the real system's setting, such
+ * as raft_multiplier, that turns `undone` into `changed`. Returns NULL if no setting can make that
+ * change. */
 const char *difference_system_setting(const struct scenario *undone,
                                       const struct scenario *changed);
 

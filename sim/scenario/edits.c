@@ -23,7 +23,7 @@ struct effective_key {
     const char *kafka_name;
 };
 
-static struct node_options common_options(const struct scenario *scenario)
+static struct node_options shared_node_options(const struct scenario *scenario)
 {
     uint32_t id = 1;
     while (id < scenario->node_count && scenario->nodes[id].overridden)
@@ -31,7 +31,7 @@ static struct node_options common_options(const struct scenario *scenario)
     return (struct node_options){scenario->nodes[id].options, .host = scenario->nodes[id].host};
 }
 
-static struct short_text switch_text(bool on)
+static struct short_text bool_text(bool on)
 {
     return on ? (struct short_text){"true"} : (struct short_text){"false"};
 }
@@ -59,7 +59,7 @@ static void fill_kafka_value(const struct scenario *scenario, struct effective_k
     fill_if_path_matches(key, part, "rebalance", duration_write(elector->rebalance_ns),
                          elector->rebalance_ns ? "leader.imbalance.check.interval.seconds"
                                                : REBALANCE_SWITCH);
-    fill_if_path_matches(key, part, "elr", switch_text(elector->elr),
+    fill_if_path_matches(key, part, "elr", bool_text(elector->elr),
                          "eligible.leader.replicas.version");
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++) {
         const struct metadata_topic *topic = &scenario->topics[i];
@@ -69,9 +69,9 @@ static void fill_kafka_value(const struct scenario *scenario, struct effective_k
             topic == scenario->offsets ? "offsets.topic.replication.factor" : "replication.factor");
         fill_if_path_matches(key, part, "min_insync_replicas", short_count(topic->min_insync),
                              "min.insync.replicas");
-        fill_if_path_matches(key, part, "unclean_leader_election", switch_text(topic->unclean),
+        fill_if_path_matches(key, part, "unclean_leader_election", bool_text(topic->unclean),
                              "unclean.leader.election.enable");
-        fill_if_path_matches(key, part, "flush_each_record", switch_text(topic->flushes), NULL);
+        fill_if_path_matches(key, part, "flush_each_record", bool_text(topic->flushes), NULL);
     }
     for (uint32_t i = 0; i < scenario->client_count; i++) {
         const struct client_plan *client = &scenario->clients[i];
@@ -88,14 +88,14 @@ static void fill_kafka_value(const struct scenario *scenario, struct effective_k
 
 static struct effective_key find_effective_value(const struct scenario *scenario, const char *path)
 {
-    const struct node_options options = common_options(scenario);
+    const struct node_options options = shared_node_options(scenario);
     struct option_text timers[TIMER_OPTIONS_MAX];
     struct effective_key key = {0};
     snprintf(key.path, sizeof key.path, "%s", path);
     for (uint32_t i = timer_options(&options.raft, timers); i-- > 0;)
         fill_if_path_matches(&key, RAFT_PATH, timers[i].key, timers[i].value, NULL);
-    fill_if_path_matches(&key, RAFT_PATH, "pre_vote", switch_text(options.raft.pre_vote), NULL);
-    fill_if_path_matches(&key, RAFT_PATH, "check_quorum", switch_text(options.raft.check_quorum),
+    fill_if_path_matches(&key, RAFT_PATH, "pre_vote", bool_text(options.raft.pre_vote), NULL);
+    fill_if_path_matches(&key, RAFT_PATH, "check_quorum", bool_text(options.raft.check_quorum),
                          NULL);
     if (scenario->elector)
         fill_kafka_value(scenario, &key);
@@ -144,8 +144,8 @@ static void close_edit(struct key_edit *edit)
     text_close(&edit->values[1]);
 }
 
-static void record_edit(struct key_edits *edits, const char *path, const cJSON *old,
-                        const cJSON *now)
+static void add_edit_if_different(struct key_edits *edits, const char *path, const cJSON *old,
+                                  const cJSON *now)
 {
     struct key_edit edit = {.path = copy_text(path)};
     for (int side = 0; side < 2; side++) {
@@ -168,14 +168,14 @@ static bool is_object_list(const cJSON *value)
 
 /* Returns true if the value is absent or should be compared key by key. A distribution, such as
  * {"uniform": ["1ms", "2ms"]}, is compared as one value. */
-static bool has_keys(const cJSON *value, const char *path)
+static bool should_compare_by_key(const cJSON *value, const char *path)
 {
     bool is_section = !strchr(path, '.') || strcmp(path, "cluster.raft") == 0;
     return !value || (cJSON_IsObject(value) &&
                       (is_section || !cJSON_IsArray(value->child) || value->child->next));
 }
 
-static bool is_same_tree(const cJSON *old, const cJSON *now)
+static bool is_same_json(const cJSON *old, const cJSON *now)
 {
     struct text values[2] = {value_text(old, ""), value_text(now, "")};
     bool same = is_same_value(values);
@@ -187,8 +187,8 @@ static bool is_same_tree(const cJSON *old, const cJSON *now)
 static void compare_values(struct key_edits *edits, const char *path, const cJSON *old,
                            const cJSON *now);
 
-/* Compares two lists item by item. If their lengths differ, the first items that differ count as
- * added or removed. */
+/* Compares two lists element by element. If their lengths differ, the first elements that do not
+ * match count as added or removed. */
 // NOLINTNEXTLINE(misc-no-recursion): the depth is limited by a scenario that was read
 static void compare_lists(struct key_edits *edits, const char *path, const cJSON *old,
                           const cJSON *now)
@@ -197,11 +197,11 @@ static void compare_lists(struct key_edits *edits, const char *path, const cJSON
     old = old->child;
     now = now->child;
     for (int old_at = 0, now_at = 0; old || now;) {
-        int step = added == 0 || is_same_tree(old, now) ? 0 : added > 0 ? 1 : -1;
+        int step = added == 0 || is_same_json(old, now) ? 0 : added > 0 ? 1 : -1;
         char inner[PATH_SIZE];
         snprintf(inner, sizeof inner, "%s[%d]", path, step < 0 ? old_at : now_at);
-        (step ? record_edit : compare_values)(edits, inner, step > 0 ? NULL : old,
-                                              step < 0 ? NULL : now);
+        (step ? add_edit_if_different : compare_values)(edits, inner, step > 0 ? NULL : old,
+                                                        step < 0 ? NULL : now);
         added -= step;
         old_at += step <= 0;
         now_at += step >= 0;
@@ -218,8 +218,8 @@ static void compare_values(struct key_edits *edits, const char *path, const cJSO
         compare_lists(edits, path, old, now);
         return;
     }
-    if (!has_keys(old, path) || !has_keys(now, path)) {
-        record_edit(edits, path, old, now);
+    if (!should_compare_by_key(old, path) || !should_compare_by_key(now, path)) {
+        add_edit_if_different(edits, path, old, now);
         return;
     }
     const cJSON *const objects[2] = {old, now};
@@ -269,7 +269,7 @@ static bool has_edit(const struct key_edits *edits, const char *path)
 
 /* ---- names ---- */
 
-static bool is_set_by_path(const struct settings *typed, const char *path)
+static bool is_overridden_by_path(const struct settings *typed, const char *path)
 {
     for (uint32_t i = 0; i < typed->count; i++)
         if (starts_with(typed->items[i], path) && typed->items[i][strlen(path)] == '=')
@@ -277,7 +277,8 @@ static bool is_set_by_path(const struct settings *typed, const char *path)
     return false;
 }
 
-/* Returns NULL unless both sides are Kafka, and Kafka has a name for the key. */
+/* Returns Kafka's name for the scenario key at `path`. Returns NULL if Kafka has no such setting,
+ * or if either scenario is not Kafka. */
 static const char *kafka_name_of(const struct key_edits *edits, const char *path)
 {
     const char *names[2];
@@ -290,7 +291,8 @@ static const char *kafka_name_of(const struct key_edits *edits, const char *path
     return strcmp(names[0], REBALANCE_SWITCH) == 0 ? names[0] : names[1];
 }
 
-static void add_value(const char *kafka_name, const char *value, struct text *lines)
+static void append_value_in_kafka_format(const char *kafka_name, const char *value,
+                                         struct text *lines)
 {
     struct text safe = {0};
     uint64_t ns;
@@ -299,7 +301,7 @@ static void add_value(const char *kafka_name, const char *value, struct text *li
     if (is_time && ends_with(kafka_name, ".ms"))
         text_add(lines, "%.10g ms", (double)ns / NS_PER_MS);
     else if (is_time && ends_with(kafka_name, ".enable"))
-        text_add(lines, "%s", switch_text(ns > 0).text);
+        text_add(lines, "%s", bool_text(ns > 0).text);
     else if (ends_with(kafka_name, ".version"))
         text_add(lines, "%d", strcmp(value, "true") == 0);
     else
@@ -307,36 +309,37 @@ static void add_value(const char *kafka_name, const char *value, struct text *li
     text_close(&safe);
 }
 
-static void add_key_line(const struct key_edits *edits, const struct key_edit *edit,
-                         const struct settings *typed, struct text *lines)
+static void describe_changed_key(const struct key_edits *edits, const struct key_edit *edit,
+                                 const struct settings *typed, struct text *lines)
 {
     const struct scenario *after = edits->sides[1];
     const char *path = edit->path,
-               *name = is_set_by_path(typed, path) ? NULL : kafka_name_of(edits, path);
+               *name = is_overridden_by_path(typed, path) ? NULL : kafka_name_of(edits, path);
     text_escape(lines, name ? name : path);
     if (name && ((starts_with(path, "topics") && after->layout.topic_count > 1) ||
                  (starts_with(path, "clients") && after->client_count > 1)))
         text_add(lines, " of %.*s", (int)strcspn(path, "."), path);
     for (int side = 0; side < 2; side++) {
         text_add(lines, side ? " → " : ": ");
-        add_value(name ? name : "", text_of(&edit->values[side]), lines);
+        append_value_in_kafka_format(name ? name : "", text_of(&edit->values[side]), lines);
     }
     text_add(lines, "\n");
 }
 
-/* If the setting changed, adds its line and returns NAME=VALUE, which the caller frees. */
-static char *add_setting_line(const struct key_edits *edits, const struct setting *setting,
-                              struct text *lines)
+/* If the real system's setting differs between the two scenarios, appends a line "NAME: OLD → NEW"
+ * and returns the override NAME=NEW, which the caller frees. Otherwise returns NULL. */
+static char *describe_setting_if_changed(const struct key_edits *edits,
+                                         const struct setting *setting, struct text *lines)
 {
     const struct node_options preset = system_preset_options(edits->sides[0]->preset);
     struct text words[2] = {{0}, {0}}, item = {0};
     double values[2];
     bool only_follows = setting->follows;
     for (int side = 0; side < 2; side++) {
-        const struct node_options options = common_options(edits->sides[side]);
+        const struct node_options options = shared_node_options(edits->sides[side]);
         values[side] = setting_value(setting, &preset, &options);
         only_follows &= is_near(values[side], setting_default(setting, &preset, &options));
-        if (values[side] < 0 || !setting_is_coherent(setting, &preset, &options))
+        if (values[side] < 0 || !setting_can_express(setting, &preset, &options))
             return NULL;
     }
     if (only_follows || !is_whole(values[0]) || !is_whole(values[1]) ||
@@ -355,11 +358,11 @@ static char *add_setting_line(const struct key_edits *edits, const struct settin
     return item.data;
 }
 
-/* Appends a line for each of the system's settings that changed, and applies them to the old
- * scenario. Returns false and appends nothing if they cannot be applied. The caller always closes
- * `applied`. */
-static bool add_system_lines(const struct key_edits *edits, struct scenario *applied,
-                             struct text *lines)
+/* Appends a line for each of the real system's settings that changed. Stores in `applied` the old
+ * scenario with just those changes; the caller must always close it. Returns false and appends
+ * nothing if the changes cannot be applied. */
+static bool describe_changed_settings(const struct key_edits *edits, struct scenario *applied,
+                                      struct text *lines)
 {
     const char *preset = edits->sides[0]->preset, *other = edits->sides[1]->preset;
     if (!preset || !other || strcmp(preset, other) != 0 || system_allows_any_option(preset))
@@ -374,7 +377,8 @@ static bool add_system_lines(const struct key_edits *edits, struct scenario *app
         if (!setting_applies(setting, preset) || setting_primary(setting, preset) != setting ||
             setting->unit == UNIT_OF_WORD)
             continue;
-        items[changes.count] = owned[changes.count] = add_setting_line(edits, setting, &found);
+        items[changes.count] = owned[changes.count] =
+            describe_setting_if_changed(edits, setting, &found);
         changes.count += items[changes.count] != NULL;
     }
     bool ok = scenario_change(applied, edits->sides[0], &changes, &ignored);
@@ -393,16 +397,17 @@ void edits_text(const struct scenario *before, const struct scenario *after,
     bool renames = false;
     for (size_t i = 0; i < edits.count; i++)
         renames |= starts_with(edits.items[i].path, RAFT_PATH) &&
-                   !is_set_by_path(typed, edits.items[i].path);
-    renames = renames && add_system_lines(&edits, &applied, lines);
-    /* A Raft option needs a line only if the system's settings do not account for its change. */
+                   !is_overridden_by_path(typed, edits.items[i].path);
+    renames = renames && describe_changed_settings(&edits, &applied, lines);
+    /* List a changed Raft option only if the system's settings listed above do not already explain
+     * it. */
     struct key_edits left = {0};
     if (renames && !scenarios_have_same_settings(&applied, after))
         left = find_edits(&applied, after);
     for (size_t i = 0; i < edits.count; i++) {
         const char *path = edits.items[i].path;
         if (!renames || !starts_with(path, RAFT_PATH) || has_edit(&left, path))
-            add_key_line(&edits, &edits.items[i], typed, lines);
+            describe_changed_key(&edits, &edits.items[i], typed, lines);
     }
     close_edits(&left);
     close_edits(&edits);

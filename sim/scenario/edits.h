@@ -1,13 +1,14 @@
-/* Lists each value that differs between two versions of a scenario, old and new, under the name
- * that the system's users know. */
+/* Lists the old and new value of everything that changed between two versions of a scenario, using
+ * the real system's setting names where possible. */
 #ifndef SIM_SCENARIO_EDITS_H
 #define SIM_SCENARIO_EDITS_H
 
 #include "sim/base/text.h"
 #include "sim/scenario/scenario.h"
 
-/* Appends a line for each changed value, such as "election-timeout: 1000 ms → 2000 ms". If the user
- * set a key by its path in `typed`, the line shows that path instead of the system's name. */
+/* Appends a line for each changed value, such as "election-timeout: 1000 ms → 2000 ms". `typed`
+ * holds the user's --set overrides: a key that was set there by its scenario path is shown under
+ * that path, not under the system's name for it. */
 void edits_text(const struct scenario *before, const struct scenario *after,
                 const struct settings *typed, struct text *lines);
 

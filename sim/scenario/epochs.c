@@ -12,20 +12,20 @@ static const struct {
     {"terms", "epochs"},
 };
 
-static bool ends_word(const char *at)
+static bool is_word_boundary(const char *at)
 {
     return strchr(" ,;:)'", *at) || (*at == '.' && strchr(" ", at[1]));
 }
 
 /* Returns the index of the phrase that begins at `at`, or countof(phrases) if there is none. */
-static size_t phrase_at(const char *at)
+static size_t find_phrase_at(const char *at)
 {
     size_t i = 0;
     for (; i < countof(phrases); i++) {
         if (*at != phrases[i].raft[0])
             continue;
         size_t size = strlen(phrases[i].raft);
-        if (strncmp(at, phrases[i].raft, size) == 0 && ends_word(at + size))
+        if (strncmp(at, phrases[i].raft, size) == 0 && is_word_boundary(at + size))
             break;
     }
     return i;
@@ -36,7 +36,7 @@ struct wording translate_raft_terms(const struct scenario *scenario, const char 
     struct wording wording;
     struct text translated = {0};
     for (const char *at = words; *at && scenario_is_kraft(scenario);) {
-        size_t i = phrase_at(at);
+        size_t i = find_phrase_at(at);
         if (i < countof(phrases)) {
             text_add(&translated, "%s", phrases[i].kafka);
             at += strlen(phrases[i].raft);

@@ -11,8 +11,8 @@
 #include "sim/base/system.h"
 #include "sim/base/text.h"
 
-/* A plain ".yaml" ending is not enough, because systems' settings files are often kept beside
- * scenarios. */
+/* The file extensions of scenarios. Plain ".yaml" is excluded, because real systems' settings files
+ * are often kept beside scenarios. */
 static const char *const endings[] = {".json", ".scenario.yaml"};
 
 size_t scenario_stem_size(const char *path)
@@ -23,14 +23,14 @@ size_t scenario_stem_size(const char *path)
     return strlen(path);
 }
 
-static bool is_scenario(const char *path)
+static bool has_scenario_extension(const char *path)
 {
     return scenario_stem_size(path) < strlen(path);
 }
 
 bool scenarios_below(struct paths *paths, const char *folder, struct error *error)
 {
-    return paths_add_recursively(paths, folder, is_scenario, error);
+    return paths_add_recursively(paths, folder, has_scenario_extension, error);
 }
 
 static void remove_last_component(struct text *path)
@@ -85,7 +85,7 @@ static bool path_matches_name(const char *path, const char *name)
     return named;
 }
 
-static void add_scenarios(struct paths *paths, const char *place)
+static void add_scenarios_under_prefix(struct paths *paths, const char *place)
 {
     struct text folder = {0};
     struct error ignored;
@@ -94,8 +94,9 @@ static void add_scenarios(struct paths *paths, const char *place)
     text_close(&folder);
 }
 
-/* Returns the existing path `place` + `name`, adding a scenario ending if needed, or NULL. */
-static char *find_path(const char *place, const char *name)
+/* Returns the path `place` + `name` if it exists, as written or with a scenario's extension.
+ * Otherwise returns NULL. */
+static char *find_existing_path(const char *place, const char *name)
 {
     struct text path = {0};
     text_add(&path, "%s%s", place, name);
@@ -111,11 +112,11 @@ static char *find_path(const char *place, const char *name)
 
 /* Returns the scenario or folder of this name in the scenarios/ folder under `place`, or NULL. Adds
  * all scenarios there to `known`. */
-static char *find_name(const char *place, const char *name, struct paths *known)
+static char *find_in_scenarios_folder(const char *place, const char *name, struct paths *known)
 {
     struct text path = {0};
     size_t first = known->count;
-    add_scenarios(known, place);
+    add_scenarios_under_prefix(known, place);
     for (size_t i = first; i < known->count; i++)
         if (path_matches_name(known->items[i], name))
             return copy_text(known->items[i]);
@@ -126,13 +127,13 @@ static char *find_name(const char *place, const char *name, struct paths *known)
     return NULL;
 }
 
-/* Returns a copy of the path's last part, without its file ending. An ending with a digit is
- * kept. */
+/* Returns a copy of the file name without its folder and extension. A suffix with a digit, as in
+ * "etcd-3.5", is not an extension. */
 static char *stem_of(const char *path)
 {
     const char *slash = strrchr(path, '/');
     char *stem = copy_text(slash ? slash + 1 : path), *dot = strrchr(stem, '.');
-    if (is_scenario(stem))
+    if (has_scenario_extension(stem))
         stem[scenario_stem_size(stem)] = '\0';
     else if (dot && dot != stem && !strpbrk(dot, "0123456789"))
         *dot = '\0';
@@ -140,7 +141,7 @@ static char *stem_of(const char *path)
 }
 
 /* Returns the scenario whose name is most similar to `name`, or NULL. */
-static const char *nearest_path(const char *name, const struct paths *known)
+static const char *most_similar_scenario(const char *name, const struct paths *known)
 {
     const char *nearest = NULL;
     char *word = stem_of(name);
@@ -159,7 +160,7 @@ static const char *nearest_path(const char *name, const struct paths *known)
 
 /* Adds the scenarios in the missing file's folder, which are likelier suggestions than those in
  * scenarios/. */
-static void add_neighbours(struct paths *known, const char *name)
+static void add_sibling_scenarios(struct paths *known, const char *name)
 {
     struct text folder = {0};
     struct paths beside = {0};
@@ -168,19 +169,19 @@ static void add_neighbours(struct paths *known, const char *name)
     text_bytes(&folder, name, slash ? (size_t)(slash + 1 - name) : 0);
     paths_add_entries(&beside, slash ? text_of(&folder) : ".", &ignored);
     for (size_t i = 0; i < beside.count; i++)
-        if (is_scenario(beside.items[i]))
+        if (has_scenario_extension(beside.items[i]))
             paths_add(known, beside.items[i] + (slash ? 0 : strlen("./")));
     paths_close(&beside);
     text_close(&folder);
 }
 
-/* If no scenarios were found at all, appends the folders that were searched. This helps if the
- * program was copied without them. */
-static void add_missing_folders(const struct paths *places, struct text *text)
+/* Appends the searched folders to an error message, but only if none of them holds any scenario.
+ * That happens if the program was copied without its scenarios. */
+static void describe_searched_folders(const struct paths *places, struct text *text)
 {
     struct paths found = {0};
     for (size_t i = 0; i < places->count; i++)
-        add_scenarios(&found, places->items[i]);
+        add_scenarios_under_prefix(&found, places->items[i]);
     for (size_t i = 0; found.count == 0 && i < places->count; i++) {
         text_add(text, "%s", i == 0 ? ", and no scenarios in ./" : " or ");
         text_escape(text, places->items[i]);
@@ -189,40 +190,41 @@ static void add_missing_folders(const struct paths *places, struct text *text)
     paths_close(&found);
 }
 
-static bool is_anchored(const char *name)
+static bool is_absolute_or_dot_path(const char *name)
 {
     return name[0] == '/' || starts_with(name, "./") || starts_with(name, "../");
 }
 
 /* Returns true for a path such as "split-vote.json" or "incidents/", and false for a name such as
  * "split-vote" or "incidents/x". */
-static bool is_path(const char *name)
+static bool looks_like_path(const char *name)
 {
-    return is_anchored(name) || name[0] == '\0' || is_scenario(name) || ends_with(name, "/") ||
-           strcmp(name, "scenarios") == 0 || starts_with(name, "scenarios/");
+    return is_absolute_or_dot_path(name) || name[0] == '\0' || has_scenario_extension(name) ||
+           ends_with(name, "/") || strcmp(name, "scenarios") == 0 ||
+           starts_with(name, "scenarios/");
 }
 
-/* Searches all scenario folders. With `names_only`, a path is not resolved, and only gets a
- * suggestion in `error`. */
+/* Searches every scenarios/ folder for `name`. With `names_only`, an argument that looks like a
+ * path is never resolved: the search fails, and `error` suggests a similar scenario. */
 static bool search_scenarios(const char *name, bool names_only, char **path, struct error *error)
 {
     struct paths places = {0}, known = {0};
-    bool only_here = names_only ? is_path(name) : is_anchored(name);
+    bool only_here = names_only ? looks_like_path(name) : is_absolute_or_dot_path(name);
     *path = NULL;
-    add_neighbours(&known, name);
+    add_sibling_scenarios(&known, name);
     add_search_prefixes(&places);
     if (only_here && name[0] != '/')
-        add_scenarios(&known, "");
+        add_scenarios_under_prefix(&known, "");
     for (size_t i = 0; i < places.count && !*path && !only_here; i++) {
-        *path = names_only ? NULL : find_path(places.items[i], name);
+        *path = names_only ? NULL : find_existing_path(places.items[i], name);
         if (!*path)
-            *path = find_name(places.items[i], name, &known);
+            *path = find_in_scenarios_folder(places.items[i], name, &known);
     }
-    const char *nearest = *path ? NULL : nearest_path(name, &known);
-    const char *what = names_only && !is_scenario(name) ? "file or folder" : "file";
+    const char *nearest = *path ? NULL : most_similar_scenario(name, &known);
+    const char *what = names_only && !has_scenario_extension(name) ? "file or folder" : "file";
     struct text looked = {0};
     if (!*path && !only_here)
-        add_missing_folders(&places, &looked);
+        describe_searched_folders(&places, &looked);
     if (nearest)
         refuse(error, "cannot read %.200s: no such file; did you mean %.200s?", name, nearest);
     else if (!*path)
@@ -235,7 +237,7 @@ static bool search_scenarios(const char *name, bool names_only, char **path, str
 
 char *scenario_find_path(const char *name)
 {
-    return strcmp(name, INPUT_STANDARD) == 0 ? copy_text(name) : find_path("", name);
+    return strcmp(name, INPUT_STANDARD) == 0 ? copy_text(name) : find_existing_path("", name);
 }
 
 bool scenario_find_name(const char *name, char **path, struct error *error)
@@ -266,7 +268,7 @@ char *scenario_folder(void)
     struct text folder = {0};
     add_search_prefixes(&places);
     for (size_t i = 0; i < places.count && found.count == 0; i++) {
-        add_scenarios(&found, places.items[i]);
+        add_scenarios_under_prefix(&found, places.items[i]);
         if (found.count > 0)
             text_add(&folder, "%sscenarios", places.items[i]);
     }

@@ -10,9 +10,8 @@
  * nothing is found, returns false, sets *path to NULL, and suggests the nearest name in `error`. */
 bool scenario_find(const char *name, char **path, struct error *error);
 
-/* Resolves the name only as a path, with or without its ending. Returns NULL if nothing is there.
- * Commands that must not replace a missing file with a shipped one use this and
- * scenario_find_name. */
+/* Resolves the name only as a path, with or without its extension. Returns NULL if no such file
+ * exists. Unlike scenario_find, it never substitutes a shipped scenario for a missing file. */
 char *scenario_find_path(const char *name);
 /* Looks only in the scenarios/ folders. Refuses a name that is written as a path, such as
  * "split-vote.json", "library/" or "scenarios". */

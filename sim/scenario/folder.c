@@ -12,11 +12,12 @@
 #include "sim/scenario/find.h"
 #include "sim/scenario/settings.h"
 
-/* ---- scenarios with another ending ---- */
+/* ---- scenarios with the wrong file extension ---- */
 
-/* Returns true if the text has this key; with `outer`, a YAML key must not be indented. The text is
- * not parsed, because a scenario with a syntax error must be noticed too. */
-static bool has_key(const char *text, const char *key, bool outer)
+/* Returns true if the JSON or YAML text appears to contain this key. With `outer`, an indented YAML
+ * key does not count. This searches the text instead of parsing it, so that it also recognises a
+ * scenario with a syntax error. */
+static bool text_has_key(const char *text, const char *key, bool outer)
 {
     for (const char *at = text; (at = strstr(at, key)) != NULL; at++) {
         const char *after = at + strlen(key);
@@ -34,14 +35,15 @@ static bool has_scenario_keys(const char *text)
 {
     static const char *const keys[] = {"duration", "timeline", "chaos",
                                        "expect",   "sweep",    "objectives"};
-    bool found = has_key(text, "nodes", false);
+    bool found = text_has_key(text, "nodes", false);
     for (size_t i = 0; i < countof(keys); i++)
-        found = found || has_key(text, keys[i], true);
-    return found && has_key(text, "cluster", true);
+        found = found || text_has_key(text, keys[i], true);
+    return found && text_has_key(text, "cluster", true);
 }
 
-/* Returns the ending that this scenario needs, or NULL unless it has a JSON or YAML ending. */
-static const char *needed_ending(const char *path)
+/* Returns the extension that the file needs to be run as a scenario: ".json" or ".scenario.yaml".
+ * Returns NULL if the file's extension suggests neither JSON nor YAML. */
+static const char *required_extension(const char *path)
 {
     const char *dot = strrchr(path, '.');
     if (!dot || strchr(dot, '/'))
@@ -53,11 +55,11 @@ static const char *needed_ending(const char *path)
     return json ? ".json" : NULL;
 }
 
-static bool is_misnamed(const char *path)
+static bool is_misnamed_scenario(const char *path)
 {
     struct text text = {0};
     struct error ignored;
-    bool misnamed = !path[scenario_stem_size(path)] && needed_ending(path) &&
+    bool misnamed = !path[scenario_stem_size(path)] && required_extension(path) &&
                     path_is_regular(path) && input_read(path, SCAN_SIZE_MAX, &text, &ignored) &&
                     has_scenario_keys(text_of(&text));
     text_close(&text);
@@ -73,7 +75,7 @@ struct error scenario_rename_hint(const char *path)
         *strrchr(stem, '.') = '\0';
     refuse(&sentence,
            "%.200s looks like a scenario, but was skipped; to run it, rename it to %.100s%s", path,
-           stem, needed_ending(path));
+           stem, required_extension(path));
     free(stem);
     return sentence;
 }
@@ -82,7 +84,7 @@ struct error scenario_rename_hint(const char *path)
 
 /* Returns true if the file begins like raftsim's output. Reads only the beginning, because results
  * can exceed the parser's size limit. */
-static bool begins_as_output(const char *path)
+static bool begins_like_raftsim_output(const char *path)
 {
     static const char *const patterns[] = {
         "{\"schema\":\"raftsim-*",
@@ -107,25 +109,25 @@ static bool begins_as_output(const char *path)
     return false;
 }
 
-/* Returns true if the file holds raftsim's output, or is its redirected stdout, which is still
- * empty. `root` is NULL if the file cannot be parsed. */
-static bool is_output(const char *path, const cJSON *root)
+/* Returns true if the file holds raftsim's output, or if stdout is redirected to it (it may still
+ * be empty). `root` is the parsed file, or NULL if it cannot be parsed. */
+static bool is_raftsim_output(const char *path, const cJSON *root)
 {
     const char *schema = cJSON_GetStringValue(json_member(root, "schema"));
     return !json_member(root, "cluster") &&
-           ((schema && starts_with(schema, "raftsim-")) || begins_as_output(path) ||
+           ((schema && starts_with(schema, "raftsim-")) || begins_like_raftsim_output(path) ||
             path_is_same(path, "/dev/stdout"));
 }
 
 /* Adds the settings files and sample files that are named below `parent`. */
-static void add_inputs(struct paths *inputs, const char *scenario, const cJSON *parent,
-                       bool names_files)
+static void add_referenced_files(struct paths *inputs, const char *scenario, const cJSON *parent,
+                                 bool names_files)
 {
     for (const cJSON *value = parent->child; value; value = value->next) {
         const char *key = value->string ? value->string : "";
         bool is_file = names_files || strcmp(key, "settings") == 0 ||
                        strcmp(key, "empirical") == 0 || strcmp(key, "histogram") == 0;
-        add_inputs(inputs, scenario, value, is_file);
+        add_referenced_files(inputs, scenario, value, is_file);
         if (is_file && cJSON_IsString(value)) {
             char *path = path_beside(scenario, value->valuestring);
             if (path_is_regular(path) && !path_is_same(path, scenario))
@@ -137,7 +139,7 @@ static void add_inputs(struct paths *inputs, const char *scenario, const cJSON *
 
 void scenario_add_inputs(struct paths *inputs, const char *path, const cJSON *root)
 {
-    add_inputs(inputs, path, root, false);
+    add_referenced_files(inputs, path, root, false);
 }
 
 /* Classifies a folder's files by their content. */
@@ -146,7 +148,7 @@ struct survey {
     struct paths certain; /* files with cluster.nodes, which are scenarios even if used as inputs */
 };
 
-static void survey_files(struct survey *survey, const struct paths *files)
+static void classify_files(struct survey *survey, const struct paths *files)
 {
     for (size_t i = 0; i < files->count; i++) {
         const char *path = files->items[i];
@@ -154,7 +156,7 @@ static void survey_files(struct survey *survey, const struct paths *files)
         if (!path_is_regular(path))
             continue;
         const cJSON *root = scenario_open_file(&json, path, &(struct error){""}) ? json.root : NULL;
-        if (is_output(path, root))
+        if (is_raftsim_output(path, root))
             paths_add(&survey->others, path);
         else if (root)
             scenario_add_inputs(&survey->others, path, root);
@@ -164,7 +166,7 @@ static void survey_files(struct survey *survey, const struct paths *files)
     }
 }
 
-static void keep_scenarios(struct paths *files, const struct survey *survey)
+static void remove_non_scenarios(struct paths *files, const struct survey *survey)
 {
     size_t kept = 0;
     for (size_t i = 0; i < files->count; i++) {
@@ -184,18 +186,19 @@ bool folder_scenarios(const char *folder, const struct settings *settings, struc
 {
     struct survey survey = {0};
     if (!scenarios_below(scenarios, folder, error) ||
-        !paths_add_recursively(misnamed, folder, is_misnamed, error))
+        !paths_add_recursively(misnamed, folder, is_misnamed_scenario, error))
         return false;
-    /* A flag can name a file too, as --settings does. */
+    /* Files named by flags, such as --settings, are inputs too, so exclude them from the
+     * scenarios. */
     for (uint32_t i = 0; settings && i < settings->count; i++) {
         const char *equals = strchr(settings->items[i], '=');
         if (equals)
             paths_add(&survey.others, equals + 1);
     }
-    survey_files(&survey, scenarios);
-    survey_files(&survey, misnamed);
-    keep_scenarios(scenarios, &survey);
-    keep_scenarios(misnamed, &survey);
+    classify_files(&survey, scenarios);
+    classify_files(&survey, misnamed);
+    remove_non_scenarios(scenarios, &survey);
+    remove_non_scenarios(misnamed, &survey);
     paths_close(&survey.others);
     paths_close(&survey.certain);
     return true;

@@ -6,10 +6,10 @@
 #include "sim/base/paths.h"
 #include "sim/scenario/scenario.h"
 
-/* Fills two empty lists from the folder and its subfolders. A file with a scenario's ending is left
- * out only if it holds raftsim's output, or if a scenario or `settings` (which may be NULL) names
- * it as an input. So a broken scenario is listed, and fails when it is read. `misnamed` gets the
- * files that have a scenario's keys but another ending, such as ".yml". */
+/* Lists the scenario files in the folder and its subfolders; both lists must start empty.
+ * `scenarios` gets every file with a scenario's extension, even a broken one, except raftsim's
+ * output and files that a scenario or `settings` (which may be NULL) uses as input. `misnamed` gets
+ * the files that look like scenarios but have another extension, such as ".yml". */
 bool folder_scenarios(const char *folder, const struct settings *settings, struct paths *scenarios,
                       struct paths *misnamed, struct error *error);
 

@@ -16,7 +16,7 @@ static const cJSON *first_consumer(const cJSON *root)
 }
 
 /* Parses `text` into a new JSON value, whose errors are reported at the position of `origin`. */
-static cJSON *new_value(struct json *json, const cJSON *origin, const char *text)
+static cJSON *parse_default_value(struct json *json, const cJSON *origin, const char *text)
 {
     struct json parsed;
     struct error ignored;
@@ -30,7 +30,7 @@ static cJSON *new_value(struct json *json, const cJSON *origin, const char *text
     return value;
 }
 
-static cJSON *listed_topic(const cJSON *topics)
+static cJSON *find_offsets_topic(const cJSON *topics)
 {
     for (cJSON *topic = cJSON_IsArray(topics) ? topics->child : NULL; topic; topic = topic->next) {
         const char *name = cJSON_GetStringValue(json_member(topic, "name"));
@@ -40,8 +40,8 @@ static cJSON *listed_topic(const cJSON *topics)
     return NULL;
 }
 
-/* A topic that raftsim added points to this string, which distinguishes it from one that the user
- * declared. */
+/* If raftsim adds the offsets topic itself, the topic's name points to this very string. Comparing
+ * the pointer tells it apart from a topic that the user declared. */
 static const char added_name[] = OFFSETS_TOPIC;
 
 cJSON *offsets_topic_add(struct json *json)
@@ -50,8 +50,8 @@ cJSON *offsets_topic_add(struct json *json)
     cJSON *topics = json_member(json->root, "topics");
     if (!consumer || !cJSON_IsArray(topics))
         return NULL;
-    if (listed_topic(topics))
-        return listed_topic(topics);
+    if (find_offsets_topic(topics))
+        return find_offsets_topic(topics);
     cJSON *topic = cJSON_CreateObject();
     struct json_mark mark = json->marks[consumer->valueint];
     mark.parent = (uint32_t)topics->valueint;
@@ -66,15 +66,17 @@ void offsets_topic_complete(struct json *json)
 {
     static const char *const defaults[][2] = {{"partitions", "50"}, {"replication_factor", "3"}};
     cJSON *topic = offsets_topic_add(json);
-    cJSON *topics = json_member(json->root, "topics"), *listed = listed_topic(topics);
-    /* One --set may have added the topic before another removed the last consumer. */
+    cJSON *topics = json_member(json->root, "topics"), *listed = find_offsets_topic(topics);
+    /* Remove an automatically added offsets topic that is no longer needed: one --set may have
+     * added it before another removed the last consumer. */
     if (!topic && listed && json_member(listed, "name")->valuestring == added_name)
         cJSON_Delete(cJSON_DetachItemViaPointer(topics, listed));
     else if (listed && !json_member(listed, "partitions"))
         topic = listed;
     for (size_t i = 0; topic && i < countof(defaults); i++)
         if (!json_member(topic, defaults[i][0]))
-            cJSON_AddItemToObject(topic, defaults[i][0], new_value(json, topic, defaults[i][1]));
+            cJSON_AddItemToObject(topic, defaults[i][0],
+                                  parse_default_value(json, topic, defaults[i][1]));
 }
 
 /* ---- groups ---- */

@@ -14,7 +14,8 @@ cJSON *offsets_topic_add(struct json *json);
 void offsets_topic_complete(struct json *json);
 /* Computes Kafka's Utils.abs(group.hashCode()) for an ASCII name. */
 uint32_t group_hash(const char *group);
-/* Checks the consumers against the other clients, and finds their coordinators' partitions. */
+/* Validates each consumer: its group must be unique, and its topic must have a producer. Then
+ * assigns each group the offsets partition whose leader is its coordinator. */
 bool groups_complete(const struct reader *reader, const cJSON *clients);
 
 #endif

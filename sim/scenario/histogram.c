@@ -13,8 +13,9 @@ enum { FILE_SIZE_MAX = 16 << 20, BUCKETS_MAX = 1000 };
 
 /* ---- choosing the histogram ---- */
 
-/* Returns true if the file's only histogram may replace etcd's histogram `wanted`. A different etcd
- * histogram never may; another system's may if its name suggests the same subject. */
+/* Decides whether to use the file's only histogram when the etcd histogram `wanted` is missing.
+ * Another etcd histogram is never accepted. Another system's histogram is accepted if its name
+ * suggests the same subject, disk or network. */
 static bool can_substitute(const struct bucket_sample *sample, const char *wanted)
 {
     static const char *const of_disks[] = {"sync", "disk", "wal", "write", "append", "flush", NULL};
@@ -31,7 +32,7 @@ static bool can_substitute(const struct bucket_sample *sample, const char *wante
 }
 
 /* Appends the distinct histogram names to `list`, and returns how many there are. */
-static size_t list_names(const struct bucket_samples *samples, struct text *list)
+static size_t list_histogram_names(const struct bucket_samples *samples, struct text *list)
 {
     struct map seen = {0};
     for (size_t i = 0; i < samples->count; i++) {
@@ -44,8 +45,8 @@ static size_t list_names(const struct bucket_samples *samples, struct text *list
     return count;
 }
 
-static void refuse_only_histogram(const char *file, const struct bucket_sample *only,
-                                  const struct histogram_name *name, struct error *error)
+static void refuse_mismatched_histogram(const char *file, const struct bucket_sample *only,
+                                        const struct histogram_name *name, struct error *error)
 {
     if (*only->name)
         refuse(error, "%.120s: no histogram %s found, only %.100s%s", file,
@@ -73,7 +74,7 @@ static const char *choose_histogram(const char *file, const struct bucket_sample
         if (strcmp(samples->items[i].name, name->text) == 0)
             return name->text;
     struct text known = {0};
-    size_t names = list_names(samples, &known);
+    size_t names = list_histogram_names(samples, &known);
     const char *chosen = NULL;
     if (names == 0)
         refuse(error,
@@ -88,7 +89,7 @@ static const char *choose_histogram(const char *file, const struct bucket_sample
     else if (!name->text || (name->or_only_other && can_substitute(samples->items, name->text)))
         chosen = samples->items->name;
     else
-        refuse_only_histogram(file, samples->items, name, error);
+        refuse_mismatched_histogram(file, samples->items, name, error);
     text_close(&known);
     return chosen;
 }
@@ -132,8 +133,9 @@ static int by_bound(const void *a, const void *b)
     return (left > right) - (left < right);
 }
 
-/* Adds a sample's count to the bucket with its bound. A named series may repeat, once per member. A
- * repeated unnamed series comes from a second query, and is refused. */
+/* Adds a sample's count to the bucket with the same upper bound. A named series may appear once per
+ * cluster member, and is summed. An unnamed series that appears twice comes from a second query,
+ * and is refused. */
 static bool add_to_bucket(struct histogram *histogram, const struct bucket_sample *sample,
                           struct error *error)
 {
@@ -179,9 +181,9 @@ static bool check_buckets(const struct histogram *histogram, struct error *error
     return true;
 }
 
-/* Writes the buckets as a JSON object. Rates and sums of different series may decrease slightly
- * from one bucket to the next; like Prometheus, this keeps the larger count. With many samples,
- * counts are rounded to whole numbers. */
+/* Writes the buckets as a JSON object. If a cumulative count is slightly below the previous one, as
+ * can happen with rates and sums, the larger count is kept, as in Prometheus. Counts are rounded to
+ * whole numbers if there are at least 1,000 samples. */
 static void write_buckets(const struct bucket *buckets, size_t count, struct text *text)
 {
     enum { MANY = 1000 };
@@ -268,7 +270,7 @@ static bool embed_histogram(struct json *json, cJSON *law, const char *key, stru
         bool written = json_open(&inner, "", text_of(&buckets), buckets.count, &why);
         must(written);
         struct json_mark mark = json->marks[value->valueint];
-        measurement_label(inner.root, cJSON_GetStringValue(file), "", "");
+        measurement_attach_source(inner.root, cJSON_GetStringValue(file), "", "");
         cJSON_ReplaceItemInObjectCaseSensitive(law, "histogram", inner.root);
         json_adopt(json, inner.root, &mark);
         inner.root = NULL;

@@ -20,8 +20,8 @@ bool metrics_read(const char *file, struct bucket_samples *samples, struct error
 /* Selects one histogram in a file. */
 struct histogram_name {
     const char *text; /* the name without "_bucket", or NULL for the file's only histogram */
-    /* If the name is missing, accept the file's only histogram if it plausibly measures the same
-     * thing. */
+    /* If the file has no histogram of this name, accept its only histogram, provided that it
+     * plausibly measures the same thing. */
     bool or_only_other;
 };
 

@@ -1,12 +1,11 @@
-/* Decides which brokers hold each partition: first those that the placer chooses, and later those
- * of reassignments. Each partition has a list of all brokers that ever hold it; a "position" is an
- * index in that list. */
+/* Decides which brokers hold each partition, both initially and after each reassignment. Each
+ * partition has a list of all brokers that ever hold it; a "position" is an index in that list. */
 #include <stdlib.h>
 
 #include "sim/scenario/placer.h"
 #include "sim/scenario/read.h"
 
-/* While positions are assigned, each partition has room for the maximum number of replicas. */
+/* Each partition's list of brokers has this many slots until store_layout compacts the lists. */
 enum { ROOM = METADATA_REPLICAS_MAX };
 
 static void place_topic(struct scenario *scenario, uint32_t topic, uint16_t *positions)
@@ -23,9 +22,9 @@ static void place_topic(struct scenario *scenario, uint32_t topic, uint16_t *pos
 
 /* ---- reassignments ---- */
 
-/* Returns the broker's position, counted from 1, and assigns one if needed. Returns 0 if all are
- * taken. */
-static uint8_t assign_position(uint16_t *positions, uint16_t broker)
+/* Returns the broker's 1-based position in a partition's list of brokers, appending the broker if
+ * it is missing. Returns 0 if the list is full. */
+static uint8_t find_or_add_broker_position(uint16_t *positions, uint16_t broker)
 {
     uint8_t position = 0;
     while (position < ROOM && positions[position] && positions[position] != broker)
@@ -37,14 +36,16 @@ static uint8_t assign_position(uint16_t *positions, uint16_t broker)
 }
 
 /* Records `to` as the target brokers of one partition in this reassignment. */
-static bool move_partition(const struct reader *reader, const struct item *item, uint32_t partition,
-                           const struct broker_list *to, uint16_t *positions)
+static bool set_reassignment_targets(const struct reader *reader, const struct item *item,
+                                     uint32_t partition, const struct broker_list *to,
+                                     uint16_t *positions)
 {
     struct scenario *scenario = reader->scenario;
     const struct reassignment *reassignment = item->params;
     size_t row = (size_t)(reassignment->number - 1) * scenario->layout.partition_count + partition;
     for (uint32_t i = 0; i < to->count; i++) {
-        uint8_t position = assign_position(positions + (size_t)partition * ROOM, to->items[i]);
+        uint8_t position =
+            find_or_add_broker_position(positions + (size_t)partition * ROOM, to->items[i]);
         if (!position)
             return refuse_item(
                 reader, item,
@@ -71,13 +72,14 @@ static bool reassign_topic(const struct reader *reader, const struct item *item,
     for (uint32_t number = 0; number < topic->count && ok; number++) {
         struct broker_list to = {.count = topic->replication_factor};
         placer_next(&placer, to.count, to.items);
-        ok = move_partition(reader, item, topic->first + number, &to, positions);
+        ok = set_reassignment_targets(reader, item, topic->first + number, &to, positions);
     }
     placer_close(&placer);
     return ok;
 }
 
-static bool reassign(const struct reader *reader, const struct item *item, uint16_t *positions)
+static bool plan_reassignment(const struct reader *reader, const struct item *item,
+                              uint16_t *positions)
 {
     const struct scenario *scenario = reader->scenario;
     const struct reassignment *reassignment = item->params;
@@ -94,11 +96,12 @@ static bool reassign(const struct reader *reader, const struct item *item, uint1
     if (count > ROOM)
         return refuse_item(reader, item, "\"to\" can have at most %d brokers, but has %u", ROOM,
                            count);
-    return move_partition(reader, item, topic->first + (uint32_t)reassignment->partitions.number,
-                          &reassignment->to, positions);
+    return set_reassignment_targets(reader, item,
+                                    topic->first + (uint32_t)reassignment->partitions.number,
+                                    &reassignment->to, positions);
 }
 
-static bool reassign_all(const struct reader *reader, uint16_t *positions)
+static bool plan_all_reassignments(const struct reader *reader, uint16_t *positions)
 {
     struct scenario *scenario = reader->scenario;
     uint8_t count = 0;
@@ -115,15 +118,15 @@ static bool reassign_all(const struct reader *reader, uint16_t *positions)
         scenario->targets = allocate((size_t)count * scenario->layout.partition_count * ROOM, 1);
     for (uint32_t i = 0; i < scenario->item_count; i++)
         if (action_does(scenario->items[i].action, EFFECT(REASSIGNS)) &&
-            !reassign(reader, &scenario->items[i], positions))
+            !plan_reassignment(reader, &scenario->items[i], positions))
             return false;
     return true;
 }
 
 /* ---- the whole layout ---- */
 
-/* Stores the positions in the scenario, with only as many per partition as the longest list
- * needs. */
+/* Copies each partition's list of brokers into the scenario, trimmed to the length of the longest
+ * list. */
 static void store_layout(struct scenario *scenario, const uint16_t *positions)
 {
     struct metadata_layout *layout = &scenario->layout;
@@ -142,14 +145,14 @@ static void store_layout(struct scenario *scenario, const uint16_t *positions)
     layout->targets = scenario->targets;
 }
 
-static bool place_all(const struct reader *reader)
+static bool place_all_replicas(const struct reader *reader)
 {
     struct scenario *scenario = reader->scenario;
     uint16_t *positions =
         allocate((size_t)scenario->layout.partition_count * ROOM, sizeof *positions);
     for (uint32_t topic = 0; topic < scenario->layout.topic_count; topic++)
         place_topic(scenario, topic, positions);
-    bool ok = reassign_all(reader, positions);
+    bool ok = plan_all_reassignments(reader, positions);
     if (ok)
         store_layout(scenario, positions);
     free(positions);
@@ -165,18 +168,19 @@ bool lay_out(const struct reader *reader)
         elector_default(scenario);
     scenario->topic_of = allocate(scenario->layout.partition_count, sizeof *scenario->topic_of);
     if (json_member(json_member(reader->json->root, "elector"), "rules"))
-        return place_all(reader);
+        return place_all_replicas(reader);
     struct error ignored;
-    if (place_all(&(struct reader){.json = reader->json, .scenario = scenario, .error = &ignored}))
+    if (place_all_replicas(
+            &(struct reader){.json = reader->json, .scenario = scenario, .error = &ignored}))
         return true;
-    /* Reassignments that were written for the "fixed" elector's placement may give a partition too
-     * many brokers under Kafka's placement. For such a scenario, fall back to the fixed
-     * placement. */
+    /* Kafka's placement failed, so retry with the "fixed" elector's placement. A scenario's
+     * reassignments may have been written for that placement, and under Kafka's they can involve
+     * too many brokers for one partition. */
     const struct elector_rules *rules = scenario->elector;
     free(scenario->targets);
     scenario->targets = NULL;
     scenario->elector = &elector_fixed;
-    bool ok = place_all(reader);
+    bool ok = place_all_replicas(reader);
     scenario->elector = rules;
     return ok;
 }

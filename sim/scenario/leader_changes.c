@@ -9,10 +9,11 @@
 #include "sim/logs/stamp.h"
 #include "sim/scenario/histogram.h"
 
-/* A metrics page has no timestamp. Go collects garbage at least every two minutes, so the last
- * collection approximates one, provided that the uptime is at least this long. */
+/* If a scrape has no timestamp, the time of Go's last garbage collection stands in for it. That can
+ * be two minutes early, so it is used only if the uptime is at least this long. */
 #define COLLECTED_MIN_NS (600 * NS_PER_S)
-/* Scrapes that are closer together than this may come from different members. */
+/* Compare two scrapes only if they are at least this far apart; closer ones may come from different
+ * members. */
 #define SCRAPES_MIN_NS (60 * NS_PER_S)
 
 enum figure { CHANGES, SYNCS, STARTED, COLLECTED, DATE, FIGURES };
@@ -34,13 +35,13 @@ struct scrape {
     uint64_t values[FIGURES];
 };
 
-/* Concatenated pages repeat their series, so the n-th sample of a name and series belongs to the
- * n-th scrape. */
+/* Groups the samples of a file by scrape. A file may hold several /metrics pages in a row, so the
+ * n-th sample of each metric and series is assigned to the n-th scrape. */
 struct scrapes {
     struct scrape *items;
     size_t count, room;
-    struct map seen;      /* series and figure -> how many samples */
-    struct map positions; /* series and n -> index of `items` */
+    struct map seen;      /* (series, metric) -> samples seen so far */
+    struct map positions; /* (series, scrape number) -> index in `items` */
 };
 
 /* Parses a decimal number and multiplies it by `unit`. Returns 0 for invalid text. */
@@ -65,7 +66,7 @@ static uint64_t http_date_ns(const char *text)
     return stamp_parse(iso, &stamp) ? stamp.at_ns : 0;
 }
 
-static void add_sample(struct scrapes *scrapes, const struct bucket_sample *sample)
+static void add_sample_to_scrape(struct scrapes *scrapes, const struct bucket_sample *sample)
 {
     enum figure figure = 0;
     while (figure < FIGURES && strcmp(sample->name, figures[figure].name) != 0)
@@ -85,9 +86,9 @@ static void add_sample(struct scrapes *scrapes, const struct bucket_sample *samp
         scrapes->items[i].at_ns = sample->at_ns;
 }
 
-/* Drops the metrics that only some pages have, because they cannot be matched to a page. Uses the
- * page's date if the scrape has no timestamp. */
-static void complete_scrape(struct scrapes *scrapes, struct scrape *scrape)
+/* Zeroes the metrics that appear on only some of the file's /metrics pages, because it is unknown
+ * which scrape they belong to. A scrape without a timestamp gets its page's date. */
+static void normalise_scrape(struct scrapes *scrapes, struct scrape *scrape)
 {
     uint64_t pages = *map_put(&scrapes->seen, scrape->series, CHANGES, 0);
     for (enum figure figure = 0; figure < FIGURES; figure++)
@@ -97,27 +98,30 @@ static void complete_scrape(struct scrapes *scrapes, struct scrape *scrape)
         scrape->at_ns = scrape->values[DATE];
 }
 
-static uint64_t increase(uint64_t from, uint64_t to)
+static uint64_t increase_or_zero(uint64_t from, uint64_t to)
 {
     return to > from ? to - from : 0;
 }
 
-/* Returns the changes since the process started. Subtracts one, because etcd counts its first
- * leader as a change. */
+/* Returns the leader changes since the etcd process started. Subtracts one, because etcd counts its
+ * first leader as a change. */
 static struct leader_changes changes_since_start(const struct scrape *scrape)
 {
     const uint64_t *values = scrape->values;
-    uint64_t up_ns = increase(values[STARTED], scrape->at_ns ? scrape->at_ns : values[COLLECTED]);
+    uint64_t up_ns =
+        increase_or_zero(values[STARTED], scrape->at_ns ? scrape->at_ns : values[COLLECTED]);
     bool known = values[STARTED] && up_ns >= (scrape->at_ns ? NS_PER_S : COLLECTED_MIN_NS);
-    return (struct leader_changes){increase(1, values[CHANGES]), known ? up_ns : 0, values[SYNCS]};
+    return (struct leader_changes){increase_or_zero(1, values[CHANGES]), known ? up_ns : 0,
+                                   values[SYNCS]};
 }
 
-/* Returns the changes since the process started or, if that time is unknown, between two scrapes. A
- * counter that decreased means a restart, so those scrapes cannot be compared. */
+/* Returns the leader changes between two scrapes. Returns those since the process started instead
+ * if its uptime is known, or if the scrapes cannot be compared: they are undated or too close, or a
+ * counter decreased because of a restart. */
 static struct leader_changes changes_between(const struct scrape *first, const struct scrape *last)
 {
     struct leader_changes all = changes_since_start(last);
-    uint64_t over_ns = increase(first->at_ns, last->at_ns);
+    uint64_t over_ns = increase_or_zero(first->at_ns, last->at_ns);
     if (all.over_ns || !first->at_ns || over_ns < SCRAPES_MIN_NS ||
         last->values[CHANGES] < first->values[CHANGES] ||
         last->values[SYNCS] < first->values[SYNCS])
@@ -126,7 +130,8 @@ static struct leader_changes changes_between(const struct scrape *first, const s
                                    last->values[SYNCS] - first->values[SYNCS]};
 }
 
-/* Prefers a count with a known period, then the larger count, then the longer period. */
+/* Returns true if `a` is the better observation. A nonzero count over a known period ranks first;
+ * ties go to the larger count, then to the longer period. */
 static bool is_more_informative(const struct leader_changes *a, const struct leader_changes *b)
 {
     bool a_has_rate = a->count && a->over_ns, b_has_rate = b->count && b->over_ns;
@@ -141,13 +146,13 @@ bool leader_changes_read(const char *file, struct leader_changes *changes, struc
     struct scrapes scrapes = {0};
     bool ok = metrics_read(file, &samples, error);
     for (size_t i = 0; ok && i < samples.count; i++)
-        add_sample(&scrapes, &samples.items[i]);
+        add_sample_to_scrape(&scrapes, &samples.items[i]);
     for (size_t i = 0; ok && i < samples.plain_count; i++)
-        add_sample(&scrapes, &samples.plain[i]);
+        add_sample_to_scrape(&scrapes, &samples.plain[i]);
     *changes = (struct leader_changes){0};
     for (size_t i = 0; i < scrapes.count; i++) {
         struct scrape *scrape = &scrapes.items[i];
-        complete_scrape(&scrapes, scrape);
+        normalise_scrape(&scrapes, scrape);
         size_t first = *map_put(&scrapes.positions, scrape->series, 0, i);
         struct leader_changes one = changes_between(&scrapes.items[first], scrape);
         if (is_more_informative(&one, changes))

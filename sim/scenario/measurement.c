@@ -4,7 +4,8 @@
 #include <string.h>
 
 /* Stores the label in the object's valuestring, which cJSON copies and frees but does not print. */
-void measurement_label(cJSON *value, const char *file, const char *column, const char *remark)
+void measurement_attach_source(cJSON *value, const char *file, const char *column,
+                               const char *remark)
 {
     struct text label = {0};
     must(cJSON_IsObject(value) && !value->valuestring);

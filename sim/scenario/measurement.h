@@ -4,12 +4,14 @@
 
 #include "sim/scenario/bind.h"
 
-/* Labels `value` with the file that its data came from. The label is not part of the scenario's
- * text or digest. `column` and `remark` must each be one line, or empty. */
-void measurement_label(cJSON *value, const char *file, const char *column, const char *remark);
+/* Attaches to a JSON value the file and column that its measured data came from, and a remark for
+ * the user. None of these affects the scenario's text or hash. `column` and `remark` must each be
+ * one line, or empty. */
+void measurement_attach_source(cJSON *value, const char *file, const char *column,
+                               const char *remark);
 
-/* Appends `one` to scenario->measurements, unless an equal entry exists. The caller fills in its
- * numbers; its file and remark come from the label of `value`. */
+/* Adds a measured distribution to scenario->measurements, unless it is already listed. The caller
+ * sets the numbers in `one`; the file, column and remark are those attached to `value`. */
 void measurement_add(struct scenario *scenario, const char *what, const cJSON *value,
                      struct measurement one);
 

@@ -56,7 +56,7 @@ static uint32_t random_index(struct placer *placer, uint32_t end)
     return (uint32_t)chance_between(chance_draw(placer->key, placer->draws++), 0, end - 1);
 }
 
-static void shuffle(struct placer *placer)
+static void shuffle_racks_and_brokers(struct placer *placer)
 {
     for (uint32_t end = placer->rack_count; end > 1; end--) {
         uint32_t at = random_index(placer, end);
@@ -93,7 +93,7 @@ void placer_next(struct placer *placer, uint32_t count, uint16_t *replicas)
 {
     must(count <= placer->broker_count);
     if (placer->shuffles && placer->round == placer->broker_count && placer->broker_count > 1) {
-        shuffle(placer);
+        shuffle_racks_and_brokers(placer);
         placer->round = 0;
     }
     for (uint32_t rack = placer->offset, placed = 0; placed < count;

@@ -9,9 +9,9 @@
     (RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(APPEND_REPLY) | RAFT_MSG_BIT(HEARTBEAT) |                 \
      RAFT_MSG_BIT(HEARTBEAT_REPLY) | RAFT_MSG_BIT(TIMEOUT_NOW) | RAFT_MSG_BIT(PROPOSE))
 
-/* This function and the next three return a feature that KRaft lacks, worded to follow "KRaft has
- * no", or NULL. */
-static const char *unsupported_option(const struct raft_options *raft,
+/* Returns the first of these options that KRaft does not support, or NULL. The text completes the
+ * sentence "KRaft has no ...". */
+static const char *option_kraft_lacks(const struct raft_options *raft,
                                       const struct host_options *host)
 {
     const struct {
@@ -51,8 +51,9 @@ static const char *unsupported_option(const struct raft_options *raft,
     return NULL;
 }
 
-static const char *unsupported_in_field(const struct scenario *scenario, const struct item *item,
-                                        const struct field *field)
+/* Returns a feature that this action parameter needs and KRaft lacks, or NULL. */
+static const char *kraft_gap_in_action_field(const struct scenario *scenario,
+                                             const struct item *item, const struct field *field)
 {
     const void *member = (const char *)item->params + field->offset;
     if (field->kind == FIELD_KINDS) {
@@ -67,28 +68,31 @@ static const char *unsupported_in_field(const struct scenario *scenario, const s
         struct node_options options = {.raft = scenario->nodes[id].options,
                                        .host = scenario->nodes[id].host};
         options_apply(&options, changes);
-        lacked = unsupported_option(&options.raft, &options.host);
+        lacked = option_kraft_lacks(&options.raft, &options.host);
     }
     return lacked;
 }
 
-static const char *unsupported_in_item(const struct scenario *scenario, const struct item *item)
+/* Returns a feature that this timeline entry needs and KRaft lacks, or NULL. */
+static const char *kraft_gap_in_timeline_entry(const struct scenario *scenario,
+                                               const struct item *item)
 {
     const char *lacked = NULL;
     if (item->action->inputs >> ABILITY_JOINT_CHANGES & 1)
         return "joint membership changes";
     for (const struct field *field = item->action->fields; field && field->name && !lacked; field++)
-        lacked = unsupported_in_field(scenario, item, field);
+        lacked = kraft_gap_in_action_field(scenario, item, field);
     return lacked;
 }
 
-static const char *unsupported_in_scenario(const struct scenario *scenario)
+/* Returns a feature that the scenario needs and KRaft lacks, or NULL. */
+static const char *kraft_gap_in_scenario(const struct scenario *scenario)
 {
     const char *lacked = scenario->any_reads ? "client reads" : NULL;
     for (uint32_t id = 1; id <= scenario->node_count && !lacked; id++)
-        lacked = unsupported_option(&scenario->nodes[id].options, &scenario->nodes[id].host);
+        lacked = option_kraft_lacks(&scenario->nodes[id].options, &scenario->nodes[id].host);
     for (uint32_t i = 0; i < scenario->item_count && !lacked; i++)
-        lacked = unsupported_in_item(scenario, &scenario->items[i]);
+        lacked = kraft_gap_in_timeline_entry(scenario, &scenario->items[i]);
     return lacked;
 }
 
@@ -113,7 +117,7 @@ bool choose_protocol(const struct reader *reader, const cJSON *cluster)
         demanded |= node->backend.fetches;
         other |= node->backend.open && !node->backend.fetches;
     }
-    const char *lacked = wanted && !other ? unsupported_in_scenario(scenario) : NULL;
+    const char *lacked = wanted && !other ? kraft_gap_in_scenario(scenario) : NULL;
     if (demanded && (other || !wanted))
         return refuse_value(reader, cluster,
                             "the kraft backend needs a KRaft preset on all nodes, and cannot be "

@@ -16,7 +16,8 @@
 #define PLAIN_NAMES "rtt latency delay duration fsync value"
 #define STATISTICS "min minimum max maximum avg average mean median best worst p"
 
-/* Ranks how well a column matches the scenario's key, from worst to best. */
+/* Ranks how likely a column is to hold the samples for a scenario key such as "rtt", from least to
+ * most likely. */
 enum column_fit { FIT_NONE, FIT_OTHER_SUBJECT, FIT_DURATION, FIT_DELAY, FIT_SUBJECT, FIT_KEY };
 
 struct sample_column {
@@ -65,14 +66,14 @@ static bool has_word(struct sample_cell name, const char *words)
     return false;
 }
 
-static bool is_word(struct sample_cell cell, const char *words)
+static bool is_any_of_words(struct sample_cell cell, const char *words)
 {
     return is_among(words, cell.at, cell.size);
 }
 
 /* Returns the unit in ns that the name's last word gives, or 0. A rate such as "ops/s" and a phrase
  * such as "about 5 ms" have no unit. */
-static uint64_t unit_of(struct sample_cell name)
+static uint64_t unit_in_column_name(struct sample_cell name)
 {
     uint64_t ns = 0;
     bool after_number = false;
@@ -85,12 +86,12 @@ static uint64_t unit_of(struct sample_cell name)
     return has_word(name, TIMESTAMPS " per every each") ? 0 : ns;
 }
 
-bool sample_names_durations(struct sample_cell cell)
+bool header_suggests_durations(struct sample_cell cell)
 {
-    return unit_of(cell) || is_word(cell, PLAIN_NAMES);
+    return unit_in_column_name(cell) || is_any_of_words(cell, PLAIN_NAMES);
 }
 
-static enum sample_subject subject_of(struct sample_cell name)
+static enum sample_subject subject_in_column_name(struct sample_cell name)
 {
     if (has_word(name, SYNCS " disk wal"))
         return SAMPLES_OF_DISK;
@@ -114,14 +115,15 @@ static bool has_unknown_word(struct sample_cell name, const char *key)
     return false;
 }
 
-/* Recognises names such as "jitter" or "timeout". "dev" means deviation, except as the first word,
- * where it means device. */
-static bool is_spread_or_setting(struct sample_cell name)
+/* Returns true for a column name such as "jitter" or "timeout", which holds a deviation or a
+ * setting rather than samples. "dev" counts as deviation, except as the first word, where it means
+ * device. */
+static bool names_deviation_or_setting(struct sample_cell name)
 {
     struct sample_cell first = {0};
     return has_word(name, "jitter stddev stdev std sd mdev deviation var rttvar variance timeout "
                           "interval sum cumulative") ||
-           (has_word(name, "dev") && next_word(name, &first) && !is_word(first, "dev"));
+           (has_word(name, "dev") && next_word(name, &first) && !is_any_of_words(first, "dev"));
 }
 
 /* Returns the column's name in quotes, for an error message. */
@@ -137,15 +139,15 @@ static struct error quoted_name(const struct sample_column *column)
 
 /* ---- values ---- */
 
-static void count_cell(struct sample_column *column, struct sample_cell cell)
+static void update_column_statistics(struct sample_column *column, struct sample_cell cell)
 {
     double number;
     bool has_unit = false;
-    if (!sample_number(cell, &number, &has_unit)) {
+    if (!sample_parse_number(cell, &number, &has_unit)) {
         column->texts += !sample_is_missing(cell);
-        column->operations += is_word(cell, ROUND_TRIPS " " SYNCS);
-        column->has_p50 |= is_word(cell, "p50 50% 50th");
-        column->has_tail |= is_word(cell, "p90 90% 90th p95 95% 95th p99 99% 99th");
+        column->operations += is_any_of_words(cell, ROUND_TRIPS " " SYNCS);
+        column->has_p50 |= is_any_of_words(cell, "p50 50% 50th");
+        column->has_tail |= is_any_of_words(cell, "p90 90% 90th p95 95% 95th p99 99% 99th");
         return;
     }
     if (column->numbers++) {
@@ -162,15 +164,15 @@ static void count_cell(struct sample_column *column, struct sample_cell cell)
     column->last = number;
 }
 
-static void count_cells(const struct sample_file *file, struct sample_column *columns,
-                        const char *body)
+static void collect_column_statistics(const struct sample_file *file, struct sample_column *columns,
+                                      const char *body)
 {
     for (const char *line = body; line < file->end; line = sample_next_line(line)) {
         const char *rest =
             sample_is_blank_or_comment(line, true) || strcmp(line, columns->name.line) == 0 ? NULL
                                                                                             : line;
         for (size_t i = 0; rest && i < file->columns; i++)
-            count_cell(&columns[i], sample_next_cell(line, &rest, file->separator));
+            update_column_statistics(&columns[i], sample_next_cell(line, &rest, file->separator));
     }
 }
 
@@ -181,7 +183,7 @@ static bool has_unit(const struct sample_column *column)
 
 /* Returns true if the column's numbers may be measurements, rather than row numbers, sizes or
  * constants. */
-static bool may_be_measured(const struct sample_column *column)
+static bool may_hold_measurements(const struct sample_column *column)
 {
     bool counts =
         column->numbers > 1 && !column->uneven && (column->step == 1 || column->step == 0);
@@ -201,7 +203,7 @@ static bool may_be_timestamps(const struct sample_column *column)
 
 /* Returns true if the column almost certainly holds timestamps: it advances in steady steps, or
  * exceeds one day. */
-static bool is_timestamps(const struct sample_column *column)
+static bool holds_timestamps(const struct sample_column *column)
 {
     double seconds = (double)(column->durations ? NS_PER_MS : column->unit_ns) / NS_PER_S;
     return may_be_timestamps(column) &&
@@ -212,16 +214,16 @@ static bool is_timestamps(const struct sample_column *column)
 
 /* ---- the choice ---- */
 
-static enum column_fit rate_column(const struct sample_file *file,
-                                   const struct sample_column *column)
+static enum column_fit score_column_match(const struct sample_file *file,
+                                          const struct sample_column *column)
 {
     struct sample_cell name = column->name;
-    bool is_duration = has_unit(column) || is_word(name, PLAIN_NAMES);
-    enum sample_subject wanted = file->wanted.subject, subject = subject_of(name);
-    if (has_word(name, TIMESTAMPS) || (!is_duration && !may_be_measured(column)))
+    bool is_duration = has_unit(column) || is_any_of_words(name, PLAIN_NAMES);
+    enum sample_subject wanted = file->wanted.subject, subject = subject_in_column_name(name);
+    if (has_word(name, TIMESTAMPS) || (!is_duration && !may_hold_measurements(column)))
         return FIT_NONE;
     bool is_running_total = has_word(name, "total") && column->rises > 1 && !column->falls;
-    if (wanted && (is_spread_or_setting(name) || is_running_total))
+    if (wanted && (names_deviation_or_setting(name) || is_running_total))
         return FIT_NONE;
     if (wanted && subject && subject != wanted)
         return is_duration ? FIT_OTHER_SUBJECT : FIT_NONE;
@@ -233,43 +235,48 @@ static enum column_fit rate_column(const struct sample_file *file,
         return FIT_SUBJECT;
     if (wanted && has_word(name, "latency lat delay"))
         return FIT_DELAY;
-    return is_duration && (file->columns == 1 || !is_timestamps(column)) ? FIT_DURATION : FIT_NONE;
+    return is_duration && (file->columns == 1 || !holds_timestamps(column)) ? FIT_DURATION
+                                                                            : FIT_NONE;
 }
 
-static int rank_of(const struct sample_column *column)
+static int column_rank(const struct sample_column *column)
 {
     return column->fit ? 2 * (int)column->fit - is_statistic(column) : 0;
 }
 
-/* Returns true if `other` could hold the samples too, although it ranks no higher than `best`. */
-static bool is_rival(const struct sample_column *best, const struct sample_column *other,
-                     const char *key)
+/* Returns true if the choice of column is ambiguous: `other` could also hold the samples, although
+ * it ranks no higher than `best`. */
+static bool is_competing_column(const struct sample_column *best, const struct sample_column *other,
+                                const char *key)
 {
     bool best_is_vague = best->fit <= FIT_DURATION;
     bool other_is_duration = other->fit >= FIT_DURATION && has_unit(other);
     if (best_is_vague && other->fit == best->fit)
         return true;
-    /* Between equally good names, only a unit decides. */
-    if (rank_of(other) == rank_of(best))
-        return has_unit(other) || !has_unit(best) || is_word(other->name, PLAIN_NAMES);
-    /* The better name may be that of a summary, a counter or a timestamp. */
+    /* With equally good names, `best` wins only if it has a unit and `other` does not. */
+    if (column_rank(other) == column_rank(best))
+        return has_unit(other) || !has_unit(best) || is_any_of_words(other->name, PLAIN_NAMES);
+    /* A better name does not settle the choice: that column may hold a summary, a counter or
+     * timestamps. */
     if (is_statistic(best) && (other_is_duration || (!has_unit(other) && is_statistic(other))))
         return true;
     if (other_is_duration && !may_be_timestamps(other))
         return !has_unit(best) || has_unknown_word(best->name, key);
-    /* The only column with a unit may hold timestamps, while the samples are bare numbers. */
+    /* The choice is also ambiguous if `best` may hold timestamps, and `other` has numbers without a
+     * unit that may be the samples. */
     bool only_rises = best->rises > 1 && !best->falls && !has_word(best->name, PLAIN_NAMES);
     return best_is_vague &&
            (best->fit == FIT_OTHER_SUBJECT || may_be_timestamps(best) || only_rises) &&
-           !has_unit(other) && may_be_measured(other);
+           !has_unit(other) && may_hold_measurements(other);
 }
 
 static bool find_best_column(struct sample_file *file, struct sample_column *columns)
 {
     const struct sample_column *best = columns, *end = columns + file->columns;
     for (struct sample_column *one = columns; one < end; one++) {
-        one->fit = rate_column(file, one);
-        if (rank_of(one) > rank_of(best) || (rank_of(one) == rank_of(best) && !has_unit(best)))
+        one->fit = score_column_match(file, one);
+        if (column_rank(one) > column_rank(best) ||
+            (column_rank(one) == column_rank(best) && !has_unit(best)))
             best = one;
     }
     file->column = (size_t)(best - columns);
@@ -281,7 +288,7 @@ static bool find_best_column(struct sample_file *file, struct sample_column *col
     for (const struct sample_column *one = columns; one < end; one++) {
         const struct sample_column *left = one < best ? one : best,
                                    *right = one < best ? best : one;
-        if (one != best && is_rival(best, one, file->wanted.key))
+        if (one != best && is_competing_column(best, one, file->wanted.key))
             return sample_refuse(file, right->name,
                                  "both %s and %s could contain the samples; choose one with "
                                  "\"column\" beside \"empirical\"",
@@ -312,7 +319,8 @@ static bool find_named_column(struct sample_file *file, const struct sample_colu
                                   text_shown(suggestion.word).text, suggest_hint(&suggestion).text);
 }
 
-/* Returns the reason why column `other` shows that the rows are not single samples, or NULL. */
+/* Checks whether column `other` reveals that the rows are not individual samples, but percentiles,
+ * counts or mixed operations. Returns the error text if so, or else NULL. */
 static const char *why_rows_are_not_samples(const struct sample_column *chosen,
                                             const struct sample_column *other)
 {
@@ -326,7 +334,7 @@ static const char *why_rows_are_not_samples(const struct sample_column *chosen,
         (sorted && other->has_p50 && other->has_tail && !other->falls &&
          chosen->numbers <= PERCENTILES_MAX))
         return "shows that the rows are percentiles, not samples; write them as a \"histogram\"";
-    if (is_word(other->name, "count counts frequency freq weight occurrences") ||
+    if (is_any_of_words(other->name, "count counts frequency freq weight occurrences") ||
         (sorted && has_word(chosen->name, "le bucket bin")) ||
         (sorted && other->falls &&
          has_word(other->name, "n num count samples requests packets hits share probability")))
@@ -336,7 +344,7 @@ static const char *why_rows_are_not_samples(const struct sample_column *chosen,
 
 /* Refuses a table whose rows are not single samples. If the scenario names the column, this only
  * causes a warning. */
-static bool check_rows(struct sample_file *file, const struct sample_column *columns)
+static bool check_rows_are_samples(struct sample_file *file, const struct sample_column *columns)
 {
     for (size_t i = 0; i < file->columns; i++) {
         const char *flaw = i == file->column
@@ -350,13 +358,13 @@ static bool check_rows(struct sample_file *file, const struct sample_column *col
     return true;
 }
 
-static bool use_column(struct sample_file *file, const struct sample_column *column)
+static bool select_column_and_unit(struct sample_file *file, const struct sample_column *column)
 {
     if (column->name.size)
         snprintf(file->column_name, sizeof file->column_name, "%.190s", quoted_name(column).text);
     else
         snprintf(file->column_name, sizeof file->column_name, "%zu", file->column + 1);
-    file->subject = subject_of(column->name);
+    file->subject = subject_in_column_name(column->name);
     file->round_trips = has_word(column->name, ROUND_TRIPS);
     file->unit_ns = file->wanted.unit_ns ? file->wanted.unit_ns : column->unit_ns;
     if (column->unit_ns && column->unit_ns != file->unit_ns)
@@ -379,16 +387,17 @@ bool sample_column_choose(struct sample_file *file, struct sample_cell header, c
     const char *rest = header.size ? header.at : NULL;
     for (size_t i = 0; i < file->columns; i++) {
         columns[i].name = rest ? sample_next_cell(header.line, &rest, file->separator) : header;
-        columns[i].unit_ns = unit_of(columns[i].name);
+        columns[i].unit_ns = unit_in_column_name(columns[i].name);
     }
-    count_cells(file, columns, body);
+    collect_column_statistics(file, columns, body);
     bool ok = true;
     if (file->wanted.position)
         file->column = file->wanted.position - 1;
     else
         ok = file->wanted.column ? find_named_column(file, columns)
                                  : find_best_column(file, columns);
-    ok = ok && check_rows(file, columns) && use_column(file, &columns[file->column]);
+    ok = ok && check_rows_are_samples(file, columns) &&
+         select_column_and_unit(file, &columns[file->column]);
     free(columns);
     return ok;
 }

@@ -5,7 +5,7 @@
 #include "sim/scenario/sample_file.h"
 
 /* Returns true if a header cell ends in a unit, or is a word such as "latency". */
-bool sample_names_durations(struct sample_cell cell);
+bool header_suggests_durations(struct sample_cell cell);
 
 /* Sets the file's column and unit, or refuses an ambiguous table. `header` is the whole header; its
  * size is 0 if the table has none. `body` is the first row. */

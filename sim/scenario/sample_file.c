@@ -44,10 +44,10 @@ uint64_t sample_unit(const char *word, size_t size)
     return 0;
 }
 
-/* Returns true if a cell ends at `at`. With blanks as separators, the last blank before a word ends
- * a cell, unless the word is a unit, as in "1.5 ms" or "RTT (ms)". A capital S is not a unit,
- * because many tools print it as a type or state. */
-static bool ends_cell(const char *at, char separator)
+/* Returns true if a cell ends at `at`. In a space-separated table, a space before a unit does not
+ * end the cell, as in "1.5 ms" or "RTT (ms)". A capital S is not taken for seconds, because many
+ * tools print it as a type or state. */
+static bool is_cell_boundary(const char *at, char separator)
 {
     if (*at != separator || separator != ' ')
         return *at == separator;
@@ -58,7 +58,7 @@ static bool ends_cell(const char *at, char separator)
 struct sample_cell sample_next_cell(const char *line, const char **rest, char separator)
 {
     const char *at = *rest + strspn(*rest, " "), *end = at;
-    for (bool quoted = false; *end && (quoted || !ends_cell(end, separator)); end++)
+    for (bool quoted = false; *end && (quoted || !is_cell_boundary(end, separator)); end++)
         quoted ^= *end == '"';
     *rest = *end ? end + 1 : NULL;
     while (at < end && strchr(" \t\"", *at))
@@ -73,7 +73,7 @@ bool sample_is_missing(struct sample_cell cell)
     return !cell.size || is_among("nan -nan na <na> n/a null none -", cell.at, cell.size);
 }
 
-bool sample_number(struct sample_cell cell, double *number, bool *has_unit)
+bool sample_parse_number(struct sample_cell cell, double *number, bool *has_unit)
 {
     char copy[DECIMAL_PLACES_MAX] = "";
     if (cell.size >= sizeof copy)

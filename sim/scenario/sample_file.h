@@ -39,7 +39,7 @@ struct sample_file {
     enum sample_subject subject;
     bool round_trips, is_cut, is_summary;
     uint64_t empty, lost, duplicates; /* cells and packets that gave no sample */
-    uint64_t bounds;                  /* samples such as "time<1ms", read as the bound */
+    uint64_t bounds;                  /* samples such as "time<1ms", which is read as 1 ms */
     uint64_t warmups, reads;          /* samples that are ioping's warm-up or read requests */
 };
 
@@ -55,9 +55,9 @@ struct sample_cell sample_next_cell(const char *line, const char **rest, char se
 uint64_t sample_unit(const char *word, size_t size);
 /* Returns true if the cell is empty, or a placeholder such as NaN. */
 bool sample_is_missing(struct sample_cell cell);
-/* Parses a number, or a duration as ms. The result is approximate, and is used only to classify
- * columns. */
-bool sample_number(struct sample_cell cell, double *number, bool *has_unit);
+/* Parses a cell as a plain number, or as a duration, which is converted to ms. The result is
+ * approximate, and is used only to classify columns. */
+bool sample_parse_number(struct sample_cell cell, double *number, bool *has_unit);
 bool sample_add(struct sample_file *file, struct sample_cell cell);
 /* Sets the error to "NAME:LINE:COLUMN: sentence". Returns false. */
 bool sample_refuse(struct sample_file *file, struct sample_cell cell, const char *format, ...)

@@ -19,7 +19,7 @@ static const char *text_after(const char *line, const char *mark)
     return at ? at + strlen(mark) : NULL;
 }
 
-static bool any_line(const struct sample_file *file, bool (*matches)(const char *line))
+static bool any_line_matches(const struct sample_file *file, bool (*matches)(const char *line))
 {
     for (const char *line = file->text; line < file->end; line = sample_next_line(line))
         if (!sample_is_blank_or_comment(line, false) && matches(line))
@@ -28,7 +28,7 @@ static bool any_line(const struct sample_file *file, bool (*matches)(const char 
 }
 
 /* Returns the number at `at` if "ms" follows it in any language, or else a cell of size 0. */
-static struct sample_cell time_in_ms(const char *line, const char *at)
+static struct sample_cell number_followed_by_ms(const char *line, const char *at)
 {
     size_t size = strspn(at, NUMBER);
     const char *unit = at + size + (at[size] == ' ');
@@ -36,7 +36,8 @@ static struct sample_cell time_in_ms(const char *line, const char *at)
     return (struct sample_cell){line, at, is_ms ? size : 0};
 }
 
-/* A reply without a time is an error, unless the output was cut off there. */
+/* Handles a reply that lacks a time. On the last line it is skipped, because the output was cut off
+ * there. Anywhere else it is an error. */
 static bool skip_truncated_reply(struct sample_file *file, const char *line)
 {
     for (const char *next = sample_next_line(line); next < file->end; next = sample_next_line(next))
@@ -54,24 +55,25 @@ static struct sample_cell reply_time(const char *line)
 {
     struct sample_cell time = {line, line, 0};
     for (const char *at = line; !time.size && (at = strpbrk(at, "=<")) != NULL;)
-        time = time_in_ms(line, ++at);
+        time = number_followed_by_ms(line, ++at);
     return time;
 }
 
-static bool is_reply(const char *line)
+static bool is_ping_reply(const char *line)
 {
     return strstr(line, " ttl=") || strstr(line, " ttl =") || strstr(line, " TTL=") ||
            strstr(line, " time=") || strstr(line, " time<");
 }
 
-static bool begins_ping(const char *line)
+static bool is_ping_banner(const char *line)
 {
     return strncasecmp(line, "ping", strlen("ping")) == 0 &&
            (strstr(line, " bytes") || starts_with(line, "PING "));
 }
 
-/* Holds the counts for one run of ping. Linux prints nothing for a lost packet, and an interrupted
- * ping may print no summary, so the requests are counted in three ways. */
+/* Counts the packets of one run of ping. Linux prints nothing for a lost packet, and an interrupted
+ * ping may print no summary. So losses are inferred from the summary, the sequence numbers or the
+ * failure lines. */
 struct ping {
     uint64_t replies, failures;
     uint64_t transmitted; /* packets sent, according to the summary */
@@ -100,7 +102,7 @@ static void count_requests(struct ping *ping, const char *line)
         }
     } else if (strstr(line, " packets transmitted")) {
         ping->transmitted += strtoull(line, NULL, 10);
-    } else if (ends_with(line, ".") && !begins_ping(line)) {
+    } else if (ends_with(line, ".") && !is_ping_banner(line)) {
         ping->failures++; /* Windows has no sequence numbers: "Request timed out." */
     }
 }
@@ -115,18 +117,19 @@ static bool read_ping(struct sample_file *file)
             continue;
         if (duration_parse(line, &ns))
             return sample_refuse(file, time, "expected a ping reply, not a duration alone");
-        if (!time.size && is_reply(line) && !strstr(line, "DUP!")) {
+        if (!time.size && is_ping_reply(line) && !strstr(line, "DUP!")) {
             if (!skip_truncated_reply(file, line))
                 return false;
             break;
         }
-        if (begins_ping(line)) {
+        if (is_ping_banner(line)) {
             file->lost += lost_packets(&ping);
             ping = (struct ping){0};
         }
         uint64_t span = ping.span;
         count_requests(&ping, line);
-        /* Every translation of "(DUP!)" keeps its punctuation. */
+        /* Count duplicate replies. In other languages, "(DUP!)" is recognised by its "!)" and by a
+         * sequence number that does not advance. */
         if (strstr(line, "DUP!") || (time.size && strstr(line, "!)") && ping.span == span)) {
             file->duplicates++;
         } else if (time.size) {
@@ -154,8 +157,8 @@ static bool is_fping_reply(const char *line)
     return fping_time(line) != NULL;
 }
 
-/* Recognises the summary of fping -C, such as "db : 1.50 - 2.25". It repeats the replies, unless -q
- * hides them. */
+/* Returns true for a summary line of fping -C, such as "db : 1.50 - 2.25". It lists each reply's
+ * time, and is the only source of times if -q hides the replies. */
 static bool is_fping_list(const char *line)
 {
     const char *gap = line + strcspn(line, " "), *list = gap + strspn(gap, " ");
@@ -163,7 +166,7 @@ static bool is_fping_list(const char *line)
            strchr(list + 2, ' ');
 }
 
-static bool is_fping(const char *line)
+static bool is_fping_line(const char *line)
 {
     return is_fping_reply(line) || is_fping_list(line) || strstr(line, " : xmt/rcv/");
 }
@@ -199,7 +202,7 @@ static bool read_fping_replies(struct sample_file *file)
         file->duplicates += strstr(line, " : duplicate for [") != NULL;
         if (!at)
             continue;
-        struct sample_cell time = time_in_ms(line, at);
+        struct sample_cell time = number_followed_by_ms(line, at);
         if (!(time.size ? sample_add(file, time) : skip_truncated_reply(file, line)))
             return false;
     }
@@ -212,7 +215,7 @@ static bool read_fping_replies(struct sample_file *file)
 
 /* Recognises an ioping line, such as "4 KiB >>> . (ext4 /dev/sda1): request=2 time=388.1 us". Each
  * time has its own unit. */
-static bool is_ioping(const char *line)
+static bool is_ioping_line(const char *line)
 {
     return strstr(line, "): request=") != NULL;
 }
@@ -220,7 +223,7 @@ static bool is_ioping(const char *line)
 static bool read_ioping(struct sample_file *file)
 {
     for (const char *line = file->text; line < file->end; line = sample_next_line(line)) {
-        if (sample_is_blank_or_comment(line, false) || !is_ioping(line))
+        if (sample_is_blank_or_comment(line, false) || !is_ioping_line(line))
             continue;
         const char *at = text_after(line, " time="), *unit = at ? at + strspn(at, NUMBER " ") : "";
         size_t size = strcspn(unit, " \t");
@@ -236,9 +239,9 @@ static bool read_ioping(struct sample_file *file)
 
 /* ---- choosing the format ---- */
 
-bool sample_is_ping(const struct sample_file *file)
+bool sample_file_is_ping_output(const struct sample_file *file)
 {
-    return any_line(file, is_reply) || any_line(file, is_fping);
+    return any_line_matches(file, is_ping_reply) || any_line_matches(file, is_fping_line);
 }
 
 bool sample_ping_read(struct sample_file *file)
@@ -249,11 +252,11 @@ bool sample_ping_read(struct sample_file *file)
                       file->name);
     file->unit_ns = NS_PER_MS;
     file->columns = 1; /* makes sample_add accept the decimal comma of some locales */
-    file->round_trips = !any_line(file, is_ioping);
+    file->round_trips = !any_line_matches(file, is_ioping_line);
     file->subject = file->round_trips ? SAMPLES_OF_NETWORK : SAMPLES_OF_DISK;
     if (!file->round_trips)
         return read_ioping(file);
-    if (any_line(file, is_fping_reply))
+    if (any_line_matches(file, is_fping_reply))
         return read_fping_replies(file);
-    return any_line(file, is_reply) ? read_ping(file) : read_fping_lists(file);
+    return any_line_matches(file, is_ping_reply) ? read_ping(file) : read_fping_lists(file);
 }

@@ -4,7 +4,7 @@
 
 #include "sim/scenario/sample_file.h"
 
-bool sample_is_ping(const struct sample_file *file);
+bool sample_file_is_ping_output(const struct sample_file *file);
 bool sample_ping_read(struct sample_file *file);
 
 #endif

@@ -25,7 +25,8 @@ static char separator_of(const char *line, char otherwise)
 /* Counts a line's cells by kind. */
 struct line_cells {
     size_t all, numbers, durations;
-    /* These count the cells that begin with no digit, and those named like "rtt_ms". */
+    /* `words` counts the cells that do not begin with a digit. `duration_names` counts the cells
+     * among them that are named like "rtt_ms". */
     size_t words, duration_names;
 };
 
@@ -36,12 +37,12 @@ static struct line_cells count_line_cells(const char *line, char separator)
         struct sample_cell cell = sample_next_cell(line, &rest, separator);
         double number;
         bool has_unit = false;
-        cells.numbers += sample_number(cell, &number, &has_unit);
+        cells.numbers += sample_parse_number(cell, &number, &has_unit);
         cells.durations += has_unit;
         if (!sample_is_missing(cell) &&
             !isdigit((unsigned char)cell.at[strspn(cell.at, "+-.<~")])) {
             cells.words++;
-            cells.duration_names += sample_names_durations(cell);
+            cells.duration_names += header_suggests_durations(cell);
         }
     }
     return cells;
@@ -58,20 +59,21 @@ static const char *first_line_with_number(const struct sample_file *file, char b
     return line < file->end ? line : file->end;
 }
 
-static struct sample_cell without_hash(const char *line)
+static struct sample_cell strip_comment_marker(const char *line)
 {
     const char *at = sample_is_blank_or_comment(line, false) ? line + strspn(line, "# \t") : line;
     return (struct sample_cell){line, at, strlen(at)};
 }
 
-/* Finds the header above `row`: the last line that names durations, or else the first with the most
- * words, or else a comment, as numpy writes it. The result's size is 0 if there is no header. */
+/* Finds the header above the first data row, `row`. Prefers the last line with a name such as
+ * "rtt_ms", then the first line with the most words, then a header in a comment, as numpy writes
+ * it. The result's size is 0 if there is no header. */
 static struct sample_cell find_header(const struct sample_file *file, const char *row, char blank)
 {
     struct sample_cell header = {row, row, 0}, comment = header;
     size_t most = 0, width = count_line_cells(row, separator_of(row, blank)).all;
     for (const char *line = file->text; line < row; line = sample_next_line(line)) {
-        struct sample_cell whole = without_hash(line);
+        struct sample_cell whole = strip_comment_marker(line);
         struct line_cells cells = count_line_cells(whole.at, separator_of(whole.at, blank));
         bool fits = cells.all == width && (width > 1 || !count_line_cells(whole.at, ' ').numbers);
         bool is_prose = width == 1 && count_line_cells(whole.at, ' ').all > 2;
@@ -114,7 +116,7 @@ static const char *read_header(struct sample_file *file, struct sample_cell *hea
 
 /* ---- the rows ---- */
 
-static bool is_summary(struct sample_cell cell)
+static bool is_summary_label(struct sample_cell cell)
 {
     char word[16] = "";
     memcpy(word, cell.at, min_u64(cell.size, sizeof word - 1));
@@ -133,7 +135,7 @@ static bool read_row(struct sample_file *file, const char *line)
                              "this quote is not closed; a cell cannot span lines");
     for (const char *rest = line; rest; count++) {
         struct sample_cell cell = sample_next_cell(line, &rest, file->separator);
-        if (count == 0 && file->column && is_summary(cell))
+        if (count == 0 && file->column && is_summary_label(cell))
             return sample_refuse(file, cell, "this row is a summary, not a sample; remove it");
         if (count == file->column)
             sample = cell;
@@ -153,9 +155,10 @@ static bool read_row(struct sample_file *file, const char *line)
 
 /* Refuses a commented header that differs from the first one. Concatenated files can have such
  * headers, which would otherwise be skipped as comments. */
-static bool check_comment(struct sample_file *file, struct sample_cell header, const char *line)
+static bool check_commented_header(struct sample_file *file, struct sample_cell header,
+                                   const char *line)
 {
-    struct sample_cell comment = without_hash(line);
+    struct sample_cell comment = strip_comment_marker(line);
     struct line_cells cells = count_line_cells(comment.at, file->separator);
     return header.at == header.line || cells.all != file->columns || !cells.duration_names ||
            sample_refuse(file, comment, "this header differs from the first one");
@@ -172,7 +175,7 @@ bool sample_table_read(struct sample_file *file)
         if (header.size && strcmp(line, header.line) == 0)
             continue;
         if (!(sample_is_blank_or_comment(line, file->columns > 0)
-                  ? check_comment(file, header, line)
+                  ? check_commented_header(file, header, line)
                   : read_row(file, line)))
             return false;
     }

@@ -13,8 +13,8 @@
 
 enum {
     FILE_SIZE_MAX = 16 << 20,
-    /* Results files and baselines hold the scenario as JSON, which must stay within
-     * SCAN_SIZE_MAX. */
+    /* Limits the size of a scenario with its samples. Results files and baselines store the
+     * scenario as JSON, which must stay below the parser's limit (SCAN_SIZE_MAX). */
     EMBEDDED_SIZE_MAX = 15 << 20
 };
 
@@ -50,7 +50,8 @@ static const cJSON *parent_of(const struct json *json, const cJSON *value)
     return json->marks[json->marks[value->valueint].parent].node;
 }
 
-/* Reads the keys beside "empirical", and finds the key of the whole distribution. */
+/* Reads the optional "column" and "unit" keys next to "empirical". Also finds which scenario key,
+ * such as "rtt", the distribution is for. */
 static bool read_column_and_unit(struct reader *reader, const cJSON *law, struct sample_file *file)
 {
     static const char *const keys[] = {"empirical", "column", "unit"};
@@ -89,14 +90,14 @@ static bool parse_sample_file(const char *name, char *text, struct sample_file *
     file->end = text + strlen(text);
     for (char *at = text; (at = strchr(at, '\n')) != NULL;)
         *at++ = '\0';
-    return (sample_is_ping(file) ? sample_ping_read(file) : sample_table_read(file)) &&
+    return (sample_file_is_ping_output(file) ? sample_ping_read(file) : sample_table_read(file)) &&
            (file->count > 0 || refuse(&file->error, "%.100s: expected at least one sample", name));
 }
 
 /* Reads a sample file or pipe. Refuses devices, which would give different samples each time. A
  * file that --set names is looked for in the working directory first, then beside the scenario. */
-static bool read_file(struct reader *reader, const cJSON *value, struct distribution *law,
-                      struct sample_file *file)
+static bool load_sample_file(struct reader *reader, const cJSON *value, struct distribution *law,
+                             struct sample_file *file)
 {
     struct stat status;
     struct text text = {0};
@@ -123,7 +124,7 @@ static bool read_file(struct reader *reader, const cJSON *value, struct distribu
 bool bind_samples(struct reader *reader, const cJSON *value, struct distribution *law)
 {
     if (cJSON_IsString(value) && *value->valuestring)
-        return read_file(reader, value, law, &(struct sample_file){0});
+        return load_sample_file(reader, value, law, &(struct sample_file){0});
     const cJSON *samples = cJSON_IsObject(value) ? json_member(value, "samples") : NULL;
     if (!samples || !cJSON_IsString(samples) || value->child->next)
         return refuse_got(reader, value, "a file of durations");
@@ -136,7 +137,7 @@ bool bind_samples(struct reader *reader, const cJSON *value, struct distribution
 /* ---- embedding ---- */
 
 /* Appends warnings about skipped or doubtful samples. Each sentence begins with a space. */
-static void add_remarks(const struct sample_file *file, struct text *text)
+static void add_sample_warnings(const struct sample_file *file, struct text *text)
 {
     if (file->empty)
         text_add(text, " Skipped %s.", short_counted(file->empty, "empty cell").text);
@@ -167,25 +168,25 @@ static void add_remarks(const struct sample_file *file, struct text *text)
                  *file->column_name ? "The column" : "ping");
 }
 
-/* Replaces the file name with its samples, and returns the bytes added. The samples are sorted and
- * written in one notation, so that the file's order, units and comments do not affect the
- * digest. */
+/* Replaces a sample file's name in the scenario with its samples, and returns the bytes added. The
+ * samples are sorted and written in one notation, so that the file's order, units and comments do
+ * not affect the scenario's hash. */
 static size_t embed_sample_file(struct json *json, cJSON *law, const cJSON *name)
 {
     struct error ignored;
     struct distribution read = {.kind = DISTRIBUTION_EMPIRICAL};
     struct text text = {0}, remark = {0};
     struct sample_file file = {0};
-    if (read_file(&(struct reader){.json = json, .error = &ignored}, name, &read, &file) &&
+    if (load_sample_file(&(struct reader){.json = json, .error = &ignored}, name, &read, &file) &&
         distribution_prepare(&read, &ignored)) {
         for (size_t i = 0; i < read.count; i++)
             text_add(&text, "%s%s", i ? "," : "", duration_write(read.samples[i]).text);
         struct json_mark mark = json->marks[name->valueint];
         cJSON *value = cJSON_CreateObject();
         cJSON_AddStringToObject(value, "samples", text_of(&text));
-        add_remarks(&file, &remark);
-        measurement_label(value, name->valuestring, file.column_name,
-                          text_of(&remark) + (remark.count > 0));
+        add_sample_warnings(&file, &remark);
+        measurement_attach_source(value, name->valuestring, file.column_name,
+                                  text_of(&remark) + (remark.count > 0));
         cJSON_ReplaceItemInObjectCaseSensitive(law, "empirical", value);
         json_adopt(json, value, &mark);
         cJSON_DeleteItemFromObjectCaseSensitive(law, "column");
@@ -199,7 +200,8 @@ static size_t embed_sample_file(struct json *json, cJSON *law, const cJSON *name
 }
 
 /* Embeds all sample files below `value`. `*size` tracks the scenario's size in bytes. */
-static bool embed_below(struct json *json, cJSON *value, size_t *size, struct error *error)
+static bool embed_sample_files_below(struct json *json, cJSON *value, size_t *size,
+                                     struct error *error)
 {
     const cJSON *file = cJSON_IsObject(value) ? json_member(value, "empirical") : NULL;
     if (file && cJSON_IsString(file)) {
@@ -211,7 +213,7 @@ static bool embed_below(struct json *json, cJSON *value, size_t *size, struct er
                    EMBEDDED_SIZE_MAX >> 20);
     }
     for (cJSON *child = value->child; child; child = child->next)
-        if (!embed_below(json, child, size, error))
+        if (!embed_sample_files_below(json, child, size, error))
             return false;
     return true;
 }
@@ -219,5 +221,5 @@ static bool embed_below(struct json *json, cJSON *value, size_t *size, struct er
 bool samples_embed(struct json *json, struct error *error)
 {
     size_t size = json->size;
-    return embed_below(json, json->root, &size, error);
+    return embed_sample_files_below(json, json->root, &size, error);
 }

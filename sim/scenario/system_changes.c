@@ -1,4 +1,5 @@
-/* Works out which option changes a system's users can make, and with which settings. */
+/* Works out which changes to Raft options are possible in a real system, and which of its settings
+ * make them. */
 #include <math.h>
 
 #include "sim/base/quantity.h"
@@ -28,17 +29,17 @@ static bool other_options_differ(const struct raft_options *a, const struct raft
            a->refuse_until_timeout != b->refuse_until_timeout || a->flavor != b->flavor;
 }
 
-/* Returns the set of parts that differ. The minimum and maximum timeouts count only if their ratio
- * to the election timeout changes. */
-static uint32_t differing_parts(const struct node_options *a, const struct node_options *b)
+/* Returns the options that differ, as bits of enum parts. The bounds of the random election timeout
+ * count only if they change by a different factor than the timeout itself. */
+static uint32_t differing_option_bits(const struct node_options *a, const struct node_options *b)
 {
     uint32_t parts = other_options_differ(&a->raft, &b->raft) ? OTHER : 0;
     for (uint32_t part = 1; part < OTHER; part <<= 1) {
-        bool same = option_part_value(a, part) == option_part_value(b, part);
+        bool same = node_option_value(a, part) == node_option_value(b, part);
         if (part & (MINIMUM | SPREAD))
-            same = is_near(part_ratio(a, b, part), part_ratio(a, b, ELECTION));
+            same = is_near(node_option_ratio(a, b, part), node_option_ratio(a, b, ELECTION));
         else if (part & TIMERS)
-            same = is_near(option_part_value(a, part), option_part_value(b, part));
+            same = is_near(node_option_value(a, part), node_option_value(b, part));
         parts |= same ? 0 : part;
     }
     return parts;
@@ -46,7 +47,7 @@ static uint32_t differing_parts(const struct node_options *a, const struct node_
 
 /* Returns true if the value may be recommended. It must be whole, because some systems truncate
  * fractions of a millisecond. */
-static bool can_advise(const struct setting *setting, double value)
+static bool can_recommend_value(const struct setting *setting, double value)
 {
     return is_whole(value) && value >= setting->advised_from && setting_accepts(setting, value) &&
            (!setting->effective_to || value <= setting->effective_to);
@@ -58,13 +59,15 @@ bool system_can_change(const char *preset, const struct node_options *from,
     if (system_allows_any_option(preset))
         return true;
     const struct node_options was = system_preset_options(preset);
-    uint32_t changed = differing_parts(from, to), anew = changed & differing_parts(&was, to);
+    uint32_t changed = differing_option_bits(from, to),
+             anew = changed & differing_option_bits(&was, to);
     if (!was.raft.tick_ns != !to->raft.tick_ns)
         return false;
     for (uint32_t part = 1; part <= OTHER; part <<= 1) {
-        const struct setting *setting = anew & part ? setting_advised(preset, part) : NULL;
-        if (anew & part && (!setting || !can_advise(setting, setting_value(setting, &was, to)) ||
-                            !setting_is_coherent(setting, &was, to)))
+        const struct setting *setting = anew & part ? recommended_setting_for(preset, part) : NULL;
+        if (anew & part &&
+            (!setting || !can_recommend_value(setting, setting_value(setting, &was, to)) ||
+             !setting_can_express(setting, &was, to)))
             return false;
     }
     return !(changed & (TIMERS | COMPANIONS)) || system_starts(preset, to, NULL) != SYSTEM_REFUSES;
@@ -85,11 +88,11 @@ bool system_can_set(const char *preset, const struct raft_options *from,
 bool system_lease_follows(const char *preset, const struct raft_options *options)
 {
     const struct setting *setting =
-        system_allows_any_option(preset) ? NULL : setting_advised(preset, ELECTION);
+        system_allows_any_option(preset) ? NULL : recommended_setting_for(preset, ELECTION);
     return options->quorum_timeout <= options->election_max || (setting && setting->parts & LEASE);
 }
 
-static uint64_t scaled(uint64_t number, double by)
+static uint64_t multiply_and_round(uint64_t number, double by)
 {
     return (uint64_t)llround((double)number * by);
 }
@@ -101,21 +104,23 @@ static double round_for_operator(double value)
     return step < 1 ? floor(value) : round(value / step) * step;
 }
 
-/* Scales the maximum of a random timeout. Users do not set it directly, so four significant digits
- * are enough. */
+/* Scales the upper bound of a random timeout. A time is rounded to four significant digits, which
+ * is enough because users do not set this bound directly. */
 static uint64_t scaled_maximum(const struct raft_options *was, uint64_t number, double by)
 {
-    return was->tick_ns ? scaled(number + 1, by) - 1 : round_near(scaled(number, by), 4);
+    return was->tick_ns ? multiply_and_round(number + 1, by) - 1
+                        : round_near(multiply_and_round(number, by), 4);
 }
 
-/* Applies the profile whose timeout is nearest to `times` times the current one, among those that
- * change it in that direction. Returns false if there is none. */
+/* Switches to the named set of timers (profile) whose election timeout is closest to the current
+ * one multiplied by `times`. Only profiles that move the timeout in the requested direction count.
+ * Returns false if there is none. */
 static bool apply_nearest_profile(struct raft_options *options, double times)
 {
     double now = (double)(options->election_base * timer_unit_ns(options)), least = INFINITY;
     for (size_t i = 0; profile_at(i); i++) {
         const struct node_options its = system_preset_options(profile_at(i)->preset);
-        double factor = option_part_value(&its, ELECTION) / now,
+        double factor = node_option_value(&its, ELECTION) / now,
                distance = fabs(log(factor / times));
         if ((factor - 1) * (times - 1) <= 0 || distance >= least)
             continue;
@@ -129,9 +134,10 @@ static bool apply_nearest_profile(struct raft_options *options, double times)
     return isfinite(least);
 }
 
-/* Returns the factor nearest to `times` by which the setting can change. */
-static double possible_factor(const char *preset, const struct setting *setting,
-                              const struct raft_options *options, double times)
+/* Adjusts the scale factor `times` so that the scaled setting is a round value within the system's
+ * limits, and returns the adjusted factor. */
+static double nearest_allowed_factor(const char *preset, const struct setting *setting,
+                                     const struct raft_options *options, double times)
 {
     const struct node_options was = system_preset_options(preset),
                               now = preset_with_raft_options(preset, options);
@@ -142,12 +148,13 @@ static double possible_factor(const char *preset, const struct setting *setting,
     return (setting->most ? fmin(wanted, setting->most) : wanted) / value;
 }
 
-/* Scales the length of a tick, for a system that refuses a timeout with fewer ticks. */
+/* Shortens the election timeout by shortening the tick, for a system that would refuse fewer ticks.
+ * Returns false if the tick cannot be configured, or would become 0. */
 static bool shorten_tick(const char *preset, struct raft_options *options, double times)
 {
-    if (!setting_advised(preset, TICK))
+    if (!recommended_setting_for(preset, TICK))
         return false;
-    options->tick_ns = scaled(options->tick_ns / NS_PER_MS, times) * NS_PER_MS;
+    options->tick_ns = multiply_and_round(options->tick_ns / NS_PER_MS, times) * NS_PER_MS;
     return options->tick_ns > 0;
 }
 
@@ -157,24 +164,24 @@ bool system_scale_elections(const char *preset, struct raft_options *options, ui
     double times = (double)by / (double)of;
     const struct setting *setting = NULL;
     if (!system_allows_any_option(preset)) {
-        setting = setting_advised(preset, ELECTION);
+        setting = recommended_setting_for(preset, ELECTION);
         if (!setting)
             return false;
         if (setting->unit == UNIT_OF_PROFILE)
             return apply_nearest_profile(options, times);
-        times = possible_factor(preset, setting, options, times);
+        times = nearest_allowed_factor(preset, setting, options, times);
     }
     const struct raft_options before = *options;
     uint64_t end = options->tick_ns > 0;
-    options->election_base = scaled(before.election_base, times);
-    options->election_min = scaled(before.election_min, times);
+    options->election_base = multiply_and_round(before.election_base, times);
+    options->election_min = multiply_and_round(before.election_min, times);
     options->election_max = scaled_maximum(&before, before.election_max, times);
-    options->candidate_min = scaled(before.candidate_min, times);
-    options->candidate_max = scaled(before.candidate_max, times);
+    options->candidate_min = multiply_and_round(before.candidate_min, times);
+    options->candidate_max = multiply_and_round(before.candidate_max, times);
     if (system_lease_follows(preset, &before))
-        options->quorum_timeout = scaled(before.quorum_timeout, times);
+        options->quorum_timeout = multiply_and_round(before.quorum_timeout, times);
     if (setting && setting->parts & HEARTBEAT)
-        options->heartbeat = scaled(before.heartbeat, times);
+        options->heartbeat = multiply_and_round(before.heartbeat, times);
     if (setting && before.tick_ns && times < 1 && !system_can_set(preset, &before, options)) {
         *options = before;
         return shorten_tick(preset, options, times) && options->tick_ns != before.tick_ns;
@@ -185,8 +192,8 @@ bool system_scale_elections(const char *preset, struct raft_options *options, ui
 void system_set_heartbeat(const char *preset, struct raft_options *options, uint64_t heartbeat)
 {
     must(!options->tick_ns);
-    const struct setting *election = setting_advised(preset, ELECTION);
-    const struct setting *setting = setting_advised(preset, HEARTBEAT);
+    const struct setting *election = recommended_setting_for(preset, ELECTION);
+    const struct setting *setting = recommended_setting_for(preset, HEARTBEAT);
     if (!setting || setting->parts != HEARTBEAT || !setting_is_time(setting) ||
         (election && election->unit == UNIT_OF_BEATS))
         return;
@@ -198,29 +205,29 @@ void system_set_heartbeat(const char *preset, struct raft_options *options, uint
 
 /* ---- describing changes ---- */
 
-static bool same_value(double a, double b)
+static bool is_same_value(double a, double b)
 {
     return fabs(a - b) <= 1e-6;
 }
 
-/* Returns true if the list of changes must include this setting. One whose default scales with
- * another is omitted while that default is right. */
+/* Returns true if the user must set this setting to get from `from` to `to`. A setting whose
+ * default follows another timer is left out if that default already gives the right value. */
 static bool should_list_setting(const struct setting *setting, const struct node_options *was,
                                 const struct node_options *from, const struct node_options *to)
 {
     double value = setting_value(setting, was, to);
-    bool follows = setting->follows && same_value(value, setting_default(setting, was, to));
+    bool follows = setting->follows && is_same_value(value, setting_default(setting, was, to));
     if (!from)
         return setting->parts & TIMERS && !(follows && setting->unit == UNIT_OF_TICKS);
     double before = setting_value(setting, was, from);
-    if (setting->follows && same_value(before, setting_default(setting, was, from)))
+    if (setting->follows && is_same_value(before, setting_default(setting, was, from)))
         return !follows;
-    return !same_value(before, value);
+    return !is_same_value(before, value);
 }
 
-/* Appends a setting as a configuration file needs it: a time has either no unit, or no space before
- * the unit. */
-static void setting_file_text(const struct setting *setting, double value, struct text *text)
+/* Appends "NAME = VALUE" as a configuration file needs it: a time is written as "150" or "150ms",
+ * never as "150 ms". */
+static void append_in_config_syntax(const struct setting *setting, double value, struct text *text)
 {
     if (!setting_is_time(setting))
         setting_text(setting, value, text);
@@ -229,8 +236,8 @@ static void setting_file_text(const struct setting *setting, double value, struc
                  setting->unit == UNIT_OF_MS ? "" : "ms");
 }
 
-static void add_changes(const char *preset, const struct node_options *from,
-                        const struct node_options *to, bool for_file, struct text *text)
+static void append_setting_changes(const char *preset, const struct node_options *from,
+                                   const struct node_options *to, bool for_file, struct text *text)
 {
     struct system_value values[SYSTEM_SETTINGS_MAX];
     struct start_check needed, present = {0};
@@ -241,21 +248,22 @@ static void add_changes(const char *preset, const struct node_options *from,
     if (!was.raft.tick_ns != !to->raft.tick_ns)
         return;
     if (from) {
-        values_of_options(preset, from, values);
-        system_check(preset, values, from, &present);
+        options_to_setting_values(preset, from, values);
+        system_check_would_start(preset, values, from, &present);
     }
-    values_of_options(preset, to, values);
-    system_check(preset, values, to, &needed);
+    options_to_setting_values(preset, to, values);
+    system_check_would_start(preset, values, to, &needed);
     for (size_t i = 0; i < system_setting_count(); i++) {
         const struct setting *setting = setting_at(i);
-        if (setting_advised(preset, first_part(setting)) != setting)
+        if (recommended_setting_for(preset, first_part(setting)) != setting)
             continue;
         bool needs = setting->parts & COMPANIONS && needed.instead[i] > 0 &&
                      needed.instead[i] != present.instead[i];
         double value = needs ? needed.instead[i] : setting_value(setting, &was, to);
-        if ((needs || should_list_setting(setting, &was, from, to)) && can_advise(setting, value)) {
+        if ((needs || should_list_setting(setting, &was, from, to)) &&
+            can_recommend_value(setting, value)) {
             text_add(text, "%s", before);
-            (for_file ? setting_file_text : setting_text)(setting, value, text);
+            (for_file ? append_in_config_syntax : setting_text)(setting, value, text);
             before = ", ";
         }
     }
@@ -264,7 +272,7 @@ static void add_changes(const char *preset, const struct node_options *from,
 void system_add_changes(const char *preset, const struct node_options *from,
                         const struct node_options *to, struct text *text)
 {
-    add_changes(preset, from, to, false, text);
+    append_setting_changes(preset, from, to, false, text);
 }
 
 void system_add_file_settings(const char *preset, const struct raft_options *timers,
@@ -273,7 +281,7 @@ void system_add_file_settings(const char *preset, const struct raft_options *tim
     if (system_allows_any_option(preset))
         return;
     const struct node_options options = preset_with_raft_options(preset, timers);
-    add_changes(preset, NULL, &options, true, text);
+    append_setting_changes(preset, NULL, &options, true, text);
 }
 
 void system_add_settings(const char *preset, const struct raft_options *from,

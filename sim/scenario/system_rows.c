@@ -81,7 +81,7 @@ const struct setting *setting_primary(const struct setting *setting, const char 
     return setting;
 }
 
-const struct setting *setting_advised(const char *preset, uint32_t part)
+const struct setting *recommended_setting_for(const char *preset, uint32_t part)
 {
     bool own_only = preset_is_of(built_in_systems, preset);
     for (const struct setting *setting = settings; setting < settings + countof(settings);
@@ -99,12 +99,12 @@ bool system_allows_any_option(const char *preset)
 
 bool system_has_settings(const char *preset)
 {
-    return system_allows_any_option(preset) || setting_advised(preset, UINT32_MAX);
+    return system_allows_any_option(preset) || recommended_setting_for(preset, UINT32_MAX);
 }
 
 bool system_has_timeouts(const char *preset)
 {
-    return system_allows_any_option(preset) || setting_advised(preset, ELECTION);
+    return system_allows_any_option(preset) || recommended_setting_for(preset, ELECTION);
 }
 
 bool system_known(const char *preset)
@@ -119,7 +119,7 @@ struct node_options system_preset_options(const char *preset)
     return preset_options(preset_find(preset));
 }
 
-double option_part_value(const struct node_options *options, uint32_t part)
+double node_option_value(const struct node_options *options, uint32_t part)
 {
     const struct raft_options *raft = &options->raft;
     double unit = (double)timer_unit_ns(raft);
@@ -171,10 +171,10 @@ double option_part_value(const struct node_options *options, uint32_t part)
     }
 }
 
-double part_ratio(const struct node_options *a, const struct node_options *b, uint32_t part)
+double node_option_ratio(const struct node_options *a, const struct node_options *b, uint32_t part)
 {
-    double before = option_part_value(b, part);
-    return before > 0 ? option_part_value(a, part) / before : 1;
+    double before = node_option_value(b, part);
+    return before > 0 ? node_option_value(a, part) / before : 1;
 }
 
 bool is_near(double a, double b)
@@ -190,7 +190,7 @@ bool is_whole(double value)
 /* ---- values ---- */
 
 /* Returns the index of the profile with these timers, or -1. */
-static double find_profile(const struct node_options *options)
+static double find_profile_index(const struct node_options *options)
 {
     for (size_t i = 0; i < countof(profiles); i++) {
         const struct node_options its = system_preset_options(profiles[i].preset);
@@ -206,7 +206,7 @@ double setting_value(const struct setting *setting, const struct node_options *p
                      const struct node_options *options)
 {
     uint32_t part = first_part(setting);
-    double own = option_part_value(options, part);
+    double own = node_option_value(options, part);
     switch (setting->unit) {
     case UNIT_OF_MS:
     case UNIT_OF_DURATION:
@@ -214,15 +214,15 @@ double setting_value(const struct setting *setting, const struct node_options *p
     case UNIT_OF_MULTIPLIER:
         if (!setting->value || (part & COMPANIONS && own > 0))
             return own / NS_PER_MS;
-        return setting->value * part_ratio(options, preset, part);
+        return setting->value * node_option_ratio(options, preset, part);
     case UNIT_OF_TICKS:
         return own / (double)timer_unit_ns(&options->raft);
     case UNIT_OF_BEATS:
-        return own / option_part_value(options, HEARTBEAT);
+        return own / node_option_value(options, HEARTBEAT);
     case UNIT_OF_NUMBER:
         return own;
     case UNIT_OF_PROFILE:
-        return find_profile(options);
+        return find_profile_index(options);
     case UNIT_OF_SWITCH:
         return own > 0;
     case UNIT_OF_OFF_SWITCH:
@@ -239,20 +239,21 @@ double setting_default(const struct setting *setting, const struct node_options 
     double value = setting_value(setting, preset, preset);
     if (!setting->follows)
         return value;
-    value *= part_ratio(options, preset, setting->follows);
-    return setting->unit == UNIT_OF_TICKS ? value / part_ratio(options, preset, TICK) : value;
+    value *= node_option_ratio(options, preset, setting->follows);
+    return setting->unit == UNIT_OF_TICKS ? value / node_option_ratio(options, preset, TICK)
+                                          : value;
 }
 
-bool setting_is_coherent(const struct setting *setting, const struct node_options *preset,
+bool setting_can_express(const struct setting *setting, const struct node_options *preset,
                          const struct node_options *options)
 {
     if (setting->parts == (LEAVES | HANDS_OVER)) /* handing over requires leaving */
         return options->host.leaves || !options->host.hands_over;
     if (!(setting->parts & TIMERS) || setting->unit == UNIT_OF_PROFILE)
         return true;
-    double first = part_ratio(options, preset, first_part(setting));
+    double first = node_option_ratio(options, preset, first_part(setting));
     for (uint32_t part = 1; part & TIMERS; part <<= 1)
-        if (setting->parts & part && !is_near(part_ratio(options, preset, part), first))
+        if (setting->parts & part && !is_near(node_option_ratio(options, preset, part), first))
             return false;
     return true;
 }

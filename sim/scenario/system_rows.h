@@ -5,8 +5,8 @@
 
 #include "sim/scenario/system_settings.h"
 
-/* A "part" is a node option that a setting can control. A setting's value is derived from the first
- * of its parts. */
+/* One bit for each node option that a real system's setting can control. If a setting controls
+ * several options, its value is derived from the one with the lowest bit. */
 enum parts {
     TICK = 1 << 0,
     ELECTION = 1 << 1,  /* the election timeout */
@@ -23,7 +23,7 @@ enum parts {
     SKIP_TICKS = 1 << 12,
     LEAVES = 1 << 13,
     HANDS_OVER = 1 << 14,
-    REMOVES_DEAD = 1 << 15, /* dead servers are removed; a switch uses setting.value as the delay */
+    REMOVES_DEAD = 1 << 15, /* dead servers are removed; for a boolean, after setting.value */
     MIN_VOTERS = 1 << 16,
     READ_LEASE = 1 << 17,
     STALE_CHECK = 1 << 18,
@@ -33,7 +33,7 @@ enum parts {
     SNAPSHOT_INTERVAL = 1 << 22,
     OTHER = 1 << 23, /* any option for which no system has a setting */
     TIMERS = TICK | ELECTION | MINIMUM | SPREAD | CANDIDATE | HEARTBEAT | LEASE,
-    /* These times must be consistent with the timers, but a scenario may leave them unset. */
+    /* Durations that the system checks against the timers, but that a scenario may leave unset. */
     COMPANIONS = READ_LEASE | STALE_CHECK | LEADER_MISSING
 };
 
@@ -51,23 +51,23 @@ enum unit_of_setting {
     UNIT_OF_WORD        /* has no value; the name is the whole setting */
 };
 
-/* Describes an option that users can change, under the system's name for it. If two rows have the
- * same parts, advice uses the first, and the second is an alias. So a system's own rows must come
+/* Describes a configuration setting of a real system. If two settings control the same options,
+ * advice uses the first, and the second is an alias. So a system's own settings must be listed
  * before those that it inherits. */
 struct setting {
     const char *systems, *name;
-    /* Names the version and file in which the name, default and limits were verified. With
-     * UNCHECKED, the setting is read from files but never recommended. */
+    /* The version and file in which the setting's name, default and limits were verified. If this
+     * is UNCHECKED, the setting is read from files but never recommended. */
     const char *source;
     uint32_t parts;   /* the options that this setting controls */
-    uint32_t follows; /* the part with which the default scales, or 0 for a fixed default */
+    uint32_t follows; /* the option that the default scales with, or 0 if it is fixed */
     enum unit_of_setting unit;
     enum { LESS_IS_REFUSED, LESS_IS_DEFAULT, ZERO_IS_DEFAULT, ZERO_IS_VALID } low;
-    uint32_t value; /* value in the preset (times in ms), or 0 to use the time of the first part */
+    uint32_t value;        /* default (times in ms), or 0 to take it from the preset's option */
     uint32_t least, most;  /* accepted range; 0 means a minimum of 1, or no maximum */
     uint32_t advised_from; /* smallest value to recommend; below it the model is too optimistic */
     uint32_t effective_to; /* larger values act like this one; 0 means no limit */
-    /* The next two fields override the setting's section and key in the system's configuration
+    /* If set, `section` and `key` say where the setting is found in the system's configuration
      * file. */
     const char *section; /* "" means the top level */
     const char *key;
@@ -80,13 +80,14 @@ const struct setting *setting_at(size_t position);
 size_t setting_position(const struct setting *setting);
 /* Returns true if the preset has this setting, or inherits it without redefining its name. */
 bool setting_applies(const struct setting *setting, const char *preset);
-/* Returns the preset's first setting with the same parts. `setting` is that one or an alias of
- * it. */
+/* Resolves an alias: returns the preset's first setting that controls the same options, which may
+ * be `setting` itself. */
 const struct setting *setting_primary(const struct setting *setting, const char *preset);
-/* Returns the setting to recommend for changing `part`, or NULL. */
-const struct setting *setting_advised(const char *preset, uint32_t part);
+/* Returns the system's setting to recommend for changing the option `part`, or NULL. */
+const struct setting *recommended_setting_for(const char *preset, uint32_t part);
 
-/* Maps a value of a UNIT_OF_PROFILE setting to the preset whose timers it selects. */
+/* A profile is a word that selects all timers at once (UNIT_OF_PROFILE). `preset` names the preset
+ * that has those timers. */
 struct profile {
     const char *word, *preset;
 };
@@ -107,21 +108,23 @@ static inline uint32_t first_part(const struct setting *setting)
 
 struct node_options system_preset_options(const char *preset);
 /* Returns the value of one option: a time in ns, a number, or a switch as 0 or 1. */
-double option_part_value(const struct node_options *options, uint32_t part);
-/* Returns the part's value in `a` divided by its value in `b`, or 1 if that is 0. */
-double part_ratio(const struct node_options *a, const struct node_options *b, uint32_t part);
+double node_option_value(const struct node_options *options, uint32_t part);
+/* Returns an option's value in `a` divided by its value in `b`. Returns 1 if the value in `b` is
+ * 0. */
+double node_option_ratio(const struct node_options *a, const struct node_options *b, uint32_t part);
 /* Returns true if `a` is within 1 % of `b`. */
 bool is_near(double a, double b);
 bool is_whole(double value);
-/* Returns the setting's value that corresponds to these options. The system may not accept it. */
+/* Returns the value that the setting needs in order to produce `options`. The real system may
+ * refuse that value. */
 double setting_value(const struct setting *setting, const struct node_options *preset,
                      const struct node_options *options);
 /* Returns the value that the setting has if users omit it, given the other options. */
 double setting_default(const struct setting *setting, const struct node_options *preset,
                        const struct node_options *options);
-/* Returns true if all timers that the setting controls differ from the preset by the same factor.
- * Otherwise no value of the setting expresses them. */
-bool setting_is_coherent(const struct setting *setting, const struct node_options *preset,
+/* Returns true if some value of the setting can produce these options. That requires all timers
+ * that it controls to differ from the preset's by the same factor. */
+bool setting_can_express(const struct setting *setting, const struct node_options *preset,
                          const struct node_options *options);
 /* Appends the setting and its value, such as "election-timeout = 150 ms". */
 void setting_text(const struct setting *setting, double value, struct text *text);
@@ -132,20 +135,21 @@ void setting_text(const struct setting *setting, double value, struct text *text
 bool setting_accepts(const struct setting *setting, double value);
 /* Converts options to the values of the system's settings. A value is marked as given if it differs
  * from the preset's. */
-void values_of_options(const char *preset, const struct node_options *options,
-                       struct system_value values[SYSTEM_SETTINGS_MAX]);
+void options_to_setting_values(const char *preset, const struct node_options *options,
+                               struct system_value values[SYSTEM_SETTINGS_MAX]);
 
 struct start_check {
     struct error why; /* the first broken rule, for SYSTEM_REFUSES and SYSTEM_NEEDS_MORE */
     size_t blamed;    /* position of the setting at fault; a given one if possible */
-    /* For each setting, holds the value that the system uses or needs instead of the one in
-     * `values`, or 0. */
+    /* For each setting, the value that the system would substitute or would need in order to start.
+     * 0 means that the setting's value is fine. */
     double instead[SYSTEM_SETTINGS_MAX];
 };
-/* Checks the values against all limits and rules. `options` must be the options that they
- * produce. */
-enum system_start system_check(const char *preset,
-                               const struct system_value values[SYSTEM_SETTINGS_MAX],
-                               const struct node_options *options, struct start_check *check);
+/* Checks whether the system would start with these setting values, given each setting's range and
+ * the constraints between settings. `options` must be the options that the values produce. */
+enum system_start system_check_would_start(const char *preset,
+                                           const struct system_value values[SYSTEM_SETTINGS_MAX],
+                                           const struct node_options *options,
+                                           struct start_check *check);
 
 #endif

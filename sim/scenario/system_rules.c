@@ -5,10 +5,11 @@
 
 #include "sim/scenario/system_rows.h"
 
-/* Systems keep these values in 32 bits or more. */
+/* The largest value of a setting without its own maximum; every system stores at least 32 bits. */
 enum { VALUE_MAX = INT32_MAX };
 
-/* The system starts only if part >= times * other + ticks * tick. */
+/* A constraint between two timers that the real system checks at startup. Timer `part` must be at
+ * least `times` times timer `other`, plus `ticks` ticks. */
 static const struct rule {
     const char *systems;
     uint32_t part;
@@ -53,8 +54,8 @@ bool setting_accepts(const struct setting *setting, double value)
            value <= (setting->most ? setting->most : VALUE_MAX);
 }
 
-static bool check_value(const char *preset, const struct setting *setting,
-                        const struct system_value *value, struct error *error)
+static bool check_unit_and_range(const char *preset, const struct setting *setting,
+                                 const struct system_value *value, struct error *error)
 {
     bool fractions = accepts_fractions(setting), time = fractions && setting_is_time(setting);
     const char *unit = time ? " ms" : "";
@@ -78,13 +79,13 @@ static bool check_value(const char *preset, const struct setting *setting,
 
 /* Holds one side of a rule's inequality. */
 struct side {
-    const struct setting *setting; /* the system's setting for the part, or else its library's */
+    const struct setting *setting; /* this timer's setting, in the system or its library */
     size_t position;
     bool given;
     double ms; /* 0 if the options have no such timer */
 };
 
-static const struct setting *timer_setting(const char *preset, uint32_t part)
+static const struct setting *find_timer_setting(const char *preset, uint32_t part)
 {
     for (size_t i = 0; i < system_setting_count(); i++) {
         const struct setting *setting = setting_at(i);
@@ -95,15 +96,15 @@ static const struct setting *timer_setting(const char *preset, uint32_t part)
     return NULL;
 }
 
-static struct side evaluate_side(const char *preset, const struct system_value *values,
-                                 const struct node_options *options,
-                                 const struct start_check *check, uint32_t part)
+static struct side evaluate_rule_operand(const char *preset, const struct system_value *values,
+                                         const struct node_options *options,
+                                         const struct start_check *check, uint32_t part)
 {
     const char *base = preset_base(preset, INHERITS_BEHAVIOUR);
-    const struct setting *own = timer_setting(preset, part);
-    struct side side = {.setting = own ? own : timer_setting(base, part),
+    const struct setting *own = find_timer_setting(preset, part);
+    struct side side = {.setting = own ? own : find_timer_setting(base, part),
                         .position = system_setting_count(),
-                        .ms = option_part_value(options, part) / NS_PER_MS};
+                        .ms = node_option_value(options, part) / NS_PER_MS};
     if (!own)
         return side;
     side.position = setting_position(own);
@@ -114,7 +115,7 @@ static struct side evaluate_side(const char *preset, const struct system_value *
     return side;
 }
 
-static bool is_unset_companion(const struct side *side)
+static bool is_unset_dependent_duration(const struct side *side)
 {
     return side->setting && side->setting->parts & COMPANIONS && !side->given;
 }
@@ -128,22 +129,25 @@ static void report_broken_rule(const char *preset, const struct rule *rule, cons
            left->ms, right->setting ? right->setting->name : "the heartbeat interval", right->ms);
 }
 
-enum system_start system_check(const char *preset,
-                               const struct system_value values[SYSTEM_SETTINGS_MAX],
-                               const struct node_options *options, struct start_check *check)
+enum system_start system_check_would_start(const char *preset,
+                                           const struct system_value values[SYSTEM_SETTINGS_MAX],
+                                           const struct node_options *options,
+                                           struct start_check *check)
 {
     enum system_start start = SYSTEM_STARTS;
     *check = (struct start_check){0};
     for (; check->blamed < system_setting_count(); check->blamed++)
         if (values[check->blamed].given &&
-            !check_value(preset, setting_at(check->blamed), &values[check->blamed], &check->why))
+            !check_unit_and_range(preset, setting_at(check->blamed), &values[check->blamed],
+                                  &check->why))
             return SYSTEM_REFUSES;
     for (const struct rule *rule = rules; rule < rules + countof(rules); rule++) {
         if (!preset_has_row(rule->systems, preset, INHERITS_BEHAVIOUR))
             continue;
-        struct side left = evaluate_side(preset, values, options, check, rule->part);
-        struct side right = evaluate_side(preset, values, options, check, rule->bound.other);
-        double ticks_ms = rule->bound.ticks * option_part_value(options, TICK) / NS_PER_MS;
+        struct side left = evaluate_rule_operand(preset, values, options, check, rule->part);
+        struct side right =
+            evaluate_rule_operand(preset, values, options, check, rule->bound.other);
+        double ticks_ms = rule->bound.ticks * node_option_value(options, TICK) / NS_PER_MS;
         double bound_ms = rule->bound.times * right.ms + ticks_ms;
         if (left.ms <= 0 || left.ms - bound_ms > (rule->bound.strict ? 1e-7 : -1e-7))
             continue;
@@ -151,13 +155,13 @@ enum system_start system_check(const char *preset,
             check->instead[left.position] = 2 * right.ms;
             continue;
         }
-        bool open = is_unset_companion(&left) || is_unset_companion(&right);
+        bool open = is_unset_dependent_duration(&left) || is_unset_dependent_duration(&right);
         if (!open || start == SYSTEM_STARTS)
             report_broken_rule(preset, rule, &left, &right, check);
         if (!open)
             return SYSTEM_REFUSES;
         start = SYSTEM_NEEDS_MORE;
-        if (is_unset_companion(&left))
+        if (is_unset_dependent_duration(&left))
             check->instead[left.position] = ceil(bound_ms);
         else
             check->instead[right.position] = floor((left.ms - ticks_ms) / rule->bound.times);
@@ -167,8 +171,8 @@ enum system_start system_check(const char *preset,
 
 /* ---- from options ---- */
 
-void values_of_options(const char *preset, const struct node_options *options,
-                       struct system_value values[SYSTEM_SETTINGS_MAX])
+void options_to_setting_values(const char *preset, const struct node_options *options,
+                               struct system_value values[SYSTEM_SETTINGS_MAX])
 {
     const struct node_options was = system_preset_options(preset);
     bool same_way = !was.raft.tick_ns == !options->raft.tick_ns;
@@ -180,12 +184,13 @@ void values_of_options(const char *preset, const struct node_options *options,
             continue;
         double value = setting_value(setting, &was, options);
         bool differs = setting->parts & COMPANIONS
-                           ? option_part_value(options, setting->parts) > 0
+                           ? node_option_value(options, setting->parts) > 0
                            : value != setting_default(setting, &was, options);
-        /* A value below the minimum is not an error if the system then uses its default. */
+        /* Treat a value below the minimum as not given if the system would replace it with its
+         * default. */
         bool ignored = setting->low == LESS_IS_DEFAULT && value < setting->least;
         values[i].number = value;
-        if (differs && !ignored && same_way && setting_is_coherent(setting, &was, options))
+        if (differs && !ignored && same_way && setting_can_express(setting, &was, options))
             values[i].given = GIVEN;
     }
 }
@@ -197,8 +202,8 @@ enum system_start system_starts(const char *preset, const struct node_options *o
     struct start_check check;
     if (system_allows_any_option(preset))
         return SYSTEM_STARTS;
-    values_of_options(preset, options, values);
-    enum system_start start = system_check(preset, values, options, &check);
+    options_to_setting_values(preset, options, values);
+    enum system_start start = system_check_would_start(preset, values, options, &check);
     if (why && start == SYSTEM_REFUSES)
         text_add(why, "%s", check.why.text);
     const char *before = "";

@@ -15,17 +15,18 @@ enum system_start {
     SYSTEM_REFUSES
 };
 
-/* Checks whether the preset's system would start with these options. Appends to `why`, unless it is
- * NULL, the broken rule or what else must be set, such as "raft-store-max-leader-lease = 180 ms or
- * less". system_can_change and system_set_up apply the same rules. */
+/* Checks whether the real system would start with these options. If not, and `why` is not NULL,
+ * appends the violated constraint or the extra setting that is needed, such as
+ * "raft-store-max-leader-lease = 180 ms or less". Advice and settings files are checked against the
+ * same constraints. */
 enum system_start system_starts(const char *preset, const struct node_options *options,
                                 struct text *why);
 
 /* ---- advice (system_changes.c) ---- */
 
-/* Returns true if users can change the options `from` into `to` with verified settings, and the
- * system would still start. Resetting an option to the preset's value is always possible. Host
- * options count only if some system has a setting for them. */
+/* Returns true if the real system's verified settings can change the options `from` into `to`, and
+ * the system would still start. Resetting an option to the preset's value is always possible.
+ * Options outside the Raft core (`host`) are ignored unless some system has a setting for them. */
 bool system_can_change(const char *preset, const struct node_options *from,
                        const struct node_options *to);
 /* Appends the settings that change `from` into `to`, and any others that the system needs to start,
@@ -34,7 +35,8 @@ bool system_can_change(const char *preset, const struct node_options *from,
 void system_add_changes(const char *preset, const struct node_options *from,
                         const struct node_options *to, struct text *text);
 
-/* These work like system_can_change and system_add_changes, but with the preset's host options. */
+/* Variants of the two functions above that take only the Raft core's options. All other node
+ * options are the preset's. */
 bool system_can_set(const char *preset, const struct raft_options *from,
                     const struct raft_options *to);
 void system_add_settings(const char *preset, const struct raft_options *from,
@@ -50,13 +52,13 @@ bool system_scale_elections(const char *preset, struct raft_options *options, ui
 /* Sets the heartbeat interval, in ns, as closely as the system's setting allows. Does nothing if no
  * setting controls only heartbeats. The options must not use ticks. */
 void system_set_heartbeat(const char *preset, struct raft_options *options, uint64_t heartbeat);
-/* Returns true if `quorum_timeout` scales with the election timeout. It does if it is at most that
- * timeout, or if one setting controls both. */
+/* Returns true if `quorum_timeout` should be scaled along with the election timeout: either it is
+ * no longer than the maximum election timeout, or one setting controls both. */
 bool system_lease_follows(const char *preset, const struct raft_options *options);
 
 /* ---- the table (system_rows.c) ---- */
 
-/* Returns true if the table says which settings the preset has, even if it has none. */
+/* Returns true if raftsim knows which settings the preset's system has, even if it has none. */
 bool system_known(const char *preset);
 /* Returns true if the system's users can change at least one option. */
 bool system_has_settings(const char *preset);
@@ -71,7 +73,8 @@ size_t system_setting_count(void);
 /* ---- values that users write, one for each row of the table (system_values.c) ---- */
 
 struct system_value {
-    /* The last two mean that the value was parsed from text, without or with a unit. */
+    /* GIVEN_BARE and GIVEN_WITH_UNIT mark a value that was parsed from text, without or with a
+     * unit. */
     enum { NOT_GIVEN, GIVEN, GIVEN_BARE, GIVEN_WITH_UNIT } given;
     double number; /* in the setting's unit; times are in ms, and a switch is 0 or 1 */
 };
@@ -104,7 +107,8 @@ struct system_setup {
  * Returns false and sets `error` if the system would not start. */
 bool system_set_up(const char *preset, const struct system_value given[SYSTEM_SETTINGS_MAX],
                    struct system_setup *setup, struct error *error);
-/* Works like system_set_up, but gives only the Raft core's options. */
+/* Computes only the Raft core's options from these setting values. Returns false and sets `error`
+ * if the system would not start. */
 bool system_options(const char *preset, const struct system_value values[SYSTEM_SETTINGS_MAX],
                     struct raft_options *options, struct error *error);
 

@@ -61,7 +61,7 @@ const struct system_logs *system_logs(const char *format, const char *program)
     return &unknown;
 }
 
-static bool fits_version(const struct system_remedies *row, const char *version)
+static bool remedy_applies_to_version(const struct system_remedies *row, const char *version)
 {
     char *end;
     unsigned long major = strtoul(version + (*version == 'v'), &end, 10);
@@ -80,7 +80,8 @@ const char *system_remedy(const char *preset, const char *version, enum how how)
     if (!preset_is_of(row->systems, preset))
         preset = preset_base(preset, INHERITS_TOOLS);
     for (; row < remedies + countof(remedies); row++)
-        if (row->says[how] && preset_is_of(row->systems, preset) && fits_version(row, version))
+        if (row->says[how] && preset_is_of(row->systems, preset) &&
+            remedy_applies_to_version(row, version))
             return row->says[how];
     return NULL;
 }

@@ -6,8 +6,8 @@
 #include "sim/config/lookup/names.h"
 
 struct program_table system_programs(void);
-/* Returns the preset's program, or NULL for a library, which any program may embed under any
- * prefix. */
+/* Returns the names under which the preset's server appears in deployment files. Returns NULL for a
+ * library, since any program may embed it and prefix its settings in any way. */
 const struct program *system_program(const char *preset);
 
 /* A command is NULL if the system has none, or raftsim does not know it. */
@@ -18,7 +18,8 @@ struct system_commands {
     const char *leave;     /* a running server leaves the cluster; default: `remove` */
     bool defragments;      /* operators defragment its database, which stalls the state machine */
 };
-/* Returns the system's commands, inheriting missing ones from its base. `preset` may be NULL. */
+/* Returns the system's operator commands; missing ones come from the system that it is built on.
+ * `preset` may be NULL. */
 struct system_commands system_commands(const char *preset);
 
 /* Maps a log format and program that sim/logs recognised to the system that wrote the logs. */
@@ -28,8 +29,8 @@ struct system_logs {
     const char *preset;           /* used if the logs do not state their version */
     bool lacks_flags; /* this program does not have the flags that the log_format mentions */
 };
-/* Returns the row for this format and program. An unknown program gets the paper preset, which has
- * no remedies. */
+/* Returns the system that writes logs of this format and program. An unknown program gets the
+ * "paper" preset, which has no recovery advice. */
 const struct system_logs *system_logs(const char *format, const char *program);
 
 /* Identifies a piece of system-specific text in recovery advice. In these texts, commands are in
@@ -62,8 +63,9 @@ struct system_remedies {
     unsigned before[2]; /* applies only before this major and minor version; {0} means always */
     const char *says[HOW_COUNT];
 };
-/* Returns the text for `how` from the first row that has one and matches the version, or NULL. A
- * system with its own rows inherits none. `preset` may be NULL, and `version` may be "". */
+/* Returns the recovery advice on topic `how` for this system and version, or NULL. The first
+ * matching REMEDIES row wins. A system that has its own rows inherits none from its base. `preset`
+ * may be NULL, and `version` may be "". */
 const char *system_remedy(const char *preset, const char *version, enum how how);
 
 #endif

@@ -36,7 +36,7 @@ static void normalise_name(const char *text, size_t size, char folded[WORD_MAX])
     folded[count] = '\0';
 }
 
-static bool is_upper(const char *word, size_t size)
+static bool has_no_lowercase(const char *word, size_t size)
 {
     for (size_t i = 0; i < size; i++)
         if (islower((unsigned char)word[i]))
@@ -55,7 +55,7 @@ static bool matches_name(const char *word, size_t size, const char *name)
         return true;
     int left = 2; /* a variable's prefix has at most two words */
     for (size_t at = 1; at < size; at++) {
-        bool variable = word[at - 1] == '_' && is_upper(word, size) && left-- > 0;
+        bool variable = word[at - 1] == '_' && has_no_lowercase(word, size) && left-- > 0;
         normalise_name(word + at, size - at, folded);
         if ((variable || word[at - 1] == '.') && strcmp(folded, wanted) == 0)
             return true;
@@ -127,7 +127,7 @@ bool system_value_parse(size_t position, const char *text, struct system_value *
 
 /* Rounds and clamps to 0..NS_MAX, because out-of-range values are refused only after the options
  * are computed. */
-static uint64_t rounded(double number)
+static uint64_t round_and_clamp(double number)
 {
     return number > 0 ? (uint64_t)llround(fmin(number, (double)NS_MAX)) : 0;
 }
@@ -135,18 +135,18 @@ static uint64_t rounded(double number)
 /* Converts ns to timer units, rounding down as etcd does: 1,000 ms is 3 ticks of 300 ms. */
 static uint64_t to_timer_units(const struct raft_options *options, double ns)
 {
-    return rounded(floor(ns / (double)timer_unit_ns(options) + 1e-6));
+    return round_and_clamp(floor(ns / (double)timer_unit_ns(options) + 1e-6));
 }
 
 static void set_timer(struct raft_options *options, const struct node_options *preset,
                       uint32_t part, double ns)
 {
     const struct raft_options *was = &preset->raft;
-    double times = ns / option_part_value(preset, part);
+    double times = ns / node_option_value(preset, part);
     uint64_t end = was->tick_ns > 0;
     switch (part) {
     case TICK:
-        options->tick_ns = rounded(ns);
+        options->tick_ns = round_and_clamp(ns);
         break;
     case HEARTBEAT:
         options->heartbeat = to_timer_units(options, ns);
@@ -154,7 +154,7 @@ static void set_timer(struct raft_options *options, const struct node_options *p
     case ELECTION: /* the maximum scales with the minimum */
         options->election_base = options->election_min = to_timer_units(options, ns);
         times = (double)options->election_min / (double)was->election_min;
-        options->election_max = rounded((double)(was->election_max + end) * times) - end;
+        options->election_max = round_and_clamp((double)(was->election_max + end) * times) - end;
         break;
     case MINIMUM:
         options->election_min = to_timer_units(options, ns);
@@ -163,37 +163,38 @@ static void set_timer(struct raft_options *options, const struct node_options *p
         options->election_max = to_timer_units(options, ns) - end;
         break;
     case CANDIDATE:
-        options->candidate_min = rounded((double)was->candidate_min * times);
-        options->candidate_max = rounded((double)was->candidate_max * times);
+        options->candidate_min = round_and_clamp((double)was->candidate_min * times);
+        options->candidate_max = round_and_clamp((double)was->candidate_max * times);
         break;
     case LEASE:
-        options->quorum_timeout = rounded((double)was->quorum_timeout * times);
+        options->quorum_timeout = round_and_clamp((double)was->quorum_timeout * times);
         break;
     default:
         break;
     }
 }
 
-static void set_timers(const struct setting *setting, const struct node_options *preset,
-                       struct node_options *options, double value)
+static void set_timers_from_setting(const struct setting *setting,
+                                    const struct node_options *preset, struct node_options *options,
+                                    double value)
 {
     for (uint32_t part = 1; part & TIMERS; part <<= 1) {
-        if (!(setting->parts & part) || option_part_value(preset, part) <= 0)
+        if (!(setting->parts & part) || node_option_value(preset, part) <= 0)
             continue;
         double ns =
-            option_part_value(preset, part) * value / setting_value(setting, preset, preset);
+            node_option_value(preset, part) * value / setting_value(setting, preset, preset);
         if (setting->unit == UNIT_OF_TICKS)
-            ns = value * option_part_value(options, TICK);
+            ns = value * node_option_value(options, TICK);
         else if (setting->unit == UNIT_OF_BEATS)
-            ns = value * option_part_value(options, HEARTBEAT);
+            ns = value * node_option_value(options, HEARTBEAT);
         set_timer(&options->raft, preset, part, ns);
     }
 }
 
 /* ---- all values ---- */
 
-__attribute__((format(printf, 3, 4))) static void add_key(struct system_setup *setup,
-                                                          const char *key, const char *format, ...)
+__attribute__((format(printf, 3, 4))) static void
+add_option_text(struct system_setup *setup, const char *key, const char *format, ...)
 {
     va_list arguments;
     must(setup->count < SYSTEM_OPTIONS_MAX);
@@ -204,10 +205,10 @@ __attribute__((format(printf, 3, 4))) static void add_key(struct system_setup *s
     va_end(arguments);
 }
 
-static void set_switch(struct system_setup *setup, const char *key, bool *option, bool on)
+static void set_boolean_option(struct system_setup *setup, const char *key, bool *option, bool on)
 {
     *option = on;
-    add_key(setup, key, "%s", on ? "true" : "false");
+    add_option_text(setup, key, "%s", on ? "true" : "false");
 }
 
 static void set_non_timer_option(const struct setting *setting, double value,
@@ -216,58 +217,60 @@ static void set_non_timer_option(const struct setting *setting, double value,
     struct node_options *options = &setup->options;
     bool on = (value > 0) != (setting->unit == UNIT_OF_OFF_SWITCH);
     if (setting->parts & PRE_VOTE)
-        set_switch(setup, "pre_vote", &options->raft.pre_vote, on);
+        set_boolean_option(setup, "pre_vote", &options->raft.pre_vote, on);
     if (setting->parts & CHECK_QUORUM)
-        set_switch(setup, "check_quorum", &options->raft.check_quorum, on);
+        set_boolean_option(setup, "check_quorum", &options->raft.check_quorum, on);
     if (setting->parts & SKIP_TICKS)
-        set_switch(setup, "skip_first_ticks", &options->host.skip_first_ticks, on);
+        set_boolean_option(setup, "skip_first_ticks", &options->host.skip_first_ticks, on);
     if (setting->parts & HANDS_OVER)
-        set_switch(setup, "stop_hands_over", &options->host.hands_over, on);
+        set_boolean_option(setup, "stop_hands_over", &options->host.hands_over, on);
     if (setting->parts & LEAVES)
-        set_switch(setup, "stop_leaves", &options->host.leaves, on);
+        set_boolean_option(setup, "stop_leaves", &options->host.leaves, on);
     if (setting->parts & REMOVES_DEAD) {
         double ms = setting_is_time(setting) ? value : value * setting->value;
-        options->host.dead_after_ns = rounded(ms * NS_PER_MS);
-        add_key(setup, "remove_dead_after", "\"%s\"",
-                duration_write(options->host.dead_after_ns).text);
+        options->host.dead_after_ns = round_and_clamp(ms * NS_PER_MS);
+        add_option_text(setup, "remove_dead_after", "\"%s\"",
+                        duration_write(options->host.dead_after_ns).text);
     }
     if (setting->parts & MIN_VOTERS) {
         options->host.min_voters = (uint32_t)fmin(value, RAFT_VOTERS_MAX);
-        add_key(setup, "min_voters", "%u", options->host.min_voters);
+        add_option_text(setup, "min_voters", "%u", options->host.min_voters);
     }
     if (setting->parts & PRIORITY)
         options->raft.priority = (int64_t)value;
     if (setting->parts & READ_LEASE)
-        options->raft.read_lease_ns = rounded(value * NS_PER_MS);
+        options->raft.read_lease_ns = round_and_clamp(value * NS_PER_MS);
     if (setting->parts & SNAPSHOT_EVERY) {
         options->host.snapshot.every =
-            rounded(setting->effective_to ? fmin(value, setting->effective_to) : value);
-        add_key(setup, "snapshot.every", "%" PRIu64, options->host.snapshot.every);
+            round_and_clamp(setting->effective_to ? fmin(value, setting->effective_to) : value);
+        add_option_text(setup, "snapshot.every", "%" PRIu64, options->host.snapshot.every);
     }
     if (setting->parts & SNAPSHOT_KEEP) {
-        options->host.snapshot.keep = rounded(value);
-        add_key(setup, "snapshot.keep", "%" PRIu64, options->host.snapshot.keep);
+        options->host.snapshot.keep = round_and_clamp(value);
+        add_option_text(setup, "snapshot.keep", "%" PRIu64, options->host.snapshot.keep);
     }
     if (setting->parts & SNAPSHOT_INTERVAL) {
-        options->host.snapshot.interval_ns = rounded(value * NS_PER_MS);
-        add_key(setup, "snapshot.interval", "\"%s\"",
-                duration_write(options->host.snapshot.interval_ns).text);
+        options->host.snapshot.interval_ns = round_and_clamp(value * NS_PER_MS);
+        add_option_text(setup, "snapshot.interval", "\"%s\"",
+                        duration_write(options->host.snapshot.interval_ns).text);
     }
 }
 
-static bool means_default(const struct setting *setting, double value)
+static bool value_selects_default(const struct setting *setting, double value)
 {
     return (setting->low == ZERO_IS_DEFAULT && value == 0) ||
            (setting->low == LESS_IS_DEFAULT && value < setting->least);
 }
 
-/* Copies each value to the primary name of its setting, unless it stands for the default. */
+/* Copies `given` to `values`, storing an alias's value under the setting's primary name. Skips
+ * values that the system treats as "use the default". Fails if two names of one setting have
+ * different values. */
 static bool merge_aliases(const char *preset, const struct system_value *given,
                           struct system_value *values, struct system_setup *setup,
                           struct error *error)
 {
     for (size_t i = 0; i < system_setting_count(); i++) {
-        if (!given[i].given || means_default(setting_at(i), given[i].number))
+        if (!given[i].given || value_selects_default(setting_at(i), given[i].number))
             continue;
         const struct setting *primary = setting_primary(setting_at(i), preset);
         struct system_value *value = &values[setting_position(primary)];
@@ -281,8 +284,8 @@ static bool merge_aliases(const char *preset, const struct system_value *given,
     return true;
 }
 
-/* Computes the timers, and fills in defaults for the values that are not given. If the tick
- * changes, an omitted time keeps its duration, and an omitted tick count keeps its count. */
+/* Computes the timers, and fills in defaults for the values that are not given. If the tick length
+ * changes, a default in ms keeps its duration, and a default in ticks keeps its number of ticks. */
 static void compute_timers(const char *preset, struct system_value *values,
                            struct node_options *options)
 {
@@ -297,7 +300,7 @@ static void compute_timers(const char *preset, struct system_value *values,
         if (setting->unit == UNIT_OF_PROFILE)
             *options = was = system_preset_options(profile_at((size_t)values[i].number)->preset);
         else
-            set_timers(setting, &was, options, values[i].number);
+            set_timers_from_setting(setting, &was, options, values[i].number);
     }
 }
 
@@ -321,7 +324,7 @@ bool system_set_up(const char *preset, const struct system_value given[SYSTEM_SE
     if (!merge_aliases(preset, given, values, setup, error))
         return false;
     compute_timers(preset, values, &setup->options);
-    if (system_check(preset, values, &setup->options, &check) != SYSTEM_STARTS) {
+    if (system_check_would_start(preset, values, &setup->options, &check) != SYSTEM_STARTS) {
         setup->blamed = position_as_given(preset, given, check.blamed);
         return refuse(error, "%s", check.why.text);
     }

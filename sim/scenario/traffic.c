@@ -1,7 +1,7 @@
 #include "sim/scenario/traffic.h"
 
 /* Returns true if any action restarts a node with different options. */
-static bool options_change(const struct scenario *scenario)
+static bool any_restart_changes_options(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         struct option_changes *const *set = item_param(&scenario->items[i], "set", FIELD_OPTIONS);
@@ -11,7 +11,8 @@ static bool options_change(const struct scenario *scenario)
     return false;
 }
 
-static uint64_t raft_kinds_of(const struct traffic *traffic, const struct node_plan *node, bool any)
+static uint64_t raft_messages_of_node(const struct traffic *traffic, const struct node_plan *node,
+                                      bool any)
 {
     const struct scenario *scenario = traffic->scenario;
     const uint64_t hand_over = EFFECT(TRANSFERS) | EFFECT(SHUTS_DOWN) | EFFECTS_ON_MEMBERS;
@@ -38,9 +39,9 @@ struct traffic traffic_of(const struct scenario *scenario)
     struct traffic traffic = {.scenario = scenario};
     for (uint32_t i = 0; i < scenario->item_count; i++)
         traffic.effects |= scenario->items[i].action->effects;
-    bool grows = traffic.effects & EFFECT(ADDS_MEMBER), any = options_change(scenario);
+    bool grows = traffic.effects & EFFECT(ADDS_MEMBER), any = any_restart_changes_options(scenario);
     for (uint32_t id = 1; id <= scenario->node_count; id++) {
-        traffic.raft_kinds |= raft_kinds_of(&traffic, &scenario->nodes[id], any);
+        traffic.raft_kinds |= raft_messages_of_node(&traffic, &scenario->nodes[id], any);
         if (grows || scenario->nodes[id].start != NODE_NEVER)
             raft_set_add(&traffic.nodes, id);
         if (grows || raft_set_has(&scenario->members.voters, id))
@@ -49,9 +50,9 @@ struct traffic traffic_of(const struct scenario *scenario)
     return traffic;
 }
 
-/* Returns the kinds of client message on a link. Only a client with a location ("at") uses links:
- * those of the nodes at that location. */
-static uint64_t client_kinds(const struct scenario *scenario, uint32_t from, uint32_t to)
+/* Returns the kinds of client message that can cross the link from `from` to `to`. Only clients
+ * with a location ("at") count: they share the links of the nodes at that location. */
+static uint64_t client_messages_on_link(const struct scenario *scenario, uint32_t from, uint32_t to)
 {
     uint64_t kinds = 0;
     for (uint32_t i = 0; i < scenario->client_count; i++) {
@@ -69,7 +70,7 @@ static uint64_t client_kinds(const struct scenario *scenario, uint32_t from, uin
     return kinds;
 }
 
-static uint64_t broker_kinds(const struct traffic *traffic, uint32_t from, uint32_t to)
+static uint64_t broker_messages_on_link(const struct traffic *traffic, uint32_t from, uint32_t to)
 {
     const struct scenario *scenario = traffic->scenario;
     bool from_broker = raft_set_has(&scenario->brokers, from);
@@ -92,11 +93,11 @@ uint64_t traffic_on_link(const struct traffic *traffic, uint32_t from, uint32_t 
                                RAFT_MSG_BIT(END_EPOCH_REPLY);
     bool from_voter = raft_set_has(&traffic->voters, from);
     bool to_voter = raft_set_has(&traffic->voters, to);
-    uint64_t kinds = client_kinds(traffic->scenario, from, to);
+    uint64_t kinds = client_messages_on_link(traffic->scenario, from, to);
     if (!raft_set_has(&traffic->nodes, from) || !raft_set_has(&traffic->nodes, to))
         return kinds;
     if (traffic->scenario->elector)
-        kinds |= broker_kinds(traffic, from, to);
+        kinds |= broker_messages_on_link(traffic, from, to);
     if (from_voter && to_voter)
         return kinds | traffic->raft_kinds;
     if (from_voter)

@@ -1,6 +1,6 @@
-/* Refuses unknown keys with a hint. A misspelt or misplaced key is also corrected in the tree: its
- * value is then checked in the same round, and the correct key is not reported as missing. The
- * value of any other unknown key is left unread, because the hint may be wrong. */
+/* Refuses unknown keys with a hint. A misspelt or misplaced key is also corrected in the parsed
+ * JSON, so that its value is still validated and the correct key is not reported as missing. The
+ * value of any other unknown key is not validated, because the hint may be wrong. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -62,7 +62,7 @@ bool keys_have(const struct keys *keys, const char *name)
 
 /* Returns true if `name` is similar to `word` and missing from the object. Similarity is tested
  * first, because the object may be huge. */
-static bool is_near_and_absent(const cJSON *object, const char *word, const char *name)
+static bool is_similar_and_absent(const cJSON *object, const char *word, const char *name)
 {
     return nearest_of(word, &name, 1) && !json_member(object, name);
 }
@@ -74,7 +74,7 @@ static void suggest_keys(const cJSON *object, const struct keys *keys, struct su
     for (int present = 0; present < 2; present++)
         for (size_t i = 0; i < BINDINGS_MAX; i++)
             for (const struct field *field = keys->tables[i]; field && field->name; field++)
-                if (present || is_near_and_absent(object, nearest->word, field->name))
+                if (present || is_similar_and_absent(object, nearest->word, field->name))
                     suggest_try(nearest, field->name);
     if (keys->options)
         suggest_try(nearest, "preset");
@@ -82,7 +82,8 @@ static void suggest_keys(const cJSON *object, const struct keys *keys, struct su
         suggest_try(nearest, option_at(i)->name);
 }
 
-static void add_keys(struct text *text, const struct reader *reader, const struct keys *keys)
+static void append_valid_keys(struct text *text, const struct reader *reader,
+                              const struct keys *keys)
 {
     const char *before = "; expected one of ";
     if (keys->options) {
@@ -99,7 +100,8 @@ static void add_keys(struct text *text, const struct reader *reader, const struc
 
 /* Appends the missing required keys to the same error, because the unknown key may have been meant
  * as one of them. */
-static void add_missing(struct text *text, const cJSON *object, const struct keys *keys)
+static void append_missing_required_keys(struct text *text, const cJSON *object,
+                                         const struct keys *keys)
 {
     for (size_t i = 0; i < BINDINGS_MAX; i++)
         for (const struct field *field = keys->tables[i]; field && field->name; field++)
@@ -107,10 +109,11 @@ static void add_missing(struct text *text, const cJSON *object, const struct key
                 text_add(text, "; \"%s\" is required", field->name);
 }
 
-/* Returns the most similar key, or NULL if that is a poor guess. Two edits can turn a short word
- * into almost any other, and a key that the action already has was probably not meant. */
-static const char *likely_key(const struct reader *reader, const cJSON *object, const cJSON *value,
-                              const struct suggestion *suggestion)
+/* Returns the valid key that the user most likely meant, or NULL if the best match is a poor guess.
+ * A guess is poor if a short key needs two edits, which can turn it into almost any word, or if the
+ * action already has the suggested key. */
+static const char *likely_intended_key(const struct reader *reader, const cJSON *object,
+                                       const cJSON *value, const struct suggestion *suggestion)
 {
     const char *nearest = suggest_nearest(suggestion);
     if (!nearest || reader->json->marks[value->valueint].setting)
@@ -120,7 +123,7 @@ static const char *likely_key(const struct reader *reader, const cJSON *object, 
 }
 
 /* Returns the client's operation that takes this key, or NULL. */
-static const struct field *operation_with(const char *key)
+static const struct field *client_operation_with_key(const char *key)
 {
     const char *name = field_find(propose_fields, key)   ? "propose"
                        : field_find(produce_fields, key) ? "produce"
@@ -148,18 +151,21 @@ static void add_setting_hint(struct text *text, const struct reader *reader, con
 }
 
 /* Reports an unknown key. Returns true if the key could also be corrected. */
-static bool report_and_correct(struct reader *reader, const cJSON *object, cJSON *value,
-                               const struct keys *keys)
+static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *object, cJSON *value,
+                                       const struct keys *keys)
 {
     const char *key = value->string, *advice = advice_for_key(key);
     struct suggestion suggestion = {.word = key};
     struct text rest = {0};
     suggest_keys(object, keys, &suggestion);
-    const char *nearest = likely_key(reader, object, value, &suggestion), *meant = NULL;
+    const char *nearest = likely_intended_key(reader, object, value, &suggestion), *meant = NULL;
     bool moved = false;
     bool close = nearest && suggestion.distance <= 1;
-    const struct field *inner = keys->tables[0] == client_fields ? operation_with(key) : NULL;
-    /* A setting and the nearest option take the same value only if it is a switch or has a unit. */
+    const struct field *inner =
+        keys->tables[0] == client_fields ? client_operation_with_key(key) : NULL;
+    /* If the key is a real system's setting, say so instead of suggesting a similar key. The
+     * similar key is still preferred outside the Raft options, and for a boolean or a string with a
+     * unit, since only those values mean the same under both names. */
     bool setting = is_setting_name(key) &&
                    !(nearest && (!keys->options || cJSON_IsBool(value) || cJSON_IsString(value)));
     if (keys->open && !(close && !json_member(object, nearest) &&
@@ -179,9 +185,9 @@ static bool report_and_correct(struct reader *reader, const cJSON *object, cJSON
     else if ((meant = nearest))
         text_add(&rest, "%s", suggest_hint(&suggestion).text);
     else
-        add_keys(&rest, reader, keys);
+        append_valid_keys(&rest, reader, keys);
     if (!meant && !moved)
-        add_missing(&rest, object, keys);
+        append_missing_required_keys(&rest, object, keys);
     refuse_key(reader, value, "unknown %s %s%s", keys->options && !moved ? "Raft option" : "key",
                text_shown(key).text, text_of(&rest));
     text_close(&rest);
@@ -202,7 +208,7 @@ bool bind_keys(struct reader *reader, const cJSON *object, const struct keys *ke
     for (cJSON *value = object->child, *next; value && should_continue(reader, ok); value = next) {
         next = value->next;
         if (!keys_have(keys, value->string))
-            ok &= report_and_correct(reader, object, value, keys);
+            ok &= report_and_fix_unknown_key(reader, object, value, keys);
     }
     mark->keys_checked = !keys->open;
     mark->has_unknown_key |= !ok;
