@@ -6,7 +6,7 @@
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 
-static int unsupported(void)
+static int fail_with_enosys(void)
 {
     errno = ENOSYS;
     return -1;
@@ -17,7 +17,7 @@ int ioctl(int descriptor, int request, ...)
     (void)descriptor;
     const char *columns = getenv("COLUMNS");
     if (request != TIOCGWINSZ || !columns)
-        return unsupported();
+        return fail_with_enosys();
     va_list arguments;
     va_start(arguments, request);
     va_arg(arguments, struct winsize *)->ws_col = (unsigned short)strtoul(columns, NULL, 10);
@@ -30,46 +30,46 @@ char *mkdtemp(char *template)
     return mkdir(template, 0700) == 0 ? template : NULL;
 }
 
-/* Newer versions of wasi-libc define this one. */
+/* Weak, so that it does not clash with the fchmod in newer versions of wasi-libc. */
 __attribute__((weak)) int fchmod(int descriptor, mode_t mode)
 {
     (void)descriptor, (void)mode;
-    return unsupported();
+    return fail_with_enosys();
 }
 
 int getrlimit(int resource, struct rlimit *limit)
 {
     (void)resource, (void)limit;
-    return unsupported();
+    return fail_with_enosys();
 }
 
 int lockf(int descriptor, int command, off_t length)
 {
     (void)descriptor, (void)command, (void)length;
-    return unsupported();
+    return fail_with_enosys();
 }
 
 int mkstemp(char *template)
 {
     (void)template;
-    return unsupported();
+    return fail_with_enosys();
 }
 
 char *realpath(const char *path, char *resolved)
 {
     (void)path, (void)resolved;
-    unsupported();
+    fail_with_enosys();
     return NULL;
 }
 
 int sigaction(int number, const struct sigaction *action, struct sigaction *before)
 {
     (void)number, (void)action, (void)before;
-    return unsupported();
+    return fail_with_enosys();
 }
 
 int sigemptyset(sigset_t *set)
 {
     (void)set;
-    return unsupported();
+    return fail_with_enosys();
 }

@@ -31,10 +31,11 @@ struct winsize {
 
 /* ioctl reports the width of the terminal from the environment variable COLUMNS. */
 #define ioctl wasi_window_size
-/* Makes the directory with the template's own name, since no other process shares the files. */
+/* Creates the directory under the template's literal name. No unique name is needed, because no
+ * other process shares the file system. */
 char *mkdtemp(char *template);
 
-/* These fail with ENOSYS. Their callers handle that as on a file system without the feature. */
+/* These stubs fail with ENOSYS. Callers treat that like a file system that lacks the feature. */
 int fchmod(int descriptor, mode_t mode);
 int getrlimit(int resource, struct rlimit *limit);
 int lockf(int descriptor, int command, off_t length);
