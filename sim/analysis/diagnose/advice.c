@@ -6,7 +6,7 @@
 #include "sim/scenario/system_settings.h"
 #include "sim/scenario/system_tools.h"
 
-enum { EVENTS_BUDGET = 2000000 }; /* limits the work, so a long scenario gets fewer seeds */
+enum { EVENTS_BUDGET = 2000000 }; /* events per variant; long scenarios get fewer seeds */
 
 /* The result of simulating the logged faults before and after a change of settings. */
 struct simulation {
@@ -24,7 +24,7 @@ static uint64_t longest_stall_ns(const struct incident *incident, enum lost_caus
         if (outage_cause(outage) != cause || !outage->evidence_count)
             continue;
         const struct fact *after = &incident->logs->facts[outage->evidence[0]];
-        uint64_t ns = elapsed_ns(lost_instant(outage), instant_of(after));
+        uint64_t ns = elapsed_ns(leader_loss_instant(outage), instant_of(after));
         most_ns = ns > most_ns ? ns : most_ns;
     }
     return most_ns;
@@ -49,8 +49,9 @@ static void run_before_and_after(const struct scenario *logged, struct trial_var
     variant_close(&without);
 }
 
-/* Simulates the setting that should prevent this cause. For a stall, that is an election timeout of
- * about twice its current length plus the stall. */
+/* Simulates the logged faults with and without the setting that should prevent this cause. For a
+ * stalled leader, the new election timeout is about twice the old one plus the length of the
+ * stall. */
 static struct simulation simulate_fix(const struct incident *incident, enum lost_cause cause,
                                       uint32_t seeds)
 {
@@ -85,7 +86,7 @@ static bool reduces_outage_time(const struct simulation *simulation)
     return simulation->seeds && simulation->after_ns * 10 < simulation->before_ns * 9;
 }
 
-static void add_outage_comparison(const struct simulation *simulation, struct text *text)
+static void add_simulated_outage_times(const struct simulation *simulation, struct text *text)
 {
     text_add(text, "the cluster had no working leader for %s instead of %s (mean of %s).",
              short_span(simulation->after_ns / simulation->seeds).text,
@@ -100,7 +101,7 @@ static void add_flag_advice(struct simulation simulation, const char *flag, cons
         text_add(text,
                  "Start every member with %s, so that %s. In a simulation of the logged faults, ",
                  flag, effect);
-        add_outage_comparison(&simulation, text);
+        add_simulated_outage_times(&simulation, text);
     } else {
         text_add(
             text,
@@ -119,13 +120,13 @@ static void add_timeout_advice(struct simulation simulation, struct text *text)
                      : "A longer timeout does not help, because clients keep waiting "
                        "for the stalled leader.",
                  text_of(&simulation.setting));
-        add_outage_comparison(&simulation, text);
+        add_simulated_outage_times(&simulation, text);
     }
     text_close(&simulation.setting);
 }
 
-static void add_advice(const struct incident *incident, enum lost_cause cause, uint32_t seeds,
-                       struct text *text)
+static void add_advice_for_cause(const struct incident *incident, enum lost_cause cause,
+                                 uint32_t seeds, struct text *text)
 {
     const struct logs *logs = incident->logs;
     bool has_flags = !system_logs(logs->format->name, logs->program->name)->lacks_flags;
@@ -176,17 +177,18 @@ void diagnose_advise(struct incident *incident, uint32_t seeds)
         occurs[outage_cause(&incident->outages[i])] = true;
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
         if (occurs[cause])
-            add_advice(incident, cause, seeds, &incident->advice[cause]);
+            add_advice_for_cause(incident, cause, seeds, &incident->advice[cause]);
 }
 
 void advice_text(const struct incident *incident, const struct logged_outage *outage,
                  struct text *text)
 {
     enum lost_cause cause = outage_cause(outage);
-    /* A shorter timeout helps only where the others could elect a leader at once. */
-    bool waited =
-        outage->after && elapsed_ns(lost_instant(outage), elected_instant(incident, outage)) <
-                             4 * incident->election_ns;
+    /* After a crash or an isolation, suggest a shorter timeout only if a new leader was elected
+     * within 4 timeouts. A longer outage was not just spent waiting for the timeout. */
+    bool waited = outage->after &&
+                  elapsed_ns(leader_loss_instant(outage), elected_instant(incident, outage)) <
+                      4 * incident->election_ns;
     if (cause != LOST_COUNT && (waited || (cause != LOST_EXIT && cause != LOST_ISOLATE)))
         text_add(text, "%s", text_of(&incident->advice[cause]));
 }

@@ -26,7 +26,7 @@ static const char *const health_names[] = {
 #undef X
 };
 
-static struct short_text time_of(const struct logs *logs, const struct fact *fact)
+static struct short_text log_line_time_text(const struct logs *logs, const struct fact *fact)
 {
     return time_text(logs, instant_of(fact));
 }
@@ -36,7 +36,7 @@ static size_t count_existing_partitions(const struct logged_brokers *brokers)
     return brokers->partition_count - brokers->healths[HEALTH_COUNT];
 }
 
-static const char *separator(size_t position, size_t count)
+static const char *list_separator(size_t position, size_t count)
 {
     return position == 0 ? "" : position + 1 == count ? " and " : ", ";
 }
@@ -56,7 +56,7 @@ static bool has_unknown_cause(const struct handover *handover)
 
 /* Returns true if the logs show partition leaders. Brokers log them, but a controller does so only
  * at level DEBUG. */
-static bool shows_leaders(const struct logged_brokers *brokers)
+static bool logs_show_partition_leaders(const struct logged_brokers *brokers)
 {
     for (size_t i = 0; i < brokers->handover_count; i++)
         if (brokers->handovers[i].led)
@@ -65,7 +65,7 @@ static bool shows_leaders(const struct logged_brokers *brokers)
            brokers->healths[HEALTH_UNKNOWN] + brokers->healths[HEALTH_LEADERLESS];
 }
 
-static bool lacks_controller(const struct logged_brokers *brokers)
+static bool ends_without_controller(const struct logged_brokers *brokers)
 {
     const struct incident *incident = brokers->incident;
     return incident->outage_count && !incident->outages[incident->outage_count - 1].after;
@@ -89,9 +89,9 @@ bool brokers_need_more_logs(const struct logged_brokers *brokers)
            (!count_existing_partitions(brokers) || brokers->healths[HEALTH_UNKNOWN]);
 }
 
-/* ---- handovers ---- */
+/* ---- handovers: a broker loses the leadership of its partitions ---- */
 
-static void add_partitions(const struct handover *handover, struct text *text)
+static void add_partition_name_or_count(const struct handover *handover, struct text *text)
 {
     if (handover->led == 1)
         text_add(text, "%s", handover->example);
@@ -103,7 +103,7 @@ static void add_new_leaders(const struct handover *handover, struct text *text)
 {
     size_t shown = min_u64(handover->successor_count, NAMES_SHOWN), rest = handover->led;
     size_t count = shown + (shown < handover->successor_count);
-    add_partitions(handover, text);
+    add_partition_name_or_count(handover, text);
     if (handover->successor_count == 1 && handover->successors[0].broker == KAFKA_NOBODY) {
         text_add(text, " %s left without a leader", handover->led == 1 ? "was" : "were");
         return;
@@ -111,7 +111,7 @@ static void add_new_leaders(const struct handover *handover, struct text *text)
     text_add(text, " moved to ");
     for (size_t i = 0; i < shown; i++) {
         const struct successor *successor = &handover->successors[i];
-        text_add(text, "%s", separator(i, count));
+        text_add(text, "%s", list_separator(i, count));
         if (successor->broker == KAFKA_NOBODY)
             text_add(text, "no broker");
         else
@@ -124,7 +124,8 @@ static void add_new_leaders(const struct handover *handover, struct text *text)
         text_add(text, " and others (%s)", short_count(rest).text);
 }
 
-/* Appends a description of the handover, with its time if `dated` is true. */
+/* Appends how a broker lost its partitions and who took them over. The time is included if `dated`
+ * is true. */
 static void handover_text(const struct logs *logs, const struct handover *handover, bool dated,
                           struct text *text)
 {
@@ -141,7 +142,7 @@ static void handover_text(const struct logs *logs, const struct handover *handov
                                     : "lost its leadership");
         if (dated)
             text_add(text, " %s %s", handover->fenced ? "at" : "by",
-                     time_of(logs, handover->at).text);
+                     log_line_time_text(logs, handover->at).text);
         if (handover->timed_out)
             text_add(text, " when its session timed out");
         if (sentence && !stopped)
@@ -160,15 +161,15 @@ static void handover_text(const struct logs *logs, const struct handover *handov
                  short_count(handover->unclean).text, handover->unclean == 1 ? "" : "s");
     if (handover->exit)
         text_add(text, " Broker %" PRId32 " was fenced at %s.", handover->broker,
-                 time_of(logs, handover->exit).text);
+                 log_line_time_text(logs, handover->exit).text);
     if (handover->back)
         text_add(text, " Broker %" PRId32 " was unfenced at %s.", handover->broker,
-                 time_of(logs, handover->back).text);
+                 log_line_time_text(logs, handover->back).text);
     else if (handover->fenced)
         text_add(text, " Broker %" PRId32 " is still fenced at the end.", handover->broker);
 }
 
-/* If the handover's cause is unknown, appends which log would show it. */
+/* If it is unknown why the broker lost its partitions, appends which log would show the cause. */
 static void handover_logs_to_collect_text(const struct logged_brokers *brokers,
                                           const struct handover *handover, struct text *text)
 {
@@ -210,8 +211,8 @@ next_partition_with_health(const struct logged_brokers *brokers, enum logged_hea
 
 /* Appends the start of a sentence about the partitions in that state, such as "7 of 50 partitions
  * have". */
-static void add_subject(const struct logged_brokers *brokers, enum logged_health health,
-                        struct text *text)
+static void add_partitions_have_phrase(const struct logged_brokers *brokers,
+                                       enum logged_health health, struct text *text)
 {
     if (brokers->healths[health] == 1)
         text_add(text, "partition %s has", next_partition_with_health(brokers, health, NULL)->name);
@@ -232,7 +233,7 @@ static void partition_health_text(const struct logged_brokers *brokers, struct t
     for (enum logged_health health = 0; health < HEALTH_HEALTHY; health++)
         count += brokers->healths[health] > 0;
     bool none_known = count_existing_partitions(brokers) == brokers->healths[HEALTH_UNKNOWN];
-    if ((count == 0 || none_known) && lacks_controller(brokers)) {
+    if ((count == 0 || none_known) && ends_without_controller(brokers)) {
         text_add(text, "Some partitions may be offline, because they cannot fail over without an "
                        "active controller.");
         return;
@@ -259,8 +260,8 @@ static void partition_health_text(const struct logged_brokers *brokers, struct t
     for (enum logged_health health = 0; health < HEALTH_HEALTHY; health++) {
         if (!brokers->healths[health])
             continue;
-        text_add(text, "%s", separator(position++, count));
-        add_subject(brokers, health, text);
+        text_add(text, "%s", list_separator(position++, count));
+        add_partitions_have_phrase(brokers, health, text);
         text_add(text, " %s", lacks[health]);
     }
     text_add(text, brokers->has_decisions
@@ -274,20 +275,21 @@ static bool is_still_fenced(const struct handover *handover)
     return handover->fenced && !handover->back;
 }
 
-static void add_fenced(const struct logged_brokers *brokers, size_t count, struct text *text)
+static void add_still_fenced_brokers(const struct logged_brokers *brokers, size_t count,
+                                     struct text *text)
 {
     size_t position = 0, shown = min_u64(count, NAMES_SHOWN);
     text_add(text, count == 1 ? " Broker " : " Brokers ");
     for (size_t i = 0; i < brokers->handover_count && position < shown; i++)
         if (is_still_fenced(&brokers->handovers[i]))
-            text_add(text, "%s%" PRId32, separator(position++, shown + (shown < count)),
+            text_add(text, "%s%" PRId32, list_separator(position++, shown + (shown < count)),
                      brokers->handovers[i].broker);
     if (shown < count)
         text_add(text, " and %s more", short_count(count - shown).text);
     text_add(text, " %s still fenced.", count == 1 ? "is" : "are");
 }
 
-static void history_text(const struct logged_brokers *brokers, struct text *text)
+static void broker_history_text(const struct logged_brokers *brokers, struct text *text)
 {
     size_t fenced = 0, out = 0, moves = 0;
     const struct handover *last = NULL;
@@ -303,7 +305,7 @@ static void history_text(const struct logged_brokers *brokers, struct text *text
     if (!last)
         return;
     if (out > (size_t)is_still_fenced(last))
-        add_fenced(brokers, out, text);
+        add_still_fenced_brokers(brokers, out, text);
     if (fenced > 1)
         text_add(text, " Brokers were fenced %s", short_times(fenced).text);
     if (fenced > 1 && moves)
@@ -320,18 +322,18 @@ static void history_text(const struct logged_brokers *brokers, struct text *text
         text_add(text, " These logs do not show why.");
 }
 
-void brokers_answer(const struct logged_brokers *brokers, struct text *text)
+void brokers_summary_text(const struct logged_brokers *brokers, struct text *text)
 {
     if (!brokers)
         return;
     begin_sentence(text);
     partition_health_text(brokers, text);
-    history_text(brokers, text);
+    broker_history_text(brokers, text);
 }
 
 /* ---- the page ---- */
 
-static void add_ids(const struct kafka_brokers *brokers, struct text *text)
+static void add_broker_ids(const struct kafka_brokers *brokers, struct text *text)
 {
     for (int32_t i = 0; i < brokers->count; i++)
         text_add(text, "%s%" PRId32, i ? "," : "", brokers->ids[i]);
@@ -341,23 +343,23 @@ static void partition_text(const struct logs *logs, const struct logged_partitio
                            struct text *text)
 {
     text_add(text, "%s: replicas ", partition->name);
-    add_ids(&partition->replicas, text);
+    add_broker_ids(&partition->replicas, text);
     if (!partition->has_replicas)
         text_add(text, "%s", partition->replicas.count ? " at least" : "unknown");
     if (partition->leader >= 0)
         text_add(text, ", leader %" PRId32, partition->leader);
     if (partition->isr.count > 0) {
         text_add(text, ", ISR ");
-        add_ids(&partition->isr, text);
+        add_broker_ids(&partition->isr, text);
     }
     if (partition->min_isr && partition->health != HEALTH_LEADERLESS)
         text_add(text, ", min.insync.replicas %" PRId32, partition->min_isr);
     text_add(text, " (");
-    place_text(logs, partition->at, text);
+    file_and_line_text(logs, partition->at, text);
     text_add(text, ")");
 }
 
-static void print_advice(struct doc *doc, const struct logged_brokers *brokers)
+static void print_partition_advice(struct doc *doc, const struct logged_brokers *brokers)
 {
     bool leaderless = brokers->healths[HEALTH_LEADERLESS];
     if (leaderless)
@@ -374,7 +376,8 @@ static void print_advice(struct doc *doc, const struct logged_brokers *brokers)
         text_add(doc_paragraph(doc, "  next", TEXT_COLUMN),
                  "Collect state-change.log from %s. At INFO level, only the replicas log a "
                  "partition's leader and ISR.",
-                 shows_leaders(brokers) ? "these partitions' other replicas" : "the brokers");
+                 logs_show_partition_leaders(brokers) ? "these partitions' other replicas"
+                                                      : "the brokers");
     text_add(doc_command(doc, "  check", TEXT_COLUMN),
              "kafka-topics.sh --bootstrap-server HOST:PORT --describe --%s-partitions",
              leaderless ? "unavailable" : "under-replicated");
@@ -402,17 +405,17 @@ static void print_partitions(struct doc *doc, const struct logged_brokers *broke
                      ".. %s more; --format json lists them all",
                      short_count(brokers->healths[health] - shown).text);
     }
-    print_advice(doc, brokers);
+    print_partition_advice(doc, brokers);
 }
 
 static void add_line_references(const struct logs *logs, const struct handover *handover,
                                 struct text *text)
 {
     text_add(text, " (");
-    place_text(logs, handover->at, text);
+    file_and_line_text(logs, handover->at, text);
     if (handover->sign) {
         text_add(text, ", ");
-        place_text(logs, handover->sign, text);
+        file_and_line_text(logs, handover->sign, text);
     }
     text_add(text, ")");
 }
@@ -429,7 +432,7 @@ static void print_handovers(struct doc *doc, const struct logged_brokers *broker
     struct short_text day = {""};
     for (size_t i = first; i < count; i++) {
         struct instant at = instant_of(brokers->handovers[i].at);
-        if (starts_day(brokers->incident->logs, at, &day))
+        if (update_day_heading(brokers->incident->logs, at, &day))
             doc_print(doc, "  %s\n", day.text);
         char label[sizeof(struct short_text) + 2];
         snprintf(label, sizeof label, "  %s", clock_text(at).text);
@@ -447,13 +450,13 @@ static void print_handovers(struct doc *doc, const struct logged_brokers *broker
     map_close(&already_printed);
 }
 
-void brokers_page(struct doc *doc, const struct logged_brokers *brokers, bool verbose)
+void print_broker_sections(struct doc *doc, const struct logged_brokers *brokers, bool verbose)
 {
-    if (!brokers || (!brokers_have_trouble(brokers) && !shows_leaders(brokers)))
+    if (!brokers || (!brokers_have_trouble(brokers) && !logs_show_partition_leaders(brokers)))
         return;
     print_partitions(doc, brokers, verbose);
-    /* The answer already gives the latest event. List all of them only in verbose mode, or for data
-     * loss, a failed disk or an unknown cause. */
+    /* The summary already describes the latest broker event. Print the list of events only in
+     * verbose mode, or if one involves possible data loss, a failed disk or an unknown cause. */
     bool is_needed = false;
     for (size_t i = 0; i < brokers->handover_count; i++)
         is_needed |= verbose || brokers->handovers[i].unclean ||
@@ -465,21 +468,22 @@ void brokers_page(struct doc *doc, const struct logged_brokers *brokers, bool ve
 
 /* ---- JSON ---- */
 
-static void add_broker(cJSON *object, const char *name, int32_t broker)
+static void json_add_broker_id(cJSON *object, const char *name, int32_t broker)
 {
     cJSON_AddItemToObject(object, name,
                           broker < 0 ? cJSON_CreateNull() : cJSON_CreateNumber(broker));
 }
 
-static void add_brokers(cJSON *object, const char *name, const struct kafka_brokers *brokers)
+static void json_add_broker_ids(cJSON *object, const char *name,
+                                const struct kafka_brokers *brokers)
 {
     cJSON_AddItemToObject(object, name,
                           brokers->count < 0 ? cJSON_CreateNull()
                                              : cJSON_CreateIntArray(brokers->ids, brokers->count));
 }
 
-static void add_line(cJSON *object, const char *name, const struct logs *logs,
-                     const struct fact *fact)
+static void json_add_line_reference(cJSON *object, const char *name, const struct logs *logs,
+                                    const struct fact *fact)
 {
     if (!fact) {
         cJSON_AddNullToObject(object, name);
@@ -495,25 +499,25 @@ static void add_line(cJSON *object, const char *name, const struct logs *logs,
     text_close(&at);
 }
 
-static cJSON *tree_of_handover(const struct logged_brokers *brokers,
+static cJSON *handover_to_json(const struct logged_brokers *brokers,
                                const struct handover *handover)
 {
     const struct logs *logs = brokers->incident->logs;
     cJSON *tree = cJSON_CreateObject();
     struct text text = {0};
-    add_broker(tree, "broker", handover->broker);
-    add_line(tree, "began", logs, handover->at);
+    json_add_broker_id(tree, "broker", handover->broker);
+    json_add_line_reference(tree, "began", logs, handover->at);
     if (handover->fenced || handover->cause == HANDOVER_MOVE)
         cJSON_AddBoolToObject(tree, "fenced", handover->fenced);
     else
         cJSON_AddNullToObject(tree, "fenced");
     tree_add_text(tree, "cause", causes[handover->cause].name);
-    add_line(tree, "evidence", logs, handover->sign);
-    add_line(tree, "unfenced", logs, handover->back);
+    json_add_line_reference(tree, "evidence", logs, handover->sign);
+    json_add_line_reference(tree, "unfenced", logs, handover->back);
     cJSON *successors = cJSON_AddArrayToObject(tree, "new_leaders");
     for (size_t i = 0; i < handover->successor_count; i++) {
         cJSON *successor = cJSON_CreateObject();
-        add_broker(successor, "broker", handover->successors[i].broker);
+        json_add_broker_id(successor, "broker", handover->successors[i].broker);
         tree_add_count(successor, "partitions", handover->successors[i].count);
         cJSON_AddItemToArray(successors, successor);
     }
@@ -539,13 +543,14 @@ void brokers_json(cJSON *object, const struct logged_brokers *brokers)
         cJSON *tree = cJSON_CreateObject();
         cJSON_AddStringToObject(tree, "name", partition->name);
         cJSON_AddStringToObject(tree, "state", health_names[partition->health]);
-        add_broker(tree, "leader", partition->leader);
-        add_brokers(tree, "isr", &partition->isr);
-        add_brokers(tree, "replicas", &partition->replicas);
-        add_broker(tree, "min_isr", partition->min_isr ? partition->min_isr : KAFKA_NOT_LOGGED);
+        json_add_broker_id(tree, "leader", partition->leader);
+        json_add_broker_ids(tree, "isr", &partition->isr);
+        json_add_broker_ids(tree, "replicas", &partition->replicas);
+        json_add_broker_id(tree, "min_isr",
+                           partition->min_isr ? partition->min_isr : KAFKA_NOT_LOGGED);
         cJSON_AddItemToArray(partitions, tree);
     }
     cJSON *handovers = cJSON_AddArrayToObject(object, "handovers");
     for (size_t i = 0; i < brokers->handover_count; i++)
-        cJSON_AddItemToArray(handovers, tree_of_handover(brokers, &brokers->handovers[i]));
+        cJSON_AddItemToArray(handovers, handover_to_json(brokers, &brokers->handovers[i]));
 }

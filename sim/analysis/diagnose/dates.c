@@ -5,7 +5,7 @@
 
 #define DAY_NS (86400 * NS_PER_S)
 
-static void widen(struct instant *span, uint64_t first_ns, uint64_t last_ns)
+static void widen_span(struct instant *span, uint64_t first_ns, uint64_t last_ns)
 {
     span->low_ns = min_u64(span->low_ns, first_ns);
     span->high_ns = max_u64(span->high_ns, last_ns);
@@ -18,11 +18,11 @@ static struct instant logged_time_span(const struct logs *logs)
         const struct log_source *source = &logs->sources[i];
         uint64_t ahead_ns = (uint64_t)source->ahead_ns;
         if (source->first_ns <= source->last_ns)
-            widen(&span, source->first_ns - ahead_ns, source->last_ns - ahead_ns);
+            widen_span(&span, source->first_ns - ahead_ns, source->last_ns - ahead_ns);
     }
     for (size_t i = 0; !logs->count && i < logs->unread_count; i++)
         if (logs->unread[i].first.grain_ns)
-            widen(&span, logs->unread[i].first.at_ns, logs->unread[i].last_ns);
+            widen_span(&span, logs->unread[i].first.at_ns, logs->unread[i].last_ns);
     return span;
 }
 
@@ -50,7 +50,7 @@ struct short_text time_text(const struct logs *logs, struct instant at)
     return text;
 }
 
-static struct instant second_of(uint64_t at_ns)
+static struct instant whole_second_containing(uint64_t at_ns)
 {
     at_ns -= at_ns % NS_PER_S;
     return (struct instant){at_ns, at_ns + NS_PER_S - 1};
@@ -59,22 +59,23 @@ static struct instant second_of(uint64_t at_ns)
 struct short_text days_text(const struct logs *logs)
 {
     struct instant span = logged_time_span(logs);
-    struct short_text first = date_text(second_of(span.low_ns)), both;
+    struct short_text first = date_text(whole_second_containing(span.low_ns)), both;
     snprintf(both.text, sizeof both.text, "%.10s to %.10s", first.text,
-             date_text(second_of(span.high_ns)).text);
+             date_text(whole_second_containing(span.high_ns)).text);
     return spans_days(logs) ? both : first;
 }
 
 void window_text(const struct logs *logs, struct text *text)
 {
-    struct instant since = second_of(logs->since.at_ns), until = second_of(logs->until.at_ns);
+    struct instant since = whole_second_containing(logs->since.at_ns),
+                   until = whole_second_containing(logs->until.at_ns);
     if (logs->since.grain_ns)
         text_add(text, " from %s %s", date_text(since).text, clock_text(since).text);
     if (logs->until.grain_ns)
         text_add(text, " until %s %s", date_text(until).text, clock_text(until).text);
 }
 
-bool starts_day(const struct logs *logs, struct instant at, struct short_text *day)
+bool update_day_heading(const struct logs *logs, struct instant at, struct short_text *day)
 {
     struct short_text before = *day;
     *day = date_text(at);

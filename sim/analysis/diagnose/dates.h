@@ -14,7 +14,8 @@ struct short_text days_text(const struct logs *logs);
 /* Appends --since and --until as they were parsed, such as " from 2026-03-04 02:10:00 until
  * ...". */
 void window_text(const struct logs *logs, struct text *text);
-/* Updates `day`, and returns whether a table must print it before the row of that time. */
-bool starts_day(const struct logs *logs, struct instant at, struct short_text *day);
+/* Sets `day` to the date of `at`. Returns true if a table needs a date line before this row: the
+ * logs span several days and the date has changed. */
+bool update_day_heading(const struct logs *logs, struct instant at, struct short_text *day);
 
 #endif

@@ -18,8 +18,8 @@ struct diagnosis {
 /* Marks an outage's cause as unproven if unrecognized errors in the logs contradict it. */
 void diagnose_downgrade_contradicted(struct incident *incident);
 
-/* Stores advice for each cause in the incident. A setting is first simulated on up to `seeds`
- * seeds. */
+/* Stores advice for each outage cause in the incident. Before a setting is recommended, it is
+ * tested in a simulation of up to `seeds` seeds. */
 void diagnose_advise(struct incident *incident, uint32_t seeds);
 
 /* Prints the answer, the remedies and the warnings. In verbose mode it adds all evidence, the

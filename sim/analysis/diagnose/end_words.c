@@ -59,7 +59,7 @@ static const struct stalls *unreported_stalls(const struct incident *incident,
     return stalls->count && !stall_caused_outage(incident, state->id) ? stalls : NULL;
 }
 
-static void add_stall(const struct incident *incident, struct text *text)
+static void add_longest_unreported_stall(const struct incident *incident, struct text *text)
 {
     const struct stalls *worst = NULL;
     for (size_t i = 0; i < incident->logs->member_count; i++) {
@@ -88,7 +88,7 @@ static void add_last_known_leader(const struct logs *logs, const struct fact *na
              whole_second_text(logs, naming->low_ns).text);
 }
 
-/* If no leader is known at the end, reports the last sign of one. */
+/* If no leader is known at the end of the logs, appends the last evidence that there was one. */
 static void add_leader_hint(const struct incident *incident, struct text *text)
 {
     const struct logs *logs = incident->logs;
@@ -114,9 +114,9 @@ static void add_leader_hint(const struct incident *incident, struct text *text)
     }
 }
 
-/* Reports the latest data loss after which the term numbers restarted, or else the latest data
- * loss. */
-static void add_wipe(const struct incident *incident, struct text *text)
+/* Appends a sentence about one member that lost its data. The latest loss that reset the term
+ * numbers is preferred; otherwise the latest loss is used. */
+static void add_data_loss_sentence(const struct incident *incident, struct text *text)
 {
     const struct wipe *wipe = NULL;
     for (size_t i = 0; i < incident->wipe_count; i++)
@@ -134,7 +134,7 @@ static void add_wipe(const struct incident *incident, struct text *text)
                                     : ".");
 }
 
-static void add_reboots(const struct incident *incident, struct text *text)
+static void add_host_reboots(const struct incident *incident, struct text *text)
 {
     const struct logs *logs = incident->logs;
     for (size_t i = 0; i < logs->member_count; i++) {
@@ -144,12 +144,12 @@ static void add_reboots(const struct incident *incident, struct text *text)
         if (!reboot.line)
             continue;
         text_add(text, " The host of %s rebooted (", name_text(logs, logs->members[i].id).text);
-        place_text(logs, &reboot, text);
+        file_and_line_text(logs, &reboot, text);
         text_add(text, "), and its log does not show it rejoining.");
     }
 }
 
-void end_text(const struct incident *incident, struct text *text)
+void end_state_text(const struct incident *incident, struct text *text)
 {
     const struct obstacle obstacle = obstacle_of(incident);
     add_leader_status(incident, obstacle.kind != OBSTACLE_NONE, text);
@@ -159,9 +159,9 @@ void end_text(const struct incident *incident, struct text *text)
     text_add(text, ".");
     misconfiguration_text(incident, text);
     add_leader_hint(incident, text);
-    add_reboots(incident, text);
-    add_wipe(incident, text);
-    add_stall(incident, text);
+    add_host_reboots(incident, text);
+    add_data_loss_sentence(incident, text);
+    add_longest_unreported_stall(incident, text);
     const struct logs *logs = incident->logs;
     if (incident->is_unfamiliar && *logs->version && !logs->program->mark)
         text_add(text, " raftsim has not been tested with %s %s and may misread its logs.",
@@ -182,8 +182,8 @@ static const char *activity_name(enum activity activity)
     return names[activity];
 }
 
-static void add_activity(const struct incident *incident, const struct member_state *state,
-                         struct text *text)
+static void add_member_activity(const struct incident *incident, const struct member_state *state,
+                                struct text *text)
 {
     const struct fact *since = state->since;
     switch (state->activity) {
@@ -223,19 +223,19 @@ static void add_activity(const struct incident *incident, const struct member_st
     text_add(text, " since %s", whole_second_text(incident->logs, since->low_ns).text);
 }
 
-/* Does the failure add nothing to the fact that its peer is down? */
+/* Returns true if the link's peer is down and the failure gives no specific reason of its own. */
 static bool is_implied_by_down_peer(const struct incident *incident, const struct broken_link *link)
 {
     const struct member_state *peer = member_state_of(&incident->end, incident->logs, link->peer);
     return peer && peer->activity == ACTIVITY_DOWN && !reason_is_specific(link->shown->reason);
 }
 
-static void member_text(const struct incident *incident, const struct member_state *state,
-                        bool verbose, struct text *text)
+static void member_state_text(const struct incident *incident, const struct member_state *state,
+                              bool verbose, struct text *text)
 {
     const struct logs *logs = incident->logs;
     const struct obstacle obstacle = obstacle_of(incident);
-    add_activity(incident, state, text);
+    add_member_activity(incident, state, text);
     if (final_reboot(incident, state->id).line)
         text_add(text, "; then its host rebooted");
     if (state->voter_count && state->activity != ACTIVITY_DOWN &&
@@ -250,8 +250,9 @@ static void member_text(const struct incident *incident, const struct member_sta
     }
 }
 
-/* The short page lists a broken link only if the answer and the members' states do not imply it. */
-static bool adds_information(const struct incident *incident, const struct broken_link *link)
+/* Returns false if the summary or the peer being down already implies this broken link. Only
+ * verbose output lists such links. */
+static bool is_link_worth_listing(const struct incident *incident, const struct broken_link *link)
 {
     const struct obstacle obstacle = obstacle_of(incident);
     bool is_in_answer = obstacle.kind == OBSTACLE_LINKS && link->shown->reason == obstacle.reason &&
@@ -265,15 +266,15 @@ static void print_member(struct doc *doc, const struct incident *incident,
     const struct logs *logs = incident->logs;
     char label[60];
     snprintf(label, sizeof label, "  %s", name_text(logs, state->id).text);
-    member_text(incident, state, verbose, doc_paragraph(doc, label, LABEL_WIDTH));
+    member_state_text(incident, state, verbose, doc_paragraph(doc, label, LABEL_WIDTH));
     for (size_t i = 0; i < incident->end.link_count; i++) {
         const struct broken_link *link = &incident->end.links[i];
-        if (link->node != state->id || (!verbose && !adds_information(incident, link)))
+        if (link->node != state->id || (!verbose && !is_link_worth_listing(incident, link)))
             continue;
         struct text *text = doc_paragraph(doc, "", LABEL_WIDTH);
         text_add(text,
                  reason_is_refusal(link->shown->reason) ? "is rejected by " : "cannot reach ");
-        target_text(logs, link, text);
+        link_peer_text(logs, link, text);
         text_add(text, ": ");
         reason_text(logs, link->shown, text);
     }
@@ -313,7 +314,8 @@ static struct end_lines collect_end_evidence(const struct incident *incident)
     return lines;
 }
 
-/* The short page omits shutdowns, and ordinary link failures other than the obstacle. */
+/* Prints the log lines that support the end state. Unless `verbose` is set, it omits shutdowns, and
+ * link failures that have no specific reason and are not the main problem. */
 static void print_end_evidence(struct doc *doc, const struct incident *incident, bool verbose)
 {
     const struct end_lines lines = collect_end_evidence(incident);
@@ -339,20 +341,20 @@ static bool is_cluster_healthy(const struct incident *incident)
     return incident->end.leading == LEADING_YES && obstacle_of(incident).kind == OBSTACLE_NONE;
 }
 
-/* Would the short page say the same about each of these members? */
+/* Returns true if non-verbose output would describe all these members identically. */
 static bool have_same_description(const struct incident *incident,
                                   const struct member_state *const *members, size_t count)
 {
     struct text first = {0}, other = {0};
     bool alike = true;
-    member_text(incident, members[0], false, &first);
+    member_state_text(incident, members[0], false, &first);
     for (size_t i = 1; alike && i < count; i++) {
         text_clear(&other);
-        member_text(incident, members[i], false, &other);
+        member_state_text(incident, members[i], false, &other);
         alike = strcmp(text_of(&first), text_of(&other)) == 0;
     }
     for (size_t i = 0; alike && i < incident->end.link_count; i++)
-        alike = !adds_information(incident, &incident->end.links[i]);
+        alike = !is_link_worth_listing(incident, &incident->end.links[i]);
     text_close(&first);
     text_close(&other);
     return alike;
@@ -370,14 +372,14 @@ static void print_members(struct doc *doc, const struct incident *incident, bool
             members[count++] = &incident->end.member_states[i];
     bool are_all = incident->voters_known && count == incident->voters;
     if (!verbose && count > 1 && are_all && have_same_description(incident, members, count)) {
-        member_text(incident, members[0], false, doc_paragraph(doc, "  all", LABEL_WIDTH));
+        member_state_text(incident, members[0], false, doc_paragraph(doc, "  all", LABEL_WIDTH));
         return;
     }
     for (size_t i = 0; i < count; i++)
         print_member(doc, incident, members[i], verbose);
 }
 
-void page_end(struct doc *doc, const struct incident *incident, bool verbose)
+void print_end_state(struct doc *doc, const struct incident *incident, bool verbose)
 {
     if (is_cluster_healthy(incident))
         return;
@@ -388,12 +390,12 @@ void page_end(struct doc *doc, const struct incident *incident, bool verbose)
     print_members(doc, incident, verbose);
     print_end_evidence(doc, incident, verbose);
     end_logs_to_collect_text(incident, doc_paragraph(doc, "  next", LABEL_WIDTH));
-    page_remedies(doc, incident);
+    print_recovery_steps(doc, incident);
 }
 
 /* ---- JSON ---- */
 
-static void add_generated_text(cJSON *object, const char *name, const struct incident *incident,
+static void json_add_text_from(cJSON *object, const char *name, const struct incident *incident,
                                void (*write_text)(const struct incident *, struct text *))
 {
     struct text text = {0};
@@ -402,7 +404,7 @@ static void add_generated_text(cJSON *object, const char *name, const struct inc
     text_close(&text);
 }
 
-static cJSON *tree_of_member_state(const struct incident *incident,
+static cJSON *member_state_to_json(const struct incident *incident,
                                    const struct member_state *state)
 {
     const struct logs *logs = incident->logs;
@@ -420,7 +422,7 @@ static cJSON *tree_of_member_state(const struct incident *incident,
             continue;
         struct text peer = {0};
         cJSON *item = cJSON_CreateObject();
-        target_text(logs, link, &peer);
+        link_peer_text(logs, link, &peer);
         tree_add_text(item, "peer", text_of(&peer));
         tree_add_text(item, "reason", reason_name(link->shown->reason));
         if (link->shown->port)
@@ -431,7 +433,7 @@ static cJSON *tree_of_member_state(const struct incident *incident,
     return tree;
 }
 
-cJSON *tree_of_end(const struct incident *incident)
+cJSON *end_state_to_json(const struct incident *incident)
 {
     const struct end *end = &incident->end;
     const struct obstacle obstacle = obstacle_of(incident);
@@ -446,14 +448,14 @@ cJSON *tree_of_end(const struct incident *incident)
                   obstacle.reason != REASON_OTHER  ? reason_name(obstacle.reason)
                   : obstacle.kind == OBSTACLE_DOWN ? "down"
                                                    : NULL);
-    add_generated_text(tree, "text", incident, end_text);
+    json_add_text_from(tree, "text", incident, end_state_text);
     remedies_json(tree, incident);
     const struct end_lines lines = collect_end_evidence(incident);
     cJSON *evidence = cJSON_AddArrayToObject(tree, "evidence");
     for (size_t i = 0; i < lines.count; i++)
-        cJSON_AddItemToArray(evidence, tree_of_line(incident->logs, lines.facts[i]));
+        cJSON_AddItemToArray(evidence, log_line_to_json(incident->logs, lines.facts[i]));
     cJSON *members = cJSON_AddArrayToObject(tree, "members");
     for (size_t i = 0; i < incident->logs->member_count; i++)
-        cJSON_AddItemToArray(members, tree_of_member_state(incident, &end->member_states[i]));
+        cJSON_AddItemToArray(members, member_state_to_json(incident, &end->member_states[i]));
     return tree;
 }

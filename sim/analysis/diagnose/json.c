@@ -18,7 +18,7 @@ static void add_text_and_close(cJSON *object, const char *name, struct text *tex
 }
 
 /* Adds the time as an ISO 8601 string, such as "2026-12-17T20:24:07.076Z". */
-static void add_instant(cJSON *object, const char *name, uint64_t at_ns)
+static void json_add_timestamp(cJSON *object, const char *name, uint64_t at_ns)
 {
     struct text text = {0};
     text_add(&text, "%sT%sZ", date_text((struct instant){at_ns, at_ns}).text,
@@ -26,8 +26,8 @@ static void add_instant(cJSON *object, const char *name, uint64_t at_ns)
     add_text_and_close(object, name, &text);
 }
 
-static void add_member(cJSON *object, const char *name, const struct incident *incident,
-                       uint64_t id)
+static void json_add_member_name(cJSON *object, const char *name, const struct incident *incident,
+                                 uint64_t id)
 {
     if (id)
         cJSON_AddStringToObject(object, name, name_text(incident->logs, id).text);
@@ -35,35 +35,35 @@ static void add_member(cJSON *object, const char *name, const struct incident *i
         cJSON_AddNullToObject(object, name);
 }
 
-cJSON *tree_of_line(const struct logs *logs, const struct fact *fact)
+cJSON *log_line_to_json(const struct logs *logs, const struct fact *fact)
 {
     cJSON *item = cJSON_CreateObject();
     struct text text = {0};
     cJSON_AddStringToObject(item, "file", logs->sources[fact->source].path);
     tree_add_count(item, "line", fact->line);
-    add_instant(item, "at", fact->low_ns);
-    quote_text(fact, &text);
+    json_add_timestamp(item, "at", fact->low_ns);
+    log_message_text(fact, &text);
     add_text_and_close(item, "text", &text);
     return item;
 }
 
-static void add_evidence(cJSON *object, const struct incident *incident,
-                         const struct logged_outage *outage)
+static void json_add_evidence(cJSON *object, const struct incident *incident,
+                              const struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
     cJSON *list = cJSON_AddArrayToObject(object, "evidence");
     for (uint32_t i = 0; i < outage->evidence_count; i++)
-        cJSON_AddItemToArray(list, tree_of_line(logs, &logs->facts[outage->evidence[i]]));
+        cJSON_AddItemToArray(list, log_line_to_json(logs, &logs->facts[outage->evidence[i]]));
 }
 
-static cJSON *tree_of_outage(const struct incident *incident, const struct logged_outage *outage)
+static cJSON *outage_to_json(const struct incident *incident, const struct logged_outage *outage)
 {
     cJSON *tree = cJSON_CreateObject();
     struct text text = {0};
-    add_member(tree, "leader", incident, outage->before->leader);
+    json_add_member_name(tree, "leader", incident, outage->before->leader);
     tree_add_count(tree, "term", outage->before->term);
-    add_instant(tree, "at_earliest", outage->earliest_ns);
-    add_instant(tree, "at_latest", outage->latest_ns);
+    json_add_timestamp(tree, "at_earliest", outage->earliest_ns);
+    json_add_timestamp(tree, "at_latest", outage->latest_ns);
     tree_add_text(tree, "cause",
                   outage_cause(outage) == LOST_COUNT ? NULL : lost_name(outage_cause(outage)));
     cJSON_AddBoolToObject(tree, "sure", outage->is_proven);
@@ -71,12 +71,12 @@ static cJSON *tree_of_outage(const struct incident *incident, const struct logge
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
         if (outage->possible >> cause & 1)
             cJSON_AddItemToArray(possible, cJSON_CreateString(lost_name(cause)));
-    add_member(tree, "deposed_by", incident, outage->rival);
-    add_member(tree, "next_leader", incident, outage->after ? outage->after->leader : 0);
+    json_add_member_name(tree, "deposed_by", incident, outage->rival);
+    json_add_member_name(tree, "next_leader", incident, outage->after ? outage->after->leader : 0);
     if (outage->after) {
         tree_add_count(tree, "next_term", outage->after->term);
         tree_add_ms(tree, "without_leader_ms",
-                    elapsed_ns(lost_instant(outage), elected_instant(incident, outage)) /
+                    elapsed_ns(leader_loss_instant(outage), elected_instant(incident, outage)) /
                         NS_PER_MS * NS_PER_MS);
         tree_add_count(tree, "without_leader_least_ms", outage->least_ns / NS_PER_MS);
         tree_add_count(tree, "without_leader_most_ms",
@@ -88,16 +88,16 @@ static cJSON *tree_of_outage(const struct incident *incident, const struct logge
     add_text_and_close(tree, "fetch", &text);
     advice_text(incident, outage, &text);
     add_text_and_close(tree, "advice", &text);
-    add_evidence(tree, incident, outage);
+    json_add_evidence(tree, incident, outage);
     return tree;
 }
 
-static cJSON *tree_of_campaign(const struct incident *incident,
+static cJSON *campaign_to_json(const struct incident *incident,
                                const struct logged_campaign *campaign)
 {
     cJSON *tree = cJSON_CreateObject();
-    add_instant(tree, "at", incident->logs->facts[campaign->at].low_ns);
-    add_member(tree, "node", incident, campaign->node);
+    json_add_timestamp(tree, "at", incident->logs->facts[campaign->at].low_ns);
+    json_add_member_name(tree, "node", incident, campaign->node);
     tree_add_count(tree, "term", campaign->term);
     cJSON_AddBoolToObject(tree, "prevote", campaign->prevote);
     tree_add_text(tree, "trigger",
@@ -112,7 +112,7 @@ static cJSON *tree_of_campaign(const struct incident *incident,
     return tree;
 }
 
-static void add_members(cJSON *tree, const struct logs *logs)
+static void json_add_members(cJSON *tree, const struct logs *logs)
 {
     cJSON *members = cJSON_AddArrayToObject(tree, "members");
     for (size_t i = 0; i < logs->member_count; i++) {
@@ -125,21 +125,21 @@ static void add_members(cJSON *tree, const struct logs *logs)
     }
 }
 
-static void add_groups(cJSON *list, const struct logs *logs, const struct unread *groups,
-                       size_t count)
+static void json_add_line_groups(cJSON *list, const struct logs *logs, const struct unread *groups,
+                                 size_t count)
 {
     for (size_t i = 0; i < count && i < UNREAD_LISTED; i++) {
         const struct unread *group = &groups[i];
         uint64_t node = group->writers[0].node;
         cJSON *item = cJSON_CreateObject();
         struct text text = {0};
-        quote_text(&(struct fact){.text = group->text}, &text);
+        log_message_text(&(struct fact){.text = group->text}, &text);
         tree_add_text(item, "text", text_of(&text));
         text_close(&text);
         tree_add_count(item, "count", group->count);
         tree_add_text(item, "member", node ? name_text(logs, node).text : NULL);
         if (group->first.grain_ns)
-            add_instant(item, "first", group->first.at_ns);
+            json_add_timestamp(item, "first", group->first.at_ns);
         else
             cJSON_AddNullToObject(item, "first");
         tree_add_text(item, "file", group->path);
@@ -154,11 +154,12 @@ static void add_groups(cJSON *list, const struct logs *logs, const struct unread
     }
 }
 
-static void add_lines(cJSON *tree, const struct logs *logs)
+static void json_add_warnings_and_counts(cJSON *tree, const struct logs *logs)
 {
-    add_groups(cJSON_AddArrayToObject(tree, "unread"), logs, logs->unread, logs->unread_count);
-    add_groups(cJSON_AddArrayToObject(tree, "known_warnings"), logs, logs->warnings,
-               logs->warning_count);
+    json_add_line_groups(cJSON_AddArrayToObject(tree, "unread"), logs, logs->unread,
+                         logs->unread_count);
+    json_add_line_groups(cJSON_AddArrayToObject(tree, "known_warnings"), logs, logs->warnings,
+                         logs->warning_count);
     cJSON *lines = cJSON_AddObjectToObject(tree, "lines");
     tree_add_count(lines, "given", logs_line_count(logs));
 #define X(id, key, words) tree_add_count(lines, key, logs->fates[FATE_##id]);
@@ -171,7 +172,7 @@ void diagnose_unread_json(const struct logs *logs, FILE *out)
     cJSON *tree = cJSON_CreateObject();
     cJSON_AddStringToObject(tree, "schema", "raftsim-diagnose/1");
     cJSON_AddNullToObject(tree, "system");
-    add_lines(tree, logs);
+    json_add_warnings_and_counts(tree, logs);
     tree_print(tree, out);
     cJSON_Delete(tree);
 }
@@ -185,21 +186,21 @@ void diagnose_json(const struct diagnosis *diagnosis)
     cJSON_AddStringToObject(tree, "schema", "raftsim-diagnose/1");
     cJSON_AddStringToObject(tree, "system", logs->format->name);
     tree_add_text(tree, "version", *logs->version ? logs->version : NULL);
-    qualified_answer_text(incident, &text);
+    answer_with_caveats_text(incident, &text);
     add_text_and_close(tree, "answer", &text);
     mixed_members_text(logs, &text);
     add_text_and_close(tree, "mixed_members", &text);
-    cJSON *end = tree_of_end(incident);
+    cJSON *end = end_state_to_json(incident);
     cJSON_AddBoolToObject(end, "in_doubt", unread_contradicting_end(incident) != NULL);
     cJSON_AddItemToObject(tree, "end", end);
-    add_members(tree, logs);
+    json_add_members(tree, logs);
     cJSON *outages = cJSON_AddArrayToObject(tree, "losses");
     for (size_t i = 0; i < incident->outage_count; i++)
         if (incident->outages[i].before)
-            cJSON_AddItemToArray(outages, tree_of_outage(incident, &incident->outages[i]));
+            cJSON_AddItemToArray(outages, outage_to_json(incident, &incident->outages[i]));
     cJSON *campaigns = cJSON_AddArrayToObject(tree, "campaigns");
     for (size_t i = 0; i < incident->campaign_count; i++)
-        cJSON_AddItemToArray(campaigns, tree_of_campaign(incident, &incident->campaigns[i]));
+        cJSON_AddItemToArray(campaigns, campaign_to_json(incident, &incident->campaigns[i]));
     cJSON *skipped = cJSON_AddArrayToObject(tree, "skipped");
     for (size_t i = 0; i < logs->skipped_count; i++) {
         cJSON *file = cJSON_CreateObject();
@@ -208,7 +209,7 @@ void diagnose_json(const struct diagnosis *diagnosis)
         cJSON_AddItemToArray(skipped, file);
     }
     cJSON_AddNumberToObject(tree, "lines_without_member", (double)logs->unowned_count);
-    add_lines(tree, logs);
+    json_add_warnings_and_counts(tree, logs);
     brokers_json(tree, incident->brokers);
     tree_print(tree, diagnosis->out);
     cJSON_Delete(tree);

@@ -1,5 +1,6 @@
-/* Computes a member's lane, its roles over time, from its own log or else from who was elected. The
- * incident's outages and end state override both, so that no diagram disagrees with the text. */
+/* Computes a member's lane in a timeline, which is its roles over time. The roles come from its own
+ * log or, if that is missing, from the known elections. The inferred outages and end state take
+ * precedence, so that diagrams agree with the text. */
 #include <stdlib.h>
 
 #include "sim/analysis/diagnose/parts.h"
@@ -17,7 +18,7 @@ static struct look_change last_change(const struct lane *lane)
     return lane->count ? lane->items[lane->count - 1] : (struct look_change){.look = LOOK_UNKNOWN};
 }
 
-static void add_change(struct lane *lane, struct look_change change)
+static void add_state_change(struct lane *lane, struct look_change change)
 {
     const struct look_change *last = lane->count ? &lane->items[lane->count - 1] : NULL;
     if (last && last->look == change.look && last->term == change.term)
@@ -28,26 +29,26 @@ static void add_change(struct lane *lane, struct look_change change)
     lane->items[lane->count++] = change;
 }
 
-/* Replaces everything in the lane from `from_ns` on with this look. */
-static void overwrite_from(struct lane *lane, uint64_t from_ns, enum look look)
+/* Discards the member's state changes from `from_ns` on, and sets its state to `look` from then. */
+static void overwrite_lane_from(struct lane *lane, uint64_t from_ns, enum look look)
 {
     uint64_t term = last_change(lane).term;
     while (lane->count && last_change(lane).at_ns >= from_ns)
         lane->count--;
-    add_change(lane, (struct look_change){.at_ns = from_ns, .term = term, .look = look});
+    add_state_change(lane, (struct look_change){.at_ns = from_ns, .term = term, .look = look});
 }
 
-/* Gives the lane this look for a past period that a later line reveals, then resumes its current
- * look. */
+/* Sets the member's state to `look` for a past period, and restores its current state afterwards. A
+ * stall or a crash becomes known only from a later log line. */
 static void overwrite_period(struct lane *lane, uint64_t from_ns, uint64_t to_ns, enum look look)
 {
     struct look_change now = last_change(lane);
-    overwrite_from(lane, from_ns, look);
+    overwrite_lane_from(lane, from_ns, look);
     now.at_ns = to_ns;
-    add_change(lane, now);
+    add_state_change(lane, now);
 }
 
-static enum look look_after(const struct fact *fact, enum look look)
+static enum look state_after_line(const struct fact *fact, enum look look)
 {
     switch ((int)fact->kind) {
     case FACT_LEADER:
@@ -70,8 +71,8 @@ static enum look look_after(const struct fact *fact, enum look look)
 /* ---- lost leaders ---- */
 
 /* Returns the outage in which `node` lost its leadership of that term, or NULL. */
-static const struct logged_outage *outage_of(const struct incident *incident, uint64_t node,
-                                             uint64_t term)
+static const struct logged_outage *outage_that_ended_term(const struct incident *incident,
+                                                          uint64_t node, uint64_t term)
 {
     size_t at = 0;
     for (size_t end = incident->outage_count; at < end;) {
@@ -87,7 +88,7 @@ static const struct logged_outage *outage_of(const struct incident *incident, ui
     return outage && outage->before->term == term && outage->before->leader == node ? outage : NULL;
 }
 
-static uint64_t lost_ns(const struct logged_outage *outage)
+static uint64_t estimated_loss_ns(const struct logged_outage *outage)
 {
     return outage->low_ns + (outage->high_ns - outage->low_ns) / 2;
 }
@@ -103,33 +104,37 @@ static uint64_t last_logged_ns(const struct logs *logs, uint64_t node)
     return last_ns;
 }
 
-/* Ends the member's leadership in the lane if it was lost before `until_ns` without logging that.
- * It is drawn as a cut-off leader only if its log continues, and otherwise as unknown. */
+/* If the member lost its leadership before `until_ns` without logging that, ends its leader state
+ * in the timeline. It is then drawn as a cut-off leader if its log continues, and otherwise as
+ * unknown. */
 static void end_lost_leadership(const struct incident *incident, uint64_t node, struct lane *lane,
                                 uint64_t until_ns)
 {
     struct look_change change = last_change(lane);
     const struct logged_outage *outage =
-        change.look == LOOK_LEADER ? outage_of(incident, node, change.term) : NULL;
-    if (!outage || lost_ns(outage) >= until_ns)
+        change.look == LOOK_LEADER ? outage_that_ended_term(incident, node, change.term) : NULL;
+    if (!outage || estimated_loss_ns(outage) >= until_ns)
         return;
-    bool runs_on = last_logged_ns(incident->logs, node) > lost_ns(outage);
-    change.at_ns = lost_ns(outage);
+    bool runs_on = last_logged_ns(incident->logs, node) > estimated_loss_ns(outage);
+    change.at_ns = estimated_loss_ns(outage);
     change.look = runs_on ? LOOK_CUT_LEADER : LOOK_UNKNOWN;
-    add_change(lane, change);
+    add_state_change(lane, change);
 }
 
-/* Returns when the member went down: at its loss if it was a leader whose process ended, and
- * otherwise at `from_ns`. A leader whose log is missing may have run again since its loss. */
-static uint64_t down_from_ns(const struct incident *incident, uint64_t node,
-                             const struct lane *lane, uint64_t from_ns, uint64_t to_ns)
+/* Returns when the member went down. For a leader whose process ended, that is the start of the
+ * outage; otherwise it is `from_ns`. A former leader without a log also gets `from_ns`, because it
+ * may have run again since the outage. */
+static uint64_t went_down_at_ns(const struct incident *incident, uint64_t node,
+                                const struct lane *lane, uint64_t from_ns, uint64_t to_ns)
 {
     struct look_change last = last_change(lane);
     bool led = last.look == LOOK_LEADER || last.look == LOOK_CUT_LEADER ||
                (last.look == LOOK_UNKNOWN && last_logged_ns(incident->logs, node));
-    const struct logged_outage *outage = led ? outage_of(incident, node, last.term) : NULL;
-    enum lost_cause cause = outage && lost_ns(outage) <= to_ns ? outage_cause(outage) : LOST_COUNT;
-    return cause == LOST_EXIT || cause == LOST_STOP ? lost_ns(outage) : from_ns;
+    const struct logged_outage *outage =
+        led ? outage_that_ended_term(incident, node, last.term) : NULL;
+    enum lost_cause cause =
+        outage && estimated_loss_ns(outage) <= to_ns ? outage_cause(outage) : LOST_COUNT;
+    return cause == LOST_EXIT || cause == LOST_STOP ? estimated_loss_ns(outage) : from_ns;
 }
 
 /* ---- the end ---- */
@@ -144,7 +149,7 @@ static uint64_t first_leader_loss_ns(const struct incident *incident)
     return first_ns;
 }
 
-/* Makes the lane end in the member's inferred end state. Its own log is not enough, because a
+/* Makes the member's timeline end in its inferred end state. Its own log is not enough, because a
  * killed process logs nothing. */
 static void apply_end_state(const struct incident *incident, uint64_t node, struct lane *lane)
 {
@@ -158,28 +163,29 @@ static void apply_end_state(const struct incident *incident, uint64_t node, stru
     bool campaigns = last.look == LOOK_CANDIDATE || last.look == LOOK_PRECANDIDATE;
     if (leads) {
         if (last.look != LOOK_LEADER)
-            add_change(lane, (struct look_change){since_ns, end->term, LOOK_LEADER});
+            add_state_change(lane, (struct look_change){since_ns, end->term, LOOK_LEADER});
         return;
     }
     switch (state->activity) {
     case ACTIVITY_DOWN:
-        overwrite_from(lane, down_from_ns(incident, node, lane, since_ns, end->at_ns), LOOK_DOWN);
+        overwrite_lane_from(lane, went_down_at_ns(incident, node, lane, since_ns, end->at_ns),
+                            LOOK_DOWN);
         break;
     case ACTIVITY_LEADERLESS:
     case ACTIVITY_NOT_VOTER:
         if (!campaigns)
-            add_change(lane, (struct look_change){since_ns, last.term, LOOK_LEADERLESS});
+            add_state_change(lane, (struct look_change){since_ns, last.term, LOOK_LEADERLESS});
         break;
     case ACTIVITY_QUIET:
     case ACTIVITY_FOLLOWING:
         if (last.look != LOOK_FOLLOWER && last.look != LOOK_UNKNOWN)
-            add_change(lane, (struct look_change){since_ns, last.term, LOOK_FOLLOWER});
+            add_state_change(lane, (struct look_change){since_ns, last.term, LOOK_FOLLOWER});
         break;
     case ACTIVITY_LEADING:
     case ACTIVITY_UNKNOWN:
         if (last.look == LOOK_LEADER)
-            add_change(lane, (struct look_change){first_leader_loss_ns(incident), last.term,
-                                                  LOOK_UNKNOWN});
+            add_state_change(lane, (struct look_change){first_leader_loss_ns(incident), last.term,
+                                                        LOOK_UNKNOWN});
         break;
     }
 }
@@ -197,23 +203,24 @@ static void add_logged_roles(const struct incident *incident, uint64_t node, siz
         const struct fact *fact = &logs->facts[i];
         bool restarts = downs < incident->down_count && incident->downs[downs].start == i;
         const struct down *down = restarts ? &incident->downs[downs++] : NULL;
-        if (fact->node != node || is_before_start(logs, fact))
+        if (fact->node != node || is_startup_preamble(logs, fact))
             continue;
         end_lost_leadership(incident, node, lane, down ? down->from_ns : fact->point_ns);
-        enum look before = last_change(lane).look, look = look_after(fact, before);
+        enum look before = last_change(lane).look, look = state_after_line(fact, before);
         if (down)
             overwrite_period(lane,
-                             down_from_ns(incident, node, lane, down->from_ns, fact->point_ns),
+                             went_down_at_ns(incident, node, lane, down->from_ns, fact->point_ns),
                              fact->point_ns, LOOK_DOWN);
         else if (is_long_stall(incident, fact))
             overwrite_period(lane, fact->low_ns - fact->took_ns, fact->low_ns, LOOK_HELD);
         if (look != before || fact->kind == FACT_START || fact->kind == FACT_CANDIDATE ||
             fact->kind == FACT_PRECANDIDATE)
-            add_change(lane, (struct look_change){fact->point_ns, fact->term, look});
+            add_state_change(lane, (struct look_change){fact->point_ns, fact->term, look});
     }
 }
 
-/* Adds the leaderships of a member without a log, which are all that is known about it. */
+/* Adds the periods in which the member was the leader. Nothing else is known about a member without
+ * a log. */
 static void add_leaderships(const struct incident *incident, uint64_t node, size_t from, size_t to,
                             struct lane *lane)
 {
@@ -224,9 +231,10 @@ static void add_leaderships(const struct incident *incident, uint64_t node, size
         uint64_t at_ns = incident->logs->facts[leadership->at].point_ns;
         end_lost_leadership(incident, node, lane, at_ns);
         if (leadership->leader == node)
-            add_change(lane, (struct look_change){at_ns, leadership->term, LOOK_LEADER});
+            add_state_change(lane, (struct look_change){at_ns, leadership->term, LOOK_LEADER});
         else if (last_change(lane).look == LOOK_LEADER)
-            add_change(lane, (struct look_change){at_ns, last_change(lane).term, LOOK_UNKNOWN});
+            add_state_change(lane,
+                             (struct look_change){at_ns, last_change(lane).term, LOOK_UNKNOWN});
     }
 }
 
@@ -237,7 +245,7 @@ struct lane lane_of(const struct incident *incident, const struct member *member
     size_t end = logs->count; /* an outage that continues past --until is still drawn in full */
     while (end > 0 && logs->facts[end - 1].low_ns > incident->end.at_ns)
         end--;
-    add_change(&lane, last_change(&lane));
+    add_state_change(&lane, last_change(&lane));
     (member->has_log ? add_logged_roles : add_leaderships)(incident, member->id, 0, end, &lane);
     apply_end_state(incident, member->id, &lane);
     (member->has_log ? add_logged_roles : add_leaderships)(incident, member->id, end, logs->count,

@@ -28,9 +28,9 @@ static bool are_all_loopback(const char *addresses)
     return false;
 }
 
-/* Returns true if a member fails to reach this address's port on another host. Kafka also logs its
- * listeners for clients, which must not count. */
-static bool is_dialed_remotely(const struct end *end, const char *address)
+/* Returns true if some member fails to connect to this address's port on a non-loopback host. That
+ * identifies the port as one for peers: Kafka also logs its listeners for clients. */
+static bool is_port_dialed_remotely(const struct end *end, const char *address)
 {
     const char *colon = strrchr(address, ':');
     for (const struct broken_link *link = end->links; colon && link < end->links + end->link_count;
@@ -68,13 +68,15 @@ const struct fact *loopback_listener(const struct incident *incident, const stru
         if (!fact->host_at || fact->packed || fact->host_at >= strlen(fact->text))
             continue;
         const char *address = fact->text + fact->host_at;
-        if (fact->kind == FACT_KAFKA ? !is_dialed_remotely(&incident->end, address) : !has_remote)
+        if (fact->kind == FACT_KAFKA ? !is_port_dialed_remotely(&incident->end, address)
+                                     : !has_remote)
             continue;
         if (are_all_loopback(address))
             loopback = fact;
         else
             other = fact;
     }
-    /* Only the latest start counts, and it may log several listeners. */
+    /* Return NULL if a non-loopback listener was logged later or up to a second earlier: only the
+     * latest start counts, and one start may log several listeners. */
     return loopback && other && other->high_ns + NS_PER_S > loopback->low_ns ? NULL : loopback;
 }

@@ -14,7 +14,7 @@ struct names {
     size_t count; /* NAMES_MAX + 1 means that more names were left out */
 };
 
-static bool names_have(const struct names *names, const char *name)
+static bool names_contain(const struct names *names, const char *name)
 {
     for (size_t i = 0; i < names->count && i < NAMES_MAX; i++)
         if (strcmp(text_of(&names->items[i]), name) == 0)
@@ -24,7 +24,7 @@ static bool names_have(const struct names *names, const char *name)
 
 static void names_add(struct names *names, const char *name)
 {
-    if (names_have(names, name) || names->count > NAMES_MAX)
+    if (names_contain(names, name) || names->count > NAMES_MAX)
         return;
     if (names->count < NAMES_MAX)
         text_add(&names->items[names->count], "%s", name);
@@ -62,7 +62,7 @@ size_t names_by_activity_text(const struct incident *incident, enum activity act
     return names.count;
 }
 
-void target_text(const struct logs *logs, const struct broken_link *link, struct text *text)
+void link_peer_text(const struct logs *logs, const struct broken_link *link, struct text *text)
 {
     if (link->peer)
         text_add(text, "%s", name_text(logs, link->peer).text);
@@ -80,7 +80,7 @@ static bool is_down(const struct incident *incident, uint64_t id)
 
 /* Returns the link failure with the most specific reason, or NULL. Among equally specific reasons,
  * the one on most links wins. */
-static const struct fact *main_failure(const struct incident *incident)
+static const struct fact *main_link_failure(const struct incident *incident)
 {
     const struct fact *best = NULL;
     size_t counts[REASON_COUNT] = {0};
@@ -105,7 +105,7 @@ static bool has_same_voters(const struct member_state *one, const struct member_
     return shared == one->voter_count && shared == other->voter_count;
 }
 
-static bool voters_differ(const struct incident *incident)
+static bool voter_lists_differ(const struct incident *incident)
 {
     const struct member_state *first = NULL;
     for (size_t i = 0; i < incident->logs->member_count; i++) {
@@ -127,14 +127,15 @@ bool lacks_quorum(const struct incident *incident)
 struct obstacle obstacle_of(const struct incident *incident)
 {
     const struct end *end = &incident->end;
-    const struct fact *failure = main_failure(incident), *denial = NULL, *fatal = NULL;
+    const struct fact *failure = main_link_failure(incident), *denial = NULL, *fatal = NULL;
     bool has_leader = end->leading == LEADING_YES, waits = false;
     for (size_t i = 0; i < incident->logs->member_count; i++) {
         const struct member_state *state = &end->member_states[i];
         if (state->activity == ACTIVITY_DOWN && state->since->kind == FACT_FATAL &&
             (!fatal || fatal->reason == REASON_OTHER))
             fatal = state->since;
-        /* Clients get refused too, so while there is a leader only a cluster id mismatch counts. */
+        /* Refused connections may come from clients. So if there is a leader, report a refusal only
+         * for a cluster id mismatch. */
         if (state->denial && (!has_leader || state->denial->reason == REASON_CLUSTER))
             denial = state->denial;
         waits |= state->activity == ACTIVITY_NOT_VOTER && state->doubt;
@@ -144,7 +145,8 @@ struct obstacle obstacle_of(const struct incident *incident)
     if (lacks_quorum(incident) ||
         (fatal && !has_leader && reason_specificity(fatal->reason) == SPECIFICITY_CONFIG_ERROR))
         return ended;
-    /* A denial that names no member may concern a client, so it does not explain a silent peer. */
+    /* A refused connection that names no member may come from a client. So if a peer does not
+     * respond at all, report that instead of the refusal. */
     bool is_silence =
         failure && (failure->reason == REASON_TIMEOUT || failure->reason == REASON_SILENT ||
                     failure->reason == REASON_NO_ROUTE);
@@ -153,7 +155,7 @@ struct obstacle obstacle_of(const struct incident *incident)
         return (struct obstacle){OBSTACLE_DENIAL, denial->reason, denial};
     if (failure)
         return (struct obstacle){OBSTACLE_LINKS, failure->reason, failure};
-    if (!has_leader && voters_differ(incident))
+    if (!has_leader && voter_lists_differ(incident))
         return (struct obstacle){OBSTACLE_VOTERS, REASON_STRANGER, NULL};
     if (waits)
         return (struct obstacle){OBSTACLE_NO_VOTER, REASON_STRANGER, NULL};
@@ -212,7 +214,7 @@ static void add_who_cannot_reach(const struct names *nodes, const struct names *
     struct names others = {0};
     size_t shown = min_u64(peers->count, NAMES_MAX);
     for (size_t i = 0; i < shown; i++)
-        if (!names_have(nodes, text_of(&peers->items[i])))
+        if (!names_contain(nodes, text_of(&peers->items[i])))
             names_add(&others, text_of(&peers->items[i]));
     bool mutual = shown > others.count + 1;
     names_text(nodes, text);
@@ -229,8 +231,8 @@ static void add_who_cannot_reach(const struct names *nodes, const struct names *
     names_close(&others);
 }
 
-static void add_links(const struct incident *incident, const struct fact *failure,
-                      struct text *text)
+static void describe_broken_links(const struct incident *incident, const struct fact *failure,
+                                  struct text *text)
 {
     const struct logs *logs = incident->logs;
     struct names nodes = {0}, peers = {0};
@@ -247,7 +249,7 @@ static void add_links(const struct incident *incident, const struct fact *failur
             continue;
         shown = link->shown == failure ? link : shown;
         text_clear(&peer);
-        target_text(logs, link, &peer);
+        link_peer_text(logs, link, &peer);
         names_add(&nodes, name_text(logs, link->node).text);
         names_add(&peers, text_of(&peer));
         all_run &= link->peer &&
@@ -266,7 +268,7 @@ static void add_links(const struct incident *incident, const struct fact *failur
     text_close(&peer);
 }
 
-static bool were_all_stopped(const struct incident *incident)
+static bool were_down_voters_shut_down(const struct incident *incident)
 {
     for (size_t i = 0; i < incident->logs->member_count; i++) {
         const struct member_state *state = &incident->end.member_states[i];
@@ -277,11 +279,12 @@ static bool were_all_stopped(const struct incident *incident)
     return true;
 }
 
-static void add_down(const struct incident *incident, const struct fact *fatal, struct text *text)
+static void describe_down_members(const struct incident *incident, const struct fact *fatal,
+                                  struct text *text)
 {
     size_t down = names_by_activity_text(incident, ACTIVITY_DOWN, text);
     bool has_reason = fatal && fatal->reason != REASON_OTHER;
-    if (!has_reason && were_all_stopped(incident))
+    if (!has_reason && were_down_voters_shut_down(incident))
         text_add(text, down > 1 ? " have been shut down" : " has been shut down");
     else
         text_add(text, down > 1 ? " are down" : " is down");
@@ -301,10 +304,10 @@ void obstacle_text(const struct incident *incident, const struct obstacle *obsta
 {
     switch (obstacle->kind) {
     case OBSTACLE_DOWN:
-        add_down(incident, obstacle->fact, text);
+        describe_down_members(incident, obstacle->fact, text);
         break;
     case OBSTACLE_LINKS:
-        add_links(incident, obstacle->fact, text);
+        describe_broken_links(incident, obstacle->fact, text);
         break;
     case OBSTACLE_DENIAL:
         text_add(text, "%s rejects ", name_text(incident->logs, obstacle->fact->node).text);
@@ -332,9 +335,11 @@ void obstacle_text(const struct incident *incident, const struct obstacle *obsta
 
 /* ---- misconfiguration ---- */
 
-/* Do the lists differ, and not merely because one log missed a membership change? */
-static bool lists_conflict(const struct incident *incident, const struct member_state *earlier,
-                           const struct member_state *later)
+/* Returns true if two members have different voter lists, and not merely because one member's log
+ * missed a membership change. */
+static bool voter_lists_conflict(const struct incident *incident,
+                                 const struct member_state *earlier,
+                                 const struct member_state *later)
 {
     const struct logs *logs = incident->logs;
     if (!earlier->voter_count || !later->voter_count || earlier->activity == ACTIVITY_DOWN ||
@@ -362,7 +367,7 @@ static void add_conflicting_lists(const struct incident *incident, struct text *
                               *end = all + incident->logs->member_count;
     for (const struct member_state *one = all; one < end; one++)
         for (const struct member_state *other = all; other < end; other++)
-            if (lists_conflict(incident, one, other)) {
+            if (voter_lists_conflict(incident, one, other)) {
                 text_add(text, " The voter lists differ: ");
                 add_voter_list(incident->logs, one, text);
                 text_add(text, "; ");

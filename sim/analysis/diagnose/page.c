@@ -12,7 +12,8 @@
 /* ---- outages ---- */
 
 /* Returns true if no earlier outage had this cause. The advice for a cause is printed only once. */
-static bool is_new_cause(const struct incident *incident, const struct logged_outage *outage)
+static bool is_first_with_its_cause(const struct incident *incident,
+                                    const struct logged_outage *outage)
 {
     for (const struct logged_outage *before = incident->outages; before < outage; before++)
         if (before->before && outage_cause(before) == outage_cause(outage))
@@ -27,7 +28,7 @@ static void print_outage(struct doc *doc, const struct diagnosis *diagnosis,
     const bool verbose = diagnosis->verbose;
     char title[100];
     snprintf(title, sizeof title, "OUTAGE %zu of %zu, %s", number, count,
-             time_text(incident->logs, lost_instant(outage)).text);
+             time_text(incident->logs, leader_loss_instant(outage)).text);
     doc_heading(doc, title);
     if (!verbose)
         doc_print(doc, "\n");
@@ -44,7 +45,7 @@ static void print_outage(struct doc *doc, const struct diagnosis *diagnosis,
         line_text(incident->logs, &incident->logs->facts[outage->evidence[i]],
                   doc_paragraph(doc, i ? "" : "  evidence", LABEL_WIDTH));
     logs_to_collect_text(incident, outage, doc_paragraph(doc, "  next", LABEL_WIDTH));
-    if (!verbose || is_new_cause(incident, outage))
+    if (!verbose || is_first_with_its_cause(incident, outage))
         advice_text(incident, outage, doc_paragraph(doc, "  advice", LABEL_WIDTH));
 }
 
@@ -60,7 +61,7 @@ static bool has_advice(const struct incident *incident, const struct logged_outa
 
 /* Prints the advice for the most frequent cause. It is used when the longest outage has no
  * advice. */
-static void print_other_advice(struct doc *doc, const struct incident *incident)
+static void print_commonest_cause_advice(struct doc *doc, const struct incident *incident)
 {
     size_t counts[LOST_COUNT] = {0}, most = 0;
     const struct logged_outage *chosen = NULL;
@@ -74,12 +75,14 @@ static void print_other_advice(struct doc *doc, const struct incident *incident)
     if (!chosen)
         return;
     doc_heading(doc, "ADVICE");
-    doc_print(doc, " for the outage at %s\n", time_text(incident->logs, lost_instant(chosen)).text);
+    doc_print(doc, " for the outage at %s\n",
+              time_text(incident->logs, leader_loss_instant(chosen)).text);
     advice_text(incident, chosen, doc_paragraph(doc, "", 2));
 }
 
-/* The short page details the longest outage, unless a problem at the end is more urgent, and the
- * first one with an unknown cause. */
+/* Prints the outages. Non-verbose output gives details of at most two: the first with an unknown
+ * cause, and the longest. The longest is skipped if `is_urgent` says that a problem remains at the
+ * end of the logs. */
 static void print_outages(struct doc *doc, const struct diagnosis *diagnosis, bool is_urgent)
 {
     enum { OUTAGES_MAX = 12 };
@@ -89,7 +92,7 @@ static void print_outages(struct doc *doc, const struct diagnosis *diagnosis, bo
     for (size_t i = 0; i < incident->outage_count; i++)
         count += incident->outages[i].before != NULL;
     if (!diagnosis->verbose && (count > 1 || (count && is_urgent)))
-        page_outage_table(doc, incident, count);
+        print_outage_table(doc, incident, count);
     for (size_t i = 0; i < incident->outage_count; i++) {
         const struct logged_outage *outage = &incident->outages[i];
         if (!outage->before)
@@ -102,14 +105,14 @@ static void print_outages(struct doc *doc, const struct diagnosis *diagnosis, bo
     }
     if (!diagnosis->verbose && !is_urgent && !has_advice(incident, longest) &&
         !has_advice(incident, open))
-        print_other_advice(doc, incident);
+        print_commonest_cause_advice(doc, incident);
     if (diagnosis->verbose && count > OUTAGES_MAX)
         doc_print(doc, "\n--format json lists all %s outages.\n", short_count(count).text);
 }
 
 /* ---- logs and settings ---- */
 
-static void add_clocks(const struct logs *logs, struct text *text)
+static void add_clock_skew_notes(const struct logs *logs, struct text *text)
 {
     for (size_t i = 0; i < logs->source_count; i++) {
         const struct log_source *source = &logs->sources[i];
@@ -122,7 +125,7 @@ static void add_clocks(const struct logs *logs, struct text *text)
     }
 }
 
-static void add_settings(const struct incident *incident, struct text *text)
+static void describe_election_settings(const struct incident *incident, struct text *text)
 {
     const struct logs *logs = incident->logs;
     if (!logs->election_ns)
@@ -134,7 +137,7 @@ static void add_settings(const struct incident *incident, struct text *text)
     text_add(text, logs->prevote ? ". Pre-vote is on." : ".");
 }
 
-void logs_text(const struct incident *incident, bool verbose, struct text *text)
+void analysed_logs_text(const struct incident *incident, bool verbose, struct text *text)
 {
     const struct logs *logs = incident->logs;
     text_add(text, "Analysed %s of %s%s%s", short_counted(logs->file_count, "log").text,
@@ -148,7 +151,7 @@ void logs_text(const struct incident *incident, bool verbose, struct text *text)
                  logs->has_zone ? "in UTC" : "as logged");
     text_add(text, ".");
     if (verbose)
-        add_settings(incident, text);
+        describe_election_settings(incident, text);
     if (logs->group_count > 1)
         text_add(text,
                  " This diagnosis covers Raft group %" PRIu64
@@ -156,7 +159,7 @@ void logs_text(const struct incident *incident, bool verbose, struct text *text)
                  logs->group, short_count(logs->group_count).text);
     else if (logs->group)
         text_add(text, " This diagnosis covers Raft group (region) %" PRIu64 ".", logs->group);
-    add_clocks(logs, text);
+    add_clock_skew_notes(logs, text);
     if (logs->format->hides_votes && logs->source_count > 1)
         text_add(text,
                  " raftsim cannot check for clock skew, because these logs do not record votes.");
@@ -175,8 +178,8 @@ void diagnose_unread_page(const struct logs *logs, FILE *out)
              "raftsim cannot tell from these logs whether there is a leader. Their errors and "
              "warnings may show what is wrong.");
     unread_reason_text(logs, false, answer);
-    page_unread(&doc, logs, QUOTE_ROUTINE);
-    page_line_counts(&doc, logs);
+    print_unrecognized_lines(&doc, logs, QUOTE_ROUTINE);
+    print_line_counts(&doc, logs);
     doc_write(&doc, out);
 }
 
@@ -184,31 +187,32 @@ void diagnose_page(const struct diagnosis *diagnosis)
 {
     const struct incident *incident = diagnosis->incident;
     struct doc doc = {.columns = diagnosis->columns, .colour = diagnosis->colour};
-    const bool verbose = diagnosis->verbose, is_unsure = unread_comes_first(incident);
+    const bool verbose = diagnosis->verbose, is_unsure = is_diagnosis_uncertain(incident);
     const bool has_obstacle = obstacle_of(incident).kind != OBSTACLE_NONE;
-    /* If nothing explains a missing leader, the unrecognised lines are the best clue. */
+    /* Quote more of the unrecognised lines if nothing else explains why no leader is known: they
+     * may show the cause. */
     const bool quotes_all = verbose || (!has_obstacle && incident->end.leading != LEADING_YES);
-    qualified_answer_text(incident, doc_paragraph(&doc, "", 0));
+    answer_with_caveats_text(incident, doc_paragraph(&doc, "", 0));
     if (is_unsure)
-        page_unread(&doc, incident->logs, quotes_all ? QUOTE_ROUTINE : QUOTE_SERIOUS);
-    page_end(&doc, incident, verbose);
-    brokers_page(&doc, incident->brokers, verbose);
+        print_unrecognized_lines(&doc, incident->logs, quotes_all ? QUOTE_ROUTINE : QUOTE_SERIOUS);
+    print_end_state(&doc, incident, verbose);
+    print_broker_sections(&doc, incident->brokers, verbose);
     print_outages(&doc, diagnosis, has_obstacle);
-    page_warnings(&doc, incident);
+    print_known_warnings(&doc, incident);
     if (!is_unsure)
-        page_unread(&doc, incident->logs,
-                    quotes_all     ? QUOTE_UNUSUAL
-                    : has_obstacle ? QUOTE_CRITICAL
-                                   : QUOTE_SERIOUS);
+        print_unrecognized_lines(&doc, incident->logs,
+                                 quotes_all     ? QUOTE_UNUSUAL
+                                 : has_obstacle ? QUOTE_CRITICAL
+                                                : QUOTE_SERIOUS);
     struct text *sources = doc_paragraph(&doc, "\n", 0);
-    logs_text(incident, verbose, sources);
+    analysed_logs_text(incident, verbose, sources);
     if (verbose) {
-        page_line_counts(&doc, incident->logs);
-        page_election_table(&doc, incident);
-        page_campaigns(&doc, incident);
+        print_line_counts(&doc, incident->logs);
+        print_election_table(&doc, incident);
+        print_campaign_table(&doc, incident);
         const struct logged_outage *longest = longest_outage(incident);
         if (longest)
-            page_timeline(&doc, incident, longest);
+            print_outage_timeline(&doc, incident, longest);
     } else {
         skipped_lines_text(incident->logs, sources);
         text_add(doc_paragraph(&doc, "", 0),

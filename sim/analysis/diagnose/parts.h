@@ -26,7 +26,7 @@ struct short_text elapsed_text(struct instant from, struct instant to);
 /* Returns the time between the midpoints of two instants, or 0 if `to` is not later. */
 uint64_t elapsed_ns(struct instant from, struct instant to);
 
-struct instant lost_instant(const struct logged_outage *outage);
+struct instant leader_loss_instant(const struct logged_outage *outage);
 /* Returns when the next leader was elected, or the end of the logs if none was. */
 struct instant elected_instant(const struct incident *incident, const struct logged_outage *outage);
 /* Returns true if the estimated length of the outage may be off by more than a second. */
@@ -58,11 +58,11 @@ void logs_to_collect_text(const struct incident *incident, const struct logged_o
                           struct text *text);
 /* If the state at the end is unexplained, appends which logs to collect. */
 void end_logs_to_collect_text(const struct incident *incident, struct text *text);
-/* Appends the fact's file and line, such as "m1.log:72". It uses the full path if two files have
- * the same name. */
-void place_text(const struct logs *logs, const struct fact *fact, struct text *text);
+/* Appends the file and line number of a log line, such as "m1.log:72". It uses the full path if two
+ * files have the same name. */
+void file_and_line_text(const struct logs *logs, const struct fact *fact, struct text *text);
 /* Appends the log line from its recognized text on, with JSON punctuation removed. */
-void quote_text(const struct fact *fact, struct text *text);
+void log_message_text(const struct fact *fact, struct text *text);
 
 /* Appends a log line with its file, line number and time. */
 void line_text(const struct logs *logs, const struct fact *fact, struct text *text);
@@ -84,41 +84,45 @@ struct obstacle {
 /* Are too many voters down for a quorum? */
 bool lacks_quorum(const struct incident *incident);
 struct obstacle obstacle_of(const struct incident *incident);
-/* Appends a clause that describes the obstacle, such as "m1 cannot reach m2 and m3, because the
- * host name does not resolve". */
+/* Appends a clause that describes the problem, such as "m1 cannot reach m2 and m3, because the host
+ * name does not resolve". */
 void obstacle_text(const struct incident *incident, const struct obstacle *obstacle,
                    struct text *text);
 /* Returns the line that shows the member listening only on loopback while its peers are on other
  * hosts, or NULL. */
 const struct fact *loopback_listener(const struct incident *incident, const struct member *member);
-/* Appends sentences on loopback listeners and conflicting voter lists, whatever the obstacle is. */
+/* Appends a sentence about members that listen only on loopback, and one about conflicting voter
+ * lists, if the logs show these mistakes. */
 void misconfiguration_text(const struct incident *incident, struct text *text);
-/* Appends the fact's failure reason, such as "connections are refused on port 2380". */
+/* Appends the failure reason that the log line gives, such as "connections are refused on port
+ * 2380". */
 void reason_text(const struct logs *logs, const struct fact *fact, struct text *text);
 /* Appends the name of the peer or host that the link's node cannot reach. */
-void target_text(const struct logs *logs, const struct broken_link *link, struct text *text);
+void link_peer_text(const struct logs *logs, const struct broken_link *link, struct text *text);
 /* Appends the names of the voters with that activity, such as "m1 and m2", and returns their
  * number. */
 size_t names_by_activity_text(const struct incident *incident, enum activity activity,
                               struct text *text);
-/* Appends whether there is a leader at the end, the obstacle, and stalls that caused no outage. */
-void end_text(const struct incident *incident, struct text *text);
-/* These output the recovery steps for the obstacle: as one text, or as keys of the JSON object
- * `end`. */
+/* Describes the cluster at the end of the logs: whether it has a leader, any remaining problem, and
+ * stalls that caused no outage. */
+void end_state_text(const struct incident *incident, struct text *text);
+/* These two write the recovery steps for the problem at the end of the logs. The first appends them
+ * as text; the second adds them to the JSON object `end`. */
 void remedy_text(const struct incident *incident, struct text *text);
 void remedies_json(cJSON *end, const struct incident *incident);
-cJSON *tree_of_line(const struct logs *logs, const struct fact *fact);
-cJSON *tree_of_end(const struct incident *incident);
+cJSON *log_line_to_json(const struct logs *logs, const struct fact *fact);
+cJSON *end_state_to_json(const struct incident *incident);
 
 /* Builds a scenario with the logged faults, or returns false if the logs allow none. The caller
  * closes the scenario in either case. */
 bool replay_scenario(const struct incident *incident, struct scenario *scenario);
 
-/* Timelines of real logs reuse two looks of simulated nodes with a different meaning. */
+/* Timelines of real logs need two extra node states, "unknown" and "has no leader". They borrow the
+ * enum values of two states that only simulated nodes have. */
 #define LOOK_UNKNOWN LOOK_ABSENT
 #define LOOK_LEADERLESS LOOK_ISOLATED
 struct glyph logged_glyph(enum look look);
-/* Returns the member's roles over time, from time 0 on. The caller frees `items`. */
+/* Returns the member's roles over time, from time 0 on. The caller frees the result's `items`. */
 struct lane lane_of(const struct incident *incident, const struct member *member);
 /* Appends the outage's cause as a table label, such as "crash of m1" or "cold start". */
 void cause_label_text(const struct incident *incident, const struct logged_outage *outage,
@@ -128,15 +132,15 @@ const struct logged_campaign *first_outage_campaign(const struct incident *incid
                                                     const struct logged_outage *outage,
                                                     bool prevote);
 /* Appends which logs were analysed and, if `verbose` is set, the settings that they show. */
-void logs_text(const struct incident *incident, bool verbose, struct text *text);
+void analysed_logs_text(const struct incident *incident, bool verbose, struct text *text);
 
-void page_end(struct doc *doc, const struct incident *incident, bool verbose);
+void print_end_state(struct doc *doc, const struct incident *incident, bool verbose);
 /* Prints a table of the latest outages. `count` is the total number of lost leaders. */
-void page_outage_table(struct doc *doc, const struct incident *incident, size_t count);
-void page_remedies(struct doc *doc, const struct incident *incident);
-void page_election_table(struct doc *doc, const struct incident *incident);
-void page_campaigns(struct doc *doc, const struct incident *incident);
-void page_timeline(struct doc *doc, const struct incident *incident,
-                   const struct logged_outage *outage);
+void print_outage_table(struct doc *doc, const struct incident *incident, size_t count);
+void print_recovery_steps(struct doc *doc, const struct incident *incident);
+void print_election_table(struct doc *doc, const struct incident *incident);
+void print_campaign_table(struct doc *doc, const struct incident *incident);
+void print_outage_timeline(struct doc *doc, const struct incident *incident,
+                           const struct logged_outage *outage);
 
 #endif

@@ -1,5 +1,6 @@
 /* Draws the logged incident on the same HTML page that `raftsim plot` makes for a run. Nothing is
- * simulated: each record is a log line, and arrows join the lines of sender and receiver. */
+ * simulated: log lines become the page's trace records, and arrows join the lines of a message's
+ * sender and receiver. */
 #include "sim/show/browser/picture.h"
 
 #include <stdlib.h>
@@ -29,8 +30,8 @@ struct drawing {
     size_t down_count, down_room;
     struct picture_record *records;
     size_t count, room;
-    uint32_t *lines;  /* for each fact, 1 + the index of its record, or 0 */
-    uint32_t *grants; /* for each member, the record of the last vote that it received */
+    uint32_t *lines;  /* for each log line, 1 + the index of its trace record, or 0 */
+    uint32_t *grants; /* for each member, the trace record of the last vote that it received */
     struct map sent;
     cJSON *sentences;
     uint32_t sentence_count;
@@ -49,12 +50,12 @@ static uint64_t page_time_us(const struct drawing *drawing, uint64_t at_ns)
     return at_ns > drawing->origin_ns ? (at_ns - drawing->origin_ns) / NS_PER_US : 0;
 }
 
-static uint64_t middle_us(const struct drawing *drawing, struct instant at)
+static uint64_t midpoint_page_time_us(const struct drawing *drawing, struct instant at)
 {
     return page_time_us(drawing, at.low_ns + (at.high_ns - at.low_ns) / 2);
 }
 
-static cJSON *number(uint64_t value)
+static cJSON *json_number(uint64_t value)
 {
     return cJSON_CreateNumber((double)value);
 }
@@ -65,7 +66,7 @@ static void add_text_and_close(cJSON *object, const char *name, struct text *tex
     text_close(text);
 }
 
-/* ---- records ---- */
+/* ---- trace records ---- */
 
 static uint32_t add_record(struct drawing *drawing, struct picture_record record)
 {
@@ -79,28 +80,28 @@ static uint32_t add_record(struct drawing *drawing, struct picture_record record
     return (uint32_t)drawing->count;
 }
 
-static uint32_t add_sentence(struct drawing *drawing, struct text *text)
+static uint32_t store_caption(struct drawing *drawing, struct text *text)
 {
     cJSON_AddItemToArray(drawing->sentences, cJSON_CreateString(text_of(text)));
     text_close(text);
     return drawing->sentence_count++;
 }
 
-/* Stores the fact's caption, such as "m2: became candidate at term 3 (m2.log:76)", and returns its
- * index. */
+/* Stores a caption for the log line, such as "m2: became candidate at term 3 (m2.log:76)", and
+ * returns the caption's index. */
 static uint32_t add_fact_caption(struct drawing *drawing, const struct fact *fact)
 {
     struct text text = {0};
     text_add(&text, "%s: ", name_text(drawing->logs, fact->node).text);
-    quote_text(fact, &text);
+    log_message_text(fact, &text);
     text_add(&text, " (");
-    place_text(drawing->logs, fact, &text);
+    file_and_line_text(drawing->logs, fact, &text);
     text_add(&text, ")");
-    return add_sentence(drawing, &text);
+    return store_caption(drawing, &text);
 }
 
-/* Returns the slot for the record that sent this message. It holds 0 if the message was not sent
- * yet or its sender's log is missing. */
+/* Returns the map slot that holds the trace record number of this message's send event. The slot
+ * holds 0 if the message was not sent yet or its sender's log is missing. */
 static uint64_t *sent_record_slot(struct drawing *drawing, enum sent what,
                                   const struct picture_record *message)
 {
@@ -111,7 +112,8 @@ static uint64_t *sent_record_slot(struct drawing *drawing, enum sent what,
 
 /* Adds the arrival of a message at the node that logged it. If the sender did not log the message,
  * it is drawn as sent at the same instant. */
-static uint32_t add_arrival(struct drawing *drawing, enum sent what, struct picture_record arrival)
+static uint32_t add_message_arrival(struct drawing *drawing, enum sent what,
+                                    struct picture_record arrival)
 {
     struct picture_record message = arrival;
     message.node = arrival.peer;
@@ -127,7 +129,7 @@ static uint32_t add_arrival(struct drawing *drawing, enum sent what, struct pict
     return add_record(drawing, arrival);
 }
 
-static void add_sent(struct drawing *drawing, enum sent what, struct picture_record message)
+static void add_sent_message(struct drawing *drawing, enum sent what, struct picture_record message)
 {
     message.kind = RECORD_SENT;
     message.flags |= RECORDED_ARROW;
@@ -135,16 +137,17 @@ static void add_sent(struct drawing *drawing, enum sent what, struct picture_rec
         *sent_record_slot(drawing, what, &message) = add_record(drawing, message);
 }
 
-/* Adds the records for a voter's line: the request's arrival, the decision and the reply. */
-static uint32_t add_vote(struct drawing *drawing, const struct fact *fact,
-                         struct picture_record record)
+/* Turns a voter's log line into trace records: the request's arrival, the decision and the
+ * reply. */
+static uint32_t add_voter_records(struct drawing *drawing, const struct fact *fact,
+                                  struct picture_record record)
 {
     bool votes = fact->kind == FACT_VOTED, ignores = fact->kind == FACT_IGNORED;
     bool older = fact->log_term > fact->peer_term ||
                  (fact->log_term == fact->peer_term && fact->log_index > fact->peer_last);
     record.message = fact->prevote ? RAFT_MSG_PREVOTE : RAFT_MSG_VOTE;
     record.term += ignores && !fact->prevote; /* the voter stays in its own term */
-    record.cause = add_arrival(drawing, SENT_REQUEST, record);
+    record.cause = add_message_arrival(drawing, SENT_REQUEST, record);
     record.kind = votes ? RECORD_VOTED : RECORD_REFUSED;
     uint32_t line = record.cause;
     if (!fact->prevote)
@@ -154,7 +157,7 @@ static uint32_t add_vote(struct drawing *drawing, const struct fact *fact,
     record.message = fact->prevote ? RAFT_MSG_PREVOTE_REPLY : RAFT_MSG_VOTE_REPLY;
     record.flags |= votes ? 0 : RECORDED_REJECT;
     record.word = votes ? WORD_NONE : older ? WORD_LOG : WORD_VOTED;
-    add_sent(drawing, SENT_REPLY, record);
+    add_sent_message(drawing, SENT_REPLY, record);
     return line;
 }
 
@@ -169,33 +172,33 @@ static uint32_t add_vote_reply(struct drawing *drawing, const struct fact *fact,
     if (record.peer == record.node)
         return 0;
     record.besides = drawing->grants[record.node];
-    uint32_t line = add_arrival(drawing, SENT_REPLY, record);
+    uint32_t line = add_message_arrival(drawing, SENT_REPLY, record);
     if (grant)
         drawing->grants[record.node] = line;
     return line;
 }
 
-/* Adds the record that shows why the member moved to a later term. Vote requests are not drawn
- * here, because they have their own lines. */
-static uint32_t add_higher_term(struct drawing *drawing, const struct fact *fact,
-                                struct picture_record record)
+/* Adds the trace record that shows why the member moved to a later term. Vote requests are not
+ * drawn here, because they have their own log lines. */
+static uint32_t add_term_change_record(struct drawing *drawing, const struct fact *fact,
+                                       struct picture_record record)
 {
     if (!fact->by_reply && !fact->by_leader) {
         record.kind = RECORD_TERM;
         return add_record(drawing, record);
     }
     record.message = fact->by_leader ? RAFT_MSG_APPEND : MESSAGE_TERM;
-    return add_arrival(drawing, SENT_OTHER, record);
+    return add_message_arrival(drawing, SENT_OTHER, record);
 }
 
-static uint32_t add_message(struct drawing *drawing, enum raft_message_kind message,
-                            struct picture_record record)
+static uint32_t add_received_message(struct drawing *drawing, enum raft_message_kind message,
+                                     struct picture_record record)
 {
     record.message = (uint8_t)message;
-    return record.peer == record.node ? 0 : add_arrival(drawing, SENT_OTHER, record);
+    return record.peer == record.node ? 0 : add_message_arrival(drawing, SENT_OTHER, record);
 }
 
-/* Returns the kind of record with which the page marks a line that is not a message. */
+/* Returns the kind of trace record that represents a log line that is not about a message. */
 static enum record_kind record_kind_of(const struct fact *fact)
 {
     switch ((int)fact->kind) {
@@ -219,7 +222,7 @@ static enum record_kind record_kind_of(const struct fact *fact)
     }
 }
 
-static uint32_t add_line(struct drawing *drawing, const struct fact *fact)
+static uint32_t add_records_for_line(struct drawing *drawing, const struct fact *fact)
 {
     struct picture_record record = {.at_us = page_time_us(drawing, fact->point_ns),
                                     .term = fact->term,
@@ -230,21 +233,21 @@ static uint32_t add_line(struct drawing *drawing, const struct fact *fact)
     switch ((int)fact->kind) {
     case FACT_ASKED:
         record.message = fact->prevote ? RAFT_MSG_PREVOTE : RAFT_MSG_VOTE;
-        add_sent(drawing, SENT_REQUEST, record);
+        add_sent_message(drawing, SENT_REQUEST, record);
         return (uint32_t)drawing->count;
     case FACT_VOTED:
     case FACT_REJECTED:
     case FACT_IGNORED:
-        return add_vote(drawing, fact, record);
+        return add_voter_records(drawing, fact, record);
     case FACT_GRANT:
     case FACT_REFUSAL:
         return add_vote_reply(drawing, fact, record);
     case FACT_HIGHER_TERM:
-        return add_higher_term(drawing, fact, record);
+        return add_term_change_record(drawing, fact, record);
     case FACT_FOLLOWS:
-        return add_message(drawing, RAFT_MSG_HEARTBEAT, record);
+        return add_received_message(drawing, RAFT_MSG_HEARTBEAT, record);
     case FACT_TIMEOUT_NOW:
-        return add_message(drawing, RAFT_MSG_TIMEOUT_NOW, record);
+        return add_received_message(drawing, RAFT_MSG_TIMEOUT_NOW, record);
     case FACT_LEADER:
         record.cause = drawing->grants[record.node];
         break;
@@ -255,7 +258,8 @@ static uint32_t add_line(struct drawing *drawing, const struct fact *fact)
     return add_record(drawing, record);
 }
 
-/* Adds the start of a campaign, at the candidate's own line or else at the first voter's. */
+/* Adds a trace record for the start of a campaign. It uses the candidate's own log line or, if that
+ * is missing, the first voter's line. */
 static void add_campaign(struct drawing *drawing, const struct logged_campaign *campaign)
 {
     const struct fact *fact = &drawing->logs->facts[campaign->at];
@@ -276,7 +280,7 @@ static int by_start_time(const void *a, const void *b)
     return (one->from_ns > other->from_ns) - (one->from_ns < other->from_ns);
 }
 
-static void find_lanes(struct drawing *drawing)
+static void compute_lanes_and_downtime(struct drawing *drawing)
 {
     const struct logs *logs = drawing->logs;
     drawing->lanes = allocate(logs->member_count + 1, sizeof *drawing->lanes);
@@ -302,11 +306,11 @@ static void add_crash(struct drawing *drawing, const struct down *down)
     text_add(&text, "%s: its process exited", name_text(drawing->logs, down->node).text);
     add_record(drawing, (struct picture_record){.at_us = page_time_us(drawing, down->from_ns),
                                                 .node = node_number_of(drawing, down->node),
-                                                .sentence = add_sentence(drawing, &text),
+                                                .sentence = store_caption(drawing, &text),
                                                 .kind = RECORD_CRASHED});
 }
 
-static void add_records(struct drawing *drawing)
+static void add_all_trace_records(struct drawing *drawing)
 {
     const struct incident *incident = drawing->incident;
     const struct logs *logs = drawing->logs;
@@ -322,15 +326,15 @@ static void add_records(struct drawing *drawing)
         if (fact->point_ns < incident->from_ns || fact->point_ns > incident->to_ns)
             continue;
         if (fact->kind != FACT_CANDIDATE && fact->kind != FACT_PRECANDIDATE &&
-            fact->kind != FACT_TIMEOUT && !is_before_start(logs, fact)) {
-            uint32_t line = add_line(drawing, fact);
+            fact->kind != FACT_TIMEOUT && !is_startup_preamble(logs, fact)) {
+            uint32_t line = add_records_for_line(drawing, fact);
             drawing->lines[i] = drawing->lines[i] ? drawing->lines[i] : line;
         }
     }
 }
 
 /* Links each outage's evidence lines to its first campaign, as the causes of that campaign. */
-static void add_causes(struct drawing *drawing)
+static void link_evidence_to_campaigns(struct drawing *drawing)
 {
     const struct incident *incident = drawing->incident;
     for (size_t i = 0; drawing->records && i < incident->outage_count; i++) {
@@ -348,7 +352,7 @@ static void add_causes(struct drawing *drawing)
     }
 }
 
-/* ---- facts ---- */
+/* ---- the page's JSON data ---- */
 
 static uint64_t campaign_time_ns(const struct drawing *drawing,
                                  const struct logged_campaign *campaign)
@@ -356,9 +360,9 @@ static uint64_t campaign_time_ns(const struct drawing *drawing,
     return drawing->logs->facts[campaign->at].point_ns;
 }
 
-/* Returns 1 + the index of the campaign that begins at this change in the node's lane, or 0. */
-static uint32_t campaign_at(const struct drawing *drawing, uint64_t node,
-                            const struct look_change *change)
+/* Returns 1 + the index of the campaign that the node began at this state change, or 0. */
+static uint32_t campaign_number_at(const struct drawing *drawing, uint64_t node,
+                                   const struct look_change *change)
 {
     const struct incident *incident = drawing->incident;
     size_t low = 0, high = incident->campaign_count;
@@ -377,17 +381,17 @@ static uint32_t campaign_at(const struct drawing *drawing, uint64_t node,
     return 0;
 }
 
-static cJSON *tree_of_lane(const struct drawing *drawing, const struct member *member)
+static cJSON *lane_to_json(const struct drawing *drawing, const struct member *member)
 {
     const struct lane lane = drawing->lanes[member - drawing->logs->members];
     cJSON *list = cJSON_CreateArray();
     for (size_t i = 0; i < lane.count; i++) {
         const struct look_change *change = &lane.items[i];
         cJSON *item = cJSON_CreateArray();
-        cJSON_AddItemToArray(item, number(page_time_us(drawing, change->at_ns)));
-        cJSON_AddItemToArray(item, number(change->look));
-        cJSON_AddItemToArray(item, number(change->term));
-        cJSON_AddItemToArray(item, number(campaign_at(drawing, member->id, change)));
+        cJSON_AddItemToArray(item, json_number(page_time_us(drawing, change->at_ns)));
+        cJSON_AddItemToArray(item, json_number(change->look));
+        cJSON_AddItemToArray(item, json_number(change->term));
+        cJSON_AddItemToArray(item, json_number(campaign_number_at(drawing, member->id, change)));
         cJSON_AddItemToArray(list, item);
     }
     return list;
@@ -400,9 +404,10 @@ static bool shows_own_term(const struct fact *fact)
            fact->kind == FACT_LEADER || (fact->kind == FACT_VOTED && !fact->prevote);
 }
 
-/* Returns the terms that the member logged, as [time, term] pairs; 0 means that the line has no
- * term. They are separate because the lane does not track every term change. */
-static cJSON *tree_of_terms(const struct drawing *drawing, const struct member *member)
+/* Returns the terms that the member logged, as [time, term] pairs. Term 0 means that the log line
+ * gives no term. The member's role changes cannot be used for this, because they omit some term
+ * changes. */
+static cJSON *member_terms_to_json(const struct drawing *drawing, const struct member *member)
 {
     cJSON *list = cJSON_CreateArray();
     uint64_t last_term = 0;
@@ -414,76 +419,77 @@ static cJSON *tree_of_terms(const struct drawing *drawing, const struct member *
         if (term == last_term)
             continue;
         cJSON *item = cJSON_CreateArray();
-        cJSON_AddItemToArray(item, number(page_time_us(drawing, fact->point_ns)));
-        cJSON_AddItemToArray(item, number(last_term = term));
+        cJSON_AddItemToArray(item, json_number(page_time_us(drawing, fact->point_ns)));
+        cJSON_AddItemToArray(item, json_number(last_term = term));
         cJSON_AddItemToArray(list, item);
     }
     return list;
 }
 
-static void add_nodes(const struct drawing *drawing, cJSON *tree)
+static void json_add_nodes(const struct drawing *drawing, cJSON *tree)
 {
     cJSON *nodes = cJSON_AddArrayToObject(tree, "nodes");
     for (size_t i = 0; i < drawing->logs->member_count; i++) {
         const struct member *member = &drawing->logs->members[i];
         cJSON *item = cJSON_CreateObject();
         cJSON_AddStringToObject(item, "name", member_name(drawing->logs, member->id).text);
-        cJSON_AddItemToObject(item, "lane", tree_of_lane(drawing, member));
-        cJSON_AddItemToObject(item, "terms", tree_of_terms(drawing, member));
+        cJSON_AddItemToObject(item, "lane", lane_to_json(drawing, member));
+        cJSON_AddItemToObject(item, "terms", member_terms_to_json(drawing, member));
         cJSON_AddArrayToObject(item, "leads");
         cJSON_AddItemToArray(nodes, item);
     }
 }
 
-static void add_fault(const struct drawing *drawing, cJSON *faults, const struct down *span,
-                      const char *words)
+static void json_add_fault(const struct drawing *drawing, cJSON *faults, const struct down *span,
+                           const char *words)
 {
     struct text text = {0};
     cJSON *item = cJSON_CreateObject();
     text_add(&text, "%s %s", name_text(drawing->logs, span->node).text, words);
     add_text_and_close(item, "words", &text);
-    cJSON_AddItemToObject(item, "at", number(page_time_us(drawing, span->from_ns)));
-    cJSON_AddItemToObject(
-        item, "end", span->to_ns ? number(page_time_us(drawing, span->to_ns)) : cJSON_CreateNull());
+    cJSON_AddItemToObject(item, "at", json_number(page_time_us(drawing, span->from_ns)));
+    cJSON_AddItemToObject(item, "end",
+                          span->to_ns ? json_number(page_time_us(drawing, span->to_ns))
+                                      : cJSON_CreateNull());
     cJSON_AddItemToArray(cJSON_AddArrayToObject(item, "nodes"),
-                         number(node_number_of(drawing, span->node)));
+                         json_number(node_number_of(drawing, span->node)));
     cJSON_AddItemToArray(faults, item);
 }
 
-static void add_faults(const struct drawing *drawing, cJSON *tree)
+static void json_add_faults(const struct drawing *drawing, cJSON *tree)
 {
     const struct incident *incident = drawing->incident;
     cJSON *faults = cJSON_AddArrayToObject(tree, "faults");
     for (size_t i = 0; i < drawing->down_count; i++)
-        add_fault(drawing, faults, &drawing->downs[i], "is down");
+        json_add_fault(drawing, faults, &drawing->downs[i], "is down");
     for (size_t i = 0; i < drawing->logs->count; i++) {
         const struct fact *fact = &drawing->logs->facts[i];
         const struct down span = {
             .node = fact->node, .from_ns = fact->low_ns - fact->took_ns, .to_ns = fact->low_ns};
         if (is_long_stall(incident, fact))
-            add_fault(drawing, faults, &span,
-                      fact->kind == FACT_SYNC_SLOW ? "waits for its disk"
-                                                   : "is paused or overloaded");
+            json_add_fault(drawing, faults, &span,
+                           fact->kind == FACT_SYNC_SLOW ? "waits for its disk"
+                                                        : "is paused or overloaded");
     }
 }
 
-static void add_campaigns(const struct drawing *drawing, cJSON *tree)
+static void json_add_campaigns(const struct drawing *drawing, cJSON *tree)
 {
     const struct incident *incident = drawing->incident;
     cJSON *list = cJSON_AddArrayToObject(tree, "campaigns");
     for (size_t i = 0; i < incident->campaign_count; i++) {
         const struct logged_campaign *campaign = &incident->campaigns[i];
         cJSON *item = cJSON_CreateObject();
-        cJSON_AddItemToObject(item, "node", number(node_number_of(drawing, campaign->node)));
-        cJSON_AddItemToObject(item, "at",
-                              number(page_time_us(drawing, campaign_time_ns(drawing, campaign))));
+        cJSON_AddItemToObject(item, "node", json_number(node_number_of(drawing, campaign->node)));
+        cJSON_AddItemToObject(
+            item, "at", json_number(page_time_us(drawing, campaign_time_ns(drawing, campaign))));
         cJSON_AddNullToObject(item, "heard");
-        cJSON_AddItemToObject(item, "term", number(campaign->term));
+        cJSON_AddItemToObject(item, "term", json_number(campaign->term));
         cJSON_AddBoolToObject(item, "prevote", campaign->prevote);
         cJSON *votes = cJSON_AddArrayToObject(item, "votes");
         for (uint32_t k = 0; k < campaign->vote_count; k++)
-            cJSON_AddItemToArray(votes, number(node_number_of(drawing, campaign->votes[k])));
-        cJSON_AddItemToObject(item, "needs", number(incident->voters / 2 + 1));
+            cJSON_AddItemToArray(votes, json_number(node_number_of(drawing, campaign->votes[k])));
+        cJSON_AddItemToObject(item, "needs", json_number(incident->voters / 2 + 1));
         cJSON_AddBoolToObject(item, "won", campaign->won);
         cJSON_AddStringToObject(item, "failure",
                                 campaign->known && !campaign->won ? failure_name(campaign->failure)
@@ -496,15 +502,16 @@ static void add_campaigns(const struct drawing *drawing, cJSON *tree)
 
 static uint64_t elected_us(const struct drawing *drawing, const struct logged_outage *outage)
 {
-    return outage->after ? page_time_us(drawing, drawing->logs->facts[outage->after->at].point_ns)
-                         : middle_us(drawing, elected_instant(drawing->incident, outage));
+    return outage->after
+               ? page_time_us(drawing, drawing->logs->facts[outage->after->at].point_ns)
+               : midpoint_page_time_us(drawing, elected_instant(drawing->incident, outage));
 }
 
-static void add_phase(cJSON *parts, const char *words, uint64_t end_us)
+static void json_add_phase(cJSON *parts, const char *words, uint64_t end_us)
 {
     cJSON *part = cJSON_CreateArray();
     cJSON_AddItemToArray(part, cJSON_CreateString(words));
-    cJSON_AddItemToArray(part, number(end_us));
+    cJSON_AddItemToArray(part, json_number(end_us));
     cJSON_AddItemToArray(parts, part);
 }
 
@@ -516,8 +523,9 @@ static uint64_t first_campaign_us(const struct drawing *drawing, const struct lo
     return first ? page_time_us(drawing, campaign_time_ns(drawing, first)) : 0;
 }
 
-static void add_phases(const struct drawing *drawing, const struct logged_outage *outage,
-                       cJSON *item, uint64_t from_us)
+static void json_add_outage_phases(const struct drawing *drawing,
+                                   const struct logged_outage *outage, cJSON *item,
+                                   uint64_t from_us)
 {
     uint64_t prevote_us = first_campaign_us(drawing, outage, true),
              vote_us = first_campaign_us(drawing, outage, false);
@@ -526,11 +534,12 @@ static void add_phases(const struct drawing *drawing, const struct logged_outage
     if (!outage->after || !vote_us)
         return;
     if (prevote_us > from_us && prevote_us <= vote_us)
-        add_phase(parts, "until a member campaigns", from_us = prevote_us);
+        json_add_phase(parts, "until a member campaigns", from_us = prevote_us);
     if (vote_us > from_us && vote_us <= end_us)
-        add_phase(parts, prevote_us ? "pre-votes" : "until a member campaigns", from_us = vote_us);
+        json_add_phase(parts, prevote_us ? "pre-votes" : "until a member campaigns",
+                       from_us = vote_us);
     if (end_us > from_us)
-        add_phase(parts, "voting", end_us);
+        json_add_phase(parts, "voting", end_us);
 }
 
 static void add_labelled_text(cJSON *list, const char *what, struct text *text)
@@ -568,7 +577,7 @@ static void add_outage_explanation(const struct drawing *drawing,
     text_close(&text);
 }
 
-static void add_outages(const struct drawing *drawing, cJSON *tree)
+static void json_add_outages(const struct drawing *drawing, cJSON *tree)
 {
     const struct incident *incident = drawing->incident;
     cJSON *list = cJSON_AddArrayToObject(tree, "outages");
@@ -576,18 +585,20 @@ static void add_outages(const struct drawing *drawing, cJSON *tree)
         const struct logged_outage *outage = &incident->outages[i];
         struct text cause = {0};
         uint64_t end_us = elected_us(drawing, outage);
-        uint64_t at_us = outage->low_ns ? middle_us(drawing, lost_instant(outage)) : end_us;
+        uint64_t at_us =
+            outage->low_ns ? midpoint_page_time_us(drawing, leader_loss_instant(outage)) : end_us;
         cJSON *item = cJSON_CreateObject();
         at_us = at_us < end_us ? at_us : end_us;
         cJSON_AddBoolToObject(item, "startup", i == 0 && incident->begins_cold);
-        cJSON_AddItemToObject(item, "at", number(at_us));
-        cJSON_AddItemToObject(item, "end", outage->after ? number(end_us) : cJSON_CreateNull());
+        cJSON_AddItemToObject(item, "at", json_number(at_us));
+        cJSON_AddItemToObject(item, "end",
+                              outage->after ? json_number(end_us) : cJSON_CreateNull());
         cause_label_text(incident, outage, &cause);
         add_text_and_close(item, "cause", &cause);
         cJSON_AddItemToObject(
             item, "leader",
-            number(outage->after ? node_number_of(drawing, outage->after->leader) : 0));
-        add_phases(drawing, outage, item, at_us);
+            json_number(outage->after ? node_number_of(drawing, outage->after->leader) : 0));
+        json_add_outage_phases(drawing, outage, item, at_us);
         add_outage_explanation(drawing, outage, item);
         cJSON_AddItemToArray(list, item);
     }
@@ -596,7 +607,7 @@ static void add_outages(const struct drawing *drawing, cJSON *tree)
 /* ---- the page ---- */
 
 /* Returns the page's time origin: the last whole second before anything that it shows. */
-static uint64_t find_origin(const struct incident *incident)
+static uint64_t page_origin_ns(const struct incident *incident)
 {
     uint64_t first_ns = incident->logs->count ? incident->logs->facts[0].point_ns : 0;
     first_ns = first_ns > incident->from_ns ? first_ns : incident->from_ns;
@@ -606,7 +617,7 @@ static uint64_t find_origin(const struct incident *incident)
     return first_ns / NS_PER_S * NS_PER_S;
 }
 
-static void add_summary(const struct drawing *drawing, const char *command, cJSON *tree)
+static void json_add_summary(const struct drawing *drawing, const char *command, cJSON *tree)
 {
     const struct incident *incident = drawing->incident;
     struct text text = {0};
@@ -615,19 +626,19 @@ static void add_summary(const struct drawing *drawing, const char *command, cJSO
     cJSON_AddStringToObject(tree, "schema", "raftsim-picture/1");
     cJSON_AddStringToObject(tree, "settings", "");
     cJSON_AddStringToObject(tree, "judged", "");
-    qualified_answer_text(incident, &text);
+    answer_with_caveats_text(incident, &text);
     add_text_and_close(tree, "verdict", &text);
     remedy_text(incident, &text);
     add_text_and_close(tree, "gist", &text);
     cJSON_AddBoolToObject(tree, "passed", !diagnosis_is_inconclusive(incident));
     cJSON_AddStringToObject(tree, "replay", command);
-    cJSON_AddItemToObject(tree, "origin", number(drawing->origin_ns / NS_PER_MS));
-    cJSON_AddItemToObject(tree, "end", number(last_us + incident->election_ns / NS_PER_US));
-    cJSON_AddItemToObject(tree, "count", number(drawing->count));
-    cJSON_AddItemToObject(tree, "seen", number(drawing->count));
+    cJSON_AddItemToObject(tree, "origin", json_number(drawing->origin_ns / NS_PER_MS));
+    cJSON_AddItemToObject(tree, "end", json_number(last_us + incident->election_ns / NS_PER_US));
+    cJSON_AddItemToObject(tree, "count", json_number(drawing->count));
+    cJSON_AddItemToObject(tree, "seen", json_number(drawing->count));
 }
 
-static bool has_whole_seconds(const struct logs *logs)
+static bool has_coarse_timestamps(const struct logs *logs)
 {
     for (size_t i = 0; i < logs->count; i++)
         if (logs->facts[i].coarse)
@@ -641,9 +652,10 @@ static char *warnings_html(const struct incident *incident)
 {
     struct doc doc = {.format = DOC_HTML, .columns = COLUMNS_USUAL};
     doc_print(&doc, "<section>\n");
-    page_unread(&doc, incident->logs, unread_comes_first(incident) ? QUOTE_ROUTINE : QUOTE_UNUSUAL);
-    page_warnings(&doc, incident);
-    page_line_counts(&doc, incident->logs);
+    print_unrecognized_lines(&doc, incident->logs,
+                             is_diagnosis_uncertain(incident) ? QUOTE_ROUTINE : QUOTE_UNUSUAL);
+    print_known_warnings(&doc, incident);
+    print_line_counts(&doc, incident->logs);
     doc_print(&doc, "</section>\n");
     return doc_take(&doc);
 }
@@ -657,28 +669,28 @@ bool diagnose_picture(const struct incident *incident, const char *command, cons
     cJSON *tree = cJSON_CreateObject();
     struct drawing drawing = {.incident = incident,
                               .logs = logs,
-                              .origin_ns = find_origin(incident),
+                              .origin_ns = page_origin_ns(incident),
                               .lines = allocate(logs->count + 1, sizeof *drawing.lines),
                               .grants = allocate(logs->member_count + 1, sizeof *drawing.grants),
                               .sentences = cJSON_AddArrayToObject(tree, "sentences")};
     struct text description = {0};
     cJSON_AddItemToObject(tree, "words", cJSON_CreateStringArray(words, WORD_COUNT));
-    find_lanes(&drawing);
-    add_records(&drawing);
-    add_causes(&drawing);
-    add_summary(&drawing, command, tree);
+    compute_lanes_and_downtime(&drawing);
+    add_all_trace_records(&drawing);
+    link_evidence_to_campaigns(&drawing);
+    json_add_summary(&drawing, command, tree);
     picture_add_names(tree);
     for (enum look look = 0; look < LOOK_COUNT; look++)
         cJSON_ReplaceItemInArray(cJSON_GetObjectItem(tree, "lookNames"), (int)look,
                                  cJSON_CreateString(logged_glyph(look).name));
     cJSON_AddItemToArray(cJSON_GetObjectItem(tree, "messages"),
                          cJSON_CreateString("my term is higher"));
-    add_nodes(&drawing, tree);
-    add_faults(&drawing, tree);
-    add_campaigns(&drawing, tree);
-    add_outages(&drawing, tree);
-    logs_text(incident, true, &description);
-    if (has_whole_seconds(logs))
+    json_add_nodes(&drawing, tree);
+    json_add_faults(&drawing, tree);
+    json_add_campaigns(&drawing, tree);
+    json_add_outages(&drawing, tree);
+    analysed_logs_text(incident, true, &description);
+    if (has_coarse_timestamps(logs))
         text_add(&description, " Some timestamps have only whole seconds, so those events are "
                                "shown in order but at approximate times.");
     char *sections = warnings_html(incident);

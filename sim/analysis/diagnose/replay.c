@@ -22,8 +22,8 @@ struct fault {
     char more[60];          /* the action's other parameters, as JSON */
 };
 
-/* A logged time and its time in the scenario. Logs may cover days in which little happened, so a
- * gap between two marks is shortened to at most QUIET_TIMEOUTS election timeouts. */
+/* Maps a time in the logs to a time in the scenario. Logs may cover days in which little happened,
+ * so the gap between two such points is shortened to at most QUIET_TIMEOUTS election timeouts. */
 struct mark {
     uint64_t logged_ns, at_ns;
 };
@@ -33,7 +33,7 @@ struct replay {
     struct mark *marks;
     size_t mark_count;
     uint64_t duration_ns;
-    bool idle;                     /* no client writes, so a member that was away can still win */
+    bool idle;                     /* no client writes, so an absent member's log stays current */
     uint64_t members[MEMBERS_MAX]; /* the ids of the members that become n1, n2 and so on */
     uint32_t member_count;
     struct fault faults[FAULTS_MAX];
@@ -59,7 +59,7 @@ static uint64_t scenario_time_ns(const struct replay *replay, uint64_t logged_ns
     return (mark->at_ns + after_ns) / NS_PER_MS * NS_PER_MS;
 }
 
-static void add_mark(struct replay *replay, uint64_t logged_ns)
+static void add_time_anchor(struct replay *replay, uint64_t logged_ns)
 {
     replay->marks[replay->mark_count++] = (struct mark){.logged_ns = logged_ns};
 }
@@ -70,24 +70,24 @@ static int by_logged_time(const void *a, const void *b)
     return (one->logged_ns > other->logged_ns) - (one->logged_ns < other->logged_ns);
 }
 
-/* Builds the marks that map logged times to scenario times. `origin_ns` becomes time 0. */
-static void find_marks(struct replay *replay, uint64_t origin_ns)
+/* Builds the table that maps logged times to scenario times. `origin_ns` becomes time 0. */
+static void build_time_mapping(struct replay *replay, uint64_t origin_ns)
 {
     const struct incident *incident = replay->incident;
     const struct fact *facts = incident->logs->facts;
     size_t most = incident->campaign_count + incident->leadership_count + incident->outage_count +
                   2 * incident->down_count + 1;
     replay->marks = allocate(most, sizeof *replay->marks);
-    add_mark(replay, origin_ns);
+    add_time_anchor(replay, origin_ns);
     for (size_t i = 0; i < incident->campaign_count; i++)
-        add_mark(replay, facts[incident->campaigns[i].at].low_ns);
+        add_time_anchor(replay, facts[incident->campaigns[i].at].low_ns);
     for (size_t i = 0; i < incident->leadership_count; i++)
-        add_mark(replay, facts[incident->leaderships[i].at].low_ns);
+        add_time_anchor(replay, facts[incident->leaderships[i].at].low_ns);
     for (size_t i = 0; i < incident->outage_count; i++)
-        add_mark(replay, incident->outages[i].low_ns);
+        add_time_anchor(replay, incident->outages[i].low_ns);
     for (size_t i = 0; i < incident->down_count; i++) {
-        add_mark(replay, incident->downs[i].from_ns);
-        add_mark(replay, incident->downs[i].to_ns);
+        add_time_anchor(replay, incident->downs[i].from_ns);
+        add_time_anchor(replay, incident->downs[i].to_ns);
     }
     stable_sort(replay->marks, replay->mark_count, sizeof *replay->marks, by_logged_time);
     size_t kept = 0;
@@ -119,7 +119,7 @@ static bool is_initial_member(const struct incident *incident, const struct memb
     return (member->is_voter || !incident->voters_known) && !search_first(incident->logs, &added);
 }
 
-static void find_members(struct replay *replay)
+static void collect_initial_members(struct replay *replay)
 {
     const struct logs *logs = replay->incident->logs;
     for (size_t i = 0; i < logs->member_count && replay->member_count < MEMBERS_MAX; i++)
@@ -151,7 +151,7 @@ static struct fault *add_fault(struct replay *replay, const char *name, uint64_t
     return fault;
 }
 
-/* Returns true if this down period is the end of the leader's process that caused the outage. */
+/* Returns true if `down` is the exit of the leader's process that caused this outage. */
 static bool is_leader_exit(const struct logged_outage *outage, const struct down *down)
 {
     enum lost_cause cause = outage_cause(outage);
@@ -160,9 +160,9 @@ static bool is_leader_exit(const struct logged_outage *outage, const struct down
            down->from_ns < outage->high_ns + 10 * NS_PER_S && down->to_ns > outage->low_ns;
 }
 
-/* Returns one common end time for members that restarted together: the latest of their last
- * lines. */
-static uint64_t all_ended_ns(const struct incident *incident, const struct down *down)
+/* Returns one common crash time for members that restarted together: the time at which the last of
+ * them went down. */
+static uint64_t common_crash_time_ns(const struct incident *incident, const struct down *down)
 {
     uint64_t latest_ns = down->from_ns;
     for (size_t i = 0; i < incident->down_count; i++) {
@@ -190,8 +190,9 @@ static void add_crash_faults(struct replay *replay)
     for (size_t i = 0; i < incident->down_count && replay->fault_count < FAULTS_MAX; i++) {
         const struct down *down = &incident->downs[i];
         bool leads = false;
-        uint64_t from_ns =
-            is_part_of_full_restart(incident, down) ? all_ended_ns(incident, down) : down->from_ns;
+        uint64_t from_ns = is_part_of_full_restart(incident, down)
+                               ? common_crash_time_ns(incident, down)
+                               : down->from_ns;
         for (size_t j = 0; j < incident->outage_count && !leads; j++)
             if (is_leader_exit(&incident->outages[j], down)) {
                 leads = true;
@@ -201,7 +202,7 @@ static void add_crash_faults(struct replay *replay)
     }
 }
 
-static bool leader_restarts(const struct incident *incident, const struct logged_outage *outage)
+static bool does_leader_restart(const struct incident *incident, const struct logged_outage *outage)
 {
     for (size_t i = 0; i < incident->down_count; i++)
         if (is_leader_exit(outage, &incident->downs[i]))
@@ -224,7 +225,7 @@ static uint64_t heard_again_ns(const struct incident *incident, uint64_t node, u
 }
 
 /* Returns the end of the series of slow writes that begins with `first`. */
-static uint64_t slow_until_ns(const struct incident *incident, const struct fact *first)
+static uint64_t slow_writes_end_ns(const struct incident *incident, const struct fact *first)
 {
     const struct search slow = {
         .kinds = KIND(SYNC_SLOW), .node = first->node, .to = incident->logs->count};
@@ -246,7 +247,7 @@ static void add_outage_fault(struct replay *replay, const struct logged_outage *
     switch (outage_cause(outage)) {
     case LOST_EXIT:
     case LOST_STOP:
-        if (!leader_restarts(incident, outage))
+        if (!does_leader_restart(incident, outage))
             add_fault(replay, outage_cause(outage) == LOST_EXIT ? "crash" : "stop", 0, at_ns, 0);
         break;
     case LOST_ISOLATE:
@@ -258,7 +259,7 @@ static void add_outage_fault(struct replay *replay, const struct logged_outage *
         add_fault(replay, "crash", outage->before->leader, at_ns + EXIT_MS * NS_PER_MS, 0);
         break;
     case LOST_TRANSFER:
-        fault = leader_restarts(incident, outage) || !outage->after
+        fault = does_leader_restart(incident, outage) || !outage->after
                     ? NULL
                     : add_fault(replay, "transfer", 0, at_ns, 0);
         if (fault)
@@ -266,7 +267,7 @@ static void add_outage_fault(struct replay *replay, const struct logged_outage *
                      node_number_of(replay, outage->after->leader));
         break;
     case LOST_DISK:
-        fault = add_fault(replay, "disk-slow", 0, at_ns, slow_until_ns(incident, shown));
+        fault = add_fault(replay, "disk-slow", 0, at_ns, slow_writes_end_ns(incident, shown));
         if (fault)
             snprintf(fault->more, sizeof fault->more, ", \"fsync\": \"%" PRIu64 "ms\"",
                      shown->took_ns / NS_PER_MS);
@@ -286,8 +287,10 @@ static void add_outage_fault(struct replay *replay, const struct logged_outage *
     }
 }
 
-/* Is there a fault already that explains why nobody answered this member? */
-static bool is_explained(const struct replay *replay, const struct logged_campaign *campaign)
+/* Returns true if the campaign lies within two election timeouts of a fault that was already added.
+ * That fault is taken to explain why the candidate got no reply. */
+static bool is_campaign_near_a_fault(const struct replay *replay,
+                                     const struct logged_campaign *campaign)
 {
     uint64_t at_ns = scenario_time_ns(replay, replay->incident->logs->facts[campaign->at].high_ns);
     uint64_t margin_ns = 2 * replay->incident->election_ns;
@@ -310,7 +313,7 @@ static void add_isolations(struct replay *replay)
         bool is_early = incident->begins_cold && incident->leadership_count &&
                         first->at < incident->leaderships[0].at;
         if (is_early || first->won || !first->known || first->failure != FAILURE_UNREACHABLE ||
-            is_explained(replay, first))
+            is_campaign_near_a_fault(replay, first))
             continue;
         uint64_t from_ns = incident->logs->facts[first->at].low_ns - incident->election_ns;
         uint64_t to_ns = from_ns;
@@ -334,8 +337,9 @@ static int by_time(const void *a, const void *b)
     return (one->at_ns > other->at_ns) - (one->at_ns < other->at_ns);
 }
 
-/* Did another member lead when the fault began, and does no other fault name a member meanwhile? */
-static bool hits_one_follower(const struct replay *replay, const struct fault *fault)
+/* Returns true if the fault hits a member that was a follower when it began, and no overlapping
+ * fault targets a specific member. */
+static bool can_target_any_follower(const struct replay *replay, const struct fault *fault)
 {
     const struct incident *incident = replay->incident;
     uint64_t leader = 0;
@@ -353,7 +357,7 @@ static bool hits_one_follower(const struct replay *replay, const struct fault *f
     return fault->node && leader && leader != fault->node;
 }
 
-static void find_faults(struct replay *replay)
+static void derive_faults(struct replay *replay)
 {
     const struct incident *incident = replay->incident;
     add_crash_faults(replay);
@@ -367,7 +371,7 @@ static void find_faults(struct replay *replay)
     for (uint32_t i = 0; i < replay->fault_count; i++) {
         struct fault *fault = &replay->faults[i];
         uint64_t over_ns = fault->at_ns + fault->for_ns + AFTER_TIMEOUTS * incident->election_ns;
-        fault->any_follower = hits_one_follower(replay, fault);
+        fault->any_follower = can_target_any_follower(replay, fault);
         replay->duration_ns = over_ns > replay->duration_ns ? over_ns : replay->duration_ns;
     }
     stable_sort(replay->faults, replay->fault_count, sizeof *replay->faults, by_time);
@@ -409,7 +413,7 @@ static void add_raft_settings(const struct replay *replay, struct text *text)
     text_add(text, "}");
 }
 
-static void add_description(const struct replay *replay, struct text *text)
+static void add_scenario_description(const struct replay *replay, struct text *text)
 {
     const struct logs *logs = replay->incident->logs;
     uint64_t origin_ns = replay->marks[0].logged_ns;
@@ -448,7 +452,7 @@ static void write_scenario(const struct replay *replay, uint64_t seed, struct te
 {
     text_clear(text);
     text_add(text, "{\n  \"name\": \"" REPLAY_NAME "\",\n  \"description\": \"");
-    add_description(replay, text);
+    add_scenario_description(replay, text);
     text_add(text, "%s", count_unknown_causes(replay->incident) ? "." : "");
     add_unknown_cause_note(replay->incident, text);
     text_add(text, "\",\n  \"seed\": %" PRIu64 ",\n  \"duration\": \"%" PRIu64 "ms\",\n", seed,
@@ -482,15 +486,16 @@ static void write_scenario(const struct replay *replay, uint64_t seed, struct te
 
 /* ---- the seed ---- */
 
-/* How closely a run matches the logs: `alike` counts its first leaders that match, and `apart_ns`
- * sums the differences between their election times. */
+/* How closely a run matches the logs. `alike` is the number of leaders that match, counting from
+ * the first. `apart_ns` is the total difference between their simulated and logged election
+ * times. */
 struct likeness {
     uint32_t alike;
     bool differs; /* after those, the run has a leader that the logs lack */
     uint64_t apart_ns, seed, events;
 };
 
-static struct likeness compare_run(const struct replay *replay, const struct run *run)
+static struct likeness compare_run_with_logs(const struct replay *replay, const struct run *run)
 {
     const struct incident *incident = replay->incident;
     const struct term_begun *terms;
@@ -518,7 +523,7 @@ static struct likeness compare_run(const struct replay *replay, const struct run
     return likeness;
 }
 
-static bool is_better(const struct likeness *one, const struct likeness *other)
+static bool is_closer_match(const struct likeness *one, const struct likeness *other)
 {
     if (one->alike != other->alike)
         return one->alike > other->alike;
@@ -527,8 +532,8 @@ static bool is_better(const struct likeness *one, const struct likeness *other)
     return one->apart_ns < other->apart_ns;
 }
 
-/* These limit the seed search to a few seconds. Work is counted in events, so that every machine
- * tries the same seeds. */
+/* Limit the seed search to a few seconds. Work is counted in events, not in time, so that every
+ * machine tries the same seeds. */
 enum { SEEDS_MAX = 10000, EVENTS_MAX = 2000000 };
 
 struct seed_search {
@@ -548,20 +553,20 @@ static void try_seed(void *context, struct run **worlds, uint64_t job, struct by
     uint64_t events = 0;
     run_prepare(run, &search->scenario, job + 1, NULL);
     while (run_step(run))
-        if (++events % COMPARE_EVERY == 0 && compare_run(search->replay, run).differs)
+        if (++events % COMPARE_EVERY == 0 && compare_run_with_logs(search->replay, run).differs)
             break;
-    struct likeness likeness = compare_run(search->replay, run);
+    struct likeness likeness = compare_run_with_logs(search->replay, run);
     likeness.seed = job + 1;
     likeness.events = events;
     bytes_add(result, &likeness, sizeof likeness);
 }
 
-static bool keep_best(void *context, uint64_t job, const struct bytes *result)
+static bool keep_best_seed(void *context, uint64_t job, const struct bytes *result)
 {
     struct seed_search *search = context;
     struct likeness likeness;
     memcpy(&likeness, result->data, sizeof likeness);
-    if (job == 0 || is_better(&likeness, &search->best))
+    if (job == 0 || is_closer_match(&likeness, &search->best))
         search->best = likeness;
     search->events += likeness.events;
     return search->events < EVENTS_MAX;
@@ -574,20 +579,20 @@ static void begin_replay(struct replay *replay, const struct incident *incident)
     const struct logs *logs = incident->logs;
     uint64_t first_ns = logs->facts[incident->leaderships[0].at].low_ns;
     *replay = (struct replay){.incident = incident};
-    find_marks(replay, incident->begins_cold ? incident->outages[0].low_ns
-                                             : first_ns - 2 * incident->election_ns);
+    build_time_mapping(replay, incident->begins_cold ? incident->outages[0].low_ns
+                                                     : first_ns - 2 * incident->election_ns);
     uint64_t last_ns =
         logs->facts[incident->leaderships[incident->leadership_count - 1].at].high_ns;
     for (size_t i = 0; i < incident->down_count; i++)
         last_ns = incident->downs[i].to_ns > last_ns ? incident->downs[i].to_ns : last_ns;
     replay->duration_ns =
         scenario_time_ns(replay, last_ns) + AFTER_TIMEOUTS * incident->election_ns;
-    find_members(replay);
-    find_faults(replay);
+    collect_initial_members(replay);
+    derive_faults(replay);
 }
 
-static bool read_scenario(const struct replay *replay, struct scenario *scenario,
-                          struct error *error)
+static bool build_and_parse_scenario(const struct replay *replay, struct scenario *scenario,
+                                     struct error *error)
 {
     struct text text = {0};
     write_scenario(replay, 1, &text);
@@ -596,8 +601,9 @@ static bool read_scenario(const struct replay *replay, struct scenario *scenario
     return read;
 }
 
-/* Writes the scenario with the best matching seed. Logs do not show whether clients wrote, so an
- * idle cluster is tried if no busy one matches. */
+/* Writes the scenario with the seed that best matches the logs. The logs do not show whether
+ * clients were writing, so it tries seeds with client writes first, and without them if none
+ * matches. */
 static bool write_best_match(struct replay *replay, struct text *text, struct likeness *best,
                              struct error *error)
 {
@@ -605,14 +611,14 @@ static bool write_best_match(struct replay *replay, struct text *text, struct li
          idle < 2 && (best->alike < replay->incident->leadership_count || best->differs); idle++) {
         struct seed_search search = {.replay = replay};
         replay->idle = idle;
-        bool read = read_scenario(replay, &search.scenario, error);
+        bool read = build_and_parse_scenario(replay, &search.scenario, error);
         if (read)
             batch_run_in_order(&(struct job_batch){"seeds", SEEDS_MAX, .context = &search,
-                                                   .work = try_seed, .take = keep_best});
+                                                   .work = try_seed, .take = keep_best_seed});
         scenario_close(&search.scenario);
         if (!read)
             return false;
-        if (!idle || is_better(&search.best, best)) {
+        if (!idle || is_closer_match(&search.best, best)) {
             *best = search.best;
             write_scenario(replay, best->seed, text);
         }
@@ -627,7 +633,7 @@ bool replay_scenario(const struct incident *incident, struct scenario *scenario)
     struct replay *replay = allocate(1, sizeof *replay);
     struct error error;
     begin_replay(replay, incident);
-    bool read = read_scenario(replay, scenario, &error);
+    bool read = build_and_parse_scenario(replay, scenario, &error);
     free(replay->marks);
     free(replay);
     return read;

@@ -6,7 +6,7 @@
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/show/elections.h"
 
-static void print_name_key(struct doc *doc, const struct logs *logs)
+static void print_member_name_legend(struct doc *doc, const struct logs *logs)
 {
     for (size_t i = 0; i < logs->member_count; i++) {
         uint64_t id = logs->members[i].id;
@@ -20,7 +20,7 @@ static void print_name_key(struct doc *doc, const struct logs *logs)
 
 /* Formats the milliseconds between two instants, rounded to the precision of the logs: "951", or
  * "~950" if they are approximate. */
-static struct short_text ms_between(struct instant from, struct instant to)
+static struct short_text elapsed_ms_text(struct instant from, struct instant to)
 {
     struct short_text number = {""};
     if (!from.low_ns || !to.low_ns)
@@ -66,11 +66,11 @@ void cause_label_text(const struct incident *incident, const struct logged_outag
                  : incident->logs->since.grain_ns ? "before --since"
                                                   : "before the logs");
     else if (cause == LOST_RESTART || !outage->before->leader)
-        text_add(text, "%s", lost_row(LOST_RESTART));
+        text_add(text, "%s", lost_table_label(LOST_RESTART));
     else if (cause == LOST_COUNT)
         text_add(text, "loss of %s", member_name(incident->logs, outage->before->leader).text);
     else
-        text_add(text, "%s %s", lost_row(cause),
+        text_add(text, "%s %s", lost_table_label(cause),
                  member_name(incident->logs,
                              (cause == LOST_REJOIN || cause == LOST_STARTER) && outage->rival
                                  ? outage->rival
@@ -78,12 +78,12 @@ void cause_label_text(const struct incident *incident, const struct logged_outag
                      .text);
 }
 
-static void election_row(struct doc *doc, const struct incident *incident, size_t number,
-                         struct short_text *day)
+static void print_election_row(struct doc *doc, const struct incident *incident, size_t number,
+                               struct short_text *day)
 {
     const struct logged_outage *outage = &incident->outages[number];
-    struct instant lost =
-        outage->before || incident->begins_cold ? lost_instant(outage) : (struct instant){0, 0};
+    struct instant lost = outage->before || incident->begins_cold ? leader_loss_instant(outage)
+                                                                  : (struct instant){0, 0};
     struct instant prevote = first_campaign_instant(incident, outage, true),
                    vote = first_campaign_instant(incident, outage, false);
     struct instant elected =
@@ -94,10 +94,10 @@ static void election_row(struct doc *doc, const struct incident *incident, size_
     cause_label_text(incident, outage, &cause);
     struct outage_row row = {.number = number + 1,
                              .at = clock_text(at),
-                             .phases = {[PHASE_DETECT] = ms_between(lost, detect),
-                                        [PHASE_PREVOTE] = ms_between(prevote, vote),
-                                        [PHASE_VOTE] = ms_between(vote, elected)},
-                             .total = ms_between(lost, elected),
+                             .phases = {[PHASE_DETECT] = elapsed_ms_text(lost, detect),
+                                        [PHASE_PREVOTE] = elapsed_ms_text(prevote, vote),
+                                        [PHASE_VOTE] = elapsed_ms_text(vote, elected)},
+                             .total = elapsed_ms_text(lost, elected),
                              .cause = text_of(&cause)};
     if (is_length_uncertain(incident, outage)) {
         row.phases[PHASE_DETECT] = (struct short_text){""};
@@ -106,7 +106,7 @@ static void election_row(struct doc *doc, const struct incident *incident, size_
     }
     if (outage->after)
         row.leader = member_name(incident->logs, outage->after->leader);
-    bool is_new_day = starts_day(incident->logs, at, day);
+    bool is_new_day = update_day_heading(incident->logs, at, day);
     if (is_new_day && doc_is_narrow(doc)) {
         doc_print(doc, "     %s\n", day->text);
     } else if (is_new_day) {
@@ -117,7 +117,7 @@ static void election_row(struct doc *doc, const struct incident *incident, size_
     text_close(&cause);
 }
 
-void page_election_table(struct doc *doc, const struct incident *incident)
+void print_election_table(struct doc *doc, const struct incident *incident)
 {
     enum { ROWS_MAX = 40 };
     size_t count = incident->outage_count;
@@ -126,13 +126,13 @@ void page_election_table(struct doc *doc, const struct incident *incident)
     struct short_text day = {""};
     outages_begin(doc, ORIGIN_LOGS);
     for (size_t i = 0; i < count && i < ROWS_MAX; i++)
-        election_row(doc, incident, i, &day);
+        print_election_row(doc, incident, i, &day);
     if (count > ROWS_MAX)
         doc_print(doc, "     .. %s more\n", short_count(count - ROWS_MAX).text);
-    print_name_key(doc, incident->logs);
+    print_member_name_legend(doc, incident->logs);
 }
 
-void page_outage_table(struct doc *doc, const struct incident *incident, size_t count)
+void print_outage_table(struct doc *doc, const struct incident *incident, size_t count)
 {
     enum { ROWS_MAX = 6 };
     static const struct doc_column columns[] = {
@@ -149,15 +149,15 @@ void page_outage_table(struct doc *doc, const struct incident *incident, size_t 
         const struct logged_outage *outage = &incident->outages[i];
         if (!outage->before || left-- > ROWS_MAX)
             continue;
-        if (starts_day(logs, lost_instant(outage), &day))
+        if (update_day_heading(logs, leader_loss_instant(outage), &day))
             doc_row(doc, day.text);
-        doc_row(doc, clock_text(lost_instant(outage)).text);
+        doc_row(doc, clock_text(leader_loss_instant(outage)).text);
         cause_label_text(incident, outage, doc_cell(doc, ""));
         doc_cell(doc, certainty_name(outage));
         doc_cell(doc, outage->after ? outage_length_text(incident, outage).text : "unknown");
         doc_cell(doc, outage->after ? member_name(logs, outage->after->leader).text : "not logged");
     }
-    print_name_key(doc, logs);
+    print_member_name_legend(doc, logs);
 }
 
 /* ---- campaigns ---- */
@@ -203,7 +203,7 @@ static bool has_all_logs(const struct logs *logs)
     return count > 1 && count == logs->member_count;
 }
 
-void page_campaigns(struct doc *doc, const struct incident *incident)
+void print_campaign_table(struct doc *doc, const struct incident *incident)
 {
     struct campaign_table table = {doc, ORIGIN_LOGS, .rows_max = 40};
     if (!incident->campaign_count)
@@ -214,7 +214,7 @@ void page_campaigns(struct doc *doc, const struct incident *incident)
     for (size_t i = 0; i < incident->campaign_count; i++) {
         struct campaign_row row = campaign_row_of(incident->logs, &incident->campaigns[i]);
         struct instant at = instant_of(&incident->logs->facts[incident->campaigns[i].at]);
-        if (starts_day(incident->logs, at, &day))
+        if (update_day_heading(incident->logs, at, &day))
             campaigns_add_day(&table, day.text);
         if (!campaigns_add(&table, &row))
             break;

@@ -5,8 +5,8 @@
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/base/quantity.h"
 
-/* Fills the columns with the lane's looks. A campaign gets at least one column, however short it
- * was. */
+/* Fills each text column with the member's state at that time. A campaign gets at least one column,
+ * however short it was. */
 static void fill_lane(const struct scope *scope, const struct lane *lane, uint8_t *columns)
 {
     size_t campaigned = SIZE_MAX;
@@ -65,8 +65,8 @@ static void draw_terms(struct lanes *lanes, const struct incident *incident)
     doc_print(&lanes->body, "\n");
 }
 
-void page_timeline(struct doc *doc, const struct incident *incident,
-                   const struct logged_outage *outage)
+void print_outage_timeline(struct doc *doc, const struct incident *incident,
+                           const struct logged_outage *outage)
 {
     enum { LEFT = 12, RIGHT = 10, MARGINS = 20, BEFORE = 8 };
     const struct logs *logs = incident->logs;
@@ -90,6 +90,6 @@ void page_timeline(struct doc *doc, const struct incident *incident,
         }
     char title[64];
     snprintf(title, sizeof title, "THE OUTAGE AT %s",
-             time_text(incident->logs, lost_instant(outage)).text);
+             time_text(incident->logs, leader_loss_instant(outage)).text);
     lanes_end(&lanes, title, doc);
 }

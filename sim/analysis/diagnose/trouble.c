@@ -5,8 +5,10 @@
 #include "sim/scenario/system_tools.h"
 #include "sim/show/json/tree.h"
 
-/* Has the candidate asked that peer for votes again and again, and heard nothing from it since? */
-static bool is_unanswered(const struct incident *incident, uint64_t node, uint64_t peer)
+/* Returns true if `node` sent `peer` at least 3 vote requests since it last heard from it, and
+ * nothing else shows the peer's state. */
+static bool has_unanswered_vote_requests(const struct incident *incident, uint64_t node,
+                                         uint64_t peer)
 {
     enum { REQUESTS = 3 };
     const struct logs *logs = incident->logs;
@@ -28,19 +30,19 @@ static bool is_unanswered(const struct incident *incident, uint64_t node, uint64
     return requests >= REQUESTS;
 }
 
-static bool is_unreached(const struct incident *incident, uint64_t node, uint64_t peer)
+static bool cannot_reach_peer(const struct incident *incident, uint64_t node, uint64_t peer)
 {
     const struct end *end = &incident->end;
     for (size_t i = 0; i < end->link_count; i++)
         if (end->links[i].node == node && end->links[i].peer == peer)
             return true;
     return member_state_of(end, incident->logs, peer)->activity == ACTIVITY_DOWN ||
-           is_unanswered(incident, node, peer);
+           has_unanswered_vote_requests(incident, node, peer);
 }
 
-/* Returns true if the member is running and takes part in elections. A server that moved campaigns
- * under an address that is in no voter list, so its new address counts and its old one does not. */
-static bool takes_part(const struct member_state *state)
+/* Returns true if the member is running and takes part in elections. A server whose address changed
+ * appears as two members. Only the new one counts, although it is in no voter list. */
+static bool takes_part_in_elections(const struct member_state *state)
 {
     if (state->presence != PRESENCE_RUNS || state->activity == ACTIVITY_UNKNOWN)
         return false;
@@ -50,17 +52,17 @@ static bool takes_part(const struct member_state *state)
 }
 
 /* Returns true if the logs show that no running member reaches a majority of the voters. */
-static bool misses_majority(const struct incident *incident)
+static bool is_majority_unreachable(const struct incident *incident)
 {
     const struct member_state *all = incident->end.member_states;
     size_t count = incident->logs->member_count;
     bool is_shown = incident->end.link_count || incident->end.majority_is_lost;
     for (const struct member_state *from = all; from < all + count; from++) {
         uint32_t unreached = 0;
-        if (!takes_part(from))
+        if (!takes_part_in_elections(from))
             continue;
         for (const struct member_state *to = all; to < all + count; to++)
-            unreached += to->is_voter && is_unreached(incident, from->id, to->id);
+            unreached += to->is_voter && cannot_reach_peer(incident, from->id, to->id);
         if (incident->voters > unreached + incident->voters / 2)
             return false;
         is_shown = true;
@@ -68,7 +70,7 @@ static bool misses_majority(const struct incident *incident)
     return is_shown || lacks_quorum(incident);
 }
 
-static uint32_t count_damaged(const struct incident *incident)
+static uint32_t count_voters_with_bad_data(const struct incident *incident)
 {
     const struct member_state *all = incident->end.member_states;
     uint32_t count = 0;
@@ -78,16 +80,16 @@ static uint32_t count_damaged(const struct incident *incident)
     return count;
 }
 
-static bool are_too_few_left(const struct incident *incident)
+static bool are_too_few_voters_left(const struct incident *incident)
 {
     const struct end *end = &incident->end;
     uint32_t missing = end->voters[PRESENCE_DOWN] + end->voters[PRESENCE_UNREACHABLE];
     return end->leading != LEADING_YES && incident->voters <= missing + incident->voters / 2;
 }
 
-/* Returns true if the logs contain vote requests that name their receivers, so that few voters can
- * be unknown. etcd logs these; hashicorp/raft names only the voters that fail to answer. */
-static bool logs_vote_requests(const struct incident *incident)
+/* Returns true if the logs contain vote requests that name their receivers, which reveals most or
+ * all voters. etcd logs such requests; hashicorp/raft names only the voters that fail to answer. */
+static bool has_logged_vote_requests(const struct incident *incident)
 {
     const struct search requests = {.kinds = KIND(ASKED), .to = incident->logs->count};
     return search_first(incident->logs, &requests) != NULL;
@@ -104,19 +106,21 @@ static bool shows_member_exists(enum reason reason)
 static enum majority majority_status(const struct incident *incident, enum reason reason)
 {
     bool answers = shows_member_exists(reason) && !lacks_quorum(incident);
-    if (incident->end.leading == LEADING_YES || answers || !misses_majority(incident))
+    if (incident->end.leading == LEADING_YES || answers || !is_majority_unreachable(incident))
         return MAJORITY_UNKNOWN;
     if (!incident->end.voters_known)
-        return incident->declared_gone || logs_vote_requests(incident) ? MAJORITY_MISSING
-                                                                       : MAJORITY_UNKNOWN;
-    /* However long a member is down, it may start again. Only its own log shows that it cannot. */
-    bool is_proven = count_damaged(incident) > incident->voters / 2;
+        return incident->declared_gone || has_logged_vote_requests(incident) ? MAJORITY_MISSING
+                                                                             : MAJORITY_UNKNOWN;
+    /* Treat the majority as permanently lost only if its members log damaged data, or the user says
+     * so. A member that is merely down may start again. */
+    bool is_proven = count_voters_with_bad_data(incident) > incident->voters / 2;
     return is_proven || incident->declared_gone ? MAJORITY_LOST : MAJORITY_MISSING;
 }
 
 /* Returns the sentence that explains why forcing a new cluster is not advised, or NULL if no
  * explanation is needed. */
-static const char *why_not_force(const struct incident *incident, const struct trouble *trouble)
+static const char *why_not_force_new_cluster(const struct incident *incident,
+                                             const struct trouble *trouble)
 {
     if (!incident->declared_gone)
         return trouble->majority == MAJORITY_MISSING
@@ -135,7 +139,7 @@ static const char *why_not_force(const struct incident *incident, const struct t
            "all remaining members, covering several election attempts.";
 }
 
-static void ladder_of(const struct incident *incident, struct ladder *ladder)
+static void build_recovery_steps(const struct incident *incident, struct ladder *ladder)
 {
     const struct logs *logs = incident->logs;
     const struct obstacle obstacle = obstacle_of(incident);
@@ -149,22 +153,22 @@ static void ladder_of(const struct incident *incident, struct ladder *ladder)
         .majority = majority_status(incident, obstacle.reason),
         .voters = incident->end.voters_known ? incident->voters : 0,
         .absence = obstacle.fact && obstacle.fact->kind == FACT_FATAL ? ABSENT_FAILED : ABSENT_DOWN,
-        .damaged = count_damaged(incident),
-        .too_few_left = are_too_few_left(incident)};
+        .damaged = count_voters_with_bad_data(incident),
+        .too_few_left = are_too_few_voters_left(incident)};
     if (obstacle.kind == OBSTACLE_DOWN && obstacle.reason == REASON_OTHER)
         trouble.absent_count = (uint32_t)names_by_activity_text(incident, ACTIVITY_DOWN, &absent);
     trouble.absent = text_of(&absent);
     trouble.stays_away = incident->declared_gone && obstacle.kind != OBSTACLE_NONE &&
                          !shows_member_exists(obstacle.reason) && trouble.majority != MAJORITY_LOST;
-    trouble.unsure = why_not_force(incident, &trouble);
+    trouble.unsure = why_not_force_new_cluster(incident, &trouble);
     ladder_add_trouble(ladder, &trouble);
     text_close(&absent);
 }
 
-void page_remedies(struct doc *doc, const struct incident *incident)
+void print_recovery_steps(struct doc *doc, const struct incident *incident)
 {
     struct ladder ladder = {.count = 0};
-    ladder_of(incident, &ladder);
+    build_recovery_steps(incident, &ladder);
     if (ladder.count) {
         doc_heading(doc, "WHAT TO DO");
         doc_print(doc, "%s\n", ladder.count > 1 ? ", in this order, until the cluster works" : "");
@@ -187,7 +191,7 @@ static void append_sentence(struct text *text, const char *words)
 void remedy_text(const struct incident *incident, struct text *text)
 {
     struct ladder ladder = {.count = 0};
-    ladder_of(incident, &ladder);
+    build_recovery_steps(incident, &ladder);
     for (uint32_t i = 0; i < ladder.count; i++)
         append_sentence(text, text_of(&ladder.steps[i].text));
     ladder_close(&ladder);
@@ -198,7 +202,7 @@ void remedies_json(cJSON *end, const struct incident *incident)
     static const char *const names[] = {"warning", "to_do", "last_resort"};
     struct text texts[countof(names)] = {{0}};
     struct ladder ladder = {.count = 0};
-    ladder_of(incident, &ladder);
+    build_recovery_steps(incident, &ladder);
     for (const struct step *step = ladder.steps; step < ladder.steps + ladder.count; step++) {
         if (step->loses)
             append_sentence(&texts[0], step->loses);

@@ -10,7 +10,7 @@ enum { SHOWN_MAX = 5 };
 
 /* ---- errors that contradict a cause ---- */
 
-static bool is_repeated(const struct unread *group)
+static bool is_recurring_problem(const struct unread *group)
 {
     return !group->is_foreign && !group->is_routine &&
            group->count >= (group->level <= LEVEL_WARNING ? 4U : 2U);
@@ -25,7 +25,8 @@ static bool has_word(const char *text, const char *word)
     return false;
 }
 
-static bool names_peer(const struct logs *logs, const char *text, const struct broken_link *link)
+static bool mentions_link_peer(const struct logs *logs, const char *text,
+                               const struct broken_link *link)
 {
     const struct member *peer = logs_member(logs, link->peer);
     char id[32];
@@ -50,17 +51,18 @@ static bool mentions_network_error(const char *text)
     return false;
 }
 
-/* Returns true if these errors contradict the finding that the link's peer is unreachable. An
- * unreachable peer causes no certificate, authorisation or disk errors, and no other errors that
- * name it after the last failure to reach it. */
-static bool contradicts(const struct logs *logs, const struct unread *group,
-                        const struct broken_link *link)
+/* Returns true if these errors contradict the finding that the link's peer is unreachable.
+ * Certificate, authorisation and disk errors do, because an unreachable peer cannot cause them. So
+ * do non-network errors that name the peer after the last failure to reach it. */
+static bool contradicts_unreachable_peer(const struct logs *logs, const struct unread *group,
+                                         const struct broken_link *link)
 {
-    if (!is_repeated(group) || reason_specificity(link->shown->reason) >= SPECIFICITY_CONFIG_ERROR)
+    if (!is_recurring_problem(group) ||
+        reason_specificity(link->shown->reason) >= SPECIFICITY_CONFIG_ERROR)
         return false;
     if (group->topic)
         return group->last_ns >= link->first->at_ns;
-    return group->last_ns > link->last_ns && names_peer(logs, group->text, link) &&
+    return group->last_ns > link->last_ns && mentions_link_peer(logs, group->text, link) &&
            !mentions_network_error(group->text);
 }
 
@@ -75,11 +77,11 @@ const struct unread *unread_contradicting_end(const struct incident *incident)
     for (size_t i = 0; i < logs->unread_count; i++)
         for (const struct broken_link *link = end->links; link < end->links + end->link_count;
              link++) {
-            /* A peer's own log proves that it ended. */
+            /* Skip a peer whose own log shows that it exited: no error can contradict that. */
             const struct member_state *peer = member_state_of(end, logs, link->peer);
             bool has_ended =
                 peer && peer->activity == ACTIVITY_DOWN && peer->since->node == peer->id;
-            if (!has_ended && contradicts(logs, &logs->unread[i], link))
+            if (!has_ended && contradicts_unreachable_peer(logs, &logs->unread[i], link))
                 return &logs->unread[i];
         }
     return NULL;
@@ -98,7 +100,7 @@ static const struct unread *unread_contradicting_outage(const struct incident *i
         return NULL;
     for (size_t i = 0; i < logs->unread_count; i++) {
         const struct unread *group = &logs->unread[i];
-        if (group->topic && is_repeated(group) &&
+        if (group->topic && is_recurring_problem(group) &&
             group->first.at_ns + near_ns >= outage->earliest_ns &&
             group->first.at_ns <= outage->latest_ns + near_ns)
             return group;
@@ -113,7 +115,7 @@ void diagnose_downgrade_contradicted(struct incident *incident)
             !unread_contradicting_outage(incident, &incident->outages[i]);
 }
 
-bool unread_comes_first(const struct incident *incident)
+bool is_diagnosis_uncertain(const struct incident *incident)
 {
     const struct obstacle obstacle = obstacle_of(incident);
     for (size_t i = 0; i < incident->outage_count; i++)
@@ -128,7 +130,7 @@ bool unread_comes_first(const struct incident *incident)
 
 /* ---- the answer ---- */
 
-static struct short_text counted_text(uint64_t count, enum log_level level)
+static struct short_text line_count_text(uint64_t count, enum log_level level)
 {
     return short_counted(count, level == LEVEL_FATAL    ? "fatal line"
                                 : level < LEVEL_WARNING ? "line"
@@ -150,13 +152,13 @@ static void add_contradiction_note(const struct logs *logs, const struct unread 
         [TOPIC_AUTHORISATION] = "are about authorisation",
         [TOPIC_DISK] = "are about a disk or its data"};
     text_add(text, " However, %s is in doubt: %s that raftsim does not recognise %s (first at %s).",
-             cause, counted_text(group->count, group->level).text, topics[group->topic],
+             cause, line_count_text(group->count, group->level).text, topics[group->topic],
              first_time_text(logs, group).text);
 }
 
-/* Appends the counts of unrecognized errors and warnings if there are many or serious ones. Any
- * failover causes a few. */
-static void add_counts(const struct incident *incident, struct text *text)
+/* Appends the counts of unrecognized errors and warnings, but only if they are many or serious:
+ * every failover causes a few. */
+static void add_unrecognized_counts(const struct incident *incident, struct text *text)
 {
     enum { MANY_ERRORS = 3, MANY_WARNINGS = 20 };
     const struct logs *logs = incident->logs;
@@ -167,7 +169,7 @@ static void add_counts(const struct incident *incident, struct text *text)
         if (group->is_routine || (group->is_foreign && group->level != LEVEL_FATAL))
             continue;
         counts[group->level] += group->count;
-        has_topic |= group->topic && is_repeated(group);
+        has_topic |= group->topic && is_recurring_problem(group);
     }
     if (!counts[LEVEL_FATAL] && counts[LEVEL_ERROR] < MANY_ERRORS &&
         counts[LEVEL_WARNING] < MANY_WARNINGS && !has_topic)
@@ -177,18 +179,20 @@ static void add_counts(const struct incident *incident, struct text *text)
     for (enum log_level level = LEVEL_FATAL; level >= LEVEL_WARNING; level--)
         if (counts[level]) {
             left--;
-            text_add(text, "%s%s", counted_text(counts[level], level).text,
+            text_add(text, "%s%s", line_count_text(counts[level], level).text,
                      left > 1 ? ", "
                      : left   ? " and "
                               : "");
         }
     text_add(text, " that raftsim does not recognise, which may %s.",
-             unread_comes_first(incident) ? "show the cause" : "point to another problem");
+             is_diagnosis_uncertain(incident) ? "show the cause" : "point to another problem");
 }
 
-static void add_reason(const struct logs *logs, const struct unread *group, struct text *text)
+static void add_failure_reason(const struct logs *logs, const struct unread *group,
+                               struct text *text)
 {
-    /* reason_text needs a format, and there is none if no line was read. */
+    /* If no line was recognized, the log format is unknown. Pass an empty format then, because
+     * reason_text dereferences it. */
     const struct logs unknown = {.format = &(struct log_format){0}};
     reason_text(logs->format ? logs : &unknown, &(struct fact){.reason = (uint8_t)group->reason},
                 text);
@@ -206,14 +210,15 @@ void unread_reason_text(const struct logs *logs, bool has_leader, struct text *t
 {
     for (size_t i = 0; i < logs->unread_count; i++) {
         const struct unread *group = &logs->unread[i];
-        /* A failed login that is not even a warning is usually a client's. */
+        /* Skip INFO lines if there is a leader. Also skip INFO lines about failed logins, which
+         * usually come from clients. */
         bool is_harmless =
             (has_leader || group->reason == REASON_LOGIN) && group->level == LEVEL_INFO;
         if (group->is_foreign || is_harmless || !reason_is_specific(group->reason))
             continue;
         text_add(text, " %s report%s that ", short_counted(group->count, "line").text,
                  group->count == 1 ? "s" : "");
-        add_reason(logs, group, text);
+        add_failure_reason(logs, group, text);
         add_file_and_line(group, text);
         text_add(text, ".");
         return;
@@ -222,7 +227,7 @@ void unread_reason_text(const struct logs *logs, bool has_leader, struct text *t
 
 /* Appends a summary of a group of warnings, such as "8 lines about late heartbeats (up to 263
  * ms)". */
-static void add_summary(const struct unread *group, struct text *text)
+static void add_warning_summary(const struct unread *group, struct text *text)
 {
     static const char *const subjects[] = {[WARNING_OTHER] = "leadership or membership",
                                            [WARNING_LINK] = "failed connections",
@@ -241,17 +246,17 @@ static void add_summary(const struct unread *group, struct text *text)
         text_add(text, " (up to %s)", short_span(group->longest_ns).text);
 }
 
-/* Reports repeated stalls that were too short to threaten the leader. The rest of the answer covers
- * only longer ones. */
+/* Reports repeated stalls that were too short to cause an election. Longer stalls are reported
+ * elsewhere. */
 static void add_short_stalls(const struct incident *incident, struct text *text)
 {
     for (size_t i = 0; i < incident->logs->warning_count; i++) {
         const struct unread *group = &incident->logs->warnings[i];
         const struct fact longest = {.kind = FACT_SYNC_SLOW, .took_ns = group->longest_ns};
-        if (!group->longest_ns || !is_repeated(group) || is_long_stall(incident, &longest))
+        if (!group->longest_ns || !is_recurring_problem(group) || is_long_stall(incident, &longest))
             continue;
         text_add(text, " There are ");
-        add_summary(group, text);
+        add_warning_summary(group, text);
         text_add(text, ". Check for a slow disk or an overloaded CPU.");
     }
 }
@@ -269,11 +274,11 @@ void mixed_members_text(const struct logs *logs, struct text *text)
     text_add(text, "' and '");
     text_escape(text, merged->prefixes[1]);
     text_add(text, "' (");
-    place_text(logs, &(struct fact){.source = merged->source, .line = merged->line}, text);
+    file_and_line_text(logs, &(struct fact){.source = merged->source, .line = merged->line}, text);
     text_add(text, "). If the prefixes are member names, use one file per member.");
 }
 
-void qualified_answer_text(const struct incident *incident, struct text *text)
+void answer_with_caveats_text(const struct incident *incident, struct text *text)
 {
     const struct unread *against = unread_contradicting_end(incident);
     const char *cause = "the cause of the current problem";
@@ -287,7 +292,7 @@ void qualified_answer_text(const struct incident *incident, struct text *text)
     if (against)
         add_contradiction_note(incident->logs, against, cause, text);
     else
-        add_counts(incident, text);
+        add_unrecognized_counts(incident, text);
     if (!reason_is_specific(obstacle_of(incident).reason))
         unread_reason_text(incident->logs, incident->end.leading == LEADING_YES, text);
     add_short_stalls(incident, text);
@@ -314,7 +319,8 @@ static size_t choose_groups_to_show(const struct logs *logs, bool with_routine,
     return count;
 }
 
-static void add_writers(const struct logs *logs, const struct unread *group, struct text *text)
+static void add_other_affected_members(const struct logs *logs, const struct unread *group,
+                                       struct text *text)
 {
     const char *before = ", also on ";
     for (size_t i = 1; i < group->writer_count; i++) {
@@ -329,26 +335,27 @@ static void add_writers(const struct logs *logs, const struct unread *group, str
     }
 }
 
-static void add_heading(const struct logs *logs, const struct unread *group, struct text *text)
+static void add_group_heading(const struct logs *logs, const struct unread *group,
+                              struct text *text)
 {
     uint64_t node = group->writers[0].node;
-    text_add(text, "%s%s", counted_text(group->count, group->level).text,
+    text_add(text, "%s%s", line_count_text(group->count, group->level).text,
              group->count > 1 ? ", first" : "");
     if (node)
         text_add(text, " on %s", name_text(logs, node).text);
     if (group->first.grain_ns)
         text_add(text, " at %s", first_time_text(logs, group).text);
     add_file_and_line(group, text);
-    add_writers(logs, group, text);
+    add_other_affected_members(logs, group, text);
     text_add(text, "%s:", group->is_foreign ? ", possibly from another program" : "");
 }
 
 /* Appends the group's sample line. Words wider than `width` are split so that they can be
  * wrapped. */
-static void add_quote(const struct unread *group, size_t width, struct text *text)
+static void add_sample_line(const struct unread *group, size_t width, struct text *text)
 {
     struct text quote = {0}, word = {0};
-    quote_text(&(struct fact){.text = group->text}, &quote);
+    log_message_text(&(struct fact){.text = group->text}, &quote);
     for (const char *at = text_of(&quote); *at; at += strspn(at, " ")) {
         text_clear(&word);
         text_bytes(&word, at, strcspn(at, " "));
@@ -370,11 +377,11 @@ static void print_title(struct doc *doc, const char *title)
     doc_print(doc, "\n");
 }
 
-static void print_quote(struct doc *doc, const struct unread *group)
+static void print_sample_line(struct doc *doc, const struct unread *group)
 {
     enum { INDENT = 4 };
-    add_quote(group, max_u64(min_u64(doc->columns, 80), 20) - 2 * (size_t)INDENT,
-              doc_paragraph(doc, "", INDENT));
+    add_sample_line(group, max_u64(min_u64(doc->columns, 80), 20) - 2 * (size_t)INDENT,
+                    doc_paragraph(doc, "", INDENT));
 }
 
 static bool is_in_group(const struct fact *fact, const struct unread *group)
@@ -383,8 +390,10 @@ static bool is_in_group(const struct fact *fact, const struct unread *group)
            (!group->reason || fact->reason == group->reason);
 }
 
-/* Does the page already show a line of this kind, or a loss that accounts for it? */
-static bool is_accounted_for(const struct incident *incident, const struct unread *group)
+/* Returns true if the report already covers this kind of warning, by a quoted line or by an outage
+ * that explains it. */
+static bool is_warning_already_explained(const struct incident *incident,
+                                         const struct unread *group)
 {
     bool found =
         (!group->subject && !group->reason) || is_in_group(obstacle_of(incident).fact, group);
@@ -400,7 +409,7 @@ static bool is_accounted_for(const struct incident *incident, const struct unrea
     return found;
 }
 
-void page_warnings(struct doc *doc, const struct incident *incident)
+void print_known_warnings(struct doc *doc, const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
     if (!logs->warning_count)
@@ -409,13 +418,13 @@ void page_warnings(struct doc *doc, const struct incident *incident)
     for (size_t i = 0; i < logs->warning_count; i++) {
         const struct unread *group = &logs->warnings[i];
         struct text *text = doc_paragraph(doc, "", 2);
-        add_summary(group, text);
+        add_warning_summary(group, text);
         if (group->first.grain_ns)
             text_add(text, ", %s %s", group->count > 1 ? "first at" : "at",
                      first_time_text(logs, group).text);
         add_file_and_line(group, text);
-        if (!is_accounted_for(incident, group))
-            print_quote(doc, group);
+        if (!is_warning_already_explained(incident, group))
+            print_sample_line(doc, group);
     }
 }
 
@@ -424,12 +433,12 @@ static bool is_serious(const struct unread *group)
     return group->level == LEVEL_FATAL || group->topic || reason_is_specific(group->reason);
 }
 
-static uint64_t errors_in(const struct unread *group)
+static uint64_t count_error_lines(const struct unread *group)
 {
     return group->level == LEVEL_ERROR || group->level == LEVEL_FATAL ? group->count : 0;
 }
 
-void page_unread(struct doc *doc, const struct logs *logs, enum quoting quoting)
+void print_unrecognized_lines(struct doc *doc, const struct logs *logs, enum quoting quoting)
 {
     const struct unread *shown[SHOWN_MAX];
     size_t count = choose_groups_to_show(logs, quoting == QUOTE_ROUTINE, shown),
@@ -439,20 +448,20 @@ void page_unread(struct doc *doc, const struct logs *logs, enum quoting quoting)
         return;
     for (size_t i = 0; i < logs->unread_count; i++) {
         lines += logs->unread[i].count;
-        errors += errors_in(&logs->unread[i]);
+        errors += count_error_lines(&logs->unread[i]);
     }
     print_title(doc, "UNRECOGNISED LINES");
     const uint64_t all_errors = errors;
     for (size_t i = 0; i < count; i++) {
-        bool is_first_error = errors == all_errors && errors_in(shown[i]);
+        bool is_first_error = errors == all_errors && count_error_lines(shown[i]);
         if ((quoting == QUOTE_SERIOUS && i > 0 && !is_serious(shown[i])) ||
             (quoting == QUOTE_CRITICAL && !is_first_error && shown[i]->level != LEVEL_FATAL &&
              shown[i]->topic != TOPIC_DISK))
             continue;
-        add_heading(logs, shown[i], doc_paragraph(doc, "", 2));
-        print_quote(doc, shown[i]);
+        add_group_heading(logs, shown[i], doc_paragraph(doc, "", 2));
+        print_sample_line(doc, shown[i]);
         lines -= shown[i]->count;
-        errors -= errors_in(shown[i]);
+        errors -= count_error_lines(shown[i]);
         kinds--;
     }
     if (!kinds)
@@ -470,7 +479,7 @@ void page_unread(struct doc *doc, const struct logs *logs, enum quoting quoting)
 static const char *const fate_names[] = {FATES(X)};
 #undef X
 
-void page_line_counts(struct doc *doc, const struct logs *logs)
+void print_line_counts(struct doc *doc, const struct logs *logs)
 {
     static const struct doc_column columns[] = {
         {"lines", .at = 12, .right = true}, {"kind", .at = 14}, {0}};

@@ -19,20 +19,20 @@ struct instant instant_of(const struct fact *fact)
     return (struct instant){fact->low_ns, fact->high_ns};
 }
 
-static uint64_t middle(struct instant span)
+static uint64_t midpoint_ns(struct instant span)
 {
     return span.low_ns + (span.high_ns - span.low_ns) / 2;
 }
 
 /* Returns how many decimals of a second are meaningful at this uncertainty. */
-static int decimals_for(uint64_t uncertain_ns)
+static int meaningful_decimals(uint64_t uncertain_ns)
 {
     return uncertain_ns <= 10 * NS_PER_MS ? 3 : uncertain_ns <= 300 * NS_PER_MS ? 1 : 0;
 }
 
 /* Returns `ns` rounded to that many decimals of a second, in units of the last decimal. Sets `unit`
  * to the number of those units per second. */
-static uint64_t rounded(uint64_t ns, int decimals, uint64_t *unit)
+static uint64_t round_to_decimals(uint64_t ns, int decimals, uint64_t *unit)
 {
     *unit = decimals == 3 ? 1000 : decimals == 1 ? 10 : 1;
     return (ns + NS_PER_S / *unit / 2) / (NS_PER_S / *unit);
@@ -41,9 +41,9 @@ static uint64_t rounded(uint64_t ns, int decimals, uint64_t *unit)
 struct short_text clock_text(struct instant at)
 {
     struct short_text text;
-    int decimals = decimals_for(at.high_ns - at.low_ns);
-    uint64_t unit = 1,
-             count = decimals ? rounded(middle(at), decimals, &unit) : middle(at) / NS_PER_S;
+    int decimals = meaningful_decimals(at.high_ns - at.low_ns);
+    uint64_t unit = 1, count = decimals ? round_to_decimals(midpoint_ns(at), decimals, &unit)
+                                        : midpoint_ns(at) / NS_PER_S;
     uint64_t second = count / unit % 86400;
     int size = snprintf(text.text, sizeof text.text, "%02" PRIu64 ":%02" PRIu64 ":%02" PRIu64,
                         second / 3600, second / 60 % 60, second % 60);
@@ -55,7 +55,7 @@ struct short_text clock_text(struct instant at)
 
 uint64_t elapsed_ns(struct instant from, struct instant to)
 {
-    return middle(to) > middle(from) ? middle(to) - middle(from) : 0;
+    return midpoint_ns(to) > midpoint_ns(from) ? midpoint_ns(to) - midpoint_ns(from) : 0;
 }
 
 struct short_text elapsed_text(struct instant from, struct instant to)
@@ -63,8 +63,8 @@ struct short_text elapsed_text(struct instant from, struct instant to)
     struct short_text text;
     uint64_t ns = elapsed_ns(from, to), unit;
     uint64_t uncertain_ns = (from.high_ns - from.low_ns + to.high_ns - to.low_ns) / 2;
-    int decimals = decimals_for(uncertain_ns);
-    uint64_t count = rounded(ns, decimals, &unit);
+    int decimals = meaningful_decimals(uncertain_ns);
+    uint64_t count = round_to_decimals(ns, decimals, &unit);
     snprintf(text.text, sizeof text.text, "%s%.20s",
              !count         ? "less than "
              : decimals < 3 ? "about "
@@ -80,7 +80,7 @@ void lower_initial(struct text *text, size_t start)
 
 /* ---- outages ---- */
 
-struct instant lost_instant(const struct logged_outage *outage)
+struct instant leader_loss_instant(const struct logged_outage *outage)
 {
     return (struct instant){outage->low_ns, outage->high_ns};
 }
@@ -96,7 +96,7 @@ struct instant elected_instant(const struct incident *incident, const struct log
 bool is_length_uncertain(const struct incident *incident, const struct logged_outage *outage)
 {
     struct instant elected = elected_instant(incident, outage);
-    uint64_t ns = elapsed_ns(lost_instant(outage), elected);
+    uint64_t ns = elapsed_ns(leader_loss_instant(outage), elected);
     uint64_t slack_ns = NS_PER_S + (elected.high_ns - elected.low_ns) / 2;
     return outage->before && outage->after &&
            (outage->least_ns + slack_ns < ns || ns + slack_ns < outage->most_ns);
@@ -106,7 +106,7 @@ struct short_text outage_length_text(const struct incident *incident,
                                      const struct logged_outage *outage)
 {
     if (!is_length_uncertain(incident, outage))
-        return elapsed_text(lost_instant(outage), elected_instant(incident, outage));
+        return elapsed_text(leader_loss_instant(outage), elected_instant(incident, outage));
     struct short_text text;
     uint64_t least_s = outage->least_ns / NS_PER_S,
              most_s = (outage->most_ns + NS_PER_S - 1) / NS_PER_S;
@@ -129,7 +129,7 @@ static void add_when_lost(const struct logs *logs, const struct logged_outage *o
     if (outage->latest_ns - outage->earliest_ns > 2 * NS_PER_S)
         text_add(text, "between %s and %s", time_text(logs, from).text, time_text(logs, to).text);
     else
-        text_add(text, "%s", time_text(logs, lost_instant(outage)).text);
+        text_add(text, "%s", time_text(logs, leader_loss_instant(outage)).text);
 }
 
 const struct logged_outage *longest_outage(const struct incident *incident)
@@ -138,7 +138,7 @@ const struct logged_outage *longest_outage(const struct incident *incident)
     uint64_t most_ns = 0;
     for (size_t i = 0; i < incident->outage_count; i++) {
         const struct logged_outage *outage = &incident->outages[i];
-        uint64_t ns = elapsed_ns(lost_instant(outage), elected_instant(incident, outage));
+        uint64_t ns = elapsed_ns(leader_loss_instant(outage), elected_instant(incident, outage));
         if (outage->before && (!longest || ns > most_ns)) {
             longest = outage;
             most_ns = ns;
@@ -147,7 +147,7 @@ const struct logged_outage *longest_outage(const struct incident *incident)
     return longest;
 }
 
-static void add_name(const struct incident *incident, uint64_t id, struct text *text)
+static void add_member_name(const struct incident *incident, uint64_t id, struct text *text)
 {
     text_add(text, "%s", name_text(incident->logs, id).text);
 }
@@ -167,13 +167,14 @@ static void add_cause_phrase(const struct incident *incident, const struct logge
     }
     text_bytes(text, sentence, (size_t)(at - sentence));
     if (outage->rival)
-        add_name(incident, outage->rival, text);
+        add_member_name(incident, outage->rival, text);
     else
         text_add(text, "another member");
     text_add(text, "%s", at + 1);
 }
 
-/* Returns a phrase for what the leader's own log shows of an outage whose cause is unknown. */
+/* For an outage with an unknown cause, returns a phrase for what the old leader's own log shows,
+ * such as "was restarted". */
 static const char *unknown_cause_phrase(const struct incident *incident,
                                         const struct logged_outage *outage)
 {
@@ -187,9 +188,9 @@ static const char *unknown_cause_phrase(const struct incident *incident,
                                            : "was lost";
 }
 
-/* Returns the evidence in which the leader itself learned of a newer term from a reply, or NULL. */
-static const struct fact *deposing_reply(const struct incident *incident,
-                                         const struct logged_outage *outage)
+/* Returns the evidence line in which a reply told the old leader of a newer term, or NULL. */
+static const struct fact *find_higher_term_reply(const struct incident *incident,
+                                                 const struct logged_outage *outage)
 {
     for (uint32_t i = 0; outage->rival && i < outage->evidence_count; i++) {
         const struct fact *fact = &incident->logs->facts[outage->evidence[i]];
@@ -200,8 +201,8 @@ static const struct fact *deposing_reply(const struct incident *incident,
     return NULL;
 }
 
-static void add_deposal(const struct incident *incident, const struct fact *reply,
-                        struct text *text)
+static void describe_forced_step_down(const struct incident *incident, const struct fact *reply,
+                                      struct text *text)
 {
     enum { RECENT_TIMEOUTS = 30 };
     const struct logs *logs = incident->logs;
@@ -212,7 +213,7 @@ static void add_deposal(const struct incident *incident, const struct fact *repl
                                    .from = search_end(logs, reply->low_ns - recent_ns),
                                    .to = (size_t)(reply - logs->facts)};
     text_add(text, "was deposed when ");
-    add_name(incident, reply->peer, text);
+    add_member_name(incident, reply->peer, text);
     text_add(text, "%s with a newer term",
              search_first(logs, &silence) ? ", which had been silent, came back" : " answered it");
 }
@@ -222,9 +223,10 @@ void outage_text(const struct incident *incident, const struct logged_outage *ou
 {
     enum lost_cause cause = outage_cause(outage);
     bool was_stalled = outage->possible == (UINT32_C(1) << LOST_PAUSE | UINT32_C(1) << LOST_DISK);
-    const struct fact *reply = cause == LOST_COUNT ? deposing_reply(incident, outage) : NULL;
+    const struct fact *reply =
+        cause == LOST_COUNT ? find_higher_term_reply(incident, outage) : NULL;
     if (outage->before->leader) {
-        add_name(incident, outage->before->leader, text);
+        add_member_name(incident, outage->before->leader, text);
         text_add(text, ", the leader at the time, ");
     }
     if (!outage->before->leader)
@@ -232,7 +234,7 @@ void outage_text(const struct incident *incident, const struct logged_outage *ou
     else if (was_stalled)
         text_add(text, "was paused, or blocked by its disk");
     else if (reply)
-        add_deposal(incident, reply, text);
+        describe_forced_step_down(incident, reply, text);
     else if (cause == LOST_COUNT)
         text_add(text, "%s", unknown_cause_phrase(incident, outage));
     else
@@ -241,7 +243,7 @@ void outage_text(const struct incident *incident, const struct logged_outage *ou
         !incident->end.leader_is_lost && outage->before->leader) {
         /* The candidate may itself be the member that was cut off. */
         text_add(text, ", at least as seen by ");
-        add_name(incident, incident->campaigns[outage->first].node, text);
+        add_member_name(incident, incident->campaigns[outage->first].node, text);
     }
     text_add(text, " (");
     add_when_lost(incident->logs, outage, text);
@@ -256,7 +258,7 @@ void outage_text(const struct incident *incident, const struct logged_outage *ou
                                             : "The logs show no new leader after that.");
         return;
     }
-    add_name(incident, outage->after->leader, text);
+    add_member_name(incident, outage->after->leader, text);
     text_add(text, " was elected %s%s later.",
              outage->after->leader == outage->before->leader ? "again " : "",
              outage_length_text(incident, outage).text);
@@ -266,7 +268,8 @@ void outage_text(const struct incident *incident, const struct logged_outage *ou
 
 /* ---- unknown causes ---- */
 
-static void add_alternative(struct text *text, const char *item, uint32_t position, uint32_t count)
+static void add_item_to_or_list(struct text *text, const char *item, uint32_t position,
+                                uint32_t count)
 {
     text_add(text, "%s%s",
              position == 0          ? ""
@@ -304,11 +307,12 @@ void certainty_text(const struct logged_outage *outage, struct text *text)
     text_add(text, "unknown: the cause may be ");
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
         if (outage->possible >> cause & 1)
-            add_alternative(text, lost_noun(cause), position++, count);
+            add_item_to_or_list(text, lost_noun(cause), position++, count);
     text_add(text, ".");
 }
 
-/* Returns the kinds of fact that would show this cause in the lost leader's log. */
+/* Returns the kinds of log line, as a bit mask, that would show this cause in the lost leader's
+ * log. */
 static uint64_t evidence_kinds_of(enum lost_cause cause)
 {
     switch (cause) {
@@ -338,9 +342,9 @@ static uint64_t evidence_kinds_of(enum lost_cause cause)
     return 0;
 }
 
-/* Returns `kinds` without those that have no phrase to search for, or the same phrase as an earlier
- * kind. */
-static uint64_t kinds_to_find(const struct log_format *format, uint64_t kinds)
+/* Filters the bit mask `kinds` so that each search phrase is suggested once. Kinds of log line that
+ * have no phrase, or that repeat an earlier kind's phrase, are removed. */
+static uint64_t kinds_with_distinct_phrases(const struct log_format *format, uint64_t kinds)
 {
     for (enum fact_kind kind = 0; kind < FACT_COUNT; kind++) {
         struct short_text phrase = log_phrase(format, kind);
@@ -354,9 +358,9 @@ static uint64_t kinds_to_find(const struct log_format *format, uint64_t kinds)
     return kinds;
 }
 
-static void add_texts_to_find(const struct incident *incident, uint64_t wanted, struct text *text)
+static void add_search_phrases(const struct incident *incident, uint64_t wanted, struct text *text)
 {
-    uint64_t kinds = kinds_to_find(incident->logs->format, wanted);
+    uint64_t kinds = kinds_with_distinct_phrases(incident->logs->format, wanted);
     uint32_t count = 0, position = 0;
     for (enum fact_kind kind = 0; kind < FACT_COUNT; kind++)
         count += (uint32_t)(kinds >> kind & 1);
@@ -366,7 +370,7 @@ static void add_texts_to_find(const struct incident *incident, uint64_t wanted, 
             continue;
         struct text quoted = {0};
         text_add(&quoted, "\"%s\"", phrase.text);
-        add_alternative(text, text_of(&quoted), position++, count);
+        add_item_to_or_list(text, text_of(&quoted), position++, count);
         text_close(&quoted);
     }
 }
@@ -374,7 +378,7 @@ static void add_texts_to_find(const struct incident *incident, uint64_t wanted, 
 static void add_name_and_address(const struct incident *incident, uint64_t id, struct text *text)
 {
     const struct member *member = logs_member(incident->logs, id);
-    add_name(incident, id, text);
+    add_member_name(incident, id, text);
     if (member && *member->name && *member->address)
         text_add(text, " (%s)", member->address);
     else if (incident->logs->format->ids == IDS_HEXADECIMAL && member && !*member->name)
@@ -383,7 +387,8 @@ static void add_name_and_address(const struct incident *incident, uint64_t id, s
 
 /* Appends "Collect the logs of ..." for the voters that have no log at that time. Returns false if
  * there are none. */
-static bool add_missing_logs(const struct incident *incident, uint64_t at_ns, struct text *text)
+static bool add_missing_logs_request(const struct incident *incident, uint64_t at_ns,
+                                     struct text *text)
 {
     const struct logs *logs = incident->logs;
     uint32_t count = 0, position = 0;
@@ -431,7 +436,7 @@ void logs_to_collect_text(const struct incident *incident, const struct logged_o
     if (!leader || (member && member->has_log &&
                     (has_leader_evidence || logs->facts[outage->before->at].node == leader ||
                      logs_cover(logs, leader, outage->low_ns, outage->low_ns)))) {
-        if (add_missing_logs(incident, to.high_ns, text))
+        if (add_missing_logs_request(incident, to.high_ns, text))
             text_add(text, " from %s to %s to see %s.", time_text(logs, from).text,
                      time_text(logs, to).text,
                      leader ? "whether the leader was reachable" : "which member was the leader");
@@ -446,7 +451,7 @@ void logs_to_collect_text(const struct incident *incident, const struct logged_o
     add_name_and_address(incident, leader, text);
     text_add(text, " from %s to %s. Look for ", time_text(logs, from).text,
              time_text(logs, to).text);
-    add_texts_to_find(incident, kinds, text);
+    add_search_phrases(incident, kinds, text);
     text_add(text, ".");
 }
 
@@ -472,7 +477,7 @@ static void add_failed_campaigns(const struct incident *incident, struct text *t
         return;
     text_add(text, " ");
     if (one)
-        add_name(incident, first->node, text);
+        add_member_name(incident, first->node, text);
     else
         text_add(text, "Members");
     text_add(text, " asked for %s", prevote ? "pre-votes" : "votes");
@@ -490,7 +495,7 @@ static void add_failed_campaigns(const struct incident *incident, struct text *t
 }
 
 /* Does any line show that a member received a message from another? */
-static bool shows_messages(const struct incident *incident)
+static bool logs_show_received_message(const struct incident *incident)
 {
     const struct search received = {.kinds = KIND(VOTED) | KIND(REJECTED) | KIND(IGNORED) |
                                              KIND(GRANT) | KIND(REFUSAL) | KIND(HIGHER_TERM) |
@@ -502,14 +507,14 @@ static bool shows_messages(const struct incident *incident)
 void end_logs_to_collect_text(const struct incident *incident, struct text *text)
 {
     if (incident->end.leading == LEADING_YES || obstacle_of(incident).kind != OBSTACLE_NONE ||
-        !add_missing_logs(incident, UINT64_MAX, text))
+        !add_missing_logs_request(incident, UINT64_MAX, text))
         return;
-    if (!incident->campaign_count || shows_messages(incident)) {
+    if (!incident->campaign_count || logs_show_received_message(incident)) {
         text_add(text, " at INFO level, going back to the last election.");
         return;
     }
     text_add(text, ". Look for ");
-    add_texts_to_find(incident, KIND(VOTED) | KIND(REJECTED) | KIND(IGNORED), text);
+    add_search_phrases(incident, KIND(VOTED) | KIND(REJECTED) | KIND(IGNORED), text);
     text_add(text, *log_phrase(incident->logs->format, FACT_VOTED).text
                        ? ". If there are no such lines, the vote requests never arrived."
                        : ".");
@@ -530,8 +535,9 @@ static size_t count_outages(const struct incident *incident, bool *same)
     return count;
 }
 
-/* For logs that show no lost leader, appends whether they prove that none was lost. */
-static void add_no_loss_sentence(const struct incident *incident, struct text *text)
+/* Appends whether the logs prove that no leader was lost, or merely show no loss. Call it only if
+ * they show none. */
+static void add_whether_leader_was_lost(const struct incident *incident, struct text *text)
 {
     if (logs_prove(incident, STATEMENT_NONE_LOST))
         text_add(text, " No leader was lost.");
@@ -546,7 +552,7 @@ static void add_no_loss_sentence(const struct incident *incident, struct text *t
         text_add(text, " raftsim cannot tell from these lines whether a leader was lost.");
 }
 
-static void add_history(const struct incident *incident, struct text *text)
+static void add_outage_history(const struct incident *incident, struct text *text)
 {
     bool same;
     size_t outages = count_outages(incident, &same);
@@ -569,7 +575,7 @@ static void add_history(const struct incident *incident, struct text *text)
         text_add(text, " Election timeouts expired, but no line gives a term, so raftsim cannot "
                        "tell the elections apart.");
     if (!brokers_have_trouble(incident->brokers))
-        add_no_loss_sentence(incident, text);
+        add_whether_leader_was_lost(incident, text);
     if (incident->end.leading == LEADING_YES || obstacle_of(incident).kind == OBSTACLE_NONE)
         add_failed_campaigns(incident, text);
 }
@@ -582,19 +588,20 @@ void answer_text(const struct incident *incident, struct text *text)
         window_text(logs, text);
         text_add(text, ". ");
     }
-    /* Without a controller no partition gets a new leader, so that comes first. */
+    /* Report partition problems first, unless the controller is missing: without one, no partition
+     * can get a new leader. */
     bool partitions_first =
         brokers_have_trouble(incident->brokers) &&
         (incident->end.leading == LEADING_YES || obstacle_of(incident).kind == OBSTACLE_NONE) &&
         incident->end.leading != LEADING_NO;
     if (partitions_first) {
-        brokers_answer(incident->brokers, text);
+        brokers_summary_text(incident->brokers, text);
         text_add(text, " ");
     }
-    end_text(incident, text);
-    add_history(incident, text);
+    end_state_text(incident, text);
+    add_outage_history(incident, text);
     if (!partitions_first)
-        brokers_answer(incident->brokers, text);
+        brokers_summary_text(incident->brokers, text);
 }
 
 bool diagnosis_is_inconclusive(const struct incident *incident)
@@ -613,7 +620,7 @@ static const char *file_name(const char *path)
     return slash && slash[1] ? slash + 1 : path;
 }
 
-void place_text(const struct logs *logs, const struct fact *fact, struct text *text)
+void file_and_line_text(const struct logs *logs, const struct fact *fact, struct text *text)
 {
     const struct log_source *source = &logs->sources[fact->source];
     const char *name = file_name(source->path);
@@ -625,7 +632,7 @@ void place_text(const struct logs *logs, const struct fact *fact, struct text *t
     text_add(text, ":%" PRIu64, fact->line);
 }
 
-void quote_text(const struct fact *fact, struct text *text)
+void log_message_text(const struct fact *fact, struct text *text)
 {
     /* The punctuation between JSON values, and what the page prints instead. */
     static const struct {
@@ -657,7 +664,7 @@ void quote_text(const struct fact *fact, struct text *text)
 
 void line_text(const struct logs *logs, const struct fact *fact, struct text *text)
 {
-    place_text(logs, fact, text);
+    file_and_line_text(logs, fact, text);
     text_add(text, " at %s: ", time_text(logs, instant_of(fact)).text);
-    quote_text(fact, text);
+    log_message_text(fact, text);
 }

@@ -13,7 +13,7 @@ static const struct fact *line_before_start(const struct logs *logs,
                                             const struct fact *start)
 {
     for (const struct fact *fact = start; fact-- > logs->facts + outage->before->at;)
-        if (fact->node == start->node && !is_before_start(logs, fact))
+        if (fact->node == start->node && !is_startup_preamble(logs, fact))
             return fact;
     return NULL;
 }
@@ -55,9 +55,10 @@ static const struct fact *followed_leader_until(const struct incident *incident,
     return until;
 }
 
-/* Returns the last time at which any member is known to have heard the leader. Members that left
- * the leader later than others may have heard it for longer, or may just have been stalled. */
-static uint64_t last_heard_ns(const struct incident *incident, const struct logged_outage *outage)
+/* Returns the latest time at which some member is known to have heard from the leader. That is when
+ * the member last accepted the leader, minus the longest time that it needs to notice a loss. */
+static uint64_t leader_last_heard_ns(const struct incident *incident,
+                                     const struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
     const uint64_t notice_ns = (logs->format->polls_heartbeats ? 3 : 2) * incident->election_ns;
@@ -106,8 +107,9 @@ static void bound_outage_start(const struct incident *incident, struct logged_ou
     outage->latest_ns = outage->high_ns;
     if (!outage->before || !outage->before->leader || (outage->is_dated && has_cause))
         return;
-    uint64_t heard_ns = last_heard_ns(incident, outage);
-    /* A leader without a quorum keeps sending heartbeats until it notices. */
+    uint64_t heard_ns = leader_last_heard_ns(incident, outage);
+    /* Move the bound two election timeouts earlier: a leader that has lost its quorum keeps sending
+     * heartbeats until it notices. */
     if (possible & (BIT(QUORUM) | BIT(LATE)))
         heard_ns -= min_u64(heard_ns, 2 * incident->election_ns);
     heard_ns = max_u64(heard_ns, facts[outage->before->at].low_ns);
@@ -119,7 +121,8 @@ static void bound_outage_start(const struct incident *incident, struct logged_ou
 
 /* Returns true if members whose logs are missing could have elected a leader in a term between the
  * old and the new leader's. If votes are not logged, only the winner's log would show that. */
-static bool may_hide_leader(const struct incident *incident, const struct logged_outage *outage)
+static bool may_have_unlogged_leader(const struct incident *incident,
+                                     const struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
     uint32_t logged = 0;
@@ -139,16 +142,17 @@ static uint64_t earliest_election_ns(const struct incident *incident,
     const struct fact *facts = incident->logs->facts, *known = &facts[outage->after->at];
     const struct logged_campaign *won =
         campaign_of(incident, outage->after->leader, outage->after->term, false);
-    if (may_hide_leader(incident, outage))
+    if (may_have_unlogged_leader(incident, outage))
         return 0;
     if (known->kind == FACT_LEADER)
         return known->low_ns;
-    /* The old leader may have read the request for its vote only when it woke up. */
+    /* Do not date the campaign by the old leader's log: if it was paused, it logged the vote
+     * request only when it woke up. */
     bool is_timely = won && (won->seen || facts[won->at].node != outage->before->leader);
     return is_timely ? min_u64(facts[won->at].low_ns, known->low_ns) : 0;
 }
 
-void bound_outage(const struct incident *incident, struct logged_outage *outage)
+void compute_outage_bounds(const struct incident *incident, struct logged_outage *outage)
 {
     bound_outage_start(incident, outage);
     if (!outage->before || !outage->after)

@@ -11,10 +11,10 @@
 
 /* What is known of a broker up to the line that is being read. */
 struct broker {
-    size_t latest;      /* 1 + index of its latest fencing, or 0 (as in the next three) */
+    size_t latest;      /* 1 + index of its latest fencing, or 0; the next three likewise */
     size_t current;     /* the fencing that the pass over partition lines has reached */
     size_t moves;       /* its latest handover without a fencing */
-    size_t unexplained; /* equal to `moves` until the broker itself logs something */
+    size_t unexplained; /* `moves` while the broker has logged nothing since, or 0 */
     bool out;
     /* Its latest line of each kind since it was last unfenced or became a leader, or NULL. */
     const struct fact *started, *stopped, *disk_failed, *heartbeat_failed;
@@ -27,19 +27,20 @@ struct reading {
     size_t count, room;
     struct map positions;  /* maps a broker id to its index in `items` */
     struct map partitions; /* maps the hash of a name to 1 + the partition's index */
-    /* The key (partition, topic id) marks a replaced id, and (0, topic id) a removed topic. */
+    /* A set of obsolete topic ids. The key is (partition, topic id) if the topic was recreated with
+     * a new id, and (0, topic id) if it was deleted. */
     struct map topic_ids;
     struct map min_isrs; /* min.insync.replicas by topic; key 0 is the cluster's default */
     struct map starts;   /* maps a controller to the time of its last start */
     struct map deciders; /* the controllers that logged decisions or records */
     int32_t static_min_isr;
     const struct fact *last_resignation; /* the last active controller's resignation, or NULL */
-    uint64_t witness; /* the standby whose lines stand in for the active controller's */
+    uint64_t witness; /* the standby whose log is used if the active controller's is missing */
     uint64_t decider; /* the controller that logged the latest decision */
     size_t decided;   /* 1 + index of the fencing that the latest decision began, or 0 */
 };
 
-static struct broker *broker_of(struct reading *reading, int32_t id)
+static struct broker *find_or_add_broker(struct reading *reading, int32_t id)
 {
     size_t position = *map_put(&reading->positions, (uint64_t)id, 0, reading->count);
     if (position == reading->count) {
@@ -89,29 +90,30 @@ static void set_cause(struct handover *handover, enum handover_cause cause, cons
  * an unrelated problem. */
 enum { SESSION_MOST_S = 60 };
 
-static bool is_recent(const struct fact *sign, const struct fact *fact)
+static bool is_shortly_before(const struct fact *sign, const struct fact *fact)
 {
     return sign && sign->low_ns + SESSION_MOST_S * NS_PER_S > fact->low_ns;
 }
 
-/* Sets the handover's cause from what the broker itself logged shortly before it. */
-static void find_cause(const struct broker *broker, struct handover *handover)
+/* Infers why the broker lost its partitions from what it logged itself shortly before. */
+static void set_cause_from_broker_log(const struct broker *broker, struct handover *handover)
 {
     enum { HEARTBEAT_FAILS_S = 15 }; /* an isolated broker logs the failure at least this often */
     const struct fact *failed = broker->heartbeat_failed;
-    if (is_recent(broker->disk_failed, handover->at))
+    if (is_shortly_before(broker->disk_failed, handover->at))
         set_cause(handover, HANDOVER_DISK, broker->disk_failed);
-    else if (is_recent(broker->stopped, handover->at))
+    else if (is_shortly_before(broker->stopped, handover->at))
         set_cause(handover, HANDOVER_STOP, broker->stopped);
-    else if (is_recent(broker->started, handover->at))
+    else if (is_shortly_before(broker->started, handover->at))
         set_cause(handover, HANDOVER_EXIT, broker->started);
     else if (failed && failed->low_ns + HEARTBEAT_FAILS_S * NS_PER_S > handover->at->low_ns)
         set_cause(handover, HANDOVER_ISOLATE, broker->heartbeat_failed);
 }
 
-static void fence(struct reading *reading, const struct fact *fact, const struct kafka_line *line)
+static void apply_broker_fencing(struct reading *reading, const struct fact *fact,
+                                 const struct kafka_line *line)
 {
-    struct broker *broker = broker_of(reading, line->broker);
+    struct broker *broker = find_or_add_broker(reading, line->broker);
     if (broker->out)
         return;
     size_t number = add_handover(reading->brokers, line->broker, fact);
@@ -129,7 +131,7 @@ static void fence(struct reading *reading, const struct fact *fact, const struct
     else if (line->event == KAFKA_FENCING_GRANTED)
         set_cause(handover, HANDOVER_REQUEST, NULL);
     else
-        find_cause(broker, handover);
+        set_cause_from_broker_log(broker, handover);
 }
 
 static void clear_evidence(struct broker *broker)
@@ -137,9 +139,9 @@ static void clear_evidence(struct broker *broker)
     broker->started = broker->stopped = broker->disk_failed = broker->heartbeat_failed = NULL;
 }
 
-static void unfence(struct reading *reading, const struct fact *fact, int32_t id)
+static void apply_broker_unfencing(struct reading *reading, const struct fact *fact, int32_t id)
 {
-    struct broker *broker = broker_of(reading, id);
+    struct broker *broker = find_or_add_broker(reading, id);
     struct handover *handover = broker->out ? handover_at(reading, broker->latest) : NULL;
     broker->out = false;
     clear_evidence(broker);
@@ -183,7 +185,8 @@ static void apply_controller_decision(struct reading *reading, const struct fact
 {
     if (is_never_committed(reading, fact))
         return;
-    /* A controller that wakes from a pause still decides, but cannot commit. */
+    /* Ignore decisions of a deposed controller: after a pause it may still log them, but it cannot
+     * commit them. */
     uint64_t active = active_controller(reading->brokers->incident, fact->low_ns);
     if (active && active != fact->node &&
         active_controller(reading->brokers->incident, fact->low_ns + NEAR_NS) != fact->node &&
@@ -196,20 +199,20 @@ static void apply_controller_decision(struct reading *reading, const struct fact
         if (decided && fact->low_ns < decided->at->high_ns + NEAR_NS)
             decided->changed = line->number;
     } else if (line->event == KAFKA_UNFENCING_GRANTED) {
-        unfence(reading, fact, line->broker);
+        apply_broker_unfencing(reading, fact, line->broker);
     } else if (line->event == KAFKA_EXIT_GRANTED) {
-        fence(reading, fact, line);
-        handover_at(reading, broker_of(reading, line->broker)->latest)->exit = fact;
+        apply_broker_fencing(reading, fact, line);
+        handover_at(reading, find_or_add_broker(reading, line->broker)->latest)->exit = fact;
     } else if (line->event != KAFKA_REGISTERED_AGAIN) {
-        fence(reading, fact, line);
-    } else if (broker_of(reading, line->broker)->out) {
-        handover_at(reading, broker_of(reading, line->broker)->latest)->registered = true;
+        apply_broker_fencing(reading, fact, line);
+    } else if (find_or_add_broker(reading, line->broker)->out) {
+        handover_at(reading, find_or_add_broker(reading, line->broker)->latest)->registered = true;
     }
 }
 
 /* Applies a replayed metadata record that fences or unfences a broker. Every controller logs each
- * record, at its own pace and again when it starts. So records count only where the active
- * controller's decisions are missing, and only those of one standby. */
+ * record, at its own pace and again when it starts. To avoid duplicates, use only one standby
+ * controller's records, and only where the active controller's decisions are missing. */
 static void apply_metadata_record(struct reading *reading, const struct fact *fact,
                                   const struct kafka_line *line)
 {
@@ -224,10 +227,10 @@ static void apply_metadata_record(struct reading *reading, const struct fact *fa
     if (!reading->witness || !logs_cover(logs, reading->witness, fact->low_ns, fact->low_ns))
         reading->witness = fact->node;
     if (line->event == KAFKA_UNFENCED && fact->node == reading->witness)
-        unfence(reading, fact, line->broker);
+        apply_broker_unfencing(reading, fact, line->broker);
     else if (fact->node == reading->witness &&
              (!started_ns || *started_ns + CATCH_UP_S * NS_PER_S < fact->low_ns))
-        fence(reading, fact, line);
+        apply_broker_fencing(reading, fact, line);
 }
 
 static bool is_broker_lifecycle_event(enum kafka_event event)
@@ -237,11 +240,11 @@ static bool is_broker_lifecycle_event(enum kafka_event event)
 
 static struct broker *broker_that_logged(struct reading *reading, const struct fact *fact)
 {
-    return broker_of(reading, (int32_t)(fact->node - 1));
+    return find_or_add_broker(reading, (int32_t)(fact->node - 1));
 }
 
-/* Stores a broker's own line about a stop, a failure or a start. `lost` is 1 + the index of the
- * handover that a start would explain, or 0. */
+/* Stores a broker's own log line about a stop, a failure or a start. A restart can explain why the
+ * broker lost its partitions earlier: `lost` is 1 + the index of that handover, or 0. */
 static void apply_broker_event(struct reading *reading, const struct fact *fact,
                                enum kafka_event event, size_t lost)
 {
@@ -253,7 +256,8 @@ static void apply_broker_event(struct reading *reading, const struct fact *fact,
         broker->disk_failed = fact;
     if (event == KAFKA_HEARTBEAT_FAILED)
         broker->heartbeat_failed = fact;
-    /* A log that begins with a start does not show how the process before it ended. */
+    /* Ignore a start at the very beginning of a log: it does not show how the previous process
+     * ended. */
     if (event != KAFKA_STARTS ||
         !logs_cover(reading->logs, fact->node, fact->low_ns - 2 * NEAR_NS, fact->low_ns))
         return;
@@ -282,14 +286,14 @@ static void read_broker_line(struct reading *reading, const struct fact *fact)
 
 /* ---- partitions ---- */
 
-static uint64_t hash_of(const char *name, size_t size)
+static uint64_t hash_name_bytes(const char *name, size_t size)
 {
     char copy[256] = "";
     memcpy(copy, name, min_u64(size, sizeof copy - 1));
     return name_hash(copy);
 }
 
-static void forget_state(struct logged_partition *partition)
+static void reset_partition_state(struct logged_partition *partition)
 {
     *partition = (struct logged_partition){.name = partition->name,
                                            .topic = partition->topic,
@@ -301,19 +305,22 @@ static void forget_state(struct logged_partition *partition)
 
 /* Returns the line's partition, adding it if it is new. Returns NULL if the line is about an
  * earlier topic of the same name. */
-static struct logged_partition *partition_of(struct reading *reading, const struct kafka_line *line)
+static struct logged_partition *find_or_add_partition(struct reading *reading,
+                                                      const struct kafka_line *line)
 {
     struct logged_brokers *brokers = reading->brokers;
-    uint64_t *number = map_put(&reading->partitions, hash_of(line->name, line->name_size), 0, 0);
+    uint64_t *number =
+        map_put(&reading->partitions, hash_name_bytes(line->name, line->name_size), 0, 0);
     if (!*number) {
         struct text name = {0};
         text_bytes(&name, line->name, line->name_size);
         brokers->partitions = make_room(brokers->partitions, &brokers->partition_room,
                                         brokers->partition_count + 1, sizeof *brokers->partitions);
         *number = ++brokers->partition_count;
-        brokers->partitions[*number - 1] = (struct logged_partition){
-            .name = copy_text(text_of(&name)), .topic = hash_of(line->name, line->topic_size)};
-        forget_state(&brokers->partitions[*number - 1]);
+        brokers->partitions[*number - 1] =
+            (struct logged_partition){.name = copy_text(text_of(&name)),
+                                      .topic = hash_name_bytes(line->name, line->topic_size)};
+        reset_partition_state(&brokers->partitions[*number - 1]);
         text_close(&name);
     }
     struct logged_partition *partition = &brokers->partitions[*number - 1];
@@ -323,7 +330,7 @@ static struct logged_partition *partition_of(struct reading *reading, const stru
         return NULL;
     if (partition->topic_id) {
         map_put(&reading->topic_ids, *number, partition->topic_id, 1);
-        forget_state(partition);
+        reset_partition_state(partition);
     }
     partition->topic_id = line->topic_id;
     return partition;
@@ -345,9 +352,9 @@ static void add_seen_replica(struct logged_partition *partition, int32_t id)
         replicas->ids[replicas->count++] = id;
 }
 
-/* Returns true if the logs would show a fencing just before that time. A controller's server.log
- * alone would not. */
-static bool shows_decisions(const struct reading *reading, uint64_t at_ns)
+/* Returns true if the logs would show a fencing just before that time. That needs the active
+ * controller's decisions, which its server.log alone does not contain. */
+static bool logs_would_show_fencing(const struct reading *reading, uint64_t at_ns)
 {
     uint64_t active = active_controller(reading->brokers->incident, at_ns);
     active = active ? active : reading->decider;
@@ -355,11 +362,13 @@ static bool shows_decisions(const struct reading *reading, uint64_t at_ns)
            logs_cover(reading->logs, active, at_ns - NEAR_NS, at_ns);
 }
 
-/* Returns the handover to which a leader change away from broker `from` belongs: the fencing in
- * effect at that time, or else a handover without a fencing, which is added if needed. */
-static struct handover *handover_for(struct reading *reading, int32_t from, const struct fact *fact)
+/* Returns the handover (a broker's loss of its partitions) that this leader change away from broker
+ * `from` is part of. That is the broker's fencing at that time, if any. Otherwise it is a handover
+ * without a fencing, which is added if needed. */
+static struct handover *find_or_add_handover(struct reading *reading, int32_t from,
+                                             const struct fact *fact)
 {
-    struct broker *broker = broker_of(reading, from);
+    struct broker *broker = find_or_add_broker(reading, from);
     struct handover *fencing = handover_at(reading, broker->current);
     while (fencing && fencing->next &&
            handover_at(reading, fencing->next)->at->low_ns < fact->low_ns + NEAR_NS)
@@ -372,15 +381,15 @@ static struct handover *handover_for(struct reading *reading, int32_t from, cons
         return moves;
     broker->unexplained = broker->moves = add_handover(reading->brokers, from, fact);
     moves = handover_at(reading, broker->moves);
-    if (from >= 0 && shows_decisions(reading, fact->low_ns))
+    if (from >= 0 && logs_would_show_fencing(reading, fact->low_ns))
         moves->cause = HANDOVER_MOVE;
     else
-        find_cause(broker, moves);
+        set_cause_from_broker_log(broker, moves);
     return moves;
 }
 
-static void add_move(struct handover *handover, const struct fact *fact, int32_t to,
-                     const char *partition)
+static void count_partition_move(struct handover *handover, const struct fact *fact, int32_t to,
+                                 const char *partition)
 {
     size_t i = 0;
     while (i < handover->successor_count && handover->successors[i].broker != to)
@@ -404,8 +413,8 @@ static void apply_leader_change(struct reading *reading, struct logged_partition
         (from == KAFKA_NOT_LOGGED || line->leader_epoch - 1 == partition->leader_epoch))
         from = partition->leader;
     if (from != KAFKA_NOT_LOGGED && from != line->leader) {
-        struct handover *handover = handover_for(reading, from, fact);
-        add_move(handover, fact, line->leader, partition->name);
+        struct handover *handover = find_or_add_handover(reading, from, fact);
+        count_partition_move(handover, fact, line->leader, partition->name);
         partition->moved = (size_t)(handover - reading->brokers->handovers) + 1;
     }
     partition->leader = line->leader;
@@ -417,7 +426,7 @@ static void apply_leader_change(struct reading *reading, struct logged_partition
 static void apply_partition_state(struct reading *reading, const struct fact *fact,
                                   const struct kafka_line *line)
 {
-    struct logged_partition *partition = partition_of(reading, line);
+    struct logged_partition *partition = find_or_add_partition(reading, line);
     if (!partition || line->partition_epoch < 0 ||
         line->partition_epoch < partition->partition_epoch)
         return;
@@ -454,7 +463,7 @@ static void apply_partition_state(struct reading *reading, const struct fact *fa
 static void read_partition_line(struct reading *reading, const struct fact *fact)
 {
     const struct kafka_line line = kafka_fact_read(fact);
-    uint64_t topic = line.name ? hash_of(line.name, line.topic_size) : 0;
+    uint64_t topic = line.name ? hash_name_bytes(line.name, line.topic_size) : 0;
     if (line.event == KAFKA_MIN_ISR)
         *map_put(&reading->min_isrs, topic, 0, 0) = (uint64_t)line.number;
     else if (line.event == KAFKA_STATIC_MIN_ISR && line.number > reading->static_min_isr)
@@ -482,22 +491,24 @@ static int32_t min_isr_of(const struct reading *reading, uint64_t topic)
     return own && *own ? (int32_t)*own : all && *all ? (int32_t)*all : reading->static_min_isr;
 }
 
-static struct kafka_brokers unfenced_of(struct reading *reading, const struct kafka_brokers *all)
+static struct kafka_brokers filter_unfenced_brokers(struct reading *reading,
+                                                    const struct kafka_brokers *all)
 {
     struct kafka_brokers unfenced = {.count = all->count < 0 ? KAFKA_NOT_LOGGED : 0};
     for (int32_t i = 0; i < all->count; i++)
-        if (!broker_of(reading, all->ids[i])->out)
+        if (!find_or_add_broker(reading, all->ids[i])->out)
             unfenced.ids[unfenced.count++] = all->ids[i];
     return unfenced;
 }
 
-/* Was one of these brokers fenced, or unfenced, after the partition's last line? */
-static bool changed_later(struct reading *reading, const struct logged_partition *partition,
-                          const struct kafka_brokers *brokers, bool unfenced)
+/* Returns true if one of these brokers was fenced after the partition's state was last logged. If
+ * `unfenced` is true, it checks for an unfencing instead. */
+static bool fencing_changed_later(struct reading *reading, const struct logged_partition *partition,
+                                  const struct kafka_brokers *brokers, bool unfenced)
 {
     for (int32_t i = 0; i < brokers->count; i++) {
         const struct handover *fencing =
-            handover_at(reading, broker_of(reading, brokers->ids[i])->latest);
+            handover_at(reading, find_or_add_broker(reading, brokers->ids[i])->latest);
         const struct fact *change = !fencing ? NULL : unfenced ? fencing->back : fencing->at;
         if (change && change->low_ns > partition->at->high_ns + NEAR_NS)
             return true;
@@ -510,16 +521,17 @@ static bool changed_later(struct reading *reading, const struct logged_partition
 static enum logged_health resolve_partition_health(struct reading *reading,
                                                    struct logged_partition *partition)
 {
-    const struct kafka_brokers running = unfenced_of(reading, &partition->replicas);
+    const struct kafka_brokers running = filter_unfenced_brokers(reading, &partition->replicas);
     const struct kafka_brokers leader = {{partition->leader}, partition->leader >= 0};
-    const struct kafka_brokers in_sync = unfenced_of(reading, &partition->isr);
+    const struct kafka_brokers in_sync = filter_unfenced_brokers(reading, &partition->isr);
     bool no_leader = partition->leader == KAFKA_NOBODY;
-    /* Without a controller no broker is fenced, so a dead one stays in every ISR. */
+    /* The logged state also counts as outdated once the last controller has resigned: no broker is
+     * fenced then, so a dead one stays in every ISR. */
     bool outdated = !partition->is_followed || reading->last_resignation ||
-                    changed_later(reading, partition, &in_sync, false) ||
-                    changed_later(reading, partition, &leader, false) ||
-                    (no_leader && changed_later(reading, partition, &running, true)) ||
-                    unfenced_of(reading, &leader).count < leader.count;
+                    fencing_changed_later(reading, partition, &in_sync, false) ||
+                    fencing_changed_later(reading, partition, &leader, false) ||
+                    (no_leader && fencing_changed_later(reading, partition, &running, true)) ||
+                    filter_unfenced_brokers(reading, &leader).count < leader.count;
     partition->isr = outdated ? (struct kafka_brokers){.count = KAFKA_NOT_LOGGED} : in_sync;
     if (outdated)
         partition->leader = KAFKA_NOT_LOGGED;
@@ -530,7 +542,7 @@ static enum logged_health resolve_partition_health(struct reading *reading,
     int32_t most = partition->isr.count >= 0 ? partition->isr.count
                    : partition->has_replicas ? running.count
                                              : INT32_MAX;
-    /* Kafka never asks for more replicas in sync than the partition has. */
+    /* Cap min.insync.replicas at the number of replicas, as Kafka does. */
     int32_t least = partition->min_isr < partition->replicas.count ? partition->min_isr
                                                                    : partition->replicas.count;
     if (most < least || (partition->under_min_isr && !outdated))
@@ -543,7 +555,8 @@ static enum logged_health resolve_partition_health(struct reading *reading,
 /* Returns the first failed attempt to connect to the broker between its own last line and its
  * fencing, or NULL. Such a failure indicates a crash, because a hung process still accepts
  * connections. */
-static const struct fact *find_refusal(const struct logs *logs, const struct handover *fencing)
+static const struct fact *find_failed_connection(const struct logs *logs,
+                                                 const struct handover *fencing)
 {
     const uint64_t at_ns = fencing->at->low_ns;
     const struct search links = {
@@ -559,7 +572,7 @@ static const struct fact *find_refusal(const struct logs *logs, const struct han
     return NULL;
 }
 
-static void infer_remaining_cause(struct reading *reading, struct handover *handover)
+static void infer_cause_if_unknown(struct reading *reading, struct handover *handover)
 {
     const struct logs *logs = reading->logs;
     uint64_t at_ns = handover->at->low_ns, member = member_of_broker(handover->broker);
@@ -573,7 +586,7 @@ static void infer_remaining_cause(struct reading *reading, struct handover *hand
              !logs_cover(logs, member, at_ns, at_ns))
         handover->cause = HANDOVER_SILENT;
     if (handover->cause == HANDOVER_SILENT && handover->timed_out &&
-        (handover->sign = find_refusal(logs, handover)) != NULL)
+        (handover->sign = find_failed_connection(logs, handover)) != NULL)
         handover->cause = HANDOVER_GONE;
 }
 
@@ -614,7 +627,7 @@ static void finish_reading(struct reading *reading)
     for (size_t i = 0; i < brokers->handover_count; i++) {
         struct handover handover = brokers->handovers[i];
         const struct fact *end = handover.fenced ? handover.back : handover.last;
-        infer_remaining_cause(reading, &handover);
+        infer_cause_if_unknown(reading, &handover);
         if (end && end->low_ns < brokers->incident->logs->since.at_ns)
             free(handover.successors);
         else

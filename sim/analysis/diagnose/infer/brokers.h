@@ -8,8 +8,8 @@
 #include "sim/analysis/diagnose/infer/incident.h"
 #include "sim/logs/kafka_line.h"
 
-/* The reasons why a broker lost its partitions. In X(id, name, sentence), the sentence is printed
- * after the broker's name, such as "Broker 1 ". */
+/* The reasons why a broker lost its partitions, as X(id, name, sentence). The sentence has no
+ * subject, because the broker is named before it. */
 #define HANDOVER_CAUSES(X)                                                                         \
     X(EXIT, "exit", "crashed or was killed")                                                       \
     X(GONE, "exit",                                                                                \
@@ -72,12 +72,13 @@ struct logged_partition {
     const struct fact *at;    /* the first line of its latest state */
     int32_t leader, leader_epoch, partition_epoch, min_isr;
     struct kafka_brokers isr, replicas;
-    /* While lines are read, this is 1 + the index of the partition's latest handover. It becomes 0
-     * once an unclean election has been counted there. */
+    /* 1 + the index of the handover that last moved this partition, used only while the logs are
+     * read. It is reset to 0 after an unclean election, so that the election is counted only
+     * once. */
     size_t moved;
     bool has_replicas; /* if false, `replicas` holds only those that lines happen to name */
     bool under_min_isr;
-    bool is_followed;          /* it appears in a log that would show changes of its ISR */
+    bool is_followed;          /* some log would show changes of this partition's ISR */
     enum logged_health health; /* HEALTH_COUNT if it does not exist at the end */
 };
 
@@ -91,7 +92,7 @@ struct logged_brokers {
     bool has_decisions; /* the logs contain decisions of the last active controller */
 };
 
-/* Converts a broker id to a member id, because facts number Kafka's nodes from 1. */
+/* Converts a broker id to a member id. Member ids start at 1, whereas broker ids start at 0. */
 static inline uint64_t member_of_broker(int32_t broker)
 {
     return (uint64_t)broker + 1;

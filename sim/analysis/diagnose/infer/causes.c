@@ -7,23 +7,24 @@
 
 #define BIT(cause) (UINT32_C(1) << LOST_##cause)
 
-/* The input of the rules. Positions are indexes into logs->facts; times are on the common clock. */
+/* The input of the rules that determine an outage's cause. Positions are indexes into logs->facts,
+ * the parsed log lines. Times are corrected for clock skew. */
 struct context {
     const struct incident *incident;
     const struct logs *logs;
     struct logged_outage *outage;
     uint64_t leader, term;
-    size_t begin, end;            /* positions of the first facts of this leader and the next */
-    const struct fact *first;     /* the first sign that others want a new leader; never NULL */
+    size_t begin, end;            /* the first lines that show this leader and the next */
+    const struct fact *first;     /* the first line of the next election; never NULL */
     const struct fact *learns;    /* the line where the leader learned of a later term, or NULL */
     const struct fact *no_quorum; /* the line where it stepped down for lack of a quorum, or NULL */
     uint64_t early_ns, late_ns;   /* the time range in which lines about the cause can appear */
     size_t own_end;  /* the leader's lines from this position on belong to a later outage */
-    size_t near_end; /* the position of the first fact after late_ns */
-    bool own;        /* the leader's own log covers that time */
+    size_t near_end; /* the position of the first line after late_ns */
+    bool own;        /* the leader's own log covers the time of the loss */
 };
 
-static size_t position(const struct context *context, const struct fact *fact)
+static size_t line_index(const struct context *context, const struct fact *fact)
 {
     return (size_t)(fact - context->logs->facts);
 }
@@ -43,9 +44,9 @@ static bool conclude_possible(const struct context *context, uint32_t possible)
     return true;
 }
 
-/* Records a cause that follows from comparing several logs, and so depends on their clocks. It
- * counts as proven only if the system logs votes. Always returns true. */
-static bool conclude_by_clocks(const struct context *context, enum lost_cause cause)
+/* Sets a cause that was inferred by comparing the timestamps of several logs. It counts as proven
+ * only if the system logs votes, which are needed to check for clock skew. Always returns true. */
+static bool conclude_from_timestamps(const struct context *context, enum lost_cause cause)
 {
     conclude_proven(context, cause);
     context->outage->is_proven = !context->logs->format->hides_votes;
@@ -58,7 +59,7 @@ static void set_loss_time(const struct context *context, uint64_t low_ns, uint64
     context->outage->high_ns = high_ns;
 }
 
-static void date_loss_by_line(const struct context *context, const struct fact *fact)
+static void set_loss_time_from_line(const struct context *context, const struct fact *fact)
 {
     set_loss_time(context, fact->low_ns, fact->high_ns);
     context->outage->is_dated = true;
@@ -70,14 +71,14 @@ static void add_evidence(const struct context *context, const struct fact *fact)
     if (!fact || outage->evidence_count == QUOTED_MAX)
         return;
     for (uint32_t i = 0; i < outage->evidence_count; i++)
-        if (outage->evidence[i] == position(context, fact))
+        if (outage->evidence[i] == line_index(context, fact))
             return;
-    outage->evidence[outage->evidence_count++] = position(context, fact);
+    outage->evidence[outage->evidence_count++] = line_index(context, fact);
 }
 
-/* Returns the next fact after `after` (or the first, if that is NULL) that has one of these kinds
- * and lies between early_ns and late_ns. Returns NULL if there is none. */
-static const struct fact *next_fact_near_loss(const struct context *context, uint64_t kinds,
+/* Returns the next log line after `after` (or the first, if that is NULL) that has one of these
+ * kinds and lies between early_ns and late_ns. Returns NULL if there is none. */
+static const struct fact *next_line_near_loss(const struct context *context, uint64_t kinds,
                                               uint64_t node, const struct fact *after)
 {
     const struct search search = {
@@ -89,11 +90,11 @@ static const struct fact *next_fact_near_loss(const struct context *context, uin
     return fact;
 }
 
-/* ---- rules ---- */
+/* ---- rules: each try_ function returns true if it has set the outage's cause ---- */
 
 /* Returns true if the leader's process may have ended right after that line. The shutdown signal
  * may be in a line that is unrecognized, was cut from the log, or has no known member. */
-static bool may_have_ended(const struct context *context, const struct fact *after)
+static bool leader_may_have_exited(const struct context *context, const struct fact *after)
 {
     const struct logs *logs = context->logs;
     const struct search closed = {.kinds = KIND(DISCONNECTED),
@@ -104,7 +105,7 @@ static bool may_have_ended(const struct context *context, const struct fact *aft
            !logs_cover(logs, context->leader, after->low_ns - min_u64(NS_PER_S, after->low_ns), 0);
 }
 
-static bool transferred_leadership(const struct context *context)
+static bool try_leadership_transfer(const struct context *context)
 {
     const struct search now = {.kinds = KIND(TIMEOUT_NOW),
                                .peer = context->leader,
@@ -127,26 +128,27 @@ static bool transferred_leadership(const struct context *context)
     if (!received && !done)
         return false;
     /* etcd transfers leadership on SIGTERM. */
-    const struct fact *stopped = next_fact_near_loss(context, KIND(STOPPED), context->leader, NULL);
+    const struct fact *stopped = next_line_near_loss(context, KIND(STOPPED), context->leader, NULL);
     const struct fact *first = transfer ? transfer : received;
     stopped = stopped && stopped->low_ns <= first->high_ns ? stopped : NULL;
     add_evidence(context, stopped);
     add_evidence(context, transfer);
     add_evidence(context, received);
-    date_loss_by_line(context, stopped ? stopped : first);
+    set_loss_time_from_line(context, stopped ? stopped : first);
     if (stopped)
         return conclude_proven(context, LOST_STOP);
-    return transfer && !may_have_ended(context, first) ? conclude_proven(context, LOST_TRANSFER)
-                                                       : conclude_possible(context, BIT(TRANSFER));
+    return transfer && !leader_may_have_exited(context, first)
+               ? conclude_proven(context, LOST_TRANSFER)
+               : conclude_possible(context, BIT(TRANSFER));
 }
 
-static bool was_removed(const struct context *context)
+static bool try_leader_removal(const struct context *context)
 {
-    for (const struct fact *fact = next_fact_near_loss(context, KIND(REMOVED), 0, NULL); fact;
-         fact = next_fact_near_loss(context, KIND(REMOVED), 0, fact))
+    for (const struct fact *fact = next_line_near_loss(context, KIND(REMOVED), 0, NULL); fact;
+         fact = next_line_near_loss(context, KIND(REMOVED), 0, fact))
         if (fact->peer == context->leader) {
             add_evidence(context, fact);
-            date_loss_by_line(context, fact);
+            set_loss_time_from_line(context, fact);
             return conclude_proven(context, LOST_REMOVAL);
         }
     return false;
@@ -159,7 +161,7 @@ static bool was_down_during_loss(const struct context *context, const struct fac
     enum { TIMEOUTS = 8 }; /* Vault waits up to 6 after its start */
     const struct search signs = {.kinds = KIND(FOLLOWS) | KIND(LEADER_LOST),
                                  .node = start->node,
-                                 .from = position(context, start),
+                                 .from = line_index(context, start),
                                  .to = context->end};
     for (const struct fact *fact = search_first(context->logs, &signs); fact;
          fact = search_next(context->logs, &signs, fact))
@@ -168,7 +170,7 @@ static bool was_down_during_loss(const struct context *context, const struct fac
     /* The leader's own log may show that it was still running, as in a rolling restart. */
     const struct search own = {.kinds = KIND(STOPPED) | KIND(START),
                                .node = context->leader,
-                               .from = position(context, start),
+                               .from = line_index(context, start),
                                .to = context->end};
     const struct fact *next = search_first(context->logs, &own);
     if (next && next->kind == FACT_STOPPED)
@@ -177,8 +179,8 @@ static bool was_down_during_loss(const struct context *context, const struct fac
 }
 
 /* Counts the members that restarted, plus the other members whose logs had begun by then. */
-static uint32_t count_witnesses(const struct context *context, const uint64_t *restarted,
-                                uint32_t count)
+static uint32_t count_restarted_or_logging(const struct context *context, const uint64_t *restarted,
+                                           uint32_t count)
 {
     uint32_t witnesses = count;
     for (size_t i = 0; i < context->logs->member_count; i++) {
@@ -191,11 +193,12 @@ static uint32_t count_witnesses(const struct context *context, const uint64_t *r
     return witnesses;
 }
 
-/* Checks whether members restarted together before anyone campaigned. */
-static bool all_restarted(const struct context *context)
+/* Checks whether the leader was lost because members restarted together, before any of them
+ * campaigned. */
+static bool try_cluster_restart(const struct context *context)
 {
     const struct search starts = {
-        .kinds = KIND(START), .from = context->begin, .to = position(context, context->first)};
+        .kinds = KIND(START), .from = context->begin, .to = line_index(context, context->first)};
     uint64_t seen[VOTES_MAX];
     uint32_t count = 0, logs = 0;
     const struct fact *last = NULL;
@@ -219,13 +222,15 @@ static bool all_restarted(const struct context *context)
     }
     for (size_t i = 0; i < context->logs->member_count; i++)
         logs += context->logs->members[i].has_log;
-    /* A member whose log is missing may have outlived the leader, and campaigned. */
+    /* If a voter's log is missing, a joint restart is not proven: that voter may have outlived the
+     * leader and campaigned. */
     if (count > context->incident->voters / 2 && own &&
-        count_witnesses(context, seen, count) < context->incident->voters)
+        count_restarted_or_logging(context, seen, count) < context->incident->voters)
         return conclude_possible(context, BIT(RESTART) | BIT(EXIT) | BIT(STOP));
     if (count > context->incident->voters / 2 && own)
-        return conclude_by_clocks(context, LOST_RESTART);
-    /* Only the leader's own log would show whether it kept running. */
+        return conclude_from_timestamps(context, LOST_RESTART);
+    /* The leader's restart is not logged, so it may instead have kept running and lost its
+     * quorum. */
     if (count > context->incident->voters / 2)
         return conclude_possible(context, BIT(RESTART) | BIT(QUORUM));
     if (last && count == logs && !own) {
@@ -239,7 +244,7 @@ static bool all_restarted(const struct context *context)
 
 /* Checks whether the leader logged a shutdown signal. That may be long before the election, because
  * the leader first tries to transfer its leadership. */
-static bool was_stopped(const struct context *context)
+static bool try_leader_shutdown(const struct context *context)
 {
     const struct search signals = {.kinds = KIND(STOPPED) | KIND(START),
                                    .node = context->leader,
@@ -251,13 +256,14 @@ static bool was_stopped(const struct context *context)
         (context->learns && stopped > context->learns) || stopped->low_ns > context->late_ns)
         return false;
     add_evidence(context, stopped);
-    date_loss_by_line(context, stopped);
+    set_loss_time_from_line(context, stopped);
     return conclude_proven(context, LOST_STOP);
 }
 
 /* Returns true if the member's process ended after that line: it later logs a new start, or its
  * port refuses connections. */
-static bool ended_after(const struct context *context, uint64_t member, const struct fact *after)
+static bool member_exited_after(const struct context *context, uint64_t member,
+                                const struct fact *after)
 {
     const struct search starts = {.kinds = KIND(START), .node = member, .to = context->logs->count};
     const struct search refusals = {
@@ -272,8 +278,8 @@ static bool ended_after(const struct context *context, uint64_t member, const st
     return false;
 }
 
-/* Returns how many voters the leader had lost for that reason when it stepped down, and adds the
- * lines to the evidence. */
+/* Returns how many peers the leader had lost its connection to, for this `reason`, by `until_ns`.
+ * Adds those log lines to the evidence. */
 static uint32_t count_lost_peers(const struct context *context, enum reason reason,
                                  uint64_t until_ns)
 {
@@ -301,9 +307,10 @@ static uint32_t count_lost_peers(const struct context *context, enum reason reas
     return count;
 }
 
-/* Estimates the time of the loss from a connection that timed out. The timeout comes after
- * silence_ns without data, and idle etcd peers send something three times in that period. */
-static void date_loss_by_timeout(const struct context *context, const struct fact *timed_out)
+/* Estimates when the leader was lost from a connection that timed out. The last data arrived
+ * silence_ns before the timeout. Idle etcd peers send data three times per silence_ns, so the loss
+ * came at most a third of that period later. */
+static void set_loss_time_from_timeout(const struct context *context, const struct fact *timed_out)
 {
     uint64_t silence_ns = context->logs->format->silence_ns;
     uint64_t heard_ns = timed_out->low_ns - silence_ns;
@@ -320,20 +327,20 @@ static bool conclude_quorum_lost(const struct context *context)
     const struct fact *facts = context->logs->facts;
     uint32_t decisive = context->incident->voters - context->incident->voters / 2;
     if (decisive < context->outage->evidence_count)
-        date_loss_by_line(context, &facts[context->outage->evidence[decisive]]);
+        set_loss_time_from_line(context, &facts[context->outage->evidence[decisive]]);
     conclude_proven(context, LOST_QUORUM);
     for (uint32_t i = 1; i < context->outage->evidence_count; i++) {
         const struct fact *ended = &facts[context->outage->evidence[i]];
-        context->outage->is_proven &= ended_after(context, ended->peer, ended);
+        context->outage->is_proven &= member_exited_after(context, ended->peer, ended);
     }
     return true;
 }
 
 /* Returns the leader's warning about a silent follower just before it stepped down, or NULL. */
-static const struct fact *find_warning(const struct context *context)
+static const struct fact *find_silent_follower_warning(const struct context *context)
 {
     const struct fact *step_down = context->no_quorum;
-    for (size_t i = position(context, step_down); i-- > context->begin;) {
+    for (size_t i = line_index(context, step_down); i-- > context->begin;) {
         const struct fact *fact = &context->logs->facts[i];
         if (fact->kind == FACT_UNANSWERED && fact->node == context->leader)
             return fact->high_ns + context->incident->election_ns / 10 > step_down->low_ns ? fact
@@ -350,7 +357,7 @@ static bool logged_nothing_until(const struct context *context, const struct fac
     const struct search any = {.kinds = UINT64_MAX,
                                .node = context->leader,
                                .from = context->end,
-                               .to = position(context, woke)};
+                               .to = line_index(context, woke)};
     const struct search step_downs = {.kinds =
                                           KIND(FOLLOWER) | KIND(LEADER_LOST) | KIND(PRECANDIDATE),
                                       .node = context->leader,
@@ -363,14 +370,14 @@ static bool logged_nothing_until(const struct context *context, const struct fac
            (!line || line->high_ns + NS_PER_S > woke->low_ns);
 }
 
-/* Returns the line with which the leader woke up late, or NULL. A running leader steps down within
- * an election timeout of its successor's election, because no quorum replies; one that takes longer
- * was paused. */
+/* Returns the old leader's step-down line if it came so late that the leader must have been paused,
+ * or else NULL. A running leader steps down within an election timeout of its successor's election,
+ * because no quorum replies. */
 static const struct fact *find_late_step_down(const struct context *context)
 {
     const struct incident *incident = context->incident;
     const struct fact *notice = context->no_quorum ? context->no_quorum : context->learns;
-    const struct fact *warning = context->no_quorum ? find_warning(context) : NULL;
+    const struct fact *warning = context->no_quorum ? find_silent_follower_warning(context) : NULL;
     if (!context->logs->format->checks_quorum || !context->logs->election_ns || !notice ||
         !context->outage->after || (warning && warning->took_ns < incident->election_ns))
         return NULL;
@@ -410,13 +417,13 @@ static const struct fact *find_slow_sync(const struct context *context)
         .node = context->leader,
         .from =
             search_end(context->logs, at_ns - min_u64(at_ns, 2 * context->incident->election_ns)),
-        .to = position(context, context->no_quorum)};
+        .to = line_index(context, context->no_quorum)};
     return search_first(context->logs, &syncs);
 }
 
 /* Checks whether the leader itself logged that too few members replied, and if so, finds out
  * why. */
-static bool quorum_was_inactive(const struct context *context)
+static bool try_quorum_step_down(const struct context *context)
 {
     enum { SLACK_S = 3 };
     const struct fact *step_down = context->no_quorum;
@@ -430,12 +437,14 @@ static bool quorum_was_inactive(const struct context *context)
     uint32_t silent = count_lost_peers(context, REASON_SILENT,
                                        step_down->high_ns + context->logs->format->silence_ns +
                                            SLACK_S * NS_PER_S);
-    /* If others campaigned meanwhile, they ran, and did not hear the leader either. */
+    /* Check whether other members campaigned at about the same time. If so, they were running and
+     * did not hear the leader either, which suggests that it was isolated. */
     const struct logged_campaign *first =
         context->outage->first == SIZE_MAX ? NULL
                                            : &context->incident->campaigns[context->outage->first];
-    const struct fact *warning = find_warning(context);
-    /* hashicorp/raft steps down after half a timeout, and its followers campaign after up to 3. */
+    const struct fact *warning = find_silent_follower_warning(context);
+    /* If the leader warned of a silent follower, allow 3 timeouts for that campaign: a
+     * hashicorp/raft leader steps down after half a timeout, but its followers may wait up to 3. */
     uint64_t within_ns = context->incident->election_ns * (warning ? 3 : 1);
     bool others = first && context->logs->facts[first->at].low_ns < step_down->low_ns + within_ns;
     if (warning)
@@ -447,9 +456,9 @@ static bool quorum_was_inactive(const struct context *context)
     if (silent && others) {
         const struct fact *heard = &context->logs->facts[context->outage->evidence[1]];
         if (!warning)
-            date_loss_by_timeout(context, heard);
+            set_loss_time_from_timeout(context, heard);
         add_evidence(context, &context->logs->facts[first->at]);
-        return conclude_by_clocks(context, LOST_ISOLATE);
+        return conclude_from_timestamps(context, LOST_ISOLATE);
     }
     const struct fact *deaf = others ? find_isolated_campaign(context) : NULL;
     if (deaf) {
@@ -465,13 +474,13 @@ static bool quorum_was_inactive(const struct context *context)
 
 /* Returns true if any member had reached a later term before the line `until`. Connections may then
  * have closed for a reason other than a crash, such as a network that was repaired. */
-static bool has_later_term(const struct context *context, const struct fact *until)
+static bool has_later_term_before(const struct context *context, const struct fact *until)
 {
     const struct search later = {.kinds = KIND(HIGHER_TERM) | KIND(CANDIDATE) | KIND(IGNORED) |
                                           KIND(REJECTED) | KIND(VOTED),
                                  .above_term = context->term,
                                  .from = context->begin,
-                                 .to = position(context, until)};
+                                 .to = line_index(context, until)};
     return search_first(context->logs, &later) != NULL;
 }
 
@@ -480,8 +489,8 @@ static bool has_later_term(const struct context *context, const struct fact *unt
 static const struct fact *find_closed_connection(const struct context *context)
 {
     const struct fact *first = NULL;
-    for (const struct fact *fact = next_fact_near_loss(context, KIND(DISCONNECTED), 0, NULL); fact;
-         fact = next_fact_near_loss(context, KIND(DISCONNECTED), 0, fact))
+    for (const struct fact *fact = next_line_near_loss(context, KIND(DISCONNECTED), 0, NULL); fact;
+         fact = next_line_near_loss(context, KIND(DISCONNECTED), 0, fact))
         if (fact->peer == context->leader && fact->node != context->leader &&
             suggests_peer_exited(fact) && fact->low_ns <= context->first->high_ns) {
             add_evidence(context, fact);
@@ -494,15 +503,15 @@ static const struct fact *find_closed_connection(const struct context *context)
  * connection to the leader notice this only when they ask for votes. */
 static const struct fact *find_closed_port(const struct context *context)
 {
-    for (const struct fact *fact = next_fact_near_loss(context, KIND(DISCONNECTED), 0, NULL); fact;
-         fact = next_fact_near_loss(context, KIND(DISCONNECTED), 0, fact))
+    for (const struct fact *fact = next_line_near_loss(context, KIND(DISCONNECTED), 0, NULL); fact;
+         fact = next_line_near_loss(context, KIND(DISCONNECTED), 0, fact))
         if (fact->peer == context->leader && suggests_peer_exited(fact) &&
             fact->low_ns < context->first->high_ns + context->incident->election_ns / 2)
             return fact;
     return NULL;
 }
 
-static bool process_ended(const struct context *context)
+static bool try_leader_exit(const struct context *context)
 {
     const struct search again = {.kinds = KIND(START),
                                  .node = context->leader,
@@ -514,7 +523,8 @@ static bool process_ended(const struct context *context)
     started = started ? started : search_first(context->logs, &boots);
     /* The process ended as the leader if it restarted before it learned of a later term. */
     bool ended_leading = started && (!context->learns || started < context->learns);
-    /* Only the lack of a shutdown line tells a crash from a shutdown. */
+    /* A crash is inferred from the absence of a shutdown line. It stays unproven if raftsim might
+     * not recognize this program's shutdown line. */
     const bool may_be_stop = context->outage->may_hide_shutdown;
     const struct fact *closed =
         context->logs->format->dials_to_vote ? find_closed_port(context) : NULL;
@@ -535,21 +545,21 @@ static bool process_ended(const struct context *context)
         if (!end)
             return conclude_possible(context, BIT(EXIT) | BIT(RESTART) | BIT(PAUSE) | BIT(DISK) |
                                                   (may_be_stop ? BIT(STOP) : 0));
-    } else if (!end || context->own || has_later_term(context, end) ||
+    } else if (!end || context->own || has_later_term_before(context, end) ||
                context->first->high_ns < end->low_ns + context->incident->election_ns / 5 * 3) {
         context->outage->evidence_count = 0;
         return false;
     }
-    date_loss_by_line(context, end);
+    set_loss_time_from_line(context, end);
     conclude_proven(context, LOST_EXIT);
     context->outage->is_proven =
-        ended_leading ? !may_be_stop : ended_after(context, context->leader, end);
+        ended_leading ? !may_be_stop : member_exited_after(context, context->leader, end);
     return true;
 }
 
 /* Checks whether the leader's own log shows that it was stalled when the others began to campaign.
  * Such lines are written after the stall and give its length. */
-static bool was_stalled(const struct context *context)
+static bool try_leader_stall(const struct context *context)
 {
     const struct incident *incident = context->incident;
     uint64_t until_ns =
@@ -563,8 +573,9 @@ static bool was_stalled(const struct context *context)
         bool disk = fact->kind == FACT_SYNC_SLOW;
         uint64_t begin_ns = fact->low_ns - fact->took_ns - (disk ? 0 : incident->heartbeat_ns);
         uint64_t least_ns = incident->election_ns / 10 * (disk ? 7 : 5);
-        /* The leader may have kept leading after the stall, until a reply told it of a later term.
-         * The stall is still the cause if it made the replying member campaign. */
+        /* If the leader kept leading well after the stall, the stall is not the cause. Allow more
+         * time if the stall made a member campaign: the leader learns of that later term only from
+         * a reply. */
         bool provoked = context->first->low_ns > begin_ns + least_ns &&
                         context->first->low_ns <= fact->high_ns + incident->heartbeat_ns;
         bool recovered =
@@ -581,26 +592,29 @@ static bool was_stalled(const struct context *context)
     return false;
 }
 
-static bool stepped_down_late(const struct context *context)
+static bool try_late_step_down(const struct context *context)
 {
     const struct fact *notice = find_late_step_down(context);
     if (!notice)
         return false;
     add_evidence(context, notice);
     add_evidence(context, &context->logs->facts[context->end]);
-    /* etcd would have logged a slow write, and hashicorp/raft sends heartbeats during one. But the
-     * connections of a paused process stay open. */
+    /* Blame a pause, not the disk: etcd would have logged a slow write, and hashicorp/raft sends
+     * heartbeats during one. If a connection closed, the process may also have exited, because a
+     * paused process keeps its connections open. */
     bool closed = context->logs->format->dials_to_vote ? find_closed_port(context)
                                                        : find_closed_connection(context);
     return conclude_possible(context, closed ? BIT(PAUSE) | BIT(EXIT) | BIT(STOP) : BIT(PAUSE));
 }
 
-/* Did the reply come from a follower of a leader that was elected without the old one? */
-static bool was_replaced_before(const struct context *context, const struct fact *higher_term)
+/* Returns true if a new leader had already been elected, without the old leader's vote, when the
+ * reply with the higher term arrived. */
+static bool was_leader_already_replaced(const struct context *context,
+                                        const struct fact *higher_term)
 {
     const struct search votes = {.kinds = KIND(VOTED),
                                  .node = context->leader,
-                                 .from = position(context, higher_term),
+                                 .from = line_index(context, higher_term),
                                  .to = context->end};
     const struct logged_leadership *after = context->outage->after;
     if (!after || after->term > higher_term->term || search_first(context->logs, &votes))
@@ -612,27 +626,29 @@ static bool was_replaced_before(const struct context *context, const struct fact
 
 /* Returns the member that began the higher term in `higher_term`. The sender of that message may
  * only have passed the term on. */
-static uint64_t find_rival(const struct context *context, const struct fact *higher_term)
+static uint64_t member_that_began_term(const struct context *context,
+                                       const struct fact *higher_term)
 {
     if (campaign_of(context->incident, higher_term->peer, higher_term->term, false))
         return higher_term->peer;
     for (size_t i = 0; i < context->logs->member_count && !higher_term->term_at_least; i++) {
         const struct logged_campaign *campaign =
             campaign_of(context->incident, context->logs->members[i].id, higher_term->term, false);
-        if (campaign && campaign->at < position(context, higher_term))
+        if (campaign && campaign->at < line_index(context, higher_term))
             return campaign->node;
     }
     return higher_term->peer;
 }
 
-/* Did the leader run, and fail to reach this peer, well before it learned the peer's term? */
+/* Returns true if the leader logged a lost connection to the sender of `higher_term` more than an
+ * election timeout before that message, and had not reconnected by then. */
 static bool led_while_disconnected(const struct context *context, const struct fact *higher_term)
 {
     const struct search links = {.kinds = KIND(DISCONNECTED) | KIND(CONNECTED),
                                  .node = context->leader,
                                  .peer = higher_term->peer,
                                  .from = context->begin,
-                                 .to = position(context, higher_term)};
+                                 .to = line_index(context, higher_term)};
     bool lost = false;
     for (const struct fact *fact = search_first(context->logs, &links);
          fact && fact->high_ns + context->incident->election_ns < higher_term->low_ns;
@@ -643,7 +659,7 @@ static bool led_while_disconnected(const struct context *context, const struct f
 
 /* Checks whether a member that could not win reached a higher term and so forced the leader to step
  * down. */
-static bool was_deposed(const struct context *context)
+static bool try_disruptive_candidate(const struct context *context)
 {
     const struct search higher = {.kinds = KIND(HIGHER_TERM),
                                   .above_term = context->term,
@@ -656,27 +672,29 @@ static bool was_deposed(const struct context *context)
             (fact->node == context->leader || fact->old_term == context->term) &&
             (!higher_term || higher_term->node != context->leader))
             higher_term = fact;
-    if (!higher_term || (higher_term->by_reply && was_replaced_before(context, higher_term)))
+    if (!higher_term ||
+        (higher_term->by_reply && was_leader_already_replaced(context, higher_term)))
         return false;
-    uint64_t rival = find_rival(context, higher_term);
+    uint64_t rival = member_that_began_term(context, higher_term);
     const struct search starts = {.kinds = KIND(START),
                                   .node = rival,
                                   .from = context->begin,
-                                  .to = position(context, higher_term)};
+                                  .to = line_index(context, higher_term)};
     const struct search campaigns = {.kinds = KIND(CANDIDATE),
                                      .node = rival,
                                      .from = context->begin,
-                                     .to = position(context, higher_term)};
+                                     .to = line_index(context, higher_term)};
     const struct search skips = {.kinds = KIND(TICKS_SKIPPED),
                                  .node = rival,
                                  .from = context->begin,
-                                 .to = position(context, higher_term)};
+                                 .to = line_index(context, higher_term)};
     const struct fact *alone = search_first(context->logs, &campaigns);
     const struct fact *started = search_first(context->logs, &starts);
     const struct fact *skipped = search_first(context->logs, &skips);
     bool own = higher_term->node == context->leader;
     context->outage->rival = rival;
-    /* A leader that checks its quorum ignores requests for votes: this one had stepped down. */
+    /* With CheckQuorum a leader ignores vote requests. So if a request raised its term, it had
+     * already stepped down, and the request is not the cause. */
     if (own && context->logs->format->checks_quorum && !higher_term->by_reply &&
         !higher_term->term_at_least)
         own = false;
@@ -685,18 +703,18 @@ static bool was_deposed(const struct context *context)
         add_evidence(context, started);
         add_evidence(context, skipped);
         add_evidence(context, higher_term);
-        date_loss_by_line(context, higher_term);
-        return conclude_by_clocks(context, LOST_STARTER);
+        set_loss_time_from_line(context, higher_term);
+        return conclude_from_timestamps(context, LOST_STARTER);
     }
     if (higher_term->term < context->term + 2 && !(own && higher_term->by_reply))
         return false;
     add_evidence(context, alone);
     add_evidence(context, higher_term);
-    date_loss_by_line(context, higher_term);
+    set_loss_time_from_line(context, higher_term);
     if (own && (higher_term->term_at_least ? led_while_disconnected(context, higher_term)
                                            : higher_term->by_reply || alone))
         return alone || higher_term->term > context->outage->before->term + 1
-                   ? conclude_by_clocks(context, LOST_REJOIN)
+                   ? conclude_from_timestamps(context, LOST_REJOIN)
                    : conclude_possible(context,
                                        logs_cover(context->logs, rival, higher_term->low_ns, 0)
                                            ? BIT(REJOIN)
@@ -711,17 +729,16 @@ static bool looks_like_transfer(const struct context *context)
 {
     const struct logs *logs = context->logs;
     const struct search timeouts = {.kinds = KIND(PRECANDIDATE) | KIND(TIMEOUT),
-                                    .from = position(context, context->first),
+                                    .from = line_index(context, context->first),
                                     .to = context->end};
     return context->outage->after->term == context->term + 1 && !context->first->prevote &&
            !search_first(logs, &timeouts);
 }
 
-/* Checks whether the leader's process was gone around the election, for the case that its log is
- * missing. The others then log a closed connection or port, not a timeout. A leader that shuts down
- * transfers its leadership first, so its connections close only after its successor has
- * campaigned. */
-static bool was_found_gone(const struct context *context)
+/* If the old leader's log is missing, checks whether the other logs show that its process exited:
+ * they then report a closed connection or port, not a timeout. If the connections close only after
+ * the successor has campaigned, it was a shutdown, which transfers the leadership first. */
+static bool try_exit_seen_by_peers(const struct context *context)
 {
     const struct logs *logs = context->logs;
     const struct fact *elected = context->outage->after ? &logs->facts[context->end] : NULL;
@@ -754,7 +771,7 @@ static bool was_found_gone(const struct context *context)
     add_evidence(context, first);
     add_evidence(context, context->first);
     if (hands_over)
-        date_loss_by_line(context, context->first);
+        set_loss_time_from_line(context, context->first);
     return conclude_possible(context, hands_over ? BIT(STOP) : BIT(EXIT));
 }
 
@@ -765,12 +782,12 @@ static bool conclude_unknown(const struct context *context)
     uint32_t possible =
         BIT(PAUSE) | BIT(DISK) | BIT(ISOLATE) | BIT(LATE) | BIT(REJOIN) | BIT(STARTER);
     bool silent = false;
-    for (const struct fact *fact = next_fact_near_loss(context, KIND(DISCONNECTED), 0, NULL); fact;
-         fact = next_fact_near_loss(context, KIND(DISCONNECTED), 0, fact))
+    for (const struct fact *fact = next_line_near_loss(context, KIND(DISCONNECTED), 0, NULL); fact;
+         fact = next_line_near_loss(context, KIND(DISCONNECTED), 0, fact))
         if (fact->peer == context->leader && fact->reason == REASON_SILENT) {
             add_evidence(context, fact);
             if (!silent)
-                date_loss_by_timeout(context, fact);
+                set_loss_time_from_timeout(context, fact);
             silent = true;
         }
     const struct fact *first_line = &context->logs->facts[context->begin];
@@ -780,7 +797,7 @@ static bool conclude_unknown(const struct context *context)
     add_evidence(context, context->first);
     if (!context->own || !context->learns)
         possible |= BIT(TRANSFER) | BIT(QUORUM) | BIT(STOP) | BIT(EXIT);
-    if (!context->own && next_fact_near_loss(context, KIND(START), 0, NULL))
+    if (!context->own && next_line_near_loss(context, KIND(START), 0, NULL))
         possible |= BIT(RESTART);
     return conclude_possible(context, possible);
 }
@@ -796,8 +813,8 @@ static const struct fact *find_later_term_line(const struct context *context)
     return search_first(context->logs, &search);
 }
 
-/* Returns the position from which the old leader's lines may belong to a later outage. If lines are
- * missing, its next ones may show how it lost a later term. */
+/* Returns the index of the log line at which to stop searching the old leader's log for this
+ * outage. Its later lines may be about the loss of a later term. */
 static size_t find_leader_lines_end(const struct incident *incident,
                                     const struct logged_outage *outage)
 {
@@ -819,7 +836,7 @@ static size_t find_leader_lines_end(const struct incident *incident,
 }
 
 /* Returns the first line that shows other members wanting a new leader, or NULL. */
-static const struct fact *first_election_sign(const struct context *context)
+static const struct fact *first_line_of_election(const struct context *context)
 {
     const struct logged_outage *outage = context->outage;
     const struct search signs = {.kinds = KIND(HIGHER_TERM) | KIND(VOTED) | KIND(LEADER_LOST),
@@ -850,9 +867,9 @@ static uint64_t earliest_silence_ns(const struct context *context)
 void find_outage_cause(const struct incident *incident, struct logged_outage *outage)
 {
     static bool (*const rules[])(const struct context *) = {
-        transferred_leadership, was_removed, all_restarted,     was_stopped, quorum_was_inactive,
-        process_ended,          was_stalled, stepped_down_late, was_deposed, was_found_gone,
-        conclude_unknown,
+        try_leadership_transfer,  try_leader_removal,     try_cluster_restart, try_leader_shutdown,
+        try_quorum_step_down,     try_leader_exit,        try_leader_stall,    try_late_step_down,
+        try_disruptive_candidate, try_exit_seen_by_peers, conclude_unknown,
     };
     const struct logs *logs = incident->logs;
     must(logs->facts != NULL);
@@ -869,10 +886,10 @@ void find_outage_cause(const struct incident *incident, struct logged_outage *ou
     const struct search step_down = {.kinds = KIND(QUORUM_LOST),
                                      .node = context.leader,
                                      .from = context.begin,
-                                     .to = context.learns ? position(&context, context.learns)
+                                     .to = context.learns ? line_index(&context, context.learns)
                                                           : context.own_end};
     context.no_quorum = search_first(logs, &step_down);
-    context.first = first_election_sign(&context);
+    context.first = first_line_of_election(&context);
     if (!context.first)
         context.first = context.no_quorum;
     if (!context.first) {

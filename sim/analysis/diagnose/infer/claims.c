@@ -18,7 +18,7 @@ struct progress {
     const struct fact *higher_term; /* the last message that raised its term, or NULL */
 };
 
-static void mark(struct map *terms, uint64_t node, uint64_t term, uint64_t flag)
+static void set_term_flag(struct map *terms, uint64_t node, uint64_t term, uint64_t flag)
 {
     *map_put(terms, node, term, 0) |= flag;
 }
@@ -29,15 +29,15 @@ static void update_term_flags(struct map *terms, struct progress *own, const str
     if (fact->kind == FACT_START || fact->kind == FACT_BOOT)
         own->term = 0;
     if (fact->kind == FACT_LEADER || (fact->kind == FACT_FOLLOWS && fact->peer == fact->node))
-        mark(terms, fact->node, fact->term, LED);
+        set_term_flag(terms, fact->node, fact->term, LED);
     if (fact->kind == FACT_QUORUM_LOST || fact->kind == FACT_TRANSFER ||
         fact->kind == FACT_HEARTBEAT_LATE)
-        mark(terms, fact->node, own->term, LED);
+        set_term_flag(terms, fact->node, own->term, LED);
     if (!(roles >> fact->kind & 1) || fact->term <= own->term)
         return;
     if (fact->kind == FACT_CANDIDATE || own->term)
-        mark(terms, fact->node, fact->term, ENTERED);
-    mark(terms, fact->node, own->term, LEFT);
+        set_term_flag(terms, fact->node, fact->term, ENTERED);
+    set_term_flag(terms, fact->node, own->term, LEFT);
     own->term = fact->term;
 }
 
@@ -53,20 +53,21 @@ static struct map collect_term_flags(const struct logs *logs)
         if (fact->kind == FACT_HIGHER_TERM) {
             own->higher_term = fact;
             if (fact->by_leader)
-                mark(&terms, fact->peer, fact->term, LED);
+                set_term_flag(&terms, fact->peer, fact->term, LED);
         }
         bool by_reply = raised_by && raised_by->by_reply && raised_by->peer == fact->peer &&
                         raised_by->term == fact->term;
         if (fact->kind == FACT_FOLLOWS && !by_reply &&
             *map_put(&first_follower, fact->peer, fact->term, fact->node) != fact->node)
-            mark(&terms, fact->peer, fact->term, LED);
+            set_term_flag(&terms, fact->peer, fact->term, LED);
     }
     free(sources);
     map_close(&first_follower);
     return terms;
 }
 
-static bool is_refuted(const struct logs *logs, const struct map *terms, const struct fact *claim)
+static bool is_claimed_leader_refuted(const struct logs *logs, const struct map *terms,
+                                      const struct fact *claim)
 {
     const uint64_t *flags = map_find(terms, claim->peer, claim->term);
     return flags && *flags & ENTERED && !(*flags & LED) &&
@@ -76,7 +77,7 @@ static bool is_refuted(const struct logs *logs, const struct map *terms, const s
 
 void drop_refuted_leaders(struct logs *logs)
 {
-    if (logs->format->terms_before) /* a guessed term refutes nothing */
+    if (logs->format->terms_before) /* terms are only guessed, so they prove nothing */
         return;
     struct map terms = collect_term_flags(logs), false_leaders = {0};
     for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
@@ -86,7 +87,7 @@ void drop_refuted_leaders(struct logs *logs)
         if (fact->old == *false_leader)
             fact->old = 0;
         *false_leader = 0;
-        if (fact->kind == FACT_FOLLOWS && is_refuted(logs, &terms, fact)) {
+        if (fact->kind == FACT_FOLLOWS && is_claimed_leader_refuted(logs, &terms, fact)) {
             *false_leader = fact->peer;
             fact->kind = FACT_LEADER_LOST;
             fact->peer = 0;

@@ -24,7 +24,7 @@ static uint64_t canonical_member_id(const struct end *end, const struct logs *lo
 
 /* Returns the id of the member at `host`, or 0. It matches the address, or the name with the host's
  * first label, so "n2.global" finds n2. */
-static uint64_t member_at(const struct logs *logs, const char *host)
+static uint64_t member_at_host(const struct logs *logs, const char *host)
 {
     size_t label = strcspn(host, ".");
     for (size_t i = 0; i < logs->member_count; i++) {
@@ -36,8 +36,8 @@ static uint64_t member_at(const struct logs *logs, const char *host)
     return 0;
 }
 
-static struct broken_link link_from_fact(const struct end *end, const struct logs *logs,
-                                         const struct fact *fact)
+static struct broken_link link_named_in_line(const struct end *end, const struct logs *logs,
+                                             const struct fact *fact)
 {
     struct broken_link link = {.node = fact->node,
                                .peer = canonical_member_id(end, logs, fact->peer)};
@@ -46,13 +46,14 @@ static struct broken_link link_from_fact(const struct end *end, const struct log
     const char *host = fact->text + fact->host_at;
     size_t size = *host == '[' ? strcspn(host, "] ") + 1 : strcspn(host, ": \"");
     snprintf(link.host, sizeof link.host, "%.*s", (int)size, host);
-    link.peer = *link.host ? member_at(logs, link.host) : 0;
+    link.peer = *link.host ? member_at_host(logs, link.host) : 0;
     return link;
 }
 
 /* Returns the stored link with the same endpoints, adding it if it is new. Returns NULL if there
  * are already LINKS_MAX links. */
-static struct broken_link *find_link(struct end *end, struct map *places, struct broken_link link)
+static struct broken_link *find_or_add_link(struct end *end, struct map *places,
+                                            struct broken_link link)
 {
     uint64_t target = link.peer ? link.peer : name_hash(link.host);
     const uint64_t *place = map_find(places, link.node, target);
@@ -73,10 +74,12 @@ static bool is_stale_failure(const struct broken_link *link, const struct logs *
     const struct fact *contact = link->contact;
     if (link->first || !contact)
         return false;
-    /* The reader keeps only one such line per second, so another may have followed the failure. */
+    /* Treat a failure in the same second as a connection as stale. The parser keeps only one
+     * "connected" line per second, so it may have dropped one that followed the failure. */
     if (contact->kind == FACT_CONNECTED && contact->at_ns / NS_PER_S == fact->at_ns / NS_PER_S)
         return true;
-    /* A member that starts does not know its peers until it has read its log. */
+    /* An "unknown member" error can also be temporary: a starting member does not know its peers
+     * until it has read its log. */
     bool passes = reason_specificity(fact->reason) < SPECIFICITY_CONFIG_ERROR ||
                   fact->reason == REASON_STRANGER;
     return passes && fact->reason != REASON_GONE && fact->reason != REASON_SILENT &&
@@ -86,7 +89,7 @@ static bool is_stale_failure(const struct broken_link *link, const struct logs *
 /* Returns true if the later failure should be shown instead of the earlier one. A vaguer line wins
  * only once the specific one has stopped recurring, because a failed TLS handshake, for example, is
  * also logged as a closed connection. */
-static bool outranks(const struct fact *later, const struct fact *earlier)
+static bool should_replace_failure(const struct fact *later, const struct fact *earlier)
 {
     const int specificity = reason_specificity(later->reason);
     bool is_tls = earlier->reason == REASON_CERTIFICATE || earlier->reason == REASON_PLAINTEXT;
@@ -105,7 +108,7 @@ static void record_link_failure(struct broken_link *link, const struct logs *log
 {
     if (is_stale_failure(link, logs, fact))
         return;
-    bool replaces = !link->first || outranks(fact, link->shown);
+    bool replaces = !link->first || should_replace_failure(fact, link->shown);
     if (link->first && replaces &&
         reason_is_refusal(fact->reason) != reason_is_refusal(link->shown->reason))
         link->first = NULL; /* a different problem begins, so start a new series */
@@ -145,18 +148,19 @@ static void update_links(struct end *end, struct map *places, const struct logs 
             end->links[i].first = NULL;
     if (!((failures | contacts) >> fact->kind & 1))
         return;
-    struct broken_link named = link_from_fact(end, logs, fact), *link;
+    struct broken_link named = link_named_in_line(end, logs, fact), *link;
     if (named.peer == named.node || !(named.peer || *named.host) ||
-        !(link = find_link(end, places, named)))
+        !(link = find_or_add_link(end, places, named)))
         return;
     if (contacts >> fact->kind & 1) {
-        /* A request shows only that its sender reaches the node. */
+        /* A request shows only that its sender reaches this node, so it does not clear a failure in
+         * the other direction. */
         if (!(requests >> fact->kind & 1))
             record_link_contact(link, fact);
         if (named.peer)
             record_link_contact(
-                find_link(end, places,
-                          (struct broken_link){.node = named.peer, .peer = named.node}),
+                find_or_add_link(end, places,
+                                 (struct broken_link){.node = named.peer, .peer = named.node}),
                 fact);
     } else if (fact->reason != REASON_OTHER) {
         record_link_failure(link, logs, fact);
@@ -174,8 +178,8 @@ static void filter_links(struct end *end, const struct incident *incident,
     end->link_count = kept;
 }
 
-/* Returns how long the link counts as broken after its last failure. A failure that was logged
- * regularly and then stops is over, although no line says so. */
+/* Returns how long the link counts as broken after its last logged failure. No line reports a
+ * recovery, so a failure that was logged regularly counts as over once it stops recurring. */
 static uint64_t failure_lifetime_ns(const struct broken_link *link)
 {
     enum { SERIES = 3, GAPS = 5, LEAST_S = 15 };
@@ -187,8 +191,8 @@ static uint64_t failure_lifetime_ns(const struct broken_link *link)
     return is_burst ? REPEAT_NS : min_u64(REPEAT_NS, max_u64(GAPS * gap_ns, LEAST_S * NS_PER_S));
 }
 
-static bool is_broken(const struct end *end, const struct incident *incident,
-                      const struct broken_link *link)
+static bool is_still_broken(const struct end *end, const struct incident *incident,
+                            const struct broken_link *link)
 {
     const struct member *peer = logs_member(incident->logs, link->peer);
     const struct search removal = {
@@ -199,8 +203,9 @@ static bool is_broken(const struct end *end, const struct incident *incident,
            !(peer && !peer->is_voter && search_first(incident->logs, &removal));
 }
 
-/* Returns true if the broken link is still worth reporting. Followers may never contact each other,
- * so no line would clear their old failures. The same holds for a member that is down. */
+/* Returns true if the broken link is still worth reporting. Most failures between followers, and
+ * all failures logged by a member that is now down, are dropped: no later line would show that they
+ * were resolved. */
 static bool is_link_relevant(const struct end *end, const struct incident *incident,
                              const struct broken_link *link)
 {
@@ -302,7 +307,8 @@ static void update_activity(const struct end *end, bool hides_votes, struct memb
         break;
     case FACT_HIGHER_TERM:
     case FACT_FOLLOWER:
-        /* Where votes are not logged, a candidate may have voted for the next leader. */
+        /* If the system does not log votes, a candidate that becomes a follower may have voted for
+         * the next leader. So it no longer counts as leaderless. */
         if (state->activity == ACTIVITY_LEADERLESS
                 ? hides_votes && state->since->kind != FACT_QUORUM_LOST
                 : state->activity != ACTIVITY_NOT_VOTER)
@@ -355,8 +361,9 @@ static void update_voter_list(const struct end *end, const struct logs *logs,
     }
 }
 
-/* Returns true if the denial may be transient: a member briefly does not know its peers while it
- * starts or stops. A log that begins with the denial may have been cut just after such a start. */
+/* Returns true if this refusal of a peer may be transient: a member briefly does not know its peers
+ * while it starts or stops. A log that begins with the refusal may have been cut just after such a
+ * start. */
 static bool is_transient_denial(const struct logs *logs, const struct fact *denial)
 {
     const uint64_t before_ns = denial->low_ns - min_u64(NS_PER_S, denial->low_ns);
@@ -369,8 +376,8 @@ static bool is_transient_denial(const struct logs *logs, const struct fact *deni
            (search_first(logs, &changes) || !logs_cover(logs, denial->node, before_ns, 0));
 }
 
-static void update_symptoms(const struct incident *incident, struct member_state *state,
-                            const struct fact *fact)
+static void track_stalls_and_refusals(const struct incident *incident, struct member_state *state,
+                                      const struct fact *fact)
 {
     if (fact->kind == FACT_DENIED && reason_specificity(fact->reason) == SPECIFICITY_CONFIG_ERROR &&
         !is_transient_denial(incident->logs, fact))
@@ -410,9 +417,11 @@ static void infer_followers(struct end *end, const struct logs *logs, const stru
     }
 }
 
-/* At the last election, clears the doubts of members whose logs end before it. They had no leader
- * then, which is no evidence that the winner was lost. */
-static void clear_earlier_doubts(struct end *end, const struct logs *logs, const struct fact *fact)
+/* When `fact` is the last leader's election, resets `doubt` (the line where a member lost its
+ * leader) for members whose logs end before it. Having no leader before that election is no
+ * evidence that the winner was lost. */
+static void clear_outdated_leader_losses(struct end *end, const struct logs *logs,
+                                         const struct fact *fact)
 {
     if (fact->kind != FACT_LEADER || fact->term != end->term)
         return;
@@ -423,9 +432,10 @@ static void clear_earlier_doubts(struct end *end, const struct logs *logs, const
             one->doubt = NULL;
 }
 
-/* Did any member get a message from the link's peer after the link's last failure? */
-static bool was_heard_later(const struct end *end, const struct logs *logs,
-                            const struct broken_link *link)
+/* Returns true if any member received a message from the link's peer after the link's last
+ * failure. */
+static bool was_peer_heard_later(const struct end *end, const struct logs *logs,
+                                 const struct broken_link *link)
 {
     const struct search messages = {.kinds = KIND(VOTED) | KIND(REJECTED) | KIND(IGNORED) |
                                              KIND(GRANT) | KIND(REFUSAL) | KIND(FOLLOWS),
@@ -437,7 +447,7 @@ static bool was_heard_later(const struct end *end, const struct logs *logs,
 
 /* Returns true if the link failed only because the peer was starting. A process logs for a while
  * before it opens its port. */
-static bool is_starting(const struct logs *logs, const struct broken_link *link)
+static bool was_peer_just_starting(const struct logs *logs, const struct broken_link *link)
 {
     const uint64_t failed_ns = link->first->low_ns, opens_ns = 2 * NS_PER_S;
     const struct search starts = {.kinds = KIND(START) | KIND(BOOT),
@@ -464,10 +474,10 @@ static void mark_killed_members(struct end *end, const struct incident *incident
               link->first->reason == REASON_FAILED))
             continue;
         uint64_t last_ns = last_line_ns(end, logs, peer->id);
-        if (!is_starting(logs, link) &&
+        if (!was_peer_just_starting(logs, link) &&
             (last_ns ? last_ns <= link->first->high_ns + NS_PER_S / 2
                      : link->shown->reason == REASON_REFUSED) &&
-            !was_heard_later(end, logs, link))
+            !was_peer_heard_later(end, logs, link))
             set_activity(peer, ACTIVITY_DOWN, link->first);
     }
 }
@@ -501,8 +511,8 @@ static bool peer_responds(const struct broken_link *link)
 
 /* Determines whether the member is running, unreachable or down, and for how long. A member without
  * a log is missing for as long as others keep failing to reach it. */
-static void find_presence(const struct end *end, const struct logs *logs,
-                          struct member_state *state)
+static void infer_presence(const struct end *end, const struct logs *logs,
+                           struct member_state *state)
 {
     const uint64_t own_ns = last_line_ns(end, logs, state->id);
     bool runs = false, fails = false;
@@ -510,7 +520,7 @@ static void find_presence(const struct end *end, const struct logs *logs,
         if (link->peer != state->id)
             continue;
         if (peer_responds(link) || own_ns > link->first->high_ns + NS_PER_S ||
-            was_heard_later(end, logs, link)) {
+            was_peer_heard_later(end, logs, link)) {
             runs = true;
             continue;
         }
@@ -533,7 +543,7 @@ static void find_presence(const struct end *end, const struct logs *logs,
 
 /* Finds members that restarted with a new address. If members are named by their addresses, the
  * same log then continues under another name, and the old name no longer leads or follows. */
-static void mark_moved_members(struct end *end, const struct logs *logs)
+static void mark_readdressed_members(struct end *end, const struct logs *logs)
 {
     const struct log_source *sources = logs->sources, *last = sources + logs->source_count;
     for (const struct log_source *now = sources; now < last; now++) {
@@ -558,7 +568,7 @@ static void conclude_end_state(struct incident *incident)
     uint32_t named = 0;
     for (struct member_state *one = end->member_states;
          one < end->member_states + logs->member_count; one++) {
-        find_presence(end, logs, one);
+        infer_presence(end, logs, one);
         end->voters[one->presence] += one->is_voter;
         named += one->is_voter;
     }
@@ -599,15 +609,15 @@ void end_open(struct incident *incident, uint64_t until_ns)
         end->at_ns = max_u64(end->at_ns, fact->low_ns);
         update_activity(end, logs->format->hides_votes, state, fact);
         infer_followers(end, logs, fact);
-        clear_earlier_doubts(end, logs, fact);
+        clear_outdated_leader_losses(end, logs, fact);
         update_voter_list(end, logs, state, fact);
-        update_symptoms(incident, state, fact);
+        track_stalls_and_refusals(incident, state, fact);
         update_links(end, &places, logs, fact);
     }
     map_close(&places);
-    filter_links(end, incident, is_broken);
+    filter_links(end, incident, is_still_broken);
     if (logs->format->ids == IDS_NAMES)
-        mark_moved_members(end, logs);
+        mark_readdressed_members(end, logs);
     mark_killed_members(end, incident);
     mark_silent_followers(end, incident);
     for (size_t i = 0; i < incident->wipe_count; i++)

@@ -4,7 +4,8 @@
 
 #include "sim/analysis/diagnose/infer/incident.h"
 
-/* Sets incident->end from the leaderships and voters. Lines after `until_ns` are left out. */
+/* Computes incident->end, the cluster's state at the end of the logs, ignoring lines after
+ * `until_ns`. The leaderships and voters must already be known. */
 void end_open(struct incident *incident, uint64_t until_ns);
 void end_close(struct end *end);
 

@@ -39,11 +39,11 @@ struct member_state {
     enum activity activity;
     enum presence presence;
     uint64_t missing_ns;         /* for how long it has been down or unreachable */
-    const struct fact *wiped;    /* the start at which it had lost its data, or NULL */
+    const struct fact *wiped;    /* its restart with lost data, or NULL */
     const struct fact *since;    /* the line that shows its activity, or NULL if that is unknown */
-    const struct fact *doubt;    /* the line where it left the last leader for good, or NULL */
+    const struct fact *doubt;    /* the line from which it no longer follows the last leader */
     uint64_t last_leaderless_ns; /* when it last showed that it has no leader */
-    const struct fact *denial;   /* the last connection that it refused for a lasting reason */
+    const struct fact *denial;   /* its last refusal of a connection for a configuration error */
     const struct fact *configuration; /* its latest list of voters, or NULL */
     uint64_t voters[VOTERS_MAX];
     uint32_t voter_count;
@@ -61,7 +61,7 @@ struct broken_link {
     char host[NAME_SIZE];       /* as logged, without a port */
     const struct fact *first;   /* the first failure of this series; NULL if the link works */
     const struct fact *shown;   /* the failure with the most informative reason */
-    const struct fact *contact; /* the last sign that it worked, or NULL */
+    const struct fact *contact; /* the last line that shows the link working, or NULL */
     uint64_t last_ns;
     uint32_t count; /* failures in this series, at most one per second for each reason */
 };
@@ -80,16 +80,16 @@ struct end {
     bool leader_is_lost;
     bool voters_known;               /* a line lists the voters or gives the quorum size */
     uint32_t voters[PRESENCE_COUNT]; /* how many voters are in each state */
-    /* The voters are known, and so many have been down or unreachable for several election timeouts
-     * that the rest is no quorum. Unreachable members may still have a leader among themselves, and
-     * no log proves that a member is gone for good. */
+    /* True if the voters are known, and too many for a quorum have been down or unreachable for
+     * several election timeouts. This is no proof of a permanent loss: unreachable members may have
+     * a leader among themselves, or may return. */
     bool majority_is_lost;
     struct member_state *member_states; /* in the order of the logs' members */
     struct broken_link *links;          /* the broken links, sorted by node and peer */
     size_t link_count, link_room;
 };
 
-/* A persistent failure is logged again within this time. */
+/* A persistent failure is logged again within this time, so older failures count as resolved. */
 #define REPEAT_NS (120 * NS_PER_S)
 
 /* Returns the end state of the member with this id, or NULL if there is no such member. */

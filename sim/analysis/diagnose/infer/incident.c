@@ -20,7 +20,7 @@ const char *lost_name(enum lost_cause cause)
     return cause_texts_of(cause)->name;
 }
 
-const char *lost_row(enum lost_cause cause)
+const char *lost_table_label(enum lost_cause cause)
 {
     return cause_texts_of(cause)->row;
 }
@@ -54,7 +54,7 @@ struct logged_campaign *campaign_of(const struct incident *incident, uint64_t no
     (KIND(NAME) | KIND(SELF) | KIND(ADDED) | KIND(ADDRESS) | KIND(VOTERS) | KIND(VOTER) |          \
      KIND(BOOT) | KIND(JOINS) | KIND(JOINED))
 
-bool is_before_start(const struct logs *logs, const struct fact *fact)
+bool is_startup_preamble(const struct logs *logs, const struct fact *fact)
 {
     const struct search own = {.kinds = ~SETTINGS, .node = fact->node, .to = logs->count};
     const struct fact *next = search_next(logs, &own, fact);

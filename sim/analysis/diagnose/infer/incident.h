@@ -1,5 +1,5 @@
-/* Defines the incident, the history that is reconstructed from the facts of all logs: who led when,
- * who campaigned, and why each leader was lost. infer.h builds it. */
+/* Defines the incident, the history that is reconstructed from the parsed lines ("facts") of all
+ * logs: who led when, who campaigned, and why each leader was lost. infer.h builds it. */
 #ifndef SIM_ANALYSIS_DIAGNOSE_INFER_INCIDENT_H
 #define SIM_ANALYSIS_DIAGNOSE_INFER_INCIDENT_H
 
@@ -8,9 +8,9 @@
 #include "sim/logs/search.h"
 #include "sim/observe/measure/measure.h"
 
-/* The reasons why a leader was lost, as X(id, name, row, sentence, noun). Tables print `row` before
- * the leader's name. `sentence` continues "m1, the leader, ", and its @ stands for the member that
- * made the leader step down. `noun` is used in lists of possible causes. */
+/* The reasons why a leader was lost, as X(id, name, row, sentence, noun). `row` is the label that
+ * tables print before the leader's name. `sentence` continues "m1, the leader, "; an @ in it stands
+ * for the member that made the leader step down. `noun` is used in lists of possible causes. */
 #define LOST_CAUSES(X)                                                                             \
     X(EXIT, "exit", "crash of", "crashed or was killed", "a crashed or killed process")            \
     X(STOP, "stop", "shutdown of", "was shut down", "a shutdown")                                  \
@@ -38,21 +38,21 @@ enum lost_cause { LOST_CAUSES(X) LOST_COUNT };
 #undef X
 
 /* Returns true if the line is of a kind that a starting process writes before it logs its start. */
-bool is_before_start(const struct logs *logs, const struct fact *fact);
+bool is_startup_preamble(const struct logs *logs, const struct fact *fact);
 
 /* Returns true if the line about a lost connection suggests that the peer's process has ended. */
 bool suggests_peer_exited(const struct fact *fact);
 
 /* These return the columns of LOST_CAUSES. */
 const char *lost_name(enum lost_cause cause);
-const char *lost_row(enum lost_cause cause);
+const char *lost_table_label(enum lost_cause cause);
 const char *lost_sentence(enum lost_cause cause);
 const char *lost_noun(enum lost_cause cause);
 
 /* A leader and its term. */
 struct logged_leadership {
     uint64_t term, leader;
-    size_t at;  /* position of the first fact that shows this leadership */
+    size_t at;  /* index of the first log line that shows this leadership */
     size_t era; /* how many times the term numbers had restarted before it */
 };
 
@@ -68,7 +68,7 @@ enum { VOTES_MAX = 16, QUOTED_MAX = 6 };
 /* A member that asks for votes, or pre-votes, in one term. */
 struct logged_campaign {
     uint64_t node, term; /* for a pre-vote, the term that the member would begin */
-    size_t at;           /* position of the campaign's first fact */
+    size_t at;           /* index of the campaign's first log line */
     bool prevote, seen;  /* `seen`: its own log shows the campaign, not only a voter's */
     enum trigger trigger;
     uint64_t votes[VOTES_MAX];
@@ -85,24 +85,24 @@ struct logged_outage {
     uint64_t low_ns, high_ns;               /* the most likely range for the time of the loss */
     uint64_t earliest_ns, latest_ns;        /* the widest range that the logs allow */
     uint64_t least_ns, most_ns;             /* bounds on its duration, if there is a next leader */
-    bool is_dated;               /* a line about the cause gives the time, not a timeout estimate */
+    bool is_dated;               /* a log line gives the time of the loss; it is no estimate */
     uint32_t possible;           /* a bit for each enum lost_cause that the logs allow */
     bool is_proven;              /* only one cause is possible, and a line proves it */
     bool unseen;                 /* none of the given logs covers that time */
-    size_t evidence[QUOTED_MAX]; /* positions of facts */
+    size_t evidence[QUOTED_MAX]; /* indexes into logs->facts */
     uint32_t evidence_count;
     uint64_t rival; /* the member that made the leader step down, or 0 */
     /* True if the program may log a shutdown in a form that raftsim does not recognize. */
     bool may_hide_shutdown;
-    /* If `after` is NULL, this is a later line that names a leader whose election is not logged. It
-     * is NULL if there is no such line. */
+    /* Set only if no next election is logged: a later line that nevertheless names a leader, or
+     * NULL. */
     const struct fact *later_naming;
 };
 
 /* A process that ended and was started again later. */
 struct down {
     uint64_t node, from_ns, to_ns;
-    size_t start; /* position of the fact of its next start */
+    size_t start; /* index of the log line of its next start */
 };
 
 struct incident {
@@ -113,12 +113,12 @@ struct incident {
     size_t down_count, down_room;
     struct wipe *wipes;
     size_t wipe_count, wipe_room;
-    size_t *eras; /* positions of the facts at which term numbers restart */
+    size_t *eras; /* indexes of the log lines at which term numbers restart */
     size_t era_count, era_room;
     struct logged_leadership *leaderships; /* sorted by era and term */
     size_t leadership_count, leadership_room;
     struct map leaders;                /* maps (term, era) to the leader */
-    struct logged_campaign *campaigns; /* in the order of their facts */
+    struct logged_campaign *campaigns; /* in the order of their log lines */
     size_t campaign_count, campaign_room;
     struct map latest; /* maps (node, term) to 1 + the index of its latest campaign */
     struct logged_outage *outages;
@@ -148,8 +148,8 @@ struct logged_campaign *campaign_of(const struct incident *incident, uint64_t no
 /* Returns the outage's cause if exactly one is possible, or else LOST_COUNT. */
 enum lost_cause outage_cause(const struct logged_outage *outage);
 
-/* Returns the source and line of a reboot that follows the member's last fact. The line is 0 if
- * there is none (needs.c). */
+/* Returns the file and line number of a host reboot after the member's last recognized log line.
+ * The line number is 0 if there is no such reboot. Defined in needs.c. */
 struct fact final_reboot(const struct incident *incident, uint64_t node);
 
 #endif

@@ -55,7 +55,8 @@ static struct logged_campaign *campaign_for_vote(struct incident *incident, cons
             ? latest_campaign(incident, fact->peer)
             : campaign_of(incident, fact->peer, term, fact->prevote);
     const struct member *member = logs_member(incident->logs, fact->peer);
-    /* Requests that were made before there was a connection arrive seconds later. */
+    /* Ignore a vote that comes more than an election timeout after the campaign began. Requests
+     * that were queued before a connection existed arrive seconds late. */
     if (campaign &&
         fact->low_ns > incident->logs->facts[campaign->at].high_ns + incident->election_ns)
         return NULL;
@@ -66,8 +67,8 @@ static struct logged_campaign *campaign_for_vote(struct incident *incident, cons
 
 /* Returns why the member campaigned, judging by its own preceding lines, or TRIGGER_COUNT if that
  * is unknown. */
-static enum trigger trigger_of(const struct incident *incident,
-                               const struct logged_campaign *campaign)
+static enum trigger infer_campaign_trigger(const struct incident *incident,
+                                           const struct logged_campaign *campaign)
 {
     const struct logged_campaign *prevote;
     bool lost = false; /* etcd logs the loss after the campaign that it caused */
@@ -109,7 +110,7 @@ static void record_own_campaign(struct incident *incident, const struct fact *fa
     if (!campaign || campaign->seen)
         campaign = add_campaign(incident, fact, fact->node, term);
     campaign->seen = true;
-    campaign->trigger = trigger_of(incident, campaign);
+    campaign->trigger = infer_campaign_trigger(incident, campaign);
     if (!campaign->prevote)
         add_vote(campaign, fact->node);
 }
@@ -152,9 +153,10 @@ static void find_campaigns(struct incident *incident)
     }
 }
 
-/* Did another member ask for votes in the same term, at about the same time? */
-static bool are_rivals(const struct incident *incident, const struct logged_campaign *one,
-                       const struct logged_campaign *other)
+/* Returns true if `other` is another member's vote campaign in the same term as `one`, at about the
+ * same time. */
+static bool are_rival_campaigns(const struct incident *incident, const struct logged_campaign *one,
+                                const struct logged_campaign *other)
 {
     const struct fact *facts = incident->logs->facts;
     return other->term == one->term && other->node != one->node && !other->prevote &&
@@ -162,18 +164,20 @@ static bool are_rivals(const struct incident *incident, const struct logged_camp
            facts[one->at].low_ns < facts[other->at].high_ns + incident->election_ns;
 }
 
-static bool has_rival(const struct incident *incident, const struct logged_campaign *campaign)
+static bool has_rival_campaign(const struct incident *incident,
+                               const struct logged_campaign *campaign)
 {
     enum { NEAR = 100 }; /* campaigns before and after it */
     size_t at = (size_t)(campaign - incident->campaigns);
     size_t to = at + NEAR < incident->campaign_count ? at + NEAR : incident->campaign_count;
     for (size_t i = at > NEAR ? at - NEAR : 0; i < to; i++)
-        if (are_rivals(incident, campaign, &incident->campaigns[i]))
+        if (are_rival_campaigns(incident, campaign, &incident->campaigns[i]))
             return true;
     return false;
 }
 
-static bool is_overtaken(const struct incident *incident, const struct logged_campaign *campaign)
+static bool was_ended_by_higher_term(const struct incident *incident,
+                                     const struct logged_campaign *campaign)
 {
     const struct logs *logs = incident->logs;
     const struct search again = {.kinds = KIND(TIMEOUT) | KIND(START) | KIND(CANDIDATE),
@@ -191,7 +195,7 @@ static bool is_overtaken(const struct incident *incident, const struct logged_ca
 
 static void set_campaign_outcome(const struct incident *incident, struct logged_campaign *campaign)
 {
-    const uint64_t leader = leader_in(incident, campaign->term, campaign->at);
+    const uint64_t leader = leader_of_term(incident, campaign->term, campaign->at);
     const struct logged_campaign *vote =
         campaign_of(incident, campaign->node, campaign->term, false);
     campaign->known = true;
@@ -206,11 +210,11 @@ static void set_campaign_outcome(const struct incident *incident, struct logged_
         campaign->failure = FAILURE_LOG;
     else if (campaign->lease_refusals)
         campaign->failure = FAILURE_LEASE;
-    else if (!campaign->prevote && has_rival(incident, campaign))
+    else if (!campaign->prevote && has_rival_campaign(incident, campaign))
         campaign->failure = FAILURE_SPLIT;
     else if (campaign->seen && !campaign->refusals)
         campaign->failure =
-            is_overtaken(incident, campaign) ? FAILURE_OVERTAKEN : FAILURE_UNREACHABLE;
+            was_ended_by_higher_term(incident, campaign) ? FAILURE_OVERTAKEN : FAILURE_UNREACHABLE;
     else
         campaign->known = false;
 }
@@ -219,7 +223,7 @@ static void set_campaign_outcome(const struct incident *incident, struct logged_
 
 /* Estimates when a restarted process had ended: when a peer lost its connection to it, or else at
  * its last line, `before`. */
-static uint64_t ended_ns(const struct fact *before, const struct fact *start)
+static uint64_t estimate_exit_ns(const struct fact *before, const struct fact *start)
 {
     for (const struct fact *fact = before; fact < start; fact++)
         if (fact->kind == FACT_DISCONNECTED && fact->peer == start->node &&
@@ -229,22 +233,23 @@ static uint64_t ended_ns(const struct fact *before, const struct fact *start)
     return before->high_ns;
 }
 
-static void find_downs(struct incident *incident)
+static void find_down_periods(struct incident *incident)
 {
     const struct logs *logs = incident->logs;
     const struct search starts = {.kinds = KIND(START), .to = logs->count};
     for (const struct fact *start = search_first(logs, &starts); start;
          start = search_next(logs, &starts, start)) {
         const struct fact *before = start;
-        while (before > logs->facts &&
-               (before == start || before->node != start->node || is_before_start(logs, before)))
+        while (before > logs->facts && (before == start || before->node != start->node ||
+                                        is_startup_preamble(logs, before)))
             before--;
         if (before == start || before->node != start->node || !start->count)
             continue; /* a start without log entries is the first one */
         incident->downs = make_room(incident->downs, &incident->down_room, incident->down_count + 1,
                                     sizeof *incident->downs);
-        incident->downs[incident->down_count++] = (struct down){
-            start->node, ended_ns(before, start), start->low_ns, (size_t)(start - logs->facts)};
+        incident->downs[incident->down_count++] =
+            (struct down){start->node, estimate_exit_ns(before, start), start->low_ns,
+                          (size_t)(start - logs->facts)};
     }
 }
 
@@ -278,8 +283,8 @@ static void find_cold_start(struct incident *incident, struct logged_outage *out
 
 /* Returns true if the member had run before this start. Bootstrapping writes one entry in term 1,
  * so only more entries or a first campaign beyond term 2 show an earlier run. */
-static bool ran_before(const struct incident *incident, const struct logged_outage *outage,
-                       const struct fact *start)
+static bool member_ran_before(const struct incident *incident, const struct logged_outage *outage,
+                              const struct fact *start)
 {
     if (start->count != 1)
         return start->count > 1;
@@ -291,7 +296,7 @@ static bool ran_before(const struct incident *incident, const struct logged_outa
 
 /* Detects that the logs begin with a restart of a majority, which ended some unknown leader's term.
  * After log rotation, the files may hold nothing older. */
-static void find_earlier_restart(struct incident *incident, struct logged_outage *outage)
+static void detect_restart_at_log_start(struct incident *incident, struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
     const struct search starts = {.kinds = KIND(START),
@@ -299,7 +304,7 @@ static void find_earlier_restart(struct incident *incident, struct logged_outage
     uint32_t count = 0;
     for (const struct fact *fact = search_first(logs, &starts); fact;
          fact = search_next(logs, &starts, fact)) {
-        bool known = !ran_before(incident, outage, fact) || count == QUOTED_MAX;
+        bool known = !member_ran_before(incident, outage, fact) || count == QUOTED_MAX;
         for (uint32_t i = 0; i < count; i++)
             known |= logs->facts[outage->evidence[i]].node == fact->node;
         if (known)
@@ -319,9 +324,10 @@ static void find_earlier_restart(struct incident *incident, struct logged_outage
         outage->possible |= UINT32_C(1) << LOST_QUORUM | UINT32_C(1) << LOST_STOP;
 }
 
-/* Returns the line where the next leader last lost the previous one, or NULL if it logged none. */
-static const struct fact *winner_lost_leader(const struct incident *incident,
-                                             const struct logged_outage *outage)
+/* Returns the last line in which the next leader logged that it had lost the old leader, or
+ * NULL. */
+static const struct fact *line_where_winner_lost_leader(const struct incident *incident,
+                                                        const struct logged_outage *outage)
 {
     for (size_t i = outage->after ? outage->after->at : 0; i-- > outage->before->at;) {
         const struct fact *fact = &incident->logs->facts[i];
@@ -347,7 +353,7 @@ static bool was_ignored_for_live_leader(const struct incident *incident,
     return lost && fact->high_ns + 3 * incident->election_ns < lost->low_ns;
 }
 
-/* Returns the index of the first campaign whose fact is at position `at` or later. */
+/* Returns the index of the first campaign that begins at log line index `at` or later. */
 static size_t first_campaign_from(const struct incident *incident, size_t at)
 {
     size_t low = 0;
@@ -363,11 +369,12 @@ static size_t first_campaign_from(const struct incident *incident, size_t at)
 
 /* Returns the index of the outage's first campaign, or SIZE_MAX. It skips campaigns that a cut-off
  * member began long before, while the leader still had its quorum. */
-static size_t first_campaign(const struct incident *incident, const struct logged_outage *outage)
+static size_t first_campaign_of_outage(const struct incident *incident,
+                                       const struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
     const struct logged_leadership *before = outage->before;
-    const struct fact *noticed = before ? winner_lost_leader(incident, outage) : NULL;
+    const struct fact *noticed = before ? line_where_winner_lost_leader(incident, outage) : NULL;
     size_t from = before ? before->at : 0, to = outage->after ? outage->after->at : logs->count;
     struct map returned = {0}; /* maps a node to where it last began to follow the old leader */
     size_t first = SIZE_MAX;
@@ -417,23 +424,24 @@ static void add_outage(struct incident *incident, const struct logged_leadership
                        const struct logged_leadership *after)
 {
     struct logged_outage outage = {.before = before, .after = after};
-    outage.first = first_campaign(incident, &outage);
+    outage.first = first_campaign_of_outage(incident, &outage);
     if (before)
         find_outage_cause(incident, &outage);
     else
         find_cold_start(incident, &outage);
     kraft_refine_outage(incident, &outage);
     if (!before && incident->begins_cold)
-        find_earlier_restart(incident, &outage);
-    /* Pre-votes say only that one member did not hear the last leader. But where votes are not
-     * logged, a pre-vote may be all that a voter's log shows of an election. */
+        detect_restart_at_log_start(incident, &outage);
+    /* Do not report an outage of the last leader on pre-votes alone: they show only that one member
+     * did not hear it. The exception is a system that does not log votes, where a pre-vote may be
+     * the only trace of an election. */
     bool unlogged = incident->logs->format->hides_votes && outage.first != SIZE_MAX;
     if (!after && before && !incident->end.leader_is_lost &&
         (incident->end.leading == LEADING_YES ||
          (outage_cause(&outage) == LOST_COUNT && !unlogged &&
           !has_later_term_campaign(incident, before))))
         return;
-    bound_outage(incident, &outage);
+    compute_outage_bounds(incident, &outage);
     if (outage.before && !after)
         outage.later_naming = find_later_leader_mention(incident, &outage);
     incident->outages = make_room(incident->outages, &incident->outage_room,
@@ -441,11 +449,11 @@ static void add_outage(struct incident *incident, const struct logged_leadership
     incident->outages[incident->outage_count++] = outage;
 }
 
-/* Narrows the times of campaign lines that have only whole seconds, which would allow a campaign
- * right at the loss. Members campaign an election timeout after they last heard the leader, less
- * the ticks that they had already counted. */
-static void delay_campaigns(const struct incident *incident, struct logs *logs,
-                            const struct logged_outage *outage)
+/* Raises the earliest possible time of campaign lines whose timestamps have only whole seconds.
+ * Otherwise a campaign could appear to start right when the leader was lost. Members first wait an
+ * election timeout, minus the ticks that they had already counted. */
+static void narrow_campaign_times(const struct incident *incident, struct logs *logs,
+                                  const struct logged_outage *outage)
 {
     enum lost_cause cause = outage_cause(outage);
     if (outage->first == SIZE_MAX || !outage->after ||
@@ -459,9 +467,10 @@ static void delay_campaigns(const struct incident *incident, struct logs *logs,
     }
 }
 
-/* Chooses one instant for each fact, so that diagrams show the facts in order. Facts of the same
- * second are set slightly apart, or a request and its reply would be drawn as one line. */
-static void choose_fact_times(struct logs *logs)
+/* Chooses one instant for each log line, so that diagrams show the lines in order. Lines with the
+ * same whole-second timestamp are set slightly apart, so that a request and its reply do not
+ * overlap. */
+static void choose_drawing_times(struct logs *logs)
 {
     const uint64_t apart_ns = NS_PER_MS;
     uint64_t next_ns = UINT64_MAX, before_ns = 0;
@@ -482,18 +491,18 @@ static void choose_fact_times(struct logs *logs)
 
 /* ---- limiting to --since and --until ---- */
 
-static uint64_t fact_time_ns(const struct incident *incident, size_t at)
+static uint64_t line_time_ns(const struct incident *incident, size_t at)
 {
     return incident->logs->facts[at].point_ns;
 }
 
-/* Keeps only the outages that overlap the time range, preceded by the election of the leader that
- * the first of them lost. */
-static void limit_outages(struct incident *incident)
+/* Keeps only the outages that overlap the time range. Of the outage before them, it keeps only the
+ * election that ended it, which shows who led when the range began. */
+static void trim_outages_to_range(struct incident *incident)
 {
     size_t from = 0, to = incident->outage_count;
     while (from < to && incident->outages[from].after &&
-           fact_time_ns(incident, incident->outages[from].after->at) < incident->from_ns)
+           line_time_ns(incident, incident->outages[from].after->at) < incident->from_ns)
         from++;
     while (to > from && incident->outages[to - 1].low_ns > incident->to_ns)
         to--;
@@ -509,18 +518,18 @@ static void limit_outages(struct incident *incident)
     for (size_t i = 1; i < incident->outage_count; i++) {
         const struct logged_outage *outage = &incident->outages[i];
         uint64_t end_ns =
-            outage->after ? fact_time_ns(incident, outage->after->at) : outage->high_ns;
+            outage->after ? line_time_ns(incident, outage->after->at) : outage->high_ns;
         incident->from_ns = outage->low_ns < incident->from_ns ? outage->low_ns : incident->from_ns;
         incident->to_ns = end_ns > incident->to_ns ? end_ns : incident->to_ns;
     }
 }
 
-static void limit_campaigns(struct incident *incident)
+static void trim_campaigns_to_range(struct incident *incident)
 {
     size_t from = 0, to = incident->campaign_count;
-    while (from < to && fact_time_ns(incident, incident->campaigns[from].at) < incident->from_ns)
+    while (from < to && line_time_ns(incident, incident->campaigns[from].at) < incident->from_ns)
         from++;
-    while (to > from && fact_time_ns(incident, incident->campaigns[to - 1].at) > incident->to_ns)
+    while (to > from && line_time_ns(incident, incident->campaigns[to - 1].at) > incident->to_ns)
         to--;
     incident->campaign_count = to - from;
     if (from > 0)
@@ -533,13 +542,13 @@ static void limit_campaigns(struct incident *incident)
 }
 
 /* Keeps only the leaderships that overlap the time range. */
-static void limit_leaderships(struct incident *incident)
+static void trim_leaderships_to_range(struct incident *incident)
 {
     size_t from = 0, to = incident->leadership_count;
     while (from + 1 < to &&
-           fact_time_ns(incident, incident->leaderships[from + 1].at) < incident->from_ns)
+           line_time_ns(incident, incident->leaderships[from + 1].at) < incident->from_ns)
         from++;
-    while (to > from && fact_time_ns(incident, incident->leaderships[to - 1].at) > incident->to_ns)
+    while (to > from && line_time_ns(incident, incident->leaderships[to - 1].at) > incident->to_ns)
         to--;
     incident->leadership_count = to - from;
     if (from > 0)
@@ -554,7 +563,7 @@ static void limit_leaderships(struct incident *incident)
     }
 }
 
-static void limit_downs(struct incident *incident)
+static void trim_restarts_to_range(struct incident *incident)
 {
     size_t kept = 0;
     for (size_t i = 0; i < incident->down_count; i++)
@@ -582,7 +591,7 @@ void incident_open(struct incident *incident, struct logs *logs)
     find_voters(incident, logs);
     find_leaderships(incident);
     find_campaigns(incident);
-    find_downs(incident);
+    find_down_periods(incident);
     end_open(incident, UINT64_MAX);
     for (size_t i = 0; i < incident->campaign_count; i++)
         set_campaign_outcome(incident, &incident->campaigns[i]);
@@ -592,8 +601,8 @@ void incident_open(struct incident *incident, struct logs *logs)
                        i < incident->leadership_count ? &incident->leaderships[i] : NULL);
     for (size_t i = 0; i < incident->outage_count; i++)
         if (incident->outages[i].before)
-            delay_campaigns(incident, logs, &incident->outages[i]);
-    choose_fact_times(logs);
+            narrow_campaign_times(incident, logs, &incident->outages[i]);
+    choose_drawing_times(logs);
     incident->brokers = brokers_open(incident);
     incident->from_ns = logs->since.at_ns;
     incident->to_ns = logs->until.grain_ns ? logs->until.at_ns : UINT64_MAX;
@@ -601,10 +610,10 @@ void incident_open(struct incident *incident, struct logs *logs)
         return;
     end_close(&incident->end);
     end_open(incident, incident->to_ns);
-    limit_outages(incident);
-    limit_campaigns(incident);
-    limit_leaderships(incident);
-    limit_downs(incident);
+    trim_outages_to_range(incident);
+    trim_campaigns_to_range(incident);
+    trim_leaderships_to_range(incident);
+    trim_restarts_to_range(incident);
 }
 
 void incident_close(struct incident *incident)

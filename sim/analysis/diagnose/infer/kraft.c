@@ -15,7 +15,8 @@ struct timeouts {
     uint64_t fetch_ns;
 };
 
-static struct timeouts find_timeouts(const struct logs *logs, const struct logged_outage *outage)
+static struct timeouts find_follower_timeouts(const struct logs *logs,
+                                              const struct logged_outage *outage)
 {
     const struct logged_leadership *before = outage->before;
     struct timeouts timeouts = {.fetch_ns = fetch_timeout_ns(NULL)};
@@ -53,8 +54,9 @@ static const struct fact *find_leadership_end(const struct logs *logs,
     return fact;
 }
 
-static void set_cause(const struct logs *logs, struct logged_outage *outage, uint32_t possible,
-                      const struct fact *one, const struct fact *other)
+static void set_cause_and_evidence(const struct logs *logs, struct logged_outage *outage,
+                                   uint32_t possible, const struct fact *one,
+                                   const struct fact *other)
 {
     outage->possible = possible;
     outage->is_proven = (possible & (possible - 1)) == 0;
@@ -79,12 +81,12 @@ static void explain_higher_epoch(const struct incident *incident, struct logged_
     outage->low_ns = higher_term->low_ns;
     outage->high_ns = higher_term->high_ns;
     outage->rival = rival->node;
-    set_cause(logs, outage, BIT(REJOIN), rival, higher_term);
+    set_cause_and_evidence(logs, outage, BIT(REJOIN), rival, higher_term);
     for (size_t i = 0; i < logs->member_count; i++)
         outage->is_proven &= !logs->members[i].is_voter || logs->members[i].has_log;
 }
 
-static bool found_leader_at_once(const struct logs *logs, const struct fact *resigned)
+static bool followed_new_leader_at_once(const struct logs *logs, const struct fact *resigned)
 {
     const struct search follows = {
         .kinds = KIND(FOLLOWS), .node = resigned->node, .to = logs->count};
@@ -99,9 +101,9 @@ static void explain_resignation(const struct logs *logs, struct logged_outage *o
 {
     bool late = resigned->low_ns > outage->high_ns + timeouts->fetch_ns / 2 * 3 + NS_PER_S;
     uint32_t possible = late ? BIT(PAUSE) | BIT(DISK) : BIT(ISOLATE);
-    if (late != found_leader_at_once(logs, resigned))
+    if (late != followed_new_leader_at_once(logs, resigned))
         possible = BIT(PAUSE) | BIT(DISK) | BIT(ISOLATE);
-    set_cause(logs, outage, possible, resigned, timeouts->last);
+    set_cause_and_evidence(logs, outage, possible, resigned, timeouts->last);
 }
 
 /* Explains a resignation when no follower logged a timeout, so the followers may have been down. A
@@ -115,7 +117,8 @@ static void explain_lone_resignation(const struct incident *incident, struct log
                                  .node = resigned->node,
                                  .from = outage->before->at,
                                  .to = search_end(logs, resigned->high_ns + 2 * fetch_ns)};
-    if (found_leader_at_once(logs, resigned) || resigned->low_ns < 2 * fetch_ns + FETCH_WAIT_NS)
+    if (followed_new_leader_at_once(logs, resigned) ||
+        resigned->low_ns < 2 * fetch_ns + FETCH_WAIT_NS)
         return;
     outage->low_ns = resigned->low_ns - fetch_ns / 2 * 3 - FETCH_WAIT_NS;
     outage->high_ns = resigned->high_ns - fetch_ns / 2 * 3 + FETCH_WAIT_NS;
@@ -128,7 +131,7 @@ static void explain_lone_resignation(const struct incident *incident, struct log
             map_put(&rejected, fact->peer, 0, 1);
         }
     if (first && rejected.count + incident->voters / 2 >= incident->voters && !outage->is_proven) {
-        set_cause(logs, outage, BIT(QUORUM), resigned, first);
+        set_cause_and_evidence(logs, outage, BIT(QUORUM), resigned, first);
         outage->is_proven = false;
     }
     map_close(&rejected);
@@ -169,10 +172,11 @@ static const struct fact *find_failed_connection(const struct logs *logs,
     return search_first(logs, &links);
 }
 
-/* Allows causes other than a crash if the closed connection is weak evidence: another follower's
- * connection stayed open, or the same node lost all other voters at once although they went on to
- * elect a leader. */
-static void widen_crash_cause(const struct incident *incident, struct logged_outage *outage)
+/* Adds other possible causes if a closed connection is weak evidence of a crash. It is weak if
+ * another follower's connection to the leader stayed open. It is also weak if the node that logged
+ * it lost all other voters at once, although they went on to elect a leader. */
+static void allow_causes_besides_crash(const struct incident *incident,
+                                       struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
     const uint64_t leader = outage->before->leader;
@@ -195,8 +199,8 @@ static void widen_crash_cause(const struct incident *incident, struct logged_out
 
 /* Moves the time of the loss later if a majority kept following after one follower timed out. Each
  * of them had an answer from the leader less than a fetch timeout before it left. */
-static void date_loss_by_majority(const struct incident *incident, struct logged_outage *outage,
-                                  uint64_t fetch_ns)
+static void set_loss_time_from_majority(const struct incident *incident,
+                                        struct logged_outage *outage, uint64_t fetch_ns)
 {
     const struct logs *logs = incident->logs;
     const struct fact *first = NULL;
@@ -216,7 +220,7 @@ static void date_loss_by_majority(const struct incident *incident, struct logged
 
 /* Dates a shutdown by the resignation, not the signal: a node that is also a broker leads the
  * quorum until its partitions have moved. */
-static void date_loss_by_resignation(const struct logs *logs, struct logged_outage *outage)
+static void set_loss_time_from_resignation(const struct logs *logs, struct logged_outage *outage)
 {
     const struct search resigns = {.kinds = KIND(LEADER_LOST),
                                    .node = outage->before->leader,
@@ -233,8 +237,8 @@ static void date_loss_by_resignation(const struct logs *logs, struct logged_outa
     }
 }
 
-/* Keeps the time of the loss from preceding the leader's own win, although the next campaign may
- * have begun before that. */
+/* Ensures that a leader is not reported as lost before it was elected. The estimate can be that
+ * early, because the next campaign may have begun before the win. */
 static void clamp_loss_after_win(const struct incident *incident, struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
@@ -251,17 +255,17 @@ void kraft_refine_outage(const struct incident *incident, struct logged_outage *
     if (!logs->format->followers_fetch || !outage->before || !outage->before->leader)
         return;
     if (outage_cause(outage) == LOST_STOP)
-        date_loss_by_resignation(logs, outage);
+        set_loss_time_from_resignation(logs, outage);
     if (outage->is_proven && outage_cause(outage) != LOST_ISOLATE &&
         outage_cause(outage) != LOST_QUORUM)
         return;
-    const struct timeouts timeouts = find_timeouts(logs, outage);
+    const struct timeouts timeouts = find_follower_timeouts(logs, outage);
     const struct fact *own = find_leadership_end(logs, outage->before);
     const struct fact *elected = outage->after ? &logs->facts[outage->after->at] : NULL;
     bool resigned = own && own->kind == FACT_QUORUM_LOST;
     bool had_quorum = incident->voters > timeouts.count + incident->voters / 2;
     if (elected && !own && outage_cause(outage) == LOST_EXIT && outage->evidence_count)
-        widen_crash_cause(incident, outage);
+        allow_causes_besides_crash(incident, outage);
     if (own && own->kind == FACT_FOLLOWER && (!elected || own < elected) && had_quorum) {
         explain_higher_epoch(incident, outage, own);
     } else if (timeouts.last && outage_cause(outage) != LOST_EXIT &&
@@ -271,13 +275,13 @@ void kraft_refine_outage(const struct incident *incident, struct logged_outage *
         if (resigned && elected && elected->low_ns < own->high_ns + 4 * timeouts.fetch_ns)
             explain_resignation(logs, outage, own, &timeouts);
         if (own && own->kind == FACT_START && elected) {
-            set_cause(logs, outage, BIT(EXIT), timeouts.last, own);
+            set_cause_and_evidence(logs, outage, BIT(EXIT), timeouts.last, own);
             outage->is_proven = false; /* it may have hung before it was killed */
         }
     } else if (resigned && !timeouts.last) {
         explain_lone_resignation(incident, outage, own, timeouts.fetch_ns);
     }
     if (elected && !own && outage_cause(outage) != LOST_EXIT)
-        date_loss_by_majority(incident, outage, timeouts.fetch_ns);
+        set_loss_time_from_majority(incident, outage, timeouts.fetch_ns);
     clamp_loss_after_win(incident, outage);
 }

@@ -12,17 +12,17 @@
 struct member_history {
     uint64_t term;
     bool has_entries;
-    const struct fact *start; /* its latest start, unless that proved to be a wipe */
-    size_t wipe;              /* 1 + index of its latest wipe in this era, or 0 */
+    const struct fact *start; /* its latest start, unless that showed data loss */
+    size_t wipe;              /* 1 + index of its latest data loss since a term reset, or 0 */
 };
 
 /* Returns the leader that a FACT_LEADER or FACT_FOLLOWS names. */
-static uint64_t leader_named(const struct fact *fact)
+static uint64_t leader_named_in_line(const struct fact *fact)
 {
     return fact->kind == FACT_LEADER ? fact->node : fact->peer;
 }
 
-static bool starts_empty(const struct logs *logs, const struct fact *fact)
+static bool is_start_without_data(const struct logs *logs, const struct fact *fact)
 {
     bool lists_voters = fact + 1 < logs->facts + logs->count && fact[1].kind == FACT_VOTER &&
                         fact[1].node == fact->node;
@@ -39,9 +39,10 @@ static void update_member_history(struct incident *incident, struct member_histo
         return;
     if (fact->kind == FACT_START)
         history->start = fact;
-    /* A term is logged before it is durable, so a crash may lower it by one. */
-    bool falls = fact->term && fact->term + 1 < history->term && !is_before_start(logs, fact);
-    if (history->start && (falls || (history->has_entries && starts_empty(logs, fact)))) {
+    /* Only a drop of more than one term shows data loss. A term is logged before it is durable, so
+     * a crash alone may lower it by one. */
+    bool falls = fact->term && fact->term + 1 < history->term && !is_startup_preamble(logs, fact);
+    if (history->start && (falls || (history->has_entries && is_start_without_data(logs, fact)))) {
         incident->wipes = make_room(incident->wipes, &incident->wipe_room, incident->wipe_count + 1,
                                     sizeof *incident->wipes);
         incident->wipes[incident->wipe_count++] =
@@ -63,8 +64,9 @@ static bool shows_term_reset(const struct fact *latest, const struct member_hist
     if (!latest || fact->term > latest->term)
         return false;
     bool is_lower = fact->term < latest->term;
-    bool is_another = leader_named(fact) != leader_named(latest);
-    /* Two wins at one instant are one line in two copies of a log. */
+    bool is_another = leader_named_in_line(fact) != leader_named_in_line(latest);
+    /* Count a second win only if it is over a second later. Otherwise it may be the same line in
+     * two copies of a log. */
     bool wins_again = fact->kind == FACT_LEADER && latest->kind == FACT_LEADER &&
                       fact->low_ns > latest->high_ns + NS_PER_S;
     if (!history->wipe)
@@ -72,14 +74,14 @@ static bool shows_term_reset(const struct fact *latest, const struct member_hist
     return !fact->term_at_least && (wins_again || is_lower || is_another);
 }
 
-static void add_era(struct incident *incident, size_t at)
+static void add_term_reset(struct incident *incident, size_t at)
 {
     incident->eras = make_room(incident->eras, &incident->era_room, incident->era_count + 1,
                                sizeof *incident->eras);
     incident->eras[incident->era_count++] = at;
 }
 
-static void find_eras(struct incident *incident)
+static void find_term_resets(struct incident *incident)
 {
     const struct logs *logs = incident->logs;
     struct member_history *histories = allocate(logs->member_count + 1, sizeof *histories);
@@ -98,7 +100,7 @@ static void find_eras(struct incident *incident)
             const struct fact *first = !wipe                  ? fact
                                        : wipe->start > latest ? wipe->start
                                                               : latest + 1;
-            add_era(incident, (size_t)(first - logs->facts));
+            add_term_reset(incident, (size_t)(first - logs->facts));
             if (wipe)
                 wipe->begins_era = true;
             latest = NULL;
@@ -112,7 +114,7 @@ static void find_eras(struct incident *incident)
     free(histories);
 }
 
-static size_t era_of(const struct incident *incident, size_t at)
+static size_t count_term_resets_before(const struct incident *incident, size_t at)
 {
     size_t low = 0;
     for (size_t high = incident->era_count; low < high;) {
@@ -127,22 +129,23 @@ static size_t era_of(const struct incident *incident, size_t at)
 
 /* ---- leaderships ---- */
 
-uint64_t leader_in(const struct incident *incident, uint64_t term, size_t at)
+uint64_t leader_of_term(const struct incident *incident, uint64_t term, size_t at)
 {
-    const uint64_t *leader = map_find(&incident->leaders, term, era_of(incident, at));
+    const uint64_t *leader =
+        map_find(&incident->leaders, term, count_term_resets_before(incident, at));
     return leader ? *leader : 0;
 }
 
 static void add_leadership(struct incident *incident, uint64_t term, uint64_t leader, size_t at)
 {
-    if (!leader || leader_in(incident, term, at))
+    if (!leader || leader_of_term(incident, term, at))
         return;
-    map_put(&incident->leaders, term, era_of(incident, at), leader);
+    map_put(&incident->leaders, term, count_term_resets_before(incident, at), leader);
     incident->leaderships =
         make_room(incident->leaderships, &incident->leadership_room, incident->leadership_count + 1,
                   sizeof *incident->leaderships);
     incident->leaderships[incident->leadership_count++] =
-        (struct logged_leadership){term, leader, at, era_of(incident, at)};
+        (struct logged_leadership){term, leader, at, count_term_resets_before(incident, at)};
 }
 
 static int by_term(const void *a, const void *b)
@@ -162,7 +165,7 @@ static void sort_leaderships(struct incident *incident)
 /* Returns the term of the leader that this line reports as lost. The member may already be in a
  * later term, by its own campaign or from a message. For a step-down, the term is in the next
  * line. */
-static uint64_t lost_term(const struct logs *logs, const struct fact *lost)
+static uint64_t term_of_lost_leader(const struct logs *logs, const struct fact *lost)
 {
     const struct search next = {.kinds = KIND(FOLLOWER), .node = lost->node, .to = logs->count};
     const struct search search = {.kinds = KIND(CANDIDATE) | KIND(HIGHER_TERM),
@@ -197,11 +200,11 @@ static void add_earlier_leadership(struct incident *incident)
                                                            : fact->old;
         if (!leader)
             continue;
-        uint64_t term = lost_term(logs, fact);
+        uint64_t term = term_of_lost_leader(logs, fact);
         bool precedes = first && (size_t)(fact - logs->facts) <= first->at;
-        if (!precedes && first && leader_in(incident, fact->term, 0) == leader)
+        if (!precedes && first && leader_of_term(incident, fact->term, 0) == leader)
             return;
-        /* The line may have the term of the successor already. */
+        /* The line may already carry the successor's term. Assume the term before it then. */
         if (precedes && term == first->term && leader != first->leader && term)
             term--;
         if (!first || (term < first->term && (term || precedes)))
@@ -210,7 +213,7 @@ static void add_earlier_leadership(struct incident *incident)
     }
 }
 
-static bool is_replication(const struct fact *fact)
+static bool is_replication_line(const struct fact *fact)
 {
     return fact->kind == FACT_HEARTBEAT_LATE || fact->kind == FACT_UNANSWERED ||
            ((fact->kind == FACT_CONNECTED || fact->kind == FACT_DISCONNECTED) && fact->by_leader);
@@ -225,7 +228,7 @@ static void add_replicating_leadership(struct incident *incident)
         incident->leadership_count ? incident->leaderships : NULL;
     const size_t to = first ? first->at : logs->count;
     size_t at = 0;
-    while (at < to && !is_replication(&logs->facts[at]))
+    while (at < to && !is_replication_line(&logs->facts[at]))
         at++;
     if (at == to)
         return;
@@ -255,8 +258,8 @@ static void add_resigned_leaderships(struct incident *incident)
     const struct search step_downs = {.kinds = KIND(QUORUM_LOST), .to = logs->count};
     for (const struct fact *fact = search_first(logs, &step_downs); fact;
          fact = search_next(logs, &step_downs, fact))
-        if (!fact->term && lost_term(logs, fact))
-            add_leadership(incident, lost_term(logs, fact), fact->node,
+        if (!fact->term && term_of_lost_leader(logs, fact))
+            add_leadership(incident, term_of_lost_leader(logs, fact), fact->node,
                            (size_t)(fact - logs->facts));
 }
 
@@ -281,7 +284,7 @@ void find_leaderships(struct incident *incident)
     const struct logs *logs = incident->logs;
     const struct search won = {.kinds = KIND(LEADER), .to = logs->count};
     const struct search followed = {.kinds = KIND(FOLLOWS), .to = logs->count};
-    find_eras(incident);
+    find_term_resets(incident);
     for (const struct fact *fact = search_first(logs, &won); fact;
          fact = search_next(logs, &won, fact))
         add_leadership(incident, fact->term, fact->node, (size_t)(fact - logs->facts));

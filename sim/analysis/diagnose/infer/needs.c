@@ -7,7 +7,7 @@ enum { LASTING_TIMEOUTS = 3 };
 /* After these lines a member neither leads nor knows a leader. */
 #define RESTING (KIND(FOLLOWER) | KIND(HIGHER_TERM) | KIND(START) | KIND(BOOT))
 
-static uint64_t lasting_ns(const struct incident *incident)
+static uint64_t persistence_threshold_ns(const struct incident *incident)
 {
     return LASTING_TIMEOUTS * incident->election_ns;
 }
@@ -24,8 +24,9 @@ static uint64_t logged_until_ns(const struct incident *incident, uint64_t id)
 
 /* ---- majorities ---- */
 
-static uint32_t count_if(const struct incident *incident,
-                         bool (*holds)(const struct incident *, const struct member_state *))
+static uint32_t count_voters_where(const struct incident *incident,
+                                   bool (*holds)(const struct incident *,
+                                                 const struct member_state *))
 {
     uint32_t count = 0;
     for (size_t i = 0; i < incident->logs->member_count; i++)
@@ -34,8 +35,9 @@ static uint32_t count_if(const struct incident *incident,
     return count;
 }
 
-/* Are the other voters too few for a quorum, even in the largest cluster that the logs allow? */
-static bool leave_no_quorum(const struct incident *incident, uint32_t missing)
+/* Returns true if no quorum remains without `missing` voters, even in the largest cluster that the
+ * logs allow. */
+static bool is_quorum_lost_without(const struct incident *incident, uint32_t missing)
 {
     return incident->most_voters <= missing + incident->most_voters / 2;
 }
@@ -46,32 +48,33 @@ static bool is_down(const struct incident *incident, const struct member_state *
     return state->presence == PRESENCE_DOWN;
 }
 
-static bool stays_missing(const struct incident *incident, const struct member_state *state)
+static bool has_long_been_missing(const struct incident *incident, const struct member_state *state)
 {
-    return state->missing_ns >= lasting_ns(incident);
+    return state->missing_ns >= persistence_threshold_ns(incident);
 }
 
-static bool has_own_lines(const struct incident *incident, const struct member_state *state)
+static bool has_own_log(const struct incident *incident, const struct member_state *state)
 {
     return logged_until_ns(incident, state->id) != 0;
 }
 
 /* Returns true if the member has neither led nor followed for several election timeouts. */
-static bool stays_without_leader(const struct incident *incident, const struct member_state *state)
+static bool has_long_been_leaderless(const struct incident *incident,
+                                     const struct member_state *state)
 {
     uint64_t until_ns = logged_until_ns(incident, state->id);
     if (state->activity == ACTIVITY_DOWN)
-        return stays_missing(incident, state);
+        return has_long_been_missing(incident, state);
     return (state->activity == ACTIVITY_LEADERLESS || state->activity == ACTIVITY_NOT_VOTER) &&
            until_ns + REPEAT_NS >= incident->end.at_ns &&
-           state->since->low_ns + lasting_ns(incident) <= until_ns;
+           state->since->low_ns + persistence_threshold_ns(incident) <= until_ns;
 }
 
 /* Returns true if there are lines from as many voters as the cluster is thought to have. Three logs
  * that name no fourth member are assumed to be the whole cluster. */
 static bool has_all_logs(const struct incident *incident)
 {
-    return count_if(incident, has_own_lines) >= incident->voters;
+    return count_voters_where(incident, has_own_log) >= incident->voters;
 }
 
 static bool voters_are_known(const struct incident *incident)
@@ -81,14 +84,14 @@ static bool voters_are_known(const struct incident *incident)
 
 static bool majority_is_down(const struct incident *incident)
 {
-    uint32_t down = count_if(incident, is_down);
-    return leave_no_quorum(incident, down) ||
+    uint32_t down = count_voters_where(incident, is_down);
+    return is_quorum_lost_without(incident, down) ||
            (has_all_logs(incident) && incident->voters <= down + incident->voters / 2);
 }
 
 static bool majority_stays_missing(const struct incident *incident)
 {
-    return leave_no_quorum(incident, count_if(incident, stays_missing));
+    return is_quorum_lost_without(incident, count_voters_where(incident, has_long_been_missing));
 }
 
 static bool lacks_a_leader(const struct incident *incident, const struct member_state *state)
@@ -100,24 +103,26 @@ static bool lacks_a_leader(const struct incident *incident, const struct member_
 
 static bool a_voter_lacks_a_leader(const struct incident *incident)
 {
-    return count_if(incident, lacks_a_leader) > 0;
+    return count_voters_where(incident, lacks_a_leader) > 0;
 }
 
 /* Returns true if the member's log shows that it was not elected. It would have logged a win,
  * unless that was before its log begins. */
-static bool shows_no_election(const struct incident *incident, const struct member_state *state)
+static bool log_shows_it_was_not_elected(const struct incident *incident,
+                                         const struct member_state *state)
 {
-    return has_own_lines(incident, state) &&
+    return has_own_log(incident, state) &&
            (incident->end.leader || state->activity != ACTIVITY_QUIET ||
             RESTING >> state->since->kind & 1);
 }
 
-static bool no_other_can_lead(const struct incident *incident)
+static bool no_other_member_can_lead(const struct incident *incident)
 {
-    bool all_show = count_if(incident, shows_no_election) >= incident->voters;
-    return (all_show && (incident->end.voters_known ||
-                         leave_no_quorum(incident, count_if(incident, lacks_a_leader)))) ||
-           leave_no_quorum(incident, count_if(incident, stays_without_leader));
+    bool all_show = count_voters_where(incident, log_shows_it_was_not_elected) >= incident->voters;
+    return (all_show &&
+            (incident->end.voters_known ||
+             is_quorum_lost_without(incident, count_voters_where(incident, lacks_a_leader)))) ||
+           is_quorum_lost_without(incident, count_voters_where(incident, has_long_been_leaderless));
 }
 
 /* ---- the last leader ---- */
@@ -130,12 +135,12 @@ static bool is_link_broken(const struct end *end, uint64_t node, uint64_t peer)
     return false;
 }
 
-static bool was_elected(const struct incident *incident)
+static bool was_any_leader_elected(const struct incident *incident)
 {
     return last_leader(incident) != NULL;
 }
 
-static bool has_left_leader(const struct incident *incident, const struct member_state *state)
+static bool has_stopped_following(const struct incident *incident, const struct member_state *state)
 {
     return state != last_leader(incident) && (state->activity == ACTIVITY_DOWN || state->doubt);
 }
@@ -146,8 +151,8 @@ static bool has_lost_leadership(const struct incident *incident)
     const struct member_state *leader = last_leader(incident);
     bool has_left = leader->since && leader->activity != ACTIVITY_LEADING &&
                     (leader->activity != ACTIVITY_QUIET || RESTING >> leader->since->kind & 1);
-    uint32_t against = count_if(incident, has_left_leader);
-    return has_left || leave_no_quorum(incident, against) ||
+    uint32_t against = count_voters_where(incident, has_stopped_following);
+    return has_left || is_quorum_lost_without(incident, against) ||
            (has_all_logs(incident) && incident->voters <= against + incident->voters / 2);
 }
 
@@ -158,7 +163,7 @@ static bool keeps_leadership(const struct incident *incident)
 
 static bool no_known_leader_remains(const struct incident *incident)
 {
-    return !was_elected(incident) || has_lost_leadership(incident);
+    return !was_any_leader_elected(incident) || has_lost_leadership(incident);
 }
 
 /* Returns true if the leader's log ends too soon after a stall or an unanswered heartbeat to show
@@ -170,8 +175,9 @@ static bool log_ends_after_warning(const struct incident *incident,
                                        logged_until_ns(incident, leader->id);
 }
 
-/* Returns true if the member's own lines show that it still leads or follows. If followers log
- * nothing when their leader changes, such a line counts only for a short time. */
+/* Returns true if the member's own log shows that it still leads or follows. In systems whose
+ * followers do not log a change of leader, a follower's line counts only for a few election
+ * timeouts. */
 static bool confirms_leader(const struct incident *incident, const struct member_state *state)
 {
     const struct member_state *leader = last_leader(incident);
@@ -186,7 +192,7 @@ static bool confirms_leader(const struct incident *incident, const struct member
     if (word->kind == FACT_IGNORED ? word->old && word->old != leader->id : !follows)
         return false;
     return (follows && (!incident->logs->format->hides_following || state->since->by_leader)) ||
-           word->high_ns + lasting_ns(incident) >= incident->end.at_ns;
+           word->high_ns + persistence_threshold_ns(incident) >= incident->end.at_ns;
 }
 
 static bool a_member_confirms_leader(const struct incident *incident)
@@ -197,22 +203,26 @@ static bool a_member_confirms_leader(const struct incident *incident)
     return false;
 }
 
-static bool is_out_of_reach(const struct incident *incident, const struct member_state *state)
+static bool is_cut_off_from_leader(const struct incident *incident,
+                                   const struct member_state *state)
 {
     const struct member_state *leader = last_leader(incident);
     return state != leader &&
-           (has_left_leader(incident, state) ||
+           (has_stopped_following(incident, state) ||
             is_link_broken(&incident->end, leader->id, state->id) ||
             (leader->activity == ACTIVITY_UNKNOWN && state->presence == PRESENCE_UNREACHABLE));
 }
 
-static bool reaches_a_quorum(const struct incident *incident)
+static bool leader_reaches_quorum(const struct incident *incident)
 {
-    return incident->voters > count_if(incident, is_out_of_reach) + incident->voters / 2;
+    return incident->voters >
+           count_voters_where(incident, is_cut_off_from_leader) + incident->voters / 2;
 }
 
-/* Does a line show that the leader still led after that member had lost it? */
-static bool led_after(const struct incident *incident, const struct member_state *lost)
+/* Returns true if the logs show that the leader was still leading after the member `lost` had
+ * stopped following it. */
+static bool leader_outlasted_reported_loss(const struct incident *incident,
+                                           const struct member_state *lost)
 {
     const struct logs *logs = incident->logs;
     const struct end *end = &incident->end;
@@ -226,7 +236,8 @@ static bool led_after(const struct incident *incident, const struct member_state
         latest = fact;
     const struct search signs = {
         .kinds = KIND(IGNORED) | KIND(UNANSWERED),
-        .from = search_end(logs, doubt->low_ns - min_u64(doubt->low_ns, lasting_ns(incident))),
+        .from = search_end(logs, doubt->low_ns -
+                                     min_u64(doubt->low_ns, persistence_threshold_ns(incident))),
         .to = campaigns.to};
     for (const struct fact *fact = search_first(logs, &signs); fact;
          fact = search_next(logs, &signs, fact)) {
@@ -242,7 +253,7 @@ static bool led_after(const struct incident *incident, const struct member_state
         if (end->member_states[i].activity == ACTIVITY_FOLLOWING &&
             end->member_states[i].is_voter &&
             logged_until_ns(incident, end->member_states[i].id) >
-                doubt->high_ns + lasting_ns(incident))
+                doubt->high_ns + persistence_threshold_ns(incident))
             return true;
     return false;
 }
@@ -254,17 +265,17 @@ static bool has_unexplained_leader_loss(const struct incident *incident,
     if (state == leader || state->activity == ACTIVITY_DOWN)
         return false;
     if (state->doubt)
-        return !led_after(incident, state);
+        return !leader_outlasted_reported_loss(incident, state);
     return leader->activity == ACTIVITY_UNKNOWN &&
            is_link_broken(&incident->end, state->id, leader->id);
 }
 
 static bool all_leader_losses_refuted(const struct incident *incident)
 {
-    return count_if(incident, has_unexplained_leader_loss) == 0;
+    return count_voters_where(incident, has_unexplained_leader_loss) == 0;
 }
 
-static bool is_still_member(const struct incident *incident)
+static bool is_leader_still_member(const struct incident *incident)
 {
     const struct search removal = {.kinds = KIND(REMOVED),
                                    .peer = incident->end.leader,
@@ -273,7 +284,7 @@ static bool is_still_member(const struct incident *incident)
     return search_first(incident->logs, &removal) == NULL;
 }
 
-static const struct fact *last_fact_of(const struct incident *incident, uint64_t node)
+static const struct fact *last_parsed_line_of(const struct incident *incident, uint64_t node)
 {
     for (size_t i = search_end(incident->logs, incident->end.at_ns); i-- > 0;)
         if (incident->logs->facts[i].node == node)
@@ -283,7 +294,7 @@ static const struct fact *last_fact_of(const struct incident *incident, uint64_t
 
 struct fact final_reboot(const struct incident *incident, uint64_t node)
 {
-    const struct fact *last = last_fact_of(incident, node);
+    const struct fact *last = last_parsed_line_of(incident, node);
     const struct log_source *source = last ? &incident->logs->sources[last->source] : NULL;
     if (!source || (source->reboot_line > last->line) == source->is_newest_first)
         return (struct fact){0};
@@ -292,10 +303,10 @@ struct fact final_reboot(const struct incident *incident, uint64_t node)
 
 /* Returns false if the leader's log ends with a panic, a kill or a reboot. These end a process even
  * if raftsim has no rule for the line. */
-static bool outlives_fatal_lines(const struct incident *incident)
+static bool leader_log_has_no_fatal_end(const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
-    const struct fact *last = last_fact_of(incident, incident->end.leader);
+    const struct fact *last = last_parsed_line_of(incident, incident->end.leader);
     if (final_reboot(incident, incident->end.leader).line)
         return false;
     for (const struct unread *group = logs->unread;
@@ -312,7 +323,7 @@ static bool outlives_fatal_lines(const struct incident *incident)
 
 /* ---- the past ---- */
 
-static bool leads_at_the_end(const struct incident *incident)
+static bool has_leader_at_end(const struct incident *incident)
 {
     return incident->end.leading == LEADING_YES;
 }
@@ -325,9 +336,9 @@ static bool has_no_outage(const struct incident *incident)
     return incident->leadership_count > 0;
 }
 
-/* Returns the first fact of these kinds from position `from` on that lies in the reported time
- * range, or NULL. */
-static const struct fact *first_fact_in_range(const struct incident *incident, uint64_t kinds,
+/* Returns the first log line of these kinds, from index `from` on, that lies in the reported time
+ * range. Returns NULL if there is none. */
+static const struct fact *first_line_in_range(const struct incident *incident, uint64_t kinds,
                                               size_t from)
 {
     const struct logs *logs = incident->logs;
@@ -346,8 +357,8 @@ static bool no_line_reports_a_loss(const struct incident *incident)
         KIND(LEADER_LOST) | KIND(QUORUM_LOST) | KIND(TRANSFER) | KIND(TIMEOUT_NOW);
     const uint64_t campaigns = KIND(TIMEOUT) | KIND(PRECANDIDATE) | KIND(CANDIDATE) | KIND(IGNORED);
     size_t from = incident->begins_cold ? incident->leaderships[0].at : 0;
-    return !first_fact_in_range(incident, losses, 0) &&
-           !first_fact_in_range(incident, campaigns, from);
+    return !first_line_in_range(incident, losses, 0) &&
+           !first_line_in_range(incident, campaigns, from);
 }
 
 /* Returns true if the first leader was elected before the reported time range, or the cluster was
@@ -363,18 +374,18 @@ static bool no_loss_before_first_leader(const struct incident *incident)
 
 /* Returns true if the logs would show a re-election of the same member, which lines without terms
  * can hide. */
-static bool term_is_certain(const struct incident *incident)
+static bool would_logs_show_reelection(const struct incident *incident)
 {
-    return !incident->logs->format->hides_votes || has_own_lines(incident, last_leader(incident)) ||
-           first_fact_in_range(incident, KIND(IGNORED), 0);
+    return !incident->logs->format->hides_votes || has_own_log(incident, last_leader(incident)) ||
+           first_line_in_range(incident, KIND(IGNORED), 0);
 }
 
-/* Returns true if no wipe or restart can hide a lost leader. A process logs nothing about the time
- * when it was down. */
+/* Returns true if neither data loss nor a restart can hide a lost leader. A process logs nothing
+ * about the time when it was down. */
 static bool no_restart_hides_a_loss(const struct incident *incident)
 {
-    return !incident->wipe_count && (has_own_lines(incident, last_leader(incident)) ||
-                                     !first_fact_in_range(incident, KIND(START) | KIND(BOOT),
+    return !incident->wipe_count && (has_own_log(incident, last_leader(incident)) ||
+                                     !first_line_in_range(incident, KIND(START) | KIND(BOOT),
                                                           incident->leaderships[0].at + 1));
 }
 
@@ -386,17 +397,18 @@ bool logs_prove(const struct incident *incident, enum statement statement)
     /* Each row lists the conditions of one statement. A condition may assume that those before it
      * hold. */
     static bool (*const needs[STATEMENT_COUNT][NEEDS_MAX])(const struct incident *) = {
-        [STATEMENT_LEADS] = {was_elected, keeps_leadership, a_member_confirms_leader,
-                             reaches_a_quorum, all_leader_losses_refuted, is_still_member,
-                             outlives_fatal_lines},
-        [STATEMENT_LEADER_LOST] = {was_elected, has_lost_leadership},
+        [STATEMENT_LEADS] = {was_any_leader_elected, keeps_leadership, a_member_confirms_leader,
+                             leader_reaches_quorum, all_leader_losses_refuted,
+                             is_leader_still_member, leader_log_has_no_fatal_end},
+        [STATEMENT_LEADER_LOST] = {was_any_leader_elected, has_lost_leadership},
         [STATEMENT_NO_LEADER] = {no_known_leader_remains, a_voter_lacks_a_leader, voters_are_known,
-                                 no_other_can_lead},
+                                 no_other_member_can_lead},
         [STATEMENT_MAJORITY_LOST] = {voters_are_known, majority_stays_missing},
         [STATEMENT_QUORUM_DOWN] = {voters_are_known, majority_is_down},
-        [STATEMENT_NONE_LOST] = {leads_at_the_end, has_no_outage, no_line_reports_a_loss,
+        [STATEMENT_NONE_LOST] = {has_leader_at_end, has_no_outage, no_line_reports_a_loss,
                                  no_loss_before_first_leader, no_restart_hides_a_loss},
-        [STATEMENT_CAMPAIGNS_HARMLESS] = {leads_at_the_end, has_no_outage, term_is_certain},
+        [STATEMENT_CAMPAIGNS_HARMLESS] = {has_leader_at_end, has_no_outage,
+                                          would_logs_show_reelection},
     };
     must(statement < STATEMENT_COUNT);
     for (size_t i = 0; i < NEEDS_MAX && needs[statement][i]; i++)

@@ -4,14 +4,16 @@
 
 #include "sim/analysis/diagnose/infer/incident.h"
 
-/* Removes the claims to follow a member whose own log shows that it did not win that term. */
+/* Discards log lines that name a leader whose own log shows that it did not win that term. */
 void drop_refuted_leaders(struct logs *logs);
 /* Sets the incident's voter counts, and marks as voters the members that a candidate asked. */
 void find_voters(struct incident *incident, struct logs *logs);
-/* Sets the leaderships, and the wipes and eras by which they are ordered. */
+/* Finds who led in which term. It also finds members that lost their data, and resets of the term
+ * numbers, which affect the order of the leaders. */
 void find_leaderships(struct incident *incident);
-/* Returns the leader of `term` in the era of the fact at position `at`, or 0 if it is unknown. */
-uint64_t leader_in(const struct incident *incident, uint64_t term, size_t at);
+/* Returns the leader of `term`, or 0 if it is unknown. Term numbers can restart after data loss, so
+ * the log line index `at` selects which use of the number is meant. */
+uint64_t leader_of_term(const struct incident *incident, uint64_t term, size_t at);
 
 /* Finds out why the leader was lost: sets `possible`, `is_proven` and the evidence. */
 void find_outage_cause(const struct incident *incident, struct logged_outage *outage);
@@ -19,6 +21,6 @@ void find_outage_cause(const struct incident *incident, struct logged_outage *ou
  * systems. */
 void kraft_refine_outage(const struct incident *incident, struct logged_outage *outage);
 /* Sets the bounds on the outage's start and duration. Call it once the cause is known. */
-void bound_outage(const struct incident *incident, struct logged_outage *outage);
+void compute_outage_bounds(const struct incident *incident, struct logged_outage *outage);
 
 #endif

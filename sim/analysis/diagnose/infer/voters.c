@@ -5,7 +5,7 @@
  * logs name more members. */
 enum { LEAST_VOTERS = 3, MOST_VOTERS = 5 };
 
-static const struct fact *last_fact_of_kinds(const struct logs *logs, uint64_t kinds)
+static const struct fact *last_line_of_kinds(const struct logs *logs, uint64_t kinds)
 {
     for (size_t i = logs->count; i-- > 0;)
         if (kinds >> logs->facts[i].kind & 1)
@@ -43,7 +43,8 @@ static bool mark_asked_as_voters(struct logs *logs, const struct fact *campaign)
 
 /* Returns true if this voter list may be incomplete. While it starts, etcd logs a longer list for
  * each voter that it reads, and the log may be cut between two of these lines. */
-static bool may_be_partial(const struct logs *logs, const struct fact *list, uint32_t voters)
+static bool may_voter_list_be_partial(const struct logs *logs, const struct fact *list,
+                                      uint32_t voters)
 {
     const struct search earlier = {.kinds = KIND(VOTERS), .node = list->node, .to = logs->count};
     if (list->count != voters || logs_cover(logs, list->node, UINT64_MAX, list->high_ns + NS_PER_S))
@@ -55,7 +56,7 @@ static bool may_be_partial(const struct logs *logs, const struct fact *list, uin
     return false;
 }
 
-static uint32_t count_listed(const struct logs *logs)
+static uint32_t count_known_voters(const struct logs *logs)
 {
     uint32_t count = 0;
     for (size_t i = 0; i < logs->member_count; i++)
@@ -67,19 +68,19 @@ void find_voters(struct incident *incident, struct logs *logs)
 {
     enum { ROUNDS = 2 }; /* try two campaigns, as the log may be cut within the last */
     const uint64_t campaigns = KIND(CANDIDATE) | KIND(PRECANDIDATE);
-    const struct fact *list = last_fact_of_kinds(logs, KIND(VOTERS)),
-                      *quorum = last_fact_of_kinds(logs, KIND(QUORUM));
-    const bool is_listed = count_listed(logs) > 0;
+    const struct fact *list = last_line_of_kinds(logs, KIND(VOTERS)),
+                      *quorum = last_line_of_kinds(logs, KIND(QUORUM));
+    const bool is_listed = count_known_voters(logs) > 0;
     bool were_asked = false;
     for (size_t i = logs->count, rounds = 0; i-- > 0 && rounds < ROUNDS && !were_asked;)
         if (campaigns >> logs->facts[i].kind & 1) {
             were_asked = mark_asked_as_voters(logs, &logs->facts[i]);
             rounds++;
         }
-    incident->voters = count_listed(logs);
-    incident->voters_known = incident->voters > 0 &&
-                             (is_listed || incident->voters == logs->member_count) &&
-                             (were_asked || !list || !may_be_partial(logs, list, incident->voters));
+    incident->voters = count_known_voters(logs);
+    incident->voters_known =
+        incident->voters > 0 && (is_listed || incident->voters == logs->member_count) &&
+        (were_asked || !list || !may_voter_list_be_partial(logs, list, incident->voters));
     incident->most_voters = incident->voters;
     if (incident->voters_known)
         return;
