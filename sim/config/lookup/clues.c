@@ -12,7 +12,7 @@
 
 /* ---- one value ---- */
 
-struct shape_fact mention_fact(const struct mention *mention, uint32_t value)
+struct shape_fact value_from_mention(const struct mention *mention, uint32_t value)
 {
     struct shape_fact fact = {.state = SHAPE_STATED, .value = value, .line = mention->line};
     escape_into(fact.key, sizeof fact.key, mention->word);
@@ -22,7 +22,7 @@ struct shape_fact mention_fact(const struct mention *mention, uint32_t value)
     return fact;
 }
 
-struct shape_fact fact_unreadable(struct shape_fact fact, const char *format, ...)
+struct shape_fact mark_value_unreadable(struct shape_fact fact, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
@@ -34,18 +34,19 @@ struct shape_fact fact_unreadable(struct shape_fact fact, const char *format, ..
     return fact;
 }
 
-static struct shape_fact non_literal_fact(const struct outline_walk *walk,
-                                          const struct mention *mention)
+static struct shape_fact unreadable_value_for(const struct outline_walk *walk,
+                                              const struct mention *mention)
 {
     const char *value = mention->value ? mention->value : "$";
     bool template = strstr(value, TEMPLATE_EXPRESSION) || walk->outline->conditional[mention->line];
-    return fact_unreadable(mention_fact(mention, 0), "%s",
-                           template             ? "depends on a template"
-                           : strchr(value, '$') ? "depends on a variable"
-                                                : "has a value that raftsim cannot count");
+    return mark_value_unreadable(value_from_mention(mention, 0), "%s",
+                                 template             ? "depends on a template"
+                                 : strchr(value, '$') ? "depends on a variable"
+                                                      : "has a value that raftsim cannot count");
 }
 
-struct shape_fact mention_number(const struct outline_walk *walk, const struct mention *mention)
+struct shape_fact number_from_mention(const struct outline_walk *walk,
+                                      const struct mention *mention)
 {
     enum { DIGITS_MAX = 5 };
     const char *value = mention->value;
@@ -53,11 +54,11 @@ struct shape_fact mention_number(const struct outline_walk *walk, const struct m
         return (struct shape_fact){0};
     if (!value || value[strspn(value, "0123456789")] || strlen(value) > DIGITS_MAX ||
         walk->outline->conditional[mention->line])
-        return non_literal_fact(walk, mention);
-    return mention_fact(mention, (uint32_t)strtoul(value, NULL, 10));
+        return unreadable_value_for(walk, mention);
+    return value_from_mention(mention, (uint32_t)strtoul(value, NULL, 10));
 }
 
-static unsigned roles_in(const char *text)
+static unsigned roles_named_in(const char *text)
 {
     if (!text || strchr(text, '$'))
         return 0;
@@ -65,19 +66,19 @@ static unsigned roles_in(const char *text)
            (strstr(text, "broker") ? SERVER_IS_BROKER : 0U);
 }
 
-unsigned mention_roles(const struct mention *mention)
+unsigned roles_from_mention(const struct mention *mention)
 {
-    unsigned roles = roles_in(mention->value);
+    unsigned roles = roles_named_in(mention->value);
     for (const struct entry *item = mention->items; item; item = item->next)
-        roles |= roles_in(word_of(item));
+        roles |= roles_named_in(word_of(item));
     return roles;
 }
 
 /* ---- lists ---- */
 
-/* Adds the names in "a=URL,b=URL" or "1@HOST,2@HOST" to a set, since a member may have two URLs.
- * Returns false if an item may stand for several members. */
-static bool add_members(const char *list, struct map *members)
+/* Adds the member names in "a=URL,b=URL" or "1@HOST,2@HOST" to a set, so that a member with two
+ * URLs counts once. Returns false if an item, such as a variable, may stand for several members. */
+static bool add_member_names(const char *list, struct map *members)
 {
     static const char between[] = ", \t\n\\\"'";
     bool several = strchr(list, ',') != NULL, literal = !strstr(list, "provider=");
@@ -89,7 +90,7 @@ static bool add_members(const char *list, struct map *members)
         size_t name = strcspn(item, "=@"), variable = strcspn(item, "$%<(`");
         literal = item[variable]
                       ? item[name] && (several || (name < variable && strchr(item + variable, ':')))
-                      : (item[name] && several) || !is_capitals(item, name);
+                      : (item[name] && several) || !is_upper_case(item, name);
         item[name] = '\0';
         map_put(members, name_hash(item), 0, 0);
     }
@@ -103,51 +104,52 @@ static bool is_voter(const struct entry *member)
            (!member->key || member->kind == ENTRY_MAP);
 }
 
-/* Adds the clue's list to `members`, and returns their new total as a fact. */
-static struct shape_fact count_list(const struct outline_walk *walk, const struct clue *clue,
-                                    struct map *members)
+/* Adds the members that this key lists to `members`, and returns the new total. The result is
+ * marked unreadable if the list depends on a variable or a template. */
+static struct shape_fact count_listed_members(const struct outline_walk *walk,
+                                              const struct clue *clue, struct map *members)
 {
     const struct mention *mention = &clue->mention;
     const bool *conditional = walk->outline->conditional;
     bool literal = !conditional[mention->line] && (mention->value || mention->form == FORM_KEY);
     if (literal && mention->value)
-        literal = add_members(mention->value, members) &&
+        literal = add_member_names(mention->value, members) &&
                   (clue->key->kind == CLUE_JOIN || !*mention->value || strchr(mention->value, ':'));
     for (const struct entry *item = mention->items; literal && item; item = item->next) {
         literal = !conditional[item->line];
         if (literal && item->kind == ENTRY_TEXT && !item->key)
-            literal = add_members(item->value.text, members);
+            literal = add_member_names(item->value.text, members);
         else if (is_voter(item))
             map_put(members, members->count, 1, 0);
     }
     if (!literal)
-        return non_literal_fact(walk, mention);
-    return members->count ? mention_fact(mention, (uint32_t)members->count)
+        return unreadable_value_for(walk, mention);
+    return members->count ? value_from_mention(mention, (uint32_t)members->count)
                           : (struct shape_fact){0};
 }
 
-/* ---- several clues ---- */
+/* ---- combining several keys ---- */
 
-static struct shape_fact contradiction_fact(struct shape_fact a, struct shape_fact b)
+static struct shape_fact contradiction_between(struct shape_fact a, struct shape_fact b)
 {
     a.hash += b.value;
-    return fact_unreadable(a, "gives %u, but %s on line %u gives %u", a.value, b.key, b.line,
-                           b.value);
+    return mark_value_unreadable(a, "gives %u, but %s on line %u gives %u", a.value, b.key, b.line,
+                                 b.value);
 }
 
-static void merge_fact(struct shape_fact *fact, struct shape_fact next)
+static void merge_stated_value(struct shape_fact *fact, struct shape_fact next)
 {
     if (fact->state == SHAPE_UNREADABLE)
         fact->hash += next.hash;
     else if (next.state == SHAPE_UNREADABLE || (next.value && !fact->state))
         *fact = next;
     else if (next.value && next.value != fact->value)
-        *fact = contradiction_fact(*fact, next);
+        *fact = contradiction_between(*fact, next);
 }
 
 enum { ALL_SERVERS, ONLY_VOTERS };
 
-/* The combined values of all clues, by kind. */
+/* What all keys of the file together say about the cluster's size and layout. */
 struct evidence {
     struct shape_fact members, expected, join, doubt, roles, zones;
     struct map joined;
@@ -159,16 +161,16 @@ struct evidence {
     bool has_server, lists_differ;
 };
 
-static void apply_members_clue(const struct outline_walk *walk, const struct clue *clue,
-                               struct evidence *evidence)
+static void apply_member_list_key(const struct outline_walk *walk, const struct clue *clue,
+                                  struct evidence *evidence)
 {
     struct map members = {0};
-    struct shape_fact fact = count_list(walk, clue, &members);
+    struct shape_fact fact = count_listed_members(walk, clue, &members);
     if (fact.value && fact.value < 3 && clue->key->note)
         snprintf(fact.why, sizeof fact.why, "%s", clue->key->note);
     evidence->lists_differ |=
         fact.value && evidence->members.value && fact.value != evidence->members.value;
-    merge_fact(&evidence->members, fact);
+    merge_stated_value(&evidence->members, fact);
     map_close(&members);
 }
 
@@ -178,14 +180,15 @@ static uint64_t container_of(const struct outline_walk *walk, const struct menti
     return owner ? (uint64_t)(owner - walk->owners.items) : 0;
 }
 
-static void apply_zone_clue(const struct outline_walk *walk, const struct clue *clue,
-                            struct evidence *evidence)
+static void apply_zone_key(const struct outline_walk *walk, const struct clue *clue,
+                           struct evidence *evidence)
 {
     const struct mention *mention = &clue->mention;
     if (clue->key->note) {
-        evidence->zones = fact_unreadable(mention_fact(mention, 0), "%s", clue->key->note);
+        evidence->zones =
+            mark_value_unreadable(value_from_mention(mention, 0), "%s", clue->key->note);
     } else if (!mention->value || strchr(mention->value, '$')) {
-        evidence->zones = non_literal_fact(walk, mention);
+        evidence->zones = unreadable_value_for(walk, mention);
     } else if (*mention->value && evidence->zones.state != SHAPE_UNREADABLE) {
         uint64_t zone = name_hash(mention->value);
         uint64_t size = ++*map_put(&evidence->zone_sizes, zone, ALL_SERVERS, 0);
@@ -193,50 +196,53 @@ static void apply_zone_clue(const struct outline_walk *walk, const struct clue *
             map_find(&evidence->voting, container_of(walk, mention), 0) != NULL;
         evidence->largest_zone = (uint32_t)max_u64(evidence->largest_zone, size);
         evidence->most_voters = (uint32_t)max_u64(evidence->most_voters, voters);
-        evidence->zones = mention_fact(mention, (uint32_t)evidence->zone_sizes.count / 2);
+        evidence->zones = value_from_mention(mention, (uint32_t)evidence->zone_sizes.count / 2);
         evidence->zoned++;
     }
 }
 
-static void apply_clue(const struct outline_walk *walk, const struct clue *clue,
-                       struct evidence *evidence, struct cluster_shape *shape)
+static void apply_layout_key(const struct outline_walk *walk, const struct clue *clue,
+                             struct evidence *evidence, struct cluster_shape *shape)
 {
     const struct mention *mention = &clue->mention;
     bool is_on = mention->value ? *mention->value && !is_one_of("false 0", mention->value) : true;
     switch (clue->key->kind) {
     case CLUE_MEMBERS:
-        apply_members_clue(walk, clue, evidence);
+        apply_member_list_key(walk, clue, evidence);
         break;
     case CLUE_EXPECTED:
-        merge_fact(&evidence->expected, mention_number(walk, mention));
+        merge_stated_value(&evidence->expected, number_from_mention(walk, mention));
         break;
     case CLUE_JOIN:
-        evidence->join = count_list(walk, clue, &evidence->joined);
+        evidence->join = count_listed_members(walk, clue, &evidence->joined);
         break;
     case CLUE_FOUNDS:
         if (is_on && !evidence->join.state)
-            evidence->join = mention_fact(mention, 1);
+            evidence->join = value_from_mention(mention, 1);
         break;
     case CLUE_NUMBER:
-        merge_fact(&shape->facts[clue->key->part], mention_number(walk, mention));
+        merge_stated_value(&shape->facts[clue->key->part], number_from_mention(walk, mention));
         break;
     case CLUE_ROLES:
-        merge_fact(&evidence->roles, mention_fact(mention, mention_roles(mention)));
+        merge_stated_value(&evidence->roles,
+                           value_from_mention(mention, roles_from_mention(mention)));
         break;
     case CLUE_ZONE:
-        apply_zone_clue(walk, clue, evidence);
+        apply_zone_key(walk, clue, evidence);
         break;
     case CLUE_CLUSTER:
         if (mention->value && !evidence->cluster)
             evidence->cluster = clue;
         else if (mention->value && strcmp(mention->value, evidence->cluster->mention.value) != 0)
-            evidence->doubt = fact_unreadable(mention_fact(mention, 0), "names a second cluster");
+            evidence->doubt =
+                mark_value_unreadable(value_from_mention(mention, 0), "names a second cluster");
         break;
     case CLUE_DOUBT:
         if (clue->key->needs ? mention->items && mention->items->kind == ENTRY_MAP &&
                                    !is_one_of(clue->key->needs, mention->items->key)
                              : is_on)
-            evidence->doubt = fact_unreadable(mention_fact(mention, 0), "%s", clue->key->note);
+            evidence->doubt =
+                mark_value_unreadable(value_from_mention(mention, 0), "%s", clue->key->note);
         break;
     case CLUE_SERVER:
         evidence->has_server |= is_on;
@@ -262,7 +268,7 @@ static struct shape_fact derive_voters(const struct evidence *evidence,
     if (counted.state == SHAPE_STATED && !servers->may_be_one_host) {
         if (stated.value > counted.value ||
             (evidence->members.value && stated.value != counted.value))
-            return contradiction_fact(stated, counted);
+            return contradiction_between(stated, counted);
         return evidence->lists_differ || stated.value == counted.value ? stated : counted;
     }
     if (!evidence->members.state && stated.state &&
@@ -273,8 +279,8 @@ static struct shape_fact derive_voters(const struct evidence *evidence,
     return evidence->join.state ? as_lower_bound(evidence->join) : counted;
 }
 
-static void set_brokers(const struct evidence *evidence, const struct server_count *servers,
-                        struct shape_fact *facts)
+static void derive_brokers(const struct evidence *evidence, const struct server_count *servers,
+                           struct shape_fact *facts)
 {
     const struct shape_fact *voters = &facts[SHAPE_VOTERS];
     facts[SHAPE_BROKERS] = servers->brokers;
@@ -287,12 +293,13 @@ static void set_brokers(const struct evidence *evidence, const struct server_cou
                         (!voters->value || voters->value > servers->voters.value);
     if (servers->brokers.state && !(servers->may_be_one_host && lists_others))
         return;
-    /* One node's file does not say how many other brokers there are. */
+    /* Give only a lower bound: one node's file does not say how many other brokers there are. */
     facts[SHAPE_BROKERS] =
         as_lower_bound(facts[SHAPE_COMBINED].value && voters->value ? *voters : servers->brokers);
 }
 
-/* A scenario spreads servers and voters evenly, so any other layout cannot be simulated. */
+/* Returns the number of zones. It is marked unreadable unless the servers and voters are spread
+ * evenly, because a scenario cannot simulate any other layout. */
 static struct shape_fact derive_zones(const struct evidence *evidence,
                                       const struct shape_fact *facts)
 {
@@ -303,40 +310,43 @@ static struct shape_fact derive_zones(const struct evidence *evidence,
     if (zones.state != SHAPE_STATED)
         return zones;
     if (servers->state != SHAPE_STATED || servers->value != evidence->zoned)
-        return fact_unreadable(zones, "is not given for each server");
+        return mark_value_unreadable(zones, "is not given for each server");
     if ((evidence->largest_zone - 1) * zones.value >= evidence->zoned)
-        return fact_unreadable(zones, "puts %u of %u servers into one zone", evidence->largest_zone,
-                               evidence->zoned);
+        return mark_value_unreadable(zones, "puts %u of %u servers into one zone",
+                                     evidence->largest_zone, evidence->zoned);
     if (evidence->most_voters > 1 && (evidence->most_voters - 1) * zones.value >= voters)
-        return fact_unreadable(zones, "puts %u of %u controllers into one zone",
-                               evidence->most_voters, voters);
+        return mark_value_unreadable(zones, "puts %u of %u controllers into one zone",
+                                     evidence->most_voters, voters);
     return zones;
 }
 
-void clues_to_shape(const struct outline_walk *walk, bool is_whole, struct cluster_shape *shape)
+void derive_cluster_shape(const struct outline_walk *walk, bool is_whole,
+                          struct cluster_shape *shape)
 {
     struct evidence evidence = {0};
     struct shape_fact *facts = shape->facts;
     for (size_t i = 0; i < walk->clue_count; i++) {
         const struct clue *clue = &walk->clues[i];
         if (!clue->is_ignored && clue->key->kind == CLUE_ROLES &&
-            mention_roles(&clue->mention) & SERVER_VOTES)
+            roles_from_mention(&clue->mention) & SERVER_VOTES)
             map_put(&evidence.voting, container_of(walk, &clue->mention), 0, 0);
     }
     for (size_t i = 0; i < walk->clue_count; i++)
         if (!walk->clues[i].is_ignored)
-            apply_clue(walk, &walk->clues[i], &evidence, shape);
-    struct server_count servers = servers_count(walk);
+            apply_layout_key(walk, &walk->clues[i], &evidence, shape);
+    struct server_count servers = count_deployed_servers(walk);
     if (!facts[SHAPE_VOTERS].state)
         facts[SHAPE_VOTERS] = derive_voters(&evidence, &servers);
-    set_brokers(&evidence, &servers, facts);
+    derive_brokers(&evidence, &servers, facts);
     facts[SHAPE_ZONES] = derive_zones(&evidence, facts);
-    /* A controller's file does not show what the brokers' files set. */
+    /* Do not assume defaults for a dedicated controller's file: the brokers' files may set these
+     * keys. */
     is_whole = is_whole && evidence.has_server && evidence.roles.value != SERVER_VOTES;
     for (size_t i = 0; is_whole && i < walk->shape_key_count; i++) {
         const struct shape_key *key = walk->shape_keys[i];
         if (key->by_default && !facts[key->part].state) {
-            facts[key->part] = mention_fact(&(struct mention){.word = key->name}, key->by_default);
+            facts[key->part] =
+                value_from_mention(&(struct mention){.word = key->name}, key->by_default);
             facts[key->part].state = SHAPE_DEFAULT;
         }
     }

@@ -18,7 +18,7 @@ enum { UNUSED_SHOWN = 20 };
 struct judge {
     struct lookup *lookup;
     struct outline_walk *walk;
-    const struct mention *config_file; /* the flag that makes only a file count, or NULL */
+    const struct mention *config_file; /* the flag that disables other flags, or NULL */
     struct map lines;                  /* the line of each setting, by container and form */
     struct error *error;
 };
@@ -61,7 +61,7 @@ static enum kinship kinship_of_prefix(const struct outline_walk *walk,
     if (!size)
         return KIN_NEUTRAL;
     if (!program) /* accept a group or a variable's prefix, but not "min" in min_election_tick */
-        return strchr(word, '.') || is_capitals(word, strlen(word)) ? KIN_NEUTRAL : KIN_NONE;
+        return strchr(word, '.') || is_upper_case(word, strlen(word)) ? KIN_NEUTRAL : KIN_NONE;
     size_t last = size - 1;
     while (last && word[last - 1] != '.')
         last--;
@@ -70,11 +70,12 @@ static enum kinship kinship_of_prefix(const struct outline_walk *walk,
     return kinship_of(walk->programs, program, word, size);
 }
 
-static struct reason why_foreign(const struct judge *judge, const struct mention *mention)
+static struct reason why_belongs_to_other_program(const struct judge *judge,
+                                                  const struct mention *mention)
 {
     enum kinship prefix = kinship_of_prefix(judge->walk, mention);
     const struct owner *other =
-        owners_foreign(&judge->walk->owners, mention->owner, prefix == KIN_OURS);
+        owners_find_foreign(&judge->walk->owners, mention->owner, prefix == KIN_OURS);
     if (other)
         return make_reason(other->kind == OWNER_PROSE ? "in " : "belongs to ",
                            other->name ? other->name : "another program", "");
@@ -83,9 +84,10 @@ static struct reason why_foreign(const struct judge *judge, const struct mention
     return (struct reason){.given = bare || (prefix != KIN_OURS && prefix != KIN_NEUTRAL)};
 }
 
-/* Marks the owners that directly contain the system's settings. Next to such a setting, an unknown
- * section is foreign, and so is a key that lacks the prefix of its neighbours. */
-static void mark_neighbours(const struct judge *judge)
+/* Marks the sections that directly contain the system's settings. Within such a section, an unknown
+ * subsection is taken to belong to another program. So is an unprefixed key among keys that have
+ * the system's prefix. */
+static void mark_sections_with_settings(const struct judge *judge)
 {
     const struct outline_walk *walk = judge->walk;
     for (size_t i = 0; i < walk->mention_count; i++) {
@@ -101,7 +103,7 @@ static void mark_neighbours(const struct judge *judge)
 
 /* If no program is named after the system, assumes that the containers with its settings run it.
  * With `prefixed`, only settings prefixed with the system's name count. */
-static void assume_containers(const struct judge *judge, bool prefixed)
+static void guess_system_containers(const struct judge *judge, bool prefixed)
 {
     struct outline_walk *walk = judge->walk;
     struct owners *owners = &walk->owners;
@@ -110,11 +112,12 @@ static void assume_containers(const struct judge *judge, bool prefixed)
     for (size_t i = 0; i < walk->mention_count; i++) {
         const struct mention *mention = &walk->mentions[i];
         struct owner *container = owners_nearest(owners, mention->owner, OWNER_PROGRAM);
-        if (container && mention->setting < WANTED_MAX && !why_foreign(judge, mention).given &&
+        if (container && mention->setting < WANTED_MAX &&
+            !why_belongs_to_other_program(judge, mention).given &&
             (!prefixed || kinship_of_prefix(walk, mention) == KIN_OURS))
             container->assumed = true;
     }
-    owners_assume(owners);
+    owners_claim_assumed(owners);
 }
 
 static struct reason why_misspelled(const struct program *program, const struct mention *mention,
@@ -135,7 +138,7 @@ static struct reason why_misspelled(const struct program *program, const struct 
     }
     if (mention->form == FORM_VARIABLE && program->variables &&
         !(is_among(program->variables, mention->word, mention->prefix) &&
-          is_capitals(mention->word, mention->prefix) && is_variable_of(rest, name))) {
+          is_upper_case(mention->word, mention->prefix) && is_variable_of(rest, name))) {
         struct text right = {0};
         text_bytes(&right, program->variables, strcspn(program->variables, " "));
         for (; *name; name++)
@@ -151,7 +154,7 @@ static struct reason why_unused(const struct judge *judge, const struct mention 
                                 const struct wanted *wanted)
 {
     const struct program *program = judge->lookup->program;
-    struct reason reason = why_foreign(judge, mention);
+    struct reason reason = why_belongs_to_other_program(judge, mention);
     if (reason.given || !program || mention->form == FORM_TEXT)
         return reason;
     if (judge->config_file && !mention->in_own_file)
@@ -161,7 +164,7 @@ static struct reason why_unused(const struct judge *judge, const struct mention 
 
 /* ---- settings that take effect ---- */
 
-static bool check_mention(const struct judge *judge, const struct mention *mention)
+static bool check_setting_is_usable(const struct judge *judge, const struct mention *mention)
 {
     const struct lookup *lookup = judge->lookup;
     const struct wanted *wanted = &lookup->wanted[mention->setting];
@@ -210,8 +213,8 @@ static bool check_flag_variable_conflict(struct judge *judge, const struct menti
                             lookup->wanted[mention->setting].name, (unsigned)*other);
 }
 
-/* Kubernetes resources spell their typed fields in camel case. Keys that keep the system's
- * spelling, as in extraArgs, are passed on as text. */
+/* Returns true if the key is a typed field of a Kubernetes resource, which is recognised by its
+ * camel case. Keys in the system's own spelling, as in extraArgs, are passed on as text instead. */
 static bool is_field_of_resource(const struct owners *owners, const struct mention *mention)
 {
     return mention->form == FORM_KEY && !mention->in_own_file && !strpbrk(mention->word, "-_.") &&
@@ -225,7 +228,7 @@ static bool accept_setting(struct judge *judge, const struct mention *mention)
     const struct owner *topic = owners_nearest(owners, mention->owner, OWNER_TOPIC);
     const struct owner *broker = owners_nearest(owners, mention->owner, OWNER_BROKER);
     const struct owner *command = owners_nearest(owners, mention->owner, OWNER_COMMAND);
-    if (!check_mention(judge, mention) || !check_flag_variable_conflict(judge, mention))
+    if (!check_setting_is_usable(judge, mention) || !check_flag_variable_conflict(judge, mention))
         return false;
     if (topic && (!topic->name || !*topic->name || strchr(topic->name, '$')))
         return refuse(judge->error, "%.200s:%u: cannot determine which topic %s applies to",
@@ -237,7 +240,7 @@ static bool accept_setting(struct judge *judge, const struct mention *mention)
                       lookup->file, mention->line, lookup->wanted[mention->setting].name,
                       broker->name);
     if (!topic)
-        owners_mark(owners, mention->owner, UINT64_C(1) << mention->setting, 0);
+        owners_add_settings(owners, mention->owner, UINT64_C(1) << mention->setting, 0);
     lookup->found = make_room(lookup->found, &lookup->found_room, lookup->found_count + 1,
                               sizeof *lookup->found);
     lookup->found[lookup->found_count++] = (struct found_setting){
@@ -255,11 +258,11 @@ static void record_role_or_config_flag(struct judge *judge, const struct mention
 {
     const struct program *program = judge->lookup->program;
     struct owners *owners = &judge->walk->owners;
-    if (why_foreign(judge, mention).given)
+    if (why_belongs_to_other_program(judge, mention).given)
         return;
     if (mention->setting == MENTION_ROLE) {
         bool word = mention->value && mention->form != FORM_FLAG;
-        owners_mark(owners, mention->owner, 0, name_hash(word ? mention->value : ""));
+        owners_add_settings(owners, mention->owner, 0, name_hash(word ? mention->value : ""));
     } else if (mention->value && *mention->value && !mention->in_own_file &&
                (mention->form == FORM_VARIABLE
                     ? !why_misspelled(program, mention,
@@ -267,11 +270,11 @@ static void record_role_or_config_flag(struct judge *judge, const struct mention
                            .given
                     : strcmp(mention->word, program->config_flag) == 0)) {
         judge->config_file = judge->config_file ? judge->config_file : mention;
-        owners_mark(owners, mention->owner, UINT64_C(1) << MENTION_CONFIG_FILE, 0);
+        owners_add_settings(owners, mention->owner, UINT64_C(1) << MENTION_CONFIG_FILE, 0);
     }
 }
 
-static struct reason node_name(const struct owners *owners, const struct owner *node)
+static struct reason node_name_and_line(const struct owners *owners, const struct owner *node)
 {
     const struct owner *container =
         owners_nearest(owners, (uint32_t)(node - owners->items), OWNER_PROGRAM);
@@ -287,7 +290,7 @@ static bool check_nodes_agree(const struct judge *judge)
     const struct lookup *lookup = judge->lookup;
     const struct owners *owners = &judge->walk->owners;
     struct owner_difference difference;
-    if (!owners_differ(owners, &difference))
+    if (!owners_find_node_difference(owners, &difference))
         return true;
     return refuse(
         judge->error,
@@ -296,15 +299,16 @@ static bool check_nodes_agree(const struct judge *judge)
         lookup->file, difference.with->line,
         difference.setting == MENTION_CONFIG_FILE ? lookup->program->config_flag
                                                   : lookup->wanted[difference.setting].name,
-        node_name(owners, difference.with).text, node_name(owners, difference.without).text);
+        node_name_and_line(owners, difference.with).text,
+        node_name_and_line(owners, difference.without).text);
 }
 
-static bool is_ignored(const struct judge *judge, const struct clue *clue)
+static bool is_layout_key_ignored(const struct judge *judge, const struct clue *clue)
 {
     const struct outline_walk *walk = judge->walk;
     const struct mention *mention = &clue->mention;
     if (clue->key->paths)
-        return !clue_is_in_place(walk, clue);
+        return !is_key_at_valid_path(walk, clue);
     /* A container with KAFKA_PROCESS_ROLES is a server, whatever its name and its image are. */
     if (clue->key->kind == CLUE_ROLES && mention->form == FORM_VARIABLE &&
         kinship_of_prefix(walk, mention) == KIN_OURS)
@@ -318,8 +322,9 @@ static bool is_ignored(const struct judge *judge, const struct clue *clue)
            owners_nearest(&walk->owners, mention->owner, OWNER_TOPIC);
 }
 
-/* Collects the keys that the shape reports, by their owner and name. */
-static void add_shape_keys(const struct outline_walk *walk, struct map *keys)
+/* Collects the keys that are already reported as the cluster's size or layout, so that they are not
+ * also listed as unsimulated settings. */
+static void collect_layout_keys(const struct outline_walk *walk, struct map *keys)
 {
     for (size_t i = 0; i < walk->clue_count; i++) {
         const struct clue *clue = &walk->clues[i];
@@ -328,7 +333,8 @@ static void add_shape_keys(const struct outline_walk *walk, struct map *keys)
     }
 }
 
-static bool is_source_of_fact(const struct cluster_shape *shape, const struct mention *mention)
+static bool is_source_of_cluster_size(const struct cluster_shape *shape,
+                                      const struct mention *mention)
 {
     for (size_t part = 0; part <= SHAPE_REPLICAS; part++)
         if (shape->facts[part].line == mention->line &&
@@ -337,8 +343,9 @@ static bool is_source_of_fact(const struct cluster_shape *shape, const struct me
     return false;
 }
 
-/* Limits on what is kept on disk do not affect availability, so they must not stop a gate. */
-static bool is_housekeeping(const char *name)
+/* Returns true for settings that only limit what is kept on disk. They do not affect availability,
+ * so changing them must not fail a comparison of two files. */
+static bool is_retention_setting(const char *name)
 {
     size_t prefix;
     return has_word(name, "retention history token") ||
@@ -349,15 +356,15 @@ static bool is_housekeeping(const char *name)
 static void list_unsimulated_settings(struct lookup *lookup, const struct outline_walk *walk)
 {
     struct map listed = {0}, of_shape = {0};
-    add_shape_keys(walk, &of_shape);
+    collect_layout_keys(walk, &of_shape);
     for (size_t i = 0; i < walk->mention_count; i++) {
         const struct mention *mention = &walk->mentions[i];
         if (mention->setting != MENTION_UNKNOWN ||
-            owners_foreign(&walk->owners, mention->owner, false) ||
+            owners_find_foreign(&walk->owners, mention->owner, false) ||
             map_find(&of_shape, name_hash(mention->word), mention->owner) ||
-            is_source_of_fact(&lookup->shape, mention))
+            is_source_of_cluster_size(&lookup->shape, mention))
             continue;
-        if (!is_housekeeping(mention->word))
+        if (!is_retention_setting(mention->word))
             shape_add_unsimulated(&lookup->shape, mention->word, mention->value, mention->line);
         if (*map_put(&listed, name_hash(mention->word), 0, i) == i)
             lookup_add_unused(lookup, mention->word, mention->line, "");
@@ -370,9 +377,9 @@ static bool classify_mentions(struct judge *judge, bool is_whole_config)
 {
     struct lookup *lookup = judge->lookup;
     const struct outline_walk *walk = judge->walk;
-    mark_neighbours(judge);
-    assume_containers(judge, true);
-    assume_containers(judge, false);
+    mark_sections_with_settings(judge);
+    guess_system_containers(judge, true);
+    guess_system_containers(judge, false);
     for (size_t i = 0; i < walk->mention_count; i++)
         if (walk->mentions[i].setting == MENTION_CONFIG_FILE ||
             walk->mentions[i].setting == MENTION_ROLE)
@@ -388,8 +395,8 @@ static bool classify_mentions(struct judge *judge, bool is_whole_config)
             return false;
     }
     for (size_t i = 0; i < walk->clue_count; i++)
-        walk->clues[i].is_ignored = is_ignored(judge, &walk->clues[i]);
-    clues_to_shape(walk, is_whole_config, &lookup->shape);
+        walk->clues[i].is_ignored = is_layout_key_ignored(judge, &walk->clues[i]);
+    derive_cluster_shape(walk, is_whole_config, &lookup->shape);
     list_unsimulated_settings(lookup, walk);
     const struct mention *flag = judge->config_file;
     if (flag && !lookup->found_count && !walk->any_own_file && !lookup->defaults_line)

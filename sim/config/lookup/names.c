@@ -39,7 +39,7 @@ static bool begins_with_one_of(const char *words, const char *word, size_t size)
     return false;
 }
 
-static bool is_of_any_program(struct program_table programs, const char *word, size_t size)
+static bool is_name_of_any_program(struct program_table programs, const char *word, size_t size)
 {
     for (size_t i = 0; i < programs.count; i++)
         if (is_among(programs.rows[i].words, word, size))
@@ -61,11 +61,11 @@ enum kinship kinship_of(struct program_table programs, const struct program *pro
         size_t whole = end; /* "k3s" and "rke2" are one word, "etcd2" is not */
         while (whole < size && whole < at + NAME_MAX_SIZE && isalnum((unsigned char)name[whole]))
             whole++;
-        if (is_of_any_program(programs, name + at, whole - at))
+        if (is_name_of_any_program(programs, name + at, whole - at))
             end = whole;
         if (is_among(program->words, name + at, end - at)) {
             ours = true;
-        } else if (is_of_any_program(programs, name + at, end - at)) {
+        } else if (is_name_of_any_program(programs, name + at, end - at)) {
             foreign = true;
         } else if (!is_among(neutral, name + at, end - at)) {
             unknown = true;
@@ -97,7 +97,7 @@ bool has_word(const char *name, const char *words)
     return false;
 }
 
-bool names_companion(const struct program *program, const char *name)
+bool is_companion_tool_name(const struct program *program, const char *name)
 {
     if (!program || !name)
         return false;

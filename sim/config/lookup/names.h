@@ -23,7 +23,8 @@ struct program {
     const char *marks; /* keys that identify a node's own configuration file */
 };
 
-/* The programs of all systems. A name from another row marks what belongs to that system. */
+/* The programs of all supported systems. The other systems' names are used to recognise settings
+ * that belong to them. */
 struct program_table {
     const struct program *rows;
     size_t count;
@@ -38,11 +39,12 @@ enum kinship {
     KIN_FOREIGN  /* the name of another system */
 };
 
-/* Classifies a name. If `program` is NULL (a library), all names are neutral. */
+/* Returns how closely a name is related to the system that `program` describes. If `program` is
+ * NULL (a library), all names are neutral. */
 enum kinship kinship_of(struct program_table programs, const struct program *program,
                         const char *name, size_t size);
-/* Like kinship_of, but for a path or image, such as "/usr/bin/etcd" or
- * "quay.io/coreos/etcd:v3.5". */
+/* Returns how closely a path or image, such as "/usr/bin/etcd" or "quay.io/coreos/etcd:v3.5", is
+ * related to the system. Only its last component counts. */
 enum kinship kinship_of_path(struct program_table programs, const struct program *program,
                              const char *path);
 
@@ -50,7 +52,7 @@ enum kinship kinship_of_path(struct program_table programs, const struct program
 bool has_word(const char *name, const char *words);
 /* Returns true if the name refers to one of the program's companion tools, as "cruiseControlConfig"
  * does. */
-bool names_companion(const struct program *program, const char *name);
+bool is_companion_tool_name(const struct program *program, const char *name);
 
 /* Returns true if `word` ends in `name` at a word boundary, ignoring case and separators. For
  * example, electionTimeout and ETCD_ELECTION_TIMEOUT end in election-timeout. Sets `prefix` to the

@@ -36,8 +36,9 @@ struct owner *owners_nearest(const struct owners *owners, uint32_t index, enum o
     return owner;
 }
 
-/* A ConfigMap of any name is the system's if one of the system's objects uses it. */
-static void follow_references(struct owners *owners)
+/* Treats a ConfigMap or Secret as belonging to the system, whatever its name, if one of the
+ * system's Kubernetes objects refers to it. */
+static void claim_referenced_config_maps(struct owners *owners)
 {
     struct map used = {0};
     for (uint32_t i = 0; i < owners->count; i++) {
@@ -63,10 +64,10 @@ void owners_finish(struct owners *owners)
         parent->has_our_children |=
             owner->kind == OWNER_OBJECT ? owner->holds_ours : owner->kinship == KIN_OURS;
     }
-    follow_references(owners);
+    claim_referenced_config_maps(owners);
 }
 
-void owners_assume(struct owners *owners)
+void owners_claim_assumed(struct owners *owners)
 {
     struct map images = {0};
     struct owner *end = owners->items + owners->count;
@@ -84,8 +85,9 @@ void owners_assume(struct owners *owners)
 
 /* ---- who owns a setting ---- */
 
-/* In the system's own container, a script of any name is assumed to pass its arguments on to the
- * system. A tool such as etcdctl is a different program. */
+/* Returns true if this container or command runs something other than the simulated system. Inside
+ * the system's container, any script is assumed to pass its arguments on to the system, but a tool
+ * such as etcdctl counts as another program. */
 static bool is_other_program(const struct owners *owners, const struct owner *owner)
 {
     if (owner->kinship == KIN_OURS || owner->has_our_program)
@@ -108,7 +110,7 @@ static bool is_other_section(const struct owners *owners, const struct owner *ow
                                              owners->items[owner->parent].has_our_children);
 }
 
-const struct owner *owners_foreign(const struct owners *owners, uint32_t index, bool prefixed)
+const struct owner *owners_find_foreign(const struct owners *owners, uint32_t index, bool prefixed)
 {
     const struct owner *section = NULL;
     bool settled = prefixed; /* sections further out no longer count */
@@ -128,7 +130,7 @@ const struct owner *owners_foreign(const struct owners *owners, uint32_t index, 
 
 /* ---- settings per node ---- */
 
-void owners_mark(struct owners *owners, uint32_t index, uint64_t settings, uint64_t role)
+void owners_add_settings(struct owners *owners, uint32_t index, uint64_t settings, uint64_t role)
 {
     bool in_program = false, anywhere = false;
     for (struct owner *owner = &owners->items[index]; owner; owner = parent_of(owners, owner)) {
@@ -143,15 +145,16 @@ void owners_mark(struct owners *owners, uint32_t index, uint64_t settings, uint6
     }
 }
 
-bool owners_differ(const struct owners *owners, struct owner_difference *difference)
+bool owners_find_node_difference(const struct owners *owners, struct owner_difference *difference)
 {
-    /* Both maps are keyed by peers and role. They hold the first such node and its settings. */
+    /* Group the nodes by (peers, role). For each group, `first` holds its first node and `settings`
+     * holds that node's settings, with which the others are compared. */
     struct map first = {0}, settings = {0};
     uint64_t unequal = 0;
     for (uint32_t i = 1; i < owners->count && !unequal; i++) {
         const struct owner *node = &owners->items[i];
         if ((node->kind != OWNER_NODE && (!is_our_program(node) || node->has_our_program)) ||
-            owners_foreign(owners, i, false))
+            owners_find_foreign(owners, i, false))
             continue;
         uint64_t has = node->settings, role = node->role;
         for (const struct owner *outer = node; (outer = parent_of(owners, outer));) {

@@ -28,7 +28,7 @@ struct owner {
     const struct entry *entry; /* its map, or NULL */
     const char *uses;          /* the ConfigMap or Secret that it refers to, or NULL */
     uint64_t image;            /* a hash of the container's image name, or 0 */
-    /* Nodes are compared only if they have the same `peers` and the same sum of roles. */
+    /* Two nodes must have the same settings only if their `peers` and their roles are equal. */
     uint64_t peers;
     uint64_t role;
     uint64_t settings; /* one bit for each setting that takes effect here */
@@ -52,16 +52,18 @@ void owners_finish(struct owners *owners);
 
 /* Treats the containers marked `assumed`, and all others with the same images, as the system's. Use
  * it for a file in which no program is named after the system. */
-void owners_assume(struct owners *owners);
+void owners_claim_assumed(struct owners *owners);
 
-/* Returns the foreign owner that encloses owner `index`, or NULL if a setting there belongs to the
- * system. `prefixed` means that the setting has the system's prefix, which outweighs sections. */
-const struct owner *owners_foreign(const struct owners *owners, uint32_t index, bool prefixed);
+/* Returns the enclosing section or program that shows that a setting in owner `index` belongs to
+ * other software, or NULL if it belongs to the simulated system. Pass `prefixed` if the setting's
+ * name has the system's prefix: enclosing sections are then ignored. */
+const struct owner *owners_find_foreign(const struct owners *owners, uint32_t index, bool prefixed);
 /* Returns the nearest owner of this kind from `index` upwards, or NULL. */
 struct owner *owners_nearest(const struct owners *owners, uint32_t index, enum owner_kind kind);
 
-/* Records settings and a role on the program or node that encloses owner `index`. */
-void owners_mark(struct owners *owners, uint32_t index, uint64_t settings, uint64_t role);
+/* Adds the `settings` bits and the `role` hash to the program or node that encloses owner
+ * `index`. */
+void owners_add_settings(struct owners *owners, uint32_t index, uint64_t settings, uint64_t role);
 
 struct owner_difference {
     const struct owner *with, *without;
@@ -69,6 +71,6 @@ struct owner_difference {
 };
 /* Returns true, and fills `difference`, if one node has a setting that another node of the same
  * role lacks. */
-bool owners_differ(const struct owners *owners, struct owner_difference *difference);
+bool owners_find_node_difference(const struct owners *owners, struct owner_difference *difference);
 
 #endif

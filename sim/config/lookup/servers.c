@@ -22,7 +22,7 @@ static enum kinship kinship_of_word(const struct outline_walk *walk, const char 
     return word ? kinship_of_path(walk->programs, walk->program, word) : KIN_NONE;
 }
 
-static struct mention mention_of(const struct entry *member)
+static struct mention mention_from_entry(const struct entry *member)
 {
     return (struct mention){.word = member->key,
                             .line = member->line,
@@ -32,8 +32,8 @@ static struct mention mention_of(const struct entry *member)
 
 /* ---- paths ---- */
 
-/* A chart's top level belongs to an application if it has that application's image, or if the
- * system is a chart within it. */
+/* Returns true if these Helm values are for another application: their top-level image is not the
+ * system's or, without an image, the system appears as a subchart. */
 static bool is_other_chart(const struct outline_walk *walk, const struct entry *values)
 {
     const struct entry *image = entry_member(values, "image");
@@ -43,9 +43,10 @@ static bool is_other_chart(const struct outline_walk *walk, const struct entry *
     return entry_member(values, walk->program->words) != NULL;
 }
 
-/* Returns false if the owner is disabled or belongs to something else. */
-static bool add_path(const struct outline_walk *walk, const struct owner *owner, bool is_named,
-                     struct text *path)
+/* Appends the section's path, such as "/server/ha", to `path`. Returns false if the section is
+ * disabled or belongs to other software. */
+static bool build_section_path(const struct outline_walk *walk, const struct owner *owner,
+                               bool is_named, struct text *path)
 {
     const char *key = owner->entry ? owner->entry->key : NULL;
     if (owner == walk->owners.items)
@@ -62,24 +63,24 @@ static bool add_path(const struct outline_walk *walk, const struct owner *owner,
     if (owner->kind == OWNER_TOPIC || owner->kind == OWNER_COMMAND ||
         (is_system && is_one_of("false", entry_text(owner->entry, "enabled"))) ||
         (!owner->parent && !is_named && is_other_chart(walk, owner->entry)) ||
-        !add_path(walk, parent_of(walk, owner), is_named || is_system, path))
+        !build_section_path(walk, parent_of(walk, owner), is_named || is_system, path))
         return false;
     if (key && !is_system && !is_one_of(HELM_KEYS, key))
         text_add(path, "/%.60s", key);
     return true;
 }
 
-bool clue_is_in_place(const struct outline_walk *walk, const struct clue *clue)
+bool is_key_at_valid_path(const struct outline_walk *walk, const struct clue *clue)
 {
     struct text path = {0};
     const struct owner *owner = &walk->owners.items[clue->mention.owner];
-    bool fits = clue->mention.form == FORM_KEY && add_path(walk, owner, false, &path) &&
+    bool fits = clue->mention.form == FORM_KEY && build_section_path(walk, owner, false, &path) &&
                 is_one_of(clue->key->paths, path.count ? text_of(&path) : "/");
     text_close(&path);
     return fits && (clue->key->needs || !is_one_of("false", entry_text(owner->entry, "enabled")));
 }
 
-/* ---- sums ---- */
+/* ---- adding up server counts ---- */
 
 static void add_to_sum(struct shape_fact *sum, struct shape_fact count)
 {
@@ -92,7 +93,7 @@ static void add_to_sum(struct shape_fact *sum, struct shape_fact count)
         sum->value = (uint32_t)min_u64(sum->value + count.value, SUM_MAX);
 }
 
-static bool has_key(const struct outline_walk *walk, enum clue_kind kind)
+static bool system_has_key_of_kind(const struct outline_walk *walk, enum clue_kind kind)
 {
     for (size_t i = 0; i < walk->shape_key_count; i++)
         if (walk->shape_keys[i]->kind == kind)
@@ -106,20 +107,21 @@ static void add_servers(const struct outline_walk *walk, struct server_count *se
     if (!count.value && count.state != SHAPE_UNREADABLE)
         return;
     if (!roles) {
-        count = fact_unreadable(count, "counts servers whose roles are not in this file");
+        count = mark_value_unreadable(count, "counts servers whose roles are not in this file");
         roles = SERVER_IS_BOTH;
     }
     if (roles & SERVER_IS_BROKER)
         add_to_sum(&servers->brokers, count);
     if (roles & SERVER_VOTES)
         add_to_sum(&servers->voters, count);
-    if (!(roles & SERVER_VOTES) || !count.value || !has_key(walk, CLUE_ROLES))
+    if (!(roles & SERVER_VOTES) || !count.value || !system_has_key_of_kind(walk, CLUE_ROLES))
         return;
     count.value = roles == SERVER_IS_BOTH;
     if (!servers->combined.state)
         servers->combined = count;
     else if (servers->combined.value != count.value)
-        servers->combined = fact_unreadable(count, "mixes combined and dedicated controllers");
+        servers->combined =
+            mark_value_unreadable(count, "mixes combined and dedicated controllers");
 }
 
 /* ---- charts and operators ---- */
@@ -129,25 +131,26 @@ static bool is_enabled(const struct entry *section)
     return is_one_of("true", entry_text(section, "enabled"));
 }
 
-static void add_replicas(const struct outline_walk *walk, const struct clue *clue, bool is_repeated,
-                         struct server_count *servers)
+static void add_servers_from_replica_key(const struct outline_walk *walk, const struct clue *clue,
+                                         bool is_repeated, struct server_count *servers)
 {
     const struct shape_key *key = clue->key;
     const struct entry *section = walk->owners.items[clue->mention.owner].entry;
     const struct entry *listed = key->roles ? entry_member(section, "roles") : NULL;
-    struct shape_fact count = mention_number(walk, &clue->mention);
+    struct shape_fact count = number_from_mention(walk, &clue->mention);
     unsigned roles = key->roles ? key->roles : SERVER_VOTES;
     if (listed)
-        roles = mention_roles(&(struct mention){.items = listed->first});
+        roles = roles_from_mention(&(struct mention){.items = listed->first});
     else if (is_repeated)
-        count = fact_unreadable(mention_fact(&clue->mention, 0), "belongs to a second cluster");
+        count = mark_value_unreadable(value_from_mention(&clue->mention, 0),
+                                      "belongs to a second cluster");
     if (is_one_of("true", entry_text(section, "controllerOnly")))
         roles = SERVER_VOTES;
     if (count.state && key->needs && !is_enabled(section))
-        count = fact_unreadable(count, "is in a section that is not enabled");
+        count = mark_value_unreadable(count, "is in a section that is not enabled");
     else if (count.state && key->needs && *key->needs &&
              !is_enabled(entry_member(section, key->needs)))
-        count = fact_unreadable(count, "counts voters only if %s is enabled", key->needs);
+        count = mark_value_unreadable(count, "counts voters only if %s is enabled", key->needs);
     add_servers(walk, servers, count, roles);
 }
 
@@ -161,16 +164,18 @@ static void count_replicas(const struct outline_walk *walk, struct server_count 
             continue;
         for (size_t i = 0, seen = 0; i < walk->clue_count; i++)
             if (walk->clues[i].key == key && !walk->clues[i].is_ignored)
-                add_replicas(walk, &walk->clues[i], seen++ > 0, servers);
+                add_servers_from_replica_key(walk, &walk->clues[i], seen++ > 0, servers);
         has_pools |= !key->is_fallback && servers->brokers.state;
     }
-    /* The controllers that the file omits may be brokers too. */
+    /* If the file gives no controllers, the broker count is only a lower bound: the controllers may
+     * be brokers too. */
     if (has_pools && !servers->voters.state && servers->brokers.state == SHAPE_STATED)
         servers->brokers.state = SHAPE_AT_LEAST;
 }
 
-/* Node pools cannot be summed if the file has two resources of a kind such as Kafka. */
-static void check_one_cluster(const struct outline_walk *walk, struct server_count *servers)
+/* Marks the server counts as unreadable if the file has two cluster resources, such as two of kind
+ * Kafka. Node pools of different clusters must not be added up. */
+static void flag_second_cluster(const struct outline_walk *walk, struct server_count *servers)
 {
     for (size_t i = 0, seen = 0; i < walk->owners.count; i++) {
         const struct owner *owner = &walk->owners.items[i];
@@ -178,10 +183,11 @@ static void check_one_cluster(const struct outline_walk *walk, struct server_cou
             owner->kind == OWNER_OBJECT ? entry_member(owner->entry, "kind") : NULL;
         if (!kind || !is_one_of(walk->program->words, word_of(kind)) || !seen++)
             continue;
-        struct mention mention = mention_of(kind);
-        add_servers(walk, servers,
-                    fact_unreadable(mention_fact(&mention, 0), "begins a second cluster"),
-                    servers->brokers.state ? SERVER_IS_BOTH : SERVER_VOTES);
+        struct mention mention = mention_from_entry(kind);
+        add_servers(
+            walk, servers,
+            mark_value_unreadable(value_from_mention(&mention, 0), "begins a second cluster"),
+            servers->brokers.state ? SERVER_IS_BOTH : SERVER_VOTES);
     }
 }
 
@@ -193,7 +199,7 @@ struct container {
     unsigned roles;
 };
 
-static bool command_has(const struct entry *container, const char *words)
+static bool command_has_word(const struct entry *container, const char *words)
 {
     for (const struct entry *member = container->first; member; member = member->next) {
         if (!is_one_of("command entrypoint args", member->key))
@@ -218,8 +224,8 @@ static enum verdict classify_container(const struct outline_walk *walk, const st
     const struct entry *entry = owner->entry;
     enum kinship by_name = kinship_of_word(walk, name);
     bool is_plain = by_name == KIN_OURS || by_name == KIN_NEUTRAL;
-    bool is_tool = has_word(name, TOOL_WORDS) || names_companion(walk->program, name);
-    if (settings->is_client || command_has(entry, "grpc-proxy gateway"))
+    bool is_tool = has_word(name, TOOL_WORDS) || is_companion_tool_name(walk->program, name);
+    if (settings->is_client || command_has_word(entry, "grpc-proxy gateway"))
         return NO_SERVER;
     if (settings->is_server)
         return is_tool ? MAYBE_SERVER : SERVER;
@@ -227,22 +233,23 @@ static enum verdict classify_container(const struct outline_walk *walk, const st
         has_word(name, "agent"))
         return NO_SERVER;
     if (is_one_of("server", walk->program->role)) {
-        if (command_has(entry, "server -dev") || (is_plain && has_word(name, "server")))
+        if (command_has_word(entry, "server -dev") || (is_plain && has_word(name, "server")))
             return SERVER;
         return entry_member(entry, "volumes volumeMounts env_file build extends") ||
-                       !command_has(entry, "agent")
+                       !command_has_word(entry, "agent")
                    ? MAYBE_SERVER
                    : NO_SERVER;
     }
     if (is_plain)
         return SERVER;
-    return owner->has_our_program || command_has(entry, "server start") ||
+    return owner->has_our_program || command_has_word(entry, "server start") ||
                    !entry_member(entry, "command entrypoint args")
                ? MAYBE_SERVER
                : NO_SERVER;
 }
 
-/* Returns the settings by owner. Index 0 has those outside containers, as in a ConfigMap. */
+/* Returns what each container's settings say about its role, as an array indexed like walk->owners.
+ * Index 0 is for settings outside containers, as in a ConfigMap. The caller frees the array. */
 static struct container *settings_of_containers(const struct outline_walk *walk)
 {
     struct container *all = allocate(walk->owners.count, sizeof *all);
@@ -260,7 +267,7 @@ static struct container *settings_of_containers(const struct outline_walk *walk)
         if (kind != CLUE_ROLES && kind != CLUE_DOUBT)
             continue;
         /* A broker that uses ZooKeeper has no other role. */
-        unsigned roles = kind == CLUE_ROLES ? mention_roles(&clue->mention) : SERVER_IS_BROKER;
+        unsigned roles = kind == CLUE_ROLES ? roles_from_mention(&clue->mention) : SERVER_IS_BROKER;
         one->roles = one->states_roles && one->roles != roles ? 0 : roles;
         one->states_roles = true;
     }
@@ -299,13 +306,14 @@ static struct shape_fact replica_count_of(const struct outline_walk *walk,
                               .value = "1"};
     replicas = replicas ? replicas : entry_member(workload->entry, "scale");
     if (replicas)
-        mention = mention_of(replicas);
+        mention = mention_from_entry(replicas);
     if (is_one_of("global", entry_text(spec, "mode")) || entry_member(workload->entry, "profiles"))
-        return fact_unreadable(mention_fact(&mention, 0), "depends on how the file is started");
+        return mark_value_unreadable(value_from_mention(&mention, 0),
+                                     "depends on how the file is started");
     /* A workload without a selector is a patch, which keeps the replicas of another file. */
     if (!replicas && !is_service && !entry_member(spec, "selector"))
         return (struct shape_fact){0};
-    return mention_number(walk, &mention);
+    return number_from_mention(walk, &mention);
 }
 
 static void count_containers(const struct outline_walk *walk, struct server_count *servers)
@@ -325,11 +333,12 @@ static void count_containers(const struct outline_walk *walk, struct server_coun
             continue;
         struct shape_fact count = replica_count_of(walk, workload);
         if (count.value && verdict == MAYBE_SERVER && !(stateful && workload->kinship == KIN_OURS))
-            count = fact_unreadable(count, "includes a container that may not be a server");
-        unsigned roles =
-            has_key(walk, CLUE_ROLES) ? all[all[i].states_roles ? i : 0].roles : SERVER_VOTES;
+            count = mark_value_unreadable(count, "includes a container that may not be a server");
+        unsigned roles = system_has_key_of_kind(walk, CLUE_ROLES)
+                             ? all[all[i].states_roles ? i : 0].roles
+                             : SERVER_VOTES;
         if (roles & SERVER_VOTES && count.value > 1 && servers->voters.value > 1)
-            count = fact_unreadable(count, "may belong to a second cluster");
+            count = mark_value_unreadable(count, "may belong to a second cluster");
         add_servers(walk, servers, count, roles);
         only_services &= !stateful;
         counted = workload;
@@ -339,14 +348,14 @@ static void count_containers(const struct outline_walk *walk, struct server_coun
     free(all);
 }
 
-struct server_count servers_count(const struct outline_walk *walk)
+struct server_count count_deployed_servers(const struct outline_walk *walk)
 {
     struct server_count servers = {0};
-    if (!has_key(walk, CLUE_REPLICAS) && !has_key(walk, CLUE_SERVER))
+    if (!system_has_key_of_kind(walk, CLUE_REPLICAS) && !system_has_key_of_kind(walk, CLUE_SERVER))
         return servers;
     count_replicas(walk, &servers);
     if (!servers.voters.state && !servers.brokers.state)
         count_containers(walk, &servers);
-    check_one_cluster(walk, &servers);
+    flag_second_cluster(walk, &servers);
     return servers;
 }

@@ -11,7 +11,7 @@
 static const char *const part_names[SHAPE_PARTS] = {
     "voters", "brokers", "roles", "zones", "replicas", "min ISR", "offsets replicas"};
 
-static void add_value(size_t part, uint32_t value, struct text *text)
+static void add_count_or_role_mode(size_t part, uint32_t value, struct text *text)
 {
     if (part == SHAPE_COMBINED)
         text_add(text, "%s", value ? "combined" : "separate");
@@ -19,11 +19,11 @@ static void add_value(size_t part, uint32_t value, struct text *text)
         text_add(text, "%u", value);
 }
 
-static void add_state(size_t part, const struct shape_fact *fact, struct text *text)
+static void describe_stated_value(size_t part, const struct shape_fact *fact, struct text *text)
 {
     text_add(text, "%s", fact->state == SHAPE_AT_LEAST ? "at least " : "");
     if (fact->value || shape_is_known(fact))
-        add_value(part, fact->value, text);
+        add_count_or_role_mode(part, fact->value, text);
     else
         text_add(text, "%s", fact->state ? "unknown" : "not set");
 }
@@ -40,7 +40,7 @@ void shape_add_facts(const struct cluster_shape *shape, struct text *text)
             continue;
         bool singular = fact->value == 1 && part != SHAPE_COMBINED;
         text_add(text, "; ");
-        add_state(part, fact, text);
+        describe_stated_value(part, fact, text);
         text_add(text, " %.*s (%s", (int)strlen(name) - singular, name, fact->key);
         if (fact->state == SHAPE_DEFAULT)
             text_add(text, " is not set)");
@@ -48,7 +48,7 @@ void shape_add_facts(const struct cluster_shape *shape, struct text *text)
             text_add(text, ", line %u%s%s)", fact->line, *fact->why ? ", which " : "", fact->why);
         if (fact->is_overridden) {
             text_add(text, ", but the scenario has ");
-            add_value(part, fact->simulated, text);
+            add_count_or_role_mode(part, fact->simulated, text);
             text_add(text, "%s", part == SHAPE_COMBINED ? " ones" : "");
         }
     }
@@ -65,7 +65,7 @@ static const struct unsimulated_setting *find_unsimulated(const struct cluster_s
     return NULL;
 }
 
-static bool counts_copies(const char *key, const char *value)
+static bool is_replica_count_setting(const char *key, const char *value)
 {
     enum { DIGITS_MAX = 5 };
     size_t prefix;
@@ -83,7 +83,7 @@ void shape_add_unsimulated(struct cluster_shape *shape, const char *key, const c
     enum { SAFE_COPIES = 3 };
     struct unsimulated_setting first = {.line = line, .counts_copies = true};
     uint64_t hash = name_hash(value ? value : "");
-    bool is_copies = counts_copies(key, value);
+    bool is_copies = is_replica_count_setting(key, value);
     escape_into(first.key, sizeof first.key, key);
     escape_into(first.value, sizeof first.value, value ? value : "set");
     /* The last slot collects all settings that do not fit. */
@@ -114,7 +114,7 @@ struct shape_pair {
     uint32_t count;
 };
 
-static struct text *next_difference(struct shape_pair *pair)
+static struct text *begin_next_difference(struct shape_pair *pair)
 {
     text_add(pair->text, "%s", pair->count++ ? ", " : "");
     return pair->text;
@@ -125,39 +125,42 @@ static bool is_unsimulated(const struct shape_fact *fact)
     return fact->is_overridden || (fact->state && !shape_is_known(fact));
 }
 
-static bool facts_differ(const struct shape_fact *a, const struct shape_fact *b)
+static bool stated_values_differ(const struct shape_fact *a, const struct shape_fact *b)
 {
     if (a->state == SHAPE_UNREADABLE && b->state == SHAPE_UNREADABLE)
         return a->hash != b->hash;
     return a->value != b->value || !a->state != !b->state;
 }
 
-static void compare_facts(struct shape_pair *pair, size_t part)
+static void report_size_difference(struct shape_pair *pair, size_t part)
 {
     const struct shape_fact *old = &pair->a->facts[part];
     const struct shape_fact *new = &pair->b->facts[part];
     /* A removed value counts as a difference: raftsim assumes one instead, which may be equal by
      * chance. */
     bool is_removed = old->state == SHAPE_STATED && !new->state;
-    /* A lower bound of two may be the whole cluster, which is no gain. */
+    /* A new lower bound counts as growth only if it exceeds both the old value and 2: a cluster of
+     * just two servers is no safer than one. */
     bool grows = new->state == SHAPE_AT_LEAST && old->value &&max_u64(old->value, 2) < new->value;
-    if (!(is_unsimulated(old) || is_unsimulated(new) || is_removed) || !facts_differ(old, new) ||
-        (grows && pair->comparison == SHAPE_RISKS_ONLY))
+    if (!(is_unsimulated(old) || is_unsimulated(new) || is_removed) ||
+        !stated_values_differ(old, new) || (grows && pair->comparison == SHAPE_RISKS_ONLY))
         return;
-    struct text *text = next_difference(pair);
+    struct text *text = begin_next_difference(pair);
     text_add(text, "%s (%s: ", part_names[part], new->state ? new->key : old->key);
-    add_state(part, old, text);
+    describe_stated_value(part, old, text);
     text_add(text, " to ");
-    add_state(part, new, text);
+    describe_stated_value(part, new, text);
     text_add(text, ")");
 }
 
-static uint64_t server_count(const struct cluster_shape *shape, enum shape_part part)
+static uint64_t stated_server_count(const struct cluster_shape *shape, enum shape_part part)
 {
     return shape->facts[part].state == SHAPE_STATED ? shape->facts[part].value : 0;
 }
 
-/* A file that repeats a setting for each server repeats it more often when it gains servers. */
+/* Returns true if the setting differs between the two files. Repeating the same value more often is
+ * no difference if the number of servers changed in proportion, because a file may repeat a setting
+ * for each server. */
 static bool settings_differ(const struct shape_pair *pair, const struct unsimulated_setting *a,
                             const struct unsimulated_setting *b)
 {
@@ -165,20 +168,22 @@ static bool settings_differ(const struct shape_pair *pair, const struct unsimula
         return true;
     bool scales = a->count == b->count;
     for (enum shape_part part = SHAPE_VOTERS; part <= SHAPE_BROKERS; part++)
-        scales |= server_count(pair->a, part) &&
-                  a->count * server_count(pair->b, part) == b->count * server_count(pair->a, part);
+        scales |=
+            stated_server_count(pair->a, part) && a->count * stated_server_count(pair->b, part) ==
+                                                      b->count * stated_server_count(pair->a, part);
     return !scales;
 }
 
-static bool only_adds_copies(const struct unsimulated_setting *a,
-                             const struct unsimulated_setting *b)
+static bool only_adds_replicas(const struct unsimulated_setting *a,
+                               const struct unsimulated_setting *b)
 {
     if (!b || !b->counts_copies || (a && !a->counts_copies))
         return false;
     return a ? b->shortfall <= a->shortfall && b->copies >= a->copies : !b->shortfall;
 }
 
-/* A min ISR of 2 is safe if every topic in the file has three replicas. */
+/* Returns true if min ISR goes from 1 or unset to 2, and no replica count in the new file is below
+ * three. */
 static bool raises_min_isr_safely(const struct shape_pair *pair,
                                   const struct unsimulated_setting *a,
                                   const struct unsimulated_setting *b)
@@ -191,15 +196,15 @@ static bool raises_min_isr_safely(const struct shape_pair *pair,
            b->hash == b->count * name_hash("2") && (!a || a->hash == a->count * name_hash("1"));
 }
 
-static void compare_settings(struct shape_pair *pair, const char *key)
+static void report_setting_difference(struct shape_pair *pair, const char *key)
 {
     const struct unsimulated_setting *a = find_unsimulated(pair->a, key);
     const struct unsimulated_setting *b = find_unsimulated(pair->b, key);
     if (!settings_differ(pair, a, b) ||
         (pair->comparison == SHAPE_RISKS_ONLY &&
-         (only_adds_copies(a, b) || raises_min_isr_safely(pair, a, b))))
+         (only_adds_replicas(a, b) || raises_min_isr_safely(pair, a, b))))
         return;
-    struct text *text = next_difference(pair);
+    struct text *text = begin_next_difference(pair);
     text_add(text, "%s", key);
     if (!a || !b || strcmp(a->value, b->value) != 0)
         text_add(text, " (%s to %s)", a ? a->value : "not set", b ? b->value : "not set");
@@ -211,14 +216,14 @@ uint32_t shape_add_differences(const struct cluster_shape *a, const struct clust
                                enum shape_comparison comparison, struct text *text)
 {
     struct shape_pair pair = {a, b, comparison, text, 0};
-    if (a->digest == b->digest) /* a flag may still override a value on one side */
+    if (a->digest == b->digest) /* identical files, even if a flag overrides one */
         return 0;
     for (size_t part = 0; part < SHAPE_PARTS; part++)
-        compare_facts(&pair, part);
+        report_size_difference(&pair, part);
     for (uint32_t i = 0; i < a->unsimulated_count; i++)
-        compare_settings(&pair, a->unsimulated[i].key);
+        report_setting_difference(&pair, a->unsimulated[i].key);
     for (uint32_t i = 0; i < b->unsimulated_count; i++)
         if (!find_unsimulated(a, b->unsimulated[i].key))
-            compare_settings(&pair, b->unsimulated[i].key);
+            report_setting_difference(&pair, b->unsimulated[i].key);
     return pair.count;
 }

@@ -29,8 +29,8 @@ struct shape_fact {
     uint32_t value; /* may be more than raftsim can simulate */
     uint32_t line;
     char key[64];
-    /* A phrase that follows the key, such as "depends on a variable". For a fact that is readable,
-     * it is a caveat or empty. */
+    /* Why the value is unreadable, as a phrase that follows the key: "depends on a variable". For a
+     * readable value, it is a caveat or empty. */
     char why[120];
     uint64_t hash;      /* a hash of the value's text */
     bool is_overridden; /* the scenario has the value `simulated` instead */
@@ -44,8 +44,8 @@ struct unsimulated_setting {
     uint32_t line;
     uint32_t count; /* how often the file sets the key */
     uint64_t hash;  /* the sum of the hashes of those values */
-    /* For a key that counts replicas: the sum of its values, and how far they fall short of three.
-     */
+    /* For a key that gives a number of replicas, `copies` is the sum of its values, and `shortfall`
+     * is the total by which they are below three. */
     bool counts_copies;
     uint64_t copies, shortfall;
 };
@@ -64,8 +64,8 @@ static inline bool shape_is_known(const struct shape_fact *fact)
     return fact->state == SHAPE_STATED || fact->state == SHAPE_DEFAULT;
 }
 
-/* Appends the facts to `text`, as in "; 3 voters (initial-cluster, line 4)". Min ISR and offsets
- * replicas are left out, because they are listed as settings. */
+/* Appends the cluster's sizes and their sources, as in "; 3 voters (initial-cluster, line 4)". Min
+ * ISR and offsets replicas are left out, because they are listed as settings. */
 void shape_add_facts(const struct cluster_shape *shape, struct text *text);
 /* Records a setting that is not simulated. `value` may be NULL. */
 void shape_add_unsimulated(struct cluster_shape *shape, const char *key, const char *value,
@@ -75,8 +75,8 @@ enum shape_comparison {
     SHAPE_ANY_DIFFERENCE,
     SHAPE_RISKS_ONLY /* leaves out numbers of servers and replicas that only grow */
 };
-/* Adds the unsimulated facts and settings in which two files differ, as in
- * "replica.fetch.wait.max.ms (500 to 900) on line 7", and returns their number. */
+/* Appends the differences between two files that the simulation does not reflect, as in
+ * "replica.fetch.wait.max.ms (500 to 900) on line 7". Returns their number. */
 uint32_t shape_add_differences(const struct cluster_shape *a, const struct cluster_shape *b,
                                enum shape_comparison comparison, struct text *text);
 

@@ -1,4 +1,5 @@
-/* Describes the keys from which a cluster's shape is read, such as etcd's initial-cluster. */
+/* Describes the configuration keys that give a cluster's size and layout, such as etcd's
+ * initial-cluster. */
 #ifndef SIM_CONFIG_LOOKUP_SHAPE_KEYS_H
 #define SIM_CONFIG_LOOKUP_SHAPE_KEYS_H
 
@@ -15,7 +16,8 @@ enum clue_kind {
     CLUE_SERVER, /* only a server has this key, unless its value is false */
     CLUE_ZONE,
     CLUE_CLUSTER, /* a name that all servers of one cluster share */
-    /* The key makes the voters uncountable (`note` says why), unless its value contains `needs`. */
+    /* With this key set, the voters cannot be counted; `note` says why. The exception is a value
+     * that contains the key named in `needs`. */
     CLUE_DOUBT
 };
 
@@ -37,8 +39,8 @@ struct shape_key {
     uint32_t by_default;
     /* For CLUE_REPLICAS only: */
     unsigned roles;    /* SERVER_* bits; 0 means SERVER_VOTES */
-    const char *needs; /* the section beside the key that must be enabled; "": its own section */
-    bool is_fallback;  /* any other count of these roles replaces it */
+    const char *needs; /* a sibling section that must be enabled; "" for the key's own */
+    bool is_fallback;  /* used only if no other key counts servers with these roles */
 };
 
 #endif

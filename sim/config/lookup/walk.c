@@ -30,8 +30,8 @@ struct context {
     bool own_file, has_sections;
 };
 
-static void visit(struct outline_walk *walk, const struct entry *entry,
-                  const struct context *context);
+static void visit_entry(struct outline_walk *walk, const struct entry *entry,
+                        const struct context *context);
 static void visit_text(struct outline_walk *walk, struct excerpt text,
                        const struct context *context);
 
@@ -40,8 +40,9 @@ static struct owner *owner_at(const struct outline_walk *walk, const struct cont
     return &walk->owners.items[context->owner];
 }
 
-/* Adds an owner and makes it the current one, unless the walk is inside prose. */
-static void add_owner(struct outline_walk *walk, struct context *context, struct owner owner)
+/* Adds `owner` as the innermost scope (section, container or command) for the settings that follow.
+ * It does nothing inside descriptions and labels, which set nothing. */
+static void enter_scope(struct outline_walk *walk, struct context *context, struct owner owner)
 {
     owner.parent = context->owner;
     if (owner_at(walk, context)->kind != OWNER_PROSE)
@@ -93,7 +94,7 @@ static bool identify_setting(const struct outline_walk *walk, const char *word, 
 
 /* Returns true if an unknown setting may affect elections: it includes another file, or has a
  * suggestive name and a number, duration or boolean as its value. */
-static bool seems_relevant(const struct mention *mention)
+static bool may_affect_elections(const struct mention *mention)
 {
     static const char *const stems[] = {
         "elect",          "heart",   "vote",      "raft",        "quorum",      "snapshot",
@@ -126,8 +127,8 @@ static void add_mention(struct outline_walk *walk, struct mention mention,
     walk->mentions[walk->mention_count++] = mention;
 }
 
-static void add_clues(struct outline_walk *walk, struct mention mention,
-                      const struct context *context)
+static void add_layout_key_mentions(struct outline_walk *walk, struct mention mention,
+                                    const struct context *context)
 {
     enum { WORK_OF_CLUE = 1000 };
     size_t size = strlen(mention.word);
@@ -144,9 +145,10 @@ static void add_clues(struct outline_walk *walk, struct mention mention,
     }
 }
 
-/* Text that was not understood may still name a setting. */
-static void search_text(struct outline_walk *walk, struct excerpt text,
-                        const struct context *context)
+/* Searches text that could not be parsed for the names of wanted settings, so that none is silently
+ * missed. */
+static void search_text_for_settings(struct outline_walk *walk, struct excerpt text,
+                                     const struct context *context)
 {
     for (size_t at = 0; at < text.size; at++) {
         size_t dashes = strspn(text.text + at, "-"), end = at + name_size(text.text + at);
@@ -159,23 +161,23 @@ static void search_text(struct outline_walk *walk, struct excerpt text,
     }
 }
 
-static void search_key(struct outline_walk *walk, const struct entry *member,
-                       const struct context *context)
+static void search_key_for_settings(struct outline_walk *walk, const struct entry *member,
+                                    const struct context *context)
 {
     struct excerpt_builder key = {0};
     for (const char *at = member->key; *at; at++)
-        draft_add(&key, *at, member->line);
-    search_text(walk, draft_finish(&key, walk->outline, member->line), context);
+        excerpt_add_char(&key, *at, member->line);
+    search_text_for_settings(walk, excerpt_finish(&key, walk->outline, member->line), context);
 }
 
-/* Records a name and its value, which may be NULL. Returns false if the name is not a wanted
- * setting; the caller then searches the value for settings. */
+/* Stores a name and its value, which may be NULL, if they may matter. Returns false if the name is
+ * not a wanted setting; the caller then searches the value for settings. */
 static bool record_mention(struct outline_walk *walk, struct mention mention,
                            const struct excerpt *value, const struct context *context)
 {
     walk->any_content = true;
     if (mention.form != FORM_FLAG &&
-        (context->in_variables || is_capitals(mention.word, strlen(mention.word))) &&
+        (context->in_variables || is_upper_case(mention.word, strlen(mention.word))) &&
         !mention.in_own_file)
         mention.form = FORM_VARIABLE;
     bool wanted = identify_setting(walk, mention.word, strlen(mention.word), &mention);
@@ -187,8 +189,8 @@ static bool record_mention(struct outline_walk *walk, struct mention mention,
         mention.value = trimmed.text;
         mention.line = (uint32_t)max_u64(mention.line, trimmed.size ? trimmed.lines[0] : 0);
     }
-    add_clues(walk, mention, context);
-    if (mention.setting != MENTION_UNKNOWN || seems_relevant(&mention))
+    add_layout_key_mentions(walk, mention, context);
+    if (mention.setting != MENTION_UNKNOWN || may_affect_elections(&mention))
         add_mention(walk, mention, context);
     return wanted;
 }
@@ -200,7 +202,7 @@ static void visit_value(struct outline_walk *walk, const char *name, struct exce
     struct context context = context_under(outer, name);
     struct entry text = {.kind = ENTRY_TEXT, .line = value.lines[0], .key = name, .value = value};
     context.nesting++;
-    visit(walk, &text, &context);
+    visit_entry(walk, &text, &context);
 }
 
 /* ---- command lines ---- */
@@ -217,22 +219,22 @@ static bool is_command(const struct entry *words, const struct context *context)
 }
 
 /* Returns the single broker that a kafka-configs command changes, or NULL. */
-static const char *single_broker(const struct entry *words)
+static const char *single_broker_targeted(const struct entry *words)
 {
     return is_one_of("brokers", flag_value(words, "--entity-type"))
                ? flag_value(words, "--entity-name")
                : flag_value(words, "--broker");
 }
 
-static void add_command(struct outline_walk *walk, const struct entry *words,
-                        struct context *context)
+static void enter_command_scope(struct outline_walk *walk, const struct entry *words,
+                                struct context *context)
 {
     const struct entry *program = program_word(walk->programs, walk->program, words);
     const char *name = base_name(word_of(program)), *topic = flag_value(words, "--topic");
     struct owner owner = {.kind = OWNER_COMMAND, .name = name, .line = words->line};
     if (is_one_of("echo printf cat tee", name)) { /* they write a file, or a message */
         if (!flag_value(words, ">") && is_one_of("echo printf", name))
-            add_owner(walk, context, (struct owner){.kind = OWNER_PROSE, .name = name});
+            enter_scope(walk, context, (struct owner){.kind = OWNER_PROSE, .name = name});
         return;
     }
     if (!program || !is_command(words, context) || is_one_of("sed yq", name))
@@ -250,12 +252,12 @@ static void add_command(struct outline_walk *walk, const struct entry *words,
     struct owner *container = owners_nearest(&walk->owners, context->owner, OWNER_PROGRAM);
     if (container && context->in_command && !container->peers)
         container->peers = name_hash(name);
-    add_owner(walk, context, owner);
+    enter_scope(walk, context, owner);
     if (topic)
-        add_owner(walk, context, (struct owner){.kind = OWNER_TOPIC, .name = topic});
-    else if (single_broker(words))
-        add_owner(walk, context,
-                  (struct owner){.kind = OWNER_BROKER, .name = single_broker(words)});
+        enter_scope(walk, context, (struct owner){.kind = OWNER_TOPIC, .name = topic});
+    else if (single_broker_targeted(words))
+        enter_scope(walk, context,
+                    (struct owner){.kind = OWNER_BROKER, .name = single_broker_targeted(words)});
 }
 
 /* Visits a flag: --name=value, --name value, --switch, --noswitch or -Dname=value. Returns the last
@@ -325,12 +327,12 @@ static const struct entry *visit_word(struct outline_walk *walk, const struct en
         return item->next;
     }
     if (strcmp(before, "export") != 0)
-        search_text(walk, word, context);
+        search_text_for_settings(walk, word, context);
     return item;
 }
 
-/* Returns true if the text is one word of a command. Unless it stands `alone`, a flag or an
- * assignment may have spaces in its value. */
+/* Returns true if the text is a single word of a command. If `alone` is false, "name=value" also
+ * counts as one word when the value contains spaces. */
 static bool is_one_word(const char *text, bool alone)
 {
     size_t size = name_size(text);
@@ -374,7 +376,7 @@ static void visit_list(struct outline_walk *walk, const struct entry *list,
         walk->work += WORK_OF_ENTRY + item->value.size;
     if (walk->work > WORK_MAX)
         return;
-    add_command(walk, list, &context);
+    enter_command_scope(walk, list, &context);
     struct context inner = context_under(&context, NULL);
     const char *before = "";
     bool unclear = is_one_of("sed", word_of(list->first));
@@ -382,18 +384,20 @@ static void visit_list(struct outline_walk *walk, const struct entry *list,
     for (const struct entry *item = list->first; item && walk->work <= WORK_MAX;
          item = item->next) {
         const char *word = word_of(item);
-        /* Outside a shell '#' is an argument, at which a program stops reading flags. */
+        /* From a '#' item on, treat the words as unparsed text. Outside a shell, '#' is an argument
+         * at which a program stops reading flags. */
         unclear = unclear || strcmp(word, "#") == 0;
-        /* Without a shell, "--name value" in one item is a flag that no program knows. */
+        /* Also treat "--name value" in a single item as unparsed text: no shell splits it, so the
+         * program would not know that flag. */
         bool glued = context.in_command && context.syntax != SYNTAX_SHELL && is_flag(word) &&
                      word[name_size(word)] == ' ' && walk->program && walk->program->exact_flags;
         if (context.syntax == SYNTAX_SHELL && may_not_reach_program(walk, item, &script, &context))
             for (const struct entry *part = item->first; part; part = part->next)
-                search_text(walk, part->value, &context);
+                search_text_for_settings(walk, part->value, &context);
         else if (item->kind != ENTRY_TEXT)
-            visit(walk, item, &inner);
+            visit_entry(walk, item, &inner);
         else if (unclear || glued)
-            search_text(walk, item->value, &context);
+            search_text_for_settings(walk, item->value, &context);
         else if (is_one_word(word, strcmp(before, "-c") == 0))
             item = visit_word(walk, item, before, &context);
         else
@@ -406,7 +410,7 @@ static void visit_list(struct outline_walk *walk, const struct entry *list,
 
 /* Returns the wanted dotted name that nested keys spell, as in "controller: {quorum: ..}". If they
  * spell none, returns the innermost key. */
-static const char *dotted_key(const struct outline_walk *walk, const struct context *context)
+static const char *join_nested_keys(const struct outline_walk *walk, const struct context *context)
 {
     const char *key = context->key;
     for (size_t i = 0; i < walk->wanted_count; i++) {
@@ -426,7 +430,7 @@ static const char *dotted_key(const struct outline_walk *walk, const struct cont
     return key;
 }
 
-static bool is_within(const char *section, const struct context *context)
+static bool is_within_section(const char *section, const struct context *context)
 {
     for (; context && context->level > 0; context = context->outer)
         if (context->key && is_one_of(section, context->key))
@@ -434,8 +438,8 @@ static bool is_within(const char *section, const struct context *context)
     return false;
 }
 
-static bool is_misplaced(const struct outline_walk *walk, const char *key,
-                         const struct context *map)
+static bool is_in_wrong_section(const struct outline_walk *walk, const char *key,
+                                const struct context *map)
 {
     struct mention mention = {.form = FORM_KEY};
     const char *section = identify_setting(walk, key, strlen(key), &mention)
@@ -443,7 +447,7 @@ static bool is_misplaced(const struct outline_walk *walk, const char *key,
                               : NULL;
     if (!section || !*section)
         return section && map->level > 0;
-    return map->has_sections && !is_within(section, map) &&
+    return map->has_sections && !is_within_section(section, map) &&
            !is_among(section, key, strcspn(key, "."));
 }
 
@@ -453,20 +457,21 @@ static void visit_member(struct outline_walk *walk, const struct entry *member,
     struct context context = context_under(map, member->key);
     walk->work += member->key ? strlen(member->key) : 0;
     if (member->key) {
-        const char *key = dotted_key(walk, &context);
+        const char *key = join_nested_keys(walk, &context);
         struct mention mention = {.form = FORM_KEY,
                                   .word = key + strspn(key, "-"),
                                   .line = member->line,
                                   .items = member->first,
                                   .in_own_file = map->own_file,
-                                  .misplaced = map->own_file && is_misplaced(walk, key, map)};
+                                  .misplaced =
+                                      map->own_file && is_in_wrong_section(walk, key, map)};
         bool text = member->kind == ENTRY_TEXT;
         if (record_mention(walk, mention, text ? &member->value : NULL, map) && text)
             return;
         if (key[name_size(key)] && !identify_setting(walk, key, strlen(key), &mention))
-            search_key(walk, member, map);
+            search_key_for_settings(walk, member, map);
     }
-    visit(walk, member, &context);
+    visit_entry(walk, member, &context);
 }
 
 static void visit_map(struct outline_walk *walk, const struct entry *map,
@@ -487,9 +492,10 @@ static void visit_map(struct outline_walk *walk, const struct entry *map,
     }
     bool compose = context->level == 0 && entry_member(map, "services");
     for (const struct entry *member = map->first; member; member = member->next) {
-        /* The title of a task or a step. */
+        /* Skip a "name" that contains spaces: it is the title of a task or a step. */
         bool title = member == name && strchr(member->value.text, ' ');
-        /* Compose's x- keys only hold anchors: they count where a service uses them. */
+        /* Skip Compose's x- keys. They only hold YAML anchors, which are visited where a service
+         * uses them. */
         bool fragment = compose && member->key && strncmp(member->key, "x-", 2) == 0;
         if (!title && !fragment && !(pair && member == value) && walk->work <= WORK_MAX)
             visit_member(walk, member, context);
@@ -497,7 +503,7 @@ static void visit_map(struct outline_walk *walk, const struct entry *map,
     }
 }
 
-/* ---- owners ---- */
+/* ---- enclosing sections, containers and nodes ---- */
 
 /* Returns the key of the enclosing list or map, or NULL. */
 static const char *outer_key(const struct context *context)
@@ -513,7 +519,7 @@ static struct owner owner_of_object(const struct outline_walk *walk, const struc
         const char *topic = entry_text(entry_member(map, "spec"), "topicName");
         return (struct owner){.kind = OWNER_TOPIC, .name = topic ? topic : name};
     }
-    if (names_companion(walk->program, kind))
+    if (is_companion_tool_name(walk->program, kind))
         return (struct owner){.kind = OWNER_OBJECT, .name = kind, .kinship = KIN_FOREIGN};
     enum kinship kinship = kinship_of_name(walk, kind);
     if (kinship != KIN_OURS && kinship != KIN_NEAR)
@@ -535,27 +541,29 @@ static struct owner owner_of_program(const struct outline_walk *walk, const stru
                           .kinship = named ? KIN_OURS : by_image};
 }
 
-static bool ends_with(const char *text, const char *ending)
+static bool ends_with_word(const char *text, const char *ending)
 {
     size_t prefix;
     return text && ends_in_name(text, strlen(text), ending, &prefix);
 }
 
-/* Returns the owner that an entry represents for the settings inside it. */
+/* Classifies an entry as the scope of the settings inside it: a section, a Kubernetes object, a
+ * container, a node, a topic or a description. */
 static struct owner owner_of(const struct outline_walk *walk, const struct entry *entry,
                              const struct context *context)
 {
     const char *key = context->key, *outer = outer_key(context);
     const struct entry *map = entry->kind == ENTRY_MAP ? entry : NULL;
     const char *name = key ? key : entry_text(map, "name host");
-    /* Properties and TOML that the system reads itself hold no commands and no other files. */
+    /* Do not search the values of the system's own properties or TOML file: they hold no commands
+     * or embedded files. */
     bool plain = context->own_file && entry->kind == ENTRY_TEXT &&
                  (context->syntax == SYNTAX_PROPERTIES || context->syntax == SYNTAX_TOML);
     if (is_one_of(PROSE_KEYS, key) || (plain && key))
         return (struct owner){.kind = OWNER_PROSE, .name = key};
     if (entry_text(map, "kind") && entry_member(map, "metadata spec apiVersion"))
         return owner_of_object(walk, map);
-    if (map && (ends_with(outer, "topics") || is_one_of("kafka_topic", outer) ||
+    if (map && (ends_with_word(outer, "topics") || is_one_of("kafka_topic", outer) ||
                 (is_one_of("topic", key) && !entry_member(map, "image")))) {
         const char *topic = entry_text(map, "name topic");
         return (struct owner){.kind = OWNER_TOPIC, .name = topic ? topic : key};
@@ -567,22 +575,24 @@ static struct owner owner_of(const struct outline_walk *walk, const struct entry
     struct owner owner = {.name = name, .kinship = kinship_of_name(walk, key)};
     if (is_one_of("configMap configMapRef configMapKeyRef secret secretRef", key))
         owner.uses = entry_text(map, "name secretName");
-    /* Nodes are the items of "hosts" and the like, or keys that differ in a number at their end. */
+    /* An entry describes one node if it is an item of a list such as "hosts", or if its key ends in
+     * a number, such as "node2". */
     size_t stem = key ? strlen(key) : 0;
     while (stem && isdigit((unsigned char)key[stem - 1]))
         stem--;
-    bool listed = is_one_of("hosts nodes members", outer) || ends_with(outer, "servers");
+    bool listed = is_one_of("hosts nodes members", outer) || ends_with_word(outer, "servers");
     if (listed ? map || (key && !entry->value.size) : map && key && key[stem]) {
         owner.kind = OWNER_NODE;
         owner.peers = (uint64_t)context->owner << 16 | (listed ? 0 : stem + 1);
         owner.kinship = owner.kinship == KIN_NONE ? KIN_NEUTRAL : owner.kinship;
-    } else if (names_companion(walk->program, key)) {
+    } else if (is_companion_tool_name(walk->program, key)) {
         owner.kinship = KIN_FOREIGN;
     }
     return owner;
 }
 
-static void visit(struct outline_walk *walk, const struct entry *entry, const struct context *outer)
+static void visit_entry(struct outline_walk *walk, const struct entry *entry,
+                        const struct context *outer)
 {
     struct context context = *outer;
     walk->work += WORK_OF_ENTRY + entry->value.size;
@@ -593,10 +603,11 @@ static void visit(struct outline_walk *walk, const struct entry *entry, const st
     struct owner owner = owner_of(walk, entry, &context);
     owner.line = entry->line;
     owner.entry = entry->kind == ENTRY_MAP ? entry : NULL;
-    /* A plain value, such as `etcd: true`, holds no settings and says nothing of its neighbours. */
+    /* Open no scope for a plain value such as `etcd: true`. It holds no settings, and does not show
+     * which program its sibling keys belong to. */
     if (entry->kind != ENTRY_TEXT || owner.kind != OWNER_SECTION ||
         strpbrk(entry->value.text, " =\n"))
-        add_owner(walk, &context, owner);
+        enter_scope(walk, &context, owner);
     switch (entry->kind) {
     case ENTRY_MAP:
         visit_map(walk, entry, &context);
@@ -608,18 +619,18 @@ static void visit(struct outline_walk *walk, const struct entry *entry, const st
         visit_text(walk, entry->value, &context);
         break;
     case ENTRY_UNPARSED:
-        search_text(walk, entry->value, &context);
+        search_text_for_settings(walk, entry->value, &context);
         break;
     }
 }
 
 /* ---- documents ---- */
 
-/* Returns true if the system reads this document itself. YAML may also be a deployment file, so it
- * must have one of the program's `marks` or an exactly spelled setting, or be flat and resemble
- * neither variables nor chart values. */
-static bool is_own_file(const struct outline_walk *walk, const struct entry *document,
-                        enum syntax syntax)
+/* Returns true if this document is the system's own configuration file, not a deployment file. YAML
+ * can be either. It qualifies if it has one of the keys in program->marks or an exactly spelled
+ * setting, or if it is flat and looks like neither variables nor Helm values. */
+static bool is_native_config_file(const struct outline_walk *walk, const struct entry *document,
+                                  enum syntax syntax)
 {
     const struct program *program = walk->program;
     if (!program || document->kind != ENTRY_MAP ||
@@ -648,20 +659,20 @@ static void visit_documents(struct outline_walk *walk, const struct entry *docum
                                   .nesting = outer->nesting,
                                   .in_command = outer->in_command,
                                   .syntax = syntax,
-                                  .own_file = is_own_file(walk, document, syntax)};
+                                  .own_file = is_native_config_file(walk, document, syntax)};
         for (const struct entry *member = document->first; member; member = member->next)
             context.has_sections |= member->kind == ENTRY_MAP;
         if (context.own_file && entry_member(document, walk->program->marks)) {
             const char *name = entry_text(document, "name");
             walk->any_own_file = true;
-            add_owner(walk, &context,
-                      (struct owner){.kind = OWNER_NODE,
-                                     .kinship = KIN_OURS,
-                                     .line = document->line,
-                                     .name = name ? name : outer->key,
-                                     .peers = 1});
+            enter_scope(walk, &context,
+                        (struct owner){.kind = OWNER_NODE,
+                                       .kinship = KIN_OURS,
+                                       .line = document->line,
+                                       .name = name ? name : outer->key,
+                                       .peers = 1});
         }
-        visit(walk, document, &context);
+        visit_entry(walk, document, &context);
     }
 }
 
@@ -672,7 +683,7 @@ static void visit_text(struct outline_walk *walk, struct excerpt text, const str
     struct error ignored;
     struct parse parse = {.outline = walk->outline, .source = text, .error = &ignored};
     if (context.nesting++ > NESTING_MAX) {
-        search_text(walk, text, outer);
+        search_text_for_settings(walk, text, outer);
         return;
     }
     if (is_one_word(text.text, true) && !context.in_command) {
@@ -689,7 +700,7 @@ static void visit_text(struct outline_walk *walk, struct excerpt text, const str
     if (syntax)
         visit_documents(walk, parse.documents, syntax, &context);
     else
-        search_text(walk, text, outer);
+        search_text_for_settings(walk, text, outer);
 }
 
 bool walk_file(struct outline_walk *walk, const struct entry *documents, enum syntax syntax)

@@ -1,5 +1,6 @@
-/* Walks a file's outline and records each mention of a setting, with the owners that enclose it.
- * Strings that hold commands or embedded files are parsed and walked too. */
+/* Walks a parsed settings file and collects each mention of a setting, with the sections,
+ * containers and commands that enclose it. Strings that hold commands or embedded files are parsed
+ * and walked too. */
 #ifndef SIM_CONFIG_LOOKUP_WALK_H
 #define SIM_CONFIG_LOOKUP_WALK_H
 
@@ -10,8 +11,8 @@
 struct wanted {
     const char *name; /* as the system spells it */
     bool is_switch;
-    /* The setting's place in the system's own configuration file. If NULL, they default to the
-     * program's section and to `name`. */
+    /* The setting's section and key in the system's own configuration file. A NULL `section` means
+     * the program's usual section, and a NULL `key` means `name`. */
     const char *section, *key;
 };
 
@@ -28,8 +29,8 @@ enum form {
     FORM_TEXT      /* anywhere else */
 };
 
-/* Values of mention.setting from WANTED_MAX up are special; lower ones index the wanted
- * settings. */
+/* mention.setting is an index into the wanted settings if it is below WANTED_MAX. Otherwise it is
+ * one of these MENTION_ values. */
 enum { WANTED_MAX = 60, MENTION_CONFIG_FILE = WANTED_MAX, MENTION_ROLE, MENTION_UNKNOWN };
 
 struct mention {
@@ -44,7 +45,7 @@ struct mention {
     bool misplaced;   /* in that file, but in the wrong section */
 };
 
-/* A mention of a key that states the cluster's shape. */
+/* An occurrence of a key that gives the cluster's size or layout. */
 struct clue {
     const struct shape_key *key;
     struct mention mention;

@@ -17,18 +17,19 @@ static bool looking_at(const struct scanner *scanner, const char *mark)
     return strncmp(scanner->text + scanner->at, mark, strlen(mark)) == 0;
 }
 
-static char peek(const struct scanner *scanner)
+static char peek_char(const struct scanner *scanner)
 {
     return scanner->text[scanner->at];
 }
 
-static uint32_t line_of(const struct scanner *scanner)
+static uint32_t current_line_number(const struct scanner *scanner)
 {
     return scanner->parse->source.lines[scanner->at];
 }
 
-/* Stops the scanner by moving it to the end. */
-static void fail(struct scanner *scanner, size_t at, const char *why)
+/* Reports the error unless an earlier one was reported, and moves the scanner to the end so that
+ * parsing stops. */
+static void stop_with_error(struct scanner *scanner, size_t at, const char *why)
 {
     if (!scanner->failed)
         refuse_syntax(scanner->parse, at, why);
@@ -44,8 +45,8 @@ static bool at_comment(const struct scanner *scanner)
            (!scanner->toml && (looking_at(scanner, "//") || looking_at(scanner, "/*")));
 }
 
-/* Skips comments and these characters. */
-static void skip(struct scanner *scanner, const char *characters)
+/* Advances past comments and any of `characters`. */
+static void skip_chars_and_comments(struct scanner *scanner, const char *characters)
 {
     const char *text = scanner->text;
     for (;;) {
@@ -62,7 +63,7 @@ static void skip(struct scanner *scanner, const char *characters)
         if (text[end])
             scanner->at = end + 2;
         else
-            fail(scanner, scanner->at, "this comment is not closed");
+            stop_with_error(scanner, scanner->at, "this comment is not closed");
     }
 }
 
@@ -77,14 +78,14 @@ static struct excerpt scan_string(struct scanner *scanner)
     struct excerpt source = scanner->parse->source;
     struct excerpt_builder string = {0};
     size_t begin = scanner->at;
-    bool escapes = peek(scanner) == '"';
+    bool escapes = peek_char(scanner) == '"';
     const char *three = escapes ? "\"\"\"" : "'''";
     const char *quote = looking_at(scanner, three) ? three : three + 2;
     scanner->at += strlen(quote);
-    while (peek(scanner) && !looking_at(scanner, quote) &&
-           (quote == three || peek(scanner) != '\n')) {
+    while (peek_char(scanner) && !looking_at(scanner, quote) &&
+           (quote == three || peek_char(scanner) != '\n')) {
         char character = scanner->text[scanner->at++];
-        if (escapes && character == '\\' && peek(scanner)) {
+        if (escapes && character == '\\' && peek_char(scanner)) {
             character = scanner->text[scanner->at++];
             if (character == '\n') {
                 scanner->at += strspn(scanner->text + scanner->at, " \t\n");
@@ -92,13 +93,13 @@ static struct excerpt scan_string(struct scanner *scanner)
             }
             character = character == 'n' ? '\n' : character == 't' ? '\t' : character;
         }
-        draft_add(&string, character, source.lines[scanner->at - 1]);
+        excerpt_add_char(&string, character, source.lines[scanner->at - 1]);
     }
     if (looking_at(scanner, quote))
         scanner->at += strlen(quote);
     else if (quote == three)
-        fail(scanner, begin, "this string is not closed");
-    return draft_finish(&string, scanner->parse->outline, source.lines[begin]);
+        stop_with_error(scanner, begin, "this string is not closed");
+    return excerpt_finish(&string, scanner->parse->outline, source.lines[begin]);
 }
 
 /* Reads a string, a name, or else one character. */
@@ -118,17 +119,19 @@ static struct entry *scan_value(struct scanner *scanner, struct entry *parent, u
 
 static bool at_end_of_value(const struct scanner *scanner)
 {
-    return strchr("\n,;}])", peek(scanner)) || at_comment(scanner);
+    return strchr("\n,;}])", peek_char(scanner)) || at_comment(scanner);
 }
 
 static struct entry *scan_list(struct scanner *scanner, struct entry *parent, unsigned depth)
 {
-    struct entry *list = outline_add(scanner->parse->outline, parent, ENTRY_LIST, line_of(scanner));
+    struct entry *list =
+        outline_add(scanner->parse->outline, parent, ENTRY_LIST, current_line_number(scanner));
     scanner->at++;
-    for (skip(scanner, " \t\n,;})"); peek(scanner) && peek(scanner) != ']';
-         skip(scanner, " \t\n,;})"))
+    for (skip_chars_and_comments(scanner, " \t\n,;})");
+         peek_char(scanner) && peek_char(scanner) != ']';
+         skip_chars_and_comments(scanner, " \t\n,;})"))
         scan_value(scanner, list, depth + 1);
-    scanner->at += peek(scanner) == ']';
+    scanner->at += peek_char(scanner) == ']';
     return list;
 }
 
@@ -142,7 +145,7 @@ static struct excerpt scan_expression(struct scanner *scanner)
         struct excerpt token = scan_token(scanner);
         scanner->at += url ? 2 : 0;
         end = scanner->at;
-        skip(scanner, " \t");
+        skip_chars_and_comments(scanner, " \t");
         if (first && quoted && at_end_of_value(scanner))
             return token;
     }
@@ -153,11 +156,11 @@ static struct entry *scan_value(struct scanner *scanner, struct entry *parent, u
 {
     struct outline *outline = scanner->parse->outline;
     if (depth > OUTLINE_DEPTH_MAX)
-        fail(scanner, scanner->at, "the file is nested too deeply");
+        stop_with_error(scanner, scanner->at, "the file is nested too deeply");
     if (looking_at(scanner, "["))
         return scan_list(scanner, parent, depth);
     if (looking_at(scanner, "{")) {
-        struct entry *map = outline_add(outline, parent, ENTRY_MAP, line_of(scanner));
+        struct entry *map = outline_add(outline, parent, ENTRY_MAP, current_line_number(scanner));
         scanner->at++;
         scan_members(scanner, map, depth + 1);
         return map;
@@ -185,7 +188,8 @@ static struct entry *scan_header(struct scanner *scanner, struct entry *map)
 {
     const struct parse *parse = scanner->parse;
     scanner->at += strspn(scanner->text + scanner->at, "[ \t\"'");
-    for (unsigned depth = 0; !strchr("]\n", peek(scanner)) && depth < OUTLINE_DEPTH_MAX; depth++) {
+    for (unsigned depth = 0; !strchr("]\n", peek_char(scanner)) && depth < OUTLINE_DEPTH_MAX;
+         depth++) {
         size_t begin = scanner->at, end = begin + strcspn(scanner->text + begin, ".]\n\"'");
         map = add_section(parse->outline, map,
                           excerpt_trimmed(parse->outline, parse->source, begin, end));
@@ -202,13 +206,15 @@ static void scan_member(struct scanner *scanner, struct entry *map, unsigned dep
     struct outline *outline = scanner->parse->outline;
     struct excerpt names[4];
     size_t count = 0;
-    while (count < countof(names) && !at_end_of_value(scanner) && !strchr("=:{[", peek(scanner))) {
+    while (count < countof(names) && !at_end_of_value(scanner) &&
+           !strchr("=:{[", peek_char(scanner))) {
         names[count++] = scan_token(scanner);
-        skip(scanner, " \t");
+        skip_chars_and_comments(scanner, " \t");
     }
     bool block = looking_at(scanner, "{"),
          assigned = looking_at(scanner, "=") || looking_at(scanner, ":");
-    /* TOML has one name before the '='. Several names are an Ansible host and its variable. */
+    /* In TOML, accept a key only if a single name precedes the '='. Several names come from an
+     * Ansible inventory line (a host and its variable), which stays unparsed. */
     bool keyed = count && (block || (assigned && (count == 1 || !scanner->toml)));
     for (size_t i = 0; i + keyed < count; i++)
         if (block)
@@ -218,7 +224,7 @@ static void scan_member(struct scanner *scanner, struct entry *map, unsigned dep
     if (!assigned && !block && !looking_at(scanner, "["))
         return;
     scanner->at += assigned;
-    skip(scanner, " \t");
+    skip_chars_and_comments(scanner, " \t");
     struct entry *member = scan_value(scanner, map, depth);
     if (keyed) {
         member->key = names[count - 1].text;
@@ -232,7 +238,8 @@ static void scan_members(struct scanner *scanner, struct entry *map, unsigned de
     struct entry *section = map;
     size_t begin = scanner->at;
     const char *between = scanner->toml ? " \t\n,])" : " \t\n,]);";
-    for (skip(scanner, between); peek(scanner); skip(scanner, between)) {
+    for (skip_chars_and_comments(scanner, between); peek_char(scanner);
+         skip_chars_and_comments(scanner, between)) {
         if (looking_at(scanner, "}")) {
             scanner->at++;
             if (depth)
@@ -246,14 +253,15 @@ static void scan_members(struct scanner *scanner, struct entry *map, unsigned de
         }
     }
     if (depth)
-        fail(scanner, begin - 1, "this brace is not closed");
+        stop_with_error(scanner, begin - 1, "this brace is not closed");
 }
 
 static bool parse_hcl_or_toml(const struct parse *parse, bool toml)
 {
     struct scanner scanner = {.parse = parse, .text = parse->source.text, .toml = toml};
-    scan_members(&scanner,
-                 outline_add(parse->outline, parse->documents, ENTRY_MAP, line_of(&scanner)), 0);
+    scan_members(
+        &scanner,
+        outline_add(parse->outline, parse->documents, ENTRY_MAP, current_line_number(&scanner)), 0);
     return !scanner.failed;
 }
 

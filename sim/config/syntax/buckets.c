@@ -70,7 +70,7 @@ static void add_sample(struct bucket_samples *samples, struct bucket_sample samp
 
 /* Refuses a range query. Its points may be counters, rates or overlapping increases, so there is no
  * one correct way to sum them. */
-static bool refuse_range(const struct source *source)
+static bool refuse_range_query(const struct source *source)
 {
     return refuse(source->error,
                   "%.200s: this is the result of a range query; use an instant query, such as "
@@ -80,7 +80,7 @@ static bool refuse_range(const struct source *source)
 
 /* ---- text ---- */
 
-static const char *skip(const char *at, const char *characters)
+static const char *skip_chars(const char *at, const char *characters)
 {
     return at + strspn(at, characters);
 }
@@ -93,7 +93,7 @@ static bool is_word_character(char character)
 /* Reads a word, or a quoted string that ends on the same line. */
 static bool read_token(const char **at, struct text *token)
 {
-    const char *begin = skip(*at, " \t"), *end = begin;
+    const char *begin = skip_chars(*at, " \t"), *end = begin;
     bool quoted = *begin == '"';
     if (quoted)
         for (end = ++begin; !strchr("\"\n", *end); end++)
@@ -102,7 +102,7 @@ static bool read_token(const char **at, struct text *token)
         end++;
     text_clear(token);
     text_bytes(token, begin, (size_t)(end - begin));
-    *at = skip(end + (quoted && *end == '"'), " \t");
+    *at = skip_chars(end + (quoted && *end == '"'), " \t");
     return quoted ? *end == '"' : end > begin;
 }
 
@@ -110,7 +110,7 @@ static bool read_token(const char **at, struct text *token)
 static bool read_labels(const char **at, struct bucket_sample *sample)
 {
     struct text key = {0}, value = {0};
-    for (; read_token(at, &key); *at = skip(*at, ", ")) {
+    for (; read_token(at, &key); *at = skip_chars(*at, ", ")) {
         if (**at != '=') {
             set_label(sample, "__name__", text_of(&key));
             continue;
@@ -124,17 +124,18 @@ static bool read_labels(const char **at, struct bucket_sample *sample)
     return **at == '}';
 }
 
-static char *copy_part(const char *at, size_t size)
+static char *copy_substring(const char *at, size_t size)
 {
     return memcpy(allocate(size + 1, 1), at, size);
 }
 
-/* Returns the timestamp after a count in nanoseconds, or 0. It may be promtool's `@[SECONDS]`,
- * milliseconds (Prometheus's format) or seconds (OpenMetrics). */
-static uint64_t timestamp_of(const char *at)
+/* Parses the timestamp that follows a sample's value and returns it in nanoseconds, or 0 if there
+ * is none. The input may be promtool's `@[SECONDS]`, milliseconds (Prometheus's format) or seconds
+ * (OpenMetrics). */
+static uint64_t parse_timestamp_ns(const char *at)
 {
     struct decimal number;
-    if (!decimal_parse(skip(at, " \t@["), &at, &number) || number.negative)
+    if (!decimal_parse(skip_chars(at, " \t@["), &at, &number) || number.negative)
         return 0;
     uint64_t seconds = number.whole < (uint64_t)SECONDS_MAX ? number.whole : number.whole / 1000;
     return seconds < (uint64_t)SECONDS_MAX ? seconds * NS_PER_S : 0;
@@ -149,14 +150,14 @@ static void read_date_header(const struct source *source, const char *line)
     const char *date = line + strlen("Date:");
     add_sample(source->samples,
                (struct bucket_sample){.name = copy_text(SAMPLE_DATE),
-                                      .count = copy_part(date, strcspn(date, "\n"))});
+                                      .count = copy_substring(date, strcspn(date, "\n"))});
 }
 
 /* Parses lines of the forms `NAME{..} 812`, `{..} => 812 @[TIME]` and `NAME 812`. A bucket's count
  * may also be on the next line. */
-static bool parse_text(const struct source *source, const char *at)
+static bool parse_text_samples(const struct source *source, const char *at)
 {
-    for (; *(at = skip(at, BLANKS)); at += strcspn(at, "\n")) {
+    for (; *(at = skip_chars(at, BLANKS)); at += strcspn(at, "\n")) {
         const char *end = at + strcspn(at, "{#\n"), *name = end;
         bool labelled = *end == '{';
         read_date_header(source, at);
@@ -165,19 +166,19 @@ static bool parse_text(const struct source *source, const char *at)
                 end++;
         while (name > at && is_word_character(name[-1]))
             name--;
-        struct bucket_sample sample = {.name = copy_part(name, (size_t)(end - name))};
+        struct bucket_sample sample = {.name = copy_substring(name, (size_t)(end - name))};
         at = end + labelled;
         if (labelled ? !read_labels(&at, &sample) : name == end || end[-1] == ':') {
             close_sample(&sample);
             continue;
         }
-        at = skip(at + labelled, sample.bound ? BLANKS ",=>" : " \t=>");
-        sample.count = copy_part(at, strcspn(at, BLANKS));
-        sample.at_ns = timestamp_of(at + strcspn(at, BLANKS));
+        at = skip_chars(at + labelled, sample.bound ? BLANKS ",=>" : " \t=>");
+        sample.count = copy_substring(at, strcspn(at, BLANKS));
+        sample.at_ns = parse_timestamp_ns(at + strcspn(at, BLANKS));
         add_sample(source->samples, sample);
-        const char *next = skip(at + strcspn(at, "\n"), BLANKS);
+        const char *next = skip_chars(at + strcspn(at, "\n"), BLANKS);
         if (sample.bound && isdigit((unsigned char)*next) && next[strcspn(next, "@{\n")] == '@')
-            return refuse_range(source);
+            return refuse_range_query(source);
     }
     return true;
 }
@@ -191,7 +192,7 @@ static bool parse_series(const struct source *source, const cJSON *series, const
         return refuse(source->error, "%.200s: expected buckets with \"le\", got a native histogram",
                       source->file);
     if (json_member(series, "values"))
-        return !cJSON_IsString(json_member(labels, "le")) || refuse_range(source);
+        return !cJSON_IsString(json_member(labels, "le")) || refuse_range_query(source);
     double at = cJSON_GetNumberValue(cJSON_GetArrayItem(json_member(series, "value"), 0));
     const char *count = cJSON_GetStringValue(cJSON_GetArrayItem(json_member(series, "value"), 1));
     struct bucket_sample sample = {.count = copy_text(count ? count : ""),
@@ -223,7 +224,7 @@ static bool parse_response(const struct source *source, const cJSON *value)
 static bool parse_responses(const struct source *source, const char *at)
 {
     bool ok = true;
-    for (const char *end = at + strlen(at); ok && *(at = skip(at, BLANKS ","));) {
+    for (const char *end = at + strlen(at); ok && *(at = skip_chars(at, BLANKS ","));) {
         cJSON *answer = cJSON_ParseWithLengthOpts(at, (size_t)(end - at), &at, false);
         ok = answer
                  ? parse_response(source, answer)
@@ -236,13 +237,13 @@ static bool parse_responses(const struct source *source, const char *at)
 /* Returns the start of the JSON, which may follow HTTP headers, or NULL if there is none. */
 static const char *find_json(const char *at)
 {
-    for (; *(at = skip(at, BLANKS)); at += strcspn(at, "\n")) {
-        const char *brace = *at == '[' ? skip(at + 1, BLANKS) : at;
+    for (; *(at = skip_chars(at, BLANKS)); at += strcspn(at, "\n")) {
+        const char *brace = *at == '[' ? skip_chars(at + 1, BLANKS) : at;
         if (*brace != '{')
             continue;
-        const char *key = skip(brace + 1, BLANKS);
-        bool json =
-            *key == '"' && strchr(key + 1, '"') && *skip(strchr(key + 1, '"') + 1, BLANKS) == ':';
+        const char *key = skip_chars(brace + 1, BLANKS);
+        bool json = *key == '"' && strchr(key + 1, '"') &&
+                    *skip_chars(strchr(key + 1, '"') + 1, BLANKS) == ':';
         return json ? at : NULL;
     }
     return NULL;
@@ -253,5 +254,5 @@ bool buckets_parse(const char *file, const char *text, struct bucket_samples *sa
 {
     const struct source source = {file, samples, error};
     const char *json = find_json(text);
-    return json ? parse_responses(&source, json) : parse_text(&source, text);
+    return json ? parse_responses(&source, json) : parse_text_samples(&source, text);
 }

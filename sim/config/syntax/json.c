@@ -15,8 +15,8 @@ static struct excerpt excerpt_at_line(struct outline *outline, const char *text,
 {
     struct excerpt_builder draft = {0};
     for (; *text; text++)
-        draft_add(&draft, *text, line);
-    return draft_finish(&draft, outline, line);
+        excerpt_add_char(&draft, *text, line);
+    return excerpt_finish(&draft, outline, line);
 }
 
 static void convert_value(const struct converter *converter, const cJSON *value,

@@ -7,7 +7,7 @@
 
 /* ---- memory ---- */
 
-static void *own_block(struct outline *outline, void *block)
+static void *take_ownership_of_block(struct outline *outline, void *block)
 {
     outline->blocks = make_room(outline->blocks, &outline->block_room, outline->block_count + 1,
                                 sizeof *outline->blocks);
@@ -17,7 +17,7 @@ static void *own_block(struct outline *outline, void *block)
 
 void *outline_allocate(struct outline *outline, size_t count, size_t size)
 {
-    return own_block(outline, allocate(count, size));
+    return take_ownership_of_block(outline, allocate(count, size));
 }
 
 void outline_close(struct outline *outline)
@@ -72,7 +72,7 @@ const char *entry_text(const struct entry *map, const char *keys)
 
 /* ---- texts ---- */
 
-void draft_add(struct excerpt_builder *draft, char character, uint32_t line)
+void excerpt_add_char(struct excerpt_builder *draft, char character, uint32_t line)
 {
     size_t at = draft->text.count;
     draft->lines = make_room(draft->lines, &draft->room, at + 1, sizeof *draft->lines);
@@ -80,13 +80,13 @@ void draft_add(struct excerpt_builder *draft, char character, uint32_t line)
     text_bytes(&draft->text, &character, 1);
 }
 
-void draft_copy(struct excerpt_builder *draft, struct excerpt from, size_t begin, size_t end)
+void excerpt_add_range(struct excerpt_builder *draft, struct excerpt from, size_t begin, size_t end)
 {
     for (size_t i = begin; i < end; i++)
-        draft_add(draft, from.text[i], from.lines[i]);
+        excerpt_add_char(draft, from.text[i], from.lines[i]);
 }
 
-struct excerpt draft_finish(struct excerpt_builder *draft, struct outline *outline, uint32_t line)
+struct excerpt excerpt_finish(struct excerpt_builder *draft, struct outline *outline, uint32_t line)
 {
     size_t size = draft->text.count;
     uint32_t *lines = outline_allocate(outline, 1, (size + 1) * (sizeof *lines + 1));
@@ -125,8 +125,8 @@ struct excerpt excerpt_trimmed(struct outline *outline, struct excerpt from, siz
         begin++;
     while (begin < end && isspace((unsigned char)from.text[end - 1]))
         end--;
-    draft_copy(&draft, from, begin, end);
-    return draft_finish(&draft, outline, from.lines[begin]);
+    excerpt_add_range(&draft, from, begin, end);
+    return excerpt_finish(&draft, outline, from.lines[begin]);
 }
 
 /* ---- words ---- */
@@ -157,7 +157,7 @@ size_t name_size(const char *text)
     return size;
 }
 
-bool is_capitals(const char *word, size_t size)
+bool is_upper_case(const char *word, size_t size)
 {
     bool any = false;
     for (size_t i = 0; i < size; i++) {

@@ -16,7 +16,7 @@ struct excerpt {
     size_t size;
 };
 
-/* An excerpt under construction; {0} is an empty one. */
+/* A string under construction, with a line number for each character. {0} is an empty one. */
 struct excerpt_builder {
     struct text text;
     uint32_t *lines;
@@ -57,17 +57,21 @@ struct entry *outline_add(struct outline *outline, struct entry *parent, enum en
 struct entry *outline_add_text(struct outline *outline, struct entry *parent, struct excerpt value);
 void outline_add_unparsed(struct outline *outline, struct entry *parent, struct excerpt text);
 
-/* Returns the first member with one of these keys (see is_among), or NULL. `map` may be NULL. */
+/* Returns the first member whose key is in the space-separated list `keys`, ignoring case, or NULL.
+ * `map` may be NULL. */
 const struct entry *entry_member(const struct entry *map, const char *keys);
-/* Like entry_member, but returns the member's text, or NULL if it is missing or is not text. */
+/* Returns the text of the first member whose key is in `keys`, or NULL if there is no such member
+ * or it is not text. */
 const char *entry_text(const struct entry *map, const char *keys);
 
-void draft_add(struct excerpt_builder *draft, char character, uint32_t line);
+void excerpt_add_char(struct excerpt_builder *draft, char character, uint32_t line);
 /* Adds the characters [begin, end) of an excerpt. */
-void draft_copy(struct excerpt_builder *draft, struct excerpt from, size_t begin, size_t end);
-/* Moves the text into the outline and leaves the draft empty. `line` is used if the text is
- * empty. */
-struct excerpt draft_finish(struct excerpt_builder *draft, struct outline *outline, uint32_t line);
+void excerpt_add_range(struct excerpt_builder *draft, struct excerpt from, size_t begin,
+                       size_t end);
+/* Returns the built string, which the outline then owns, and empties the builder. `line` is the
+ * line number to use if the string is empty. */
+struct excerpt excerpt_finish(struct excerpt_builder *draft, struct outline *outline,
+                              uint32_t line);
 
 /* Returns a whole file's text as an excerpt, with lines numbered from 1. */
 struct excerpt excerpt_of_file(struct outline *outline, const char *text);
@@ -84,6 +88,6 @@ bool is_one_of(const char *words, const char *word);
 size_t name_size(const char *text);
 /* Returns true if the word has upper-case letters and no lower-case ones, like an environment
  * variable. */
-bool is_capitals(const char *word, size_t size);
+bool is_upper_case(const char *word, size_t size);
 
 #endif

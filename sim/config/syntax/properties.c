@@ -44,9 +44,9 @@ static struct excerpt read_until(const struct parse *parse, size_t *at, const ch
         char character = source.text[(*at)++];
         if (character == '\\' && source.text[*at])
             character = unescape(source.text, at);
-        draft_add(&draft, character, source.lines[*at - 1]);
+        excerpt_add_char(&draft, character, source.lines[*at - 1]);
     }
-    return draft_finish(&draft, parse->outline, source.lines[*at]);
+    return excerpt_finish(&draft, parse->outline, source.lines[*at]);
 }
 
 bool parse_properties(const struct parse *parse)

@@ -33,7 +33,8 @@ static bool gunzip(struct text *bytes, size_t limit)
     return state == Z_OK || state == Z_STREAM_END;
 }
 
-static bool read_bytes(const char *path, size_t limit, struct text *bytes, struct error *error)
+static bool read_and_decompress(const char *path, size_t limit, struct text *bytes,
+                                struct error *error)
 {
     if (!input_read_bytes(path, limit, bytes, error))
         return false;
@@ -44,7 +45,7 @@ static bool read_bytes(const char *path, size_t limit, struct text *bytes, struc
 }
 
 /* Appends a character as UTF-8. UTF-16 surrogates become '?', because no setting needs them. */
-static void add_character(struct text *text, unsigned code)
+static void append_utf8(struct text *text, unsigned code)
 {
     if (code >= 0xd800 && code < 0xe000)
         code = '?';
@@ -62,13 +63,13 @@ static void decode_to_utf8(const struct text *bytes, struct text *text)
     if (is_utf16(text_of(bytes), bytes->count)) {
         size_t high = at[0] == 0xfe || at[0] == 0 ? 0 : 1;
         for (size_t i = 0; i + 1 < bytes->count; i += 2)
-            add_character(text, (unsigned)at[i + high] << 8 | at[i + 1 - high]);
+            append_utf8(text, (unsigned)at[i + high] << 8 | at[i + 1 - high]);
     } else if (scan_is_utf8(text_of(bytes))) {
         text_bytes(text, text_of(bytes), bytes->count);
     } else {
         for (size_t i = strncmp(text_of(bytes), "\xef\xbb\xbf", 3) == 0 ? 3 : 0; i < bytes->count;
              i++)
-            add_character(text, at[i] >= 0x80 && at[i] < 0xa0 ? '?' : at[i]);
+            append_utf8(text, at[i] >= 0x80 && at[i] < 0xa0 ? '?' : at[i]);
     }
 }
 
@@ -92,7 +93,7 @@ static void strip_boms_and_carriage_returns(struct text *text)
 bool saved_read(const char *path, size_t limit, struct text *text, struct error *error)
 {
     struct text bytes = {0};
-    bool ok = read_bytes(path, limit, &bytes, error);
+    bool ok = read_and_decompress(path, limit, &bytes, error);
     if (ok) {
         decode_to_utf8(&bytes, text);
         strip_boms_and_carriage_returns(text);

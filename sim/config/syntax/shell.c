@@ -15,7 +15,7 @@ static size_t copy_expansion(struct excerpt_builder *word, struct excerpt source
     size_t end = at + 2;
     for (size_t depth = 1; depth && end < source.size; end++)
         depth += (size_t)(source.text[end] == open) - (size_t)(source.text[end] == close);
-    draft_copy(word, source, at, end);
+    excerpt_add_range(word, source, at, end);
     return end;
 }
 
@@ -35,15 +35,15 @@ static struct excerpt read_word(struct outline *outline, struct excerpt source, 
         } else if (quote != '\'' && text[i] == '\\' && text[i + 1] &&
                    (!quote || strchr("$`\"\\\n", text[i + 1]))) {
             if (text[i + 1] != '\n')
-                draft_copy(&word, source, i + 1, i + 2);
+                excerpt_add_range(&word, source, i + 1, i + 2);
             i += 2;
         } else {
-            draft_copy(&word, source, i, i + 1);
+            excerpt_add_range(&word, source, i, i + 1);
             i++;
         }
     }
     *at = i;
-    return draft_finish(&word, outline, source.lines[i]);
+    return excerpt_finish(&word, outline, source.lines[i]);
 }
 
 void split_words(struct outline *outline, struct excerpt line, struct entry *list)
@@ -62,10 +62,10 @@ struct excerpt here_document(const struct parse *parse, size_t *at, const char *
         *at = first + strcspn(source.text + first, "\n");
         if (*at - first == size && memcmp(source.text + first, delimiter, size) == 0)
             break;
-        draft_copy(&body, source, begin, *at);
-        draft_add(&body, '\n', source.lines[*at]);
+        excerpt_add_range(&body, source, begin, *at);
+        excerpt_add_char(&body, '\n', source.lines[*at]);
     }
-    return draft_finish(&body, parse->outline, source.lines[*at]);
+    return excerpt_finish(&body, parse->outline, source.lines[*at]);
 }
 
 struct shell {

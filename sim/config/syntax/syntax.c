@@ -58,7 +58,7 @@ static enum syntax syntax_of_assignment(const char *line, enum syntax *likely)
         return SYNTAX_YAML;
     if (*end == '=' && (starts_with(line, "Exec") || starts_with(line, "Environment")))
         return SYNTAX_UNIT;
-    if (*line == '-' || (*end == '=' && is_capitals(line, size)))
+    if (*line == '-' || (*end == '=' && is_upper_case(line, size)))
         return SYNTAX_SHELL;
     if (*sign == '{' || (*end == '(' && end[1] != ')') || (*sign == '=' && *value == '{') ||
         (*sign == '"' && memchr(sign, '{', (size_t)(stop - sign)) &&
@@ -144,7 +144,7 @@ enum syntax syntax_parse(struct parse *parse, enum syntax syntax)
 
 /* Replaces the error if the file is a program in a language such as Nix or Jsonnet. An error about
  * the syntax that it resembles would mislead. */
-static void refuse_program(const struct parse *parse)
+static void explain_unsupported_language(const struct parse *parse)
 {
     static const struct {
         const char *endings, *name;
@@ -170,11 +170,12 @@ enum syntax syntax_parse_file(struct parse *parse)
     parse->documents = actions;
     bool template = strip_template(parse);
     enum syntax syntax = syntax_parse(parse, syntax_of(parse->outline->file, parse->source.text));
-    /* The branches of a template need not add up to valid text. Its lines still have words. */
+    /* With all its branches kept, a template may not be valid in its syntax. Fall back to the shell
+     * parser, which just splits the lines into words. */
     if (!syntax && template)
         syntax = syntax_parse(parse, SYNTAX_SHELL);
     if (!syntax)
-        refuse_program(parse);
+        explain_unsupported_language(parse);
     for (const struct entry *action = actions->first; action; action = action->next)
         outline_add_unparsed(parse->outline, parse->documents, action->value);
     return syntax;

@@ -31,10 +31,11 @@ struct parse {
  * distinctive line. */
 enum syntax syntax_of(const char *name, const char *text);
 
-/* Fills parse->documents and returns the actual syntax, which may differ from the guess. On
- * failure, returns SYNTAX_UNKNOWN and names the bad line in parse->error. */
+/* Parses the source into parse->documents, trying `syntax` first. Returns the syntax that worked.
+ * On failure, returns SYNTAX_UNKNOWN and names the bad line in parse->error. */
 enum syntax syntax_parse(struct parse *parse, enum syntax syntax);
-/* Like syntax_parse, but for the outline's whole file, which may be a template. */
+/* Strips any template directives from a whole file, guesses its syntax and parses it. Returns the
+ * syntax, or SYNTAX_UNKNOWN with parse->error set. */
 enum syntax syntax_parse_file(struct parse *parse);
 
 /* In the outline, a template expression is replaced by a word that begins with this marker. */
@@ -56,8 +57,8 @@ bool parse_xml(const struct parse *parse);
 void split_words(struct outline *outline, struct excerpt line, struct entry *list);
 /* Returns the here-document that begins at *at, and moves *at to the end of its closing line. */
 struct excerpt here_document(const struct parse *parse, size_t *at, const char *delimiter);
-/* Removes the actions of a Go or Jinja template from parse->source. Returns false if there are
- * none. */
+/* Removes Go or Jinja template directives, such as {{ .. }}, from parse->source. Returns false if
+ * there are none. */
 bool strip_template(struct parse *parse);
 
 /* Sets the error to "FILE:LINE: why", with the line of the source's character `at`. Returns

@@ -11,13 +11,14 @@ struct stripper {
     bool *conditional;
     uint32_t depth;     /* the number of open branches */
     uint32_t outermost; /* 1 inside a branch that wraps the whole file, like "if enabled" */
-    size_t ends[3];     /* how far the search for the end of each kind of action has come */
+    size_t ends[3];     /* search positions for the next "}}", "%}" and "#}" */
     bool any_text, line_has_text;
 };
 
-/* Returns the end of the action that begins at `at`, or 0 if none begins there. Only an action at
- * the start of a line may span lines, so that braces in a comment cannot hide what follows. */
-static size_t action_end(struct stripper *stripper, size_t at)
+/* Returns the end of the template action ({{ }}, {% %} or {# #}) that begins at `at`, or 0 if none
+ * begins there. Only an action at the start of a line may span lines, so that braces in a comment
+ * cannot hide what follows. */
+static size_t template_action_end(struct stripper *stripper, size_t at)
 {
     static const char opening[] = "{%#", closing[] = "}%#";
     struct excerpt source = stripper->parse->source;
@@ -33,7 +34,7 @@ static size_t action_end(struct stripper *stripper, size_t at)
     return text[*end] && !(spans && stripper->line_has_text) ? *end + 2 : 0;
 }
 
-static void add_expression(struct stripper *stripper, size_t begin, size_t end)
+static void replace_template_expression(struct stripper *stripper, size_t begin, size_t end)
 {
     const struct parse *parse = stripper->parse;
     struct excerpt source = parse->source;
@@ -44,17 +45,17 @@ static void add_expression(struct stripper *stripper, size_t begin, size_t end)
         return;
     }
     for (const char *mark = TEMPLATE_EXPRESSION; *mark; mark++)
-        draft_add(&stripper->text, *mark, source.lines[begin]);
+        excerpt_add_char(&stripper->text, *mark, source.lines[begin]);
     for (size_t i = begin + 2; i < end - 2; i++) {
         size_t size = min_u64(name_size(source.text + i), end - 2 - i);
-        draft_copy(&stripper->text, source, i, i + size);
-        draft_add(&stripper->text, '~', source.lines[begin]);
+        excerpt_add_range(&stripper->text, source, i, i + size);
+        excerpt_add_char(&stripper->text, '~', source.lines[begin]);
         i += size;
     }
     stripper->line_has_text = true;
 }
 
-static void strip_action(struct stripper *stripper, size_t begin, size_t end)
+static void strip_template_action(struct stripper *stripper, size_t begin, size_t end)
 {
     const char *action = stripper->parse->source.text + begin;
     const char *word = action + 2 + strspn(action + 2, "-+ \t\n");
@@ -72,7 +73,7 @@ static void strip_action(struct stripper *stripper, size_t begin, size_t end)
         if (stripper->depth == 1)
             stripper->outermost = 0;
     } else {
-        add_expression(stripper, begin, end);
+        replace_template_expression(stripper, begin, end);
     }
 }
 
@@ -84,9 +85,9 @@ bool strip_template(struct parse *parse)
                                             sizeof *stripper.conditional);
     bool any = false, comment = false;
     for (size_t at = 0; at < source.size;) {
-        size_t end = action_end(&stripper, at);
+        size_t end = template_action_end(&stripper, at);
         if (end) {
-            strip_action(&stripper, at, end);
+            strip_template_action(&stripper, at, end);
             any = true;
             at = end;
             continue;
@@ -100,9 +101,9 @@ bool strip_template(struct parse *parse)
             stripper.line_has_text = true;
             stripper.conditional[source.lines[at]] |= stripper.depth > stripper.outermost;
         }
-        draft_add(&stripper.text, character, source.lines[at++]);
+        excerpt_add_char(&stripper.text, character, source.lines[at++]);
     }
-    parse->source = draft_finish(&stripper.text, parse->outline, 1);
+    parse->source = excerpt_finish(&stripper.text, parse->outline, 1);
     parse->outline->conditional = stripper.conditional;
     return any;
 }

@@ -20,17 +20,17 @@ static struct excerpt read_logical_line(const struct parse *parse, size_t *at)
         if (source.text[begin] == '#' || source.text[begin] == ';')
             continue;
         continued = end > begin && source.text[end - 1] == '\\';
-        draft_copy(&line, source, begin, end - continued);
-        draft_add(&line, ' ', source.lines[end]);
+        excerpt_add_range(&line, source, begin, end - continued);
+        excerpt_add_char(&line, ' ', source.lines[end]);
     }
-    return draft_finish(&line, parse->outline, source.lines[*at]);
+    return excerpt_finish(&line, parse->outline, source.lines[*at]);
 }
 
-static void add_line(struct outline *outline, struct entry *unit, struct excerpt line)
+static void parse_unit_line(struct outline *outline, struct entry *unit, struct excerpt line)
 {
     size_t size = strcspn(line.text, "=");
-    /* systemd ignores a key that is not like ExecStart, such as a flag whose line is not continued.
-     */
+    /* Leave the line unparsed unless its key looks like a directive such as ExecStart. systemd
+     * ignores other lines, such as a flag after a missing backslash. */
     if (!line.text[size] || !isupper((unsigned char)*line.text) || memchr(line.text, '_', size)) {
         if (*line.text != '[')
             outline_add_unparsed(outline, unit, excerpt_trimmed(outline, line, 0, line.size));
@@ -50,7 +50,7 @@ static void add_line(struct outline *outline, struct entry *unit, struct excerpt
 }
 
 /* An empty "ExecStart=" clears the earlier values; that is how a drop-in replaces the command. */
-static void apply_resets(struct entry *unit)
+static void clear_overridden_values(struct entry *unit)
 {
     struct map resets = {0}; /* hash of a key -> the position of its last reset */
     uint64_t position = 0;
@@ -71,7 +71,7 @@ bool parse_unit(const struct parse *parse)
     struct entry *unit =
         outline_add(parse->outline, parse->documents, ENTRY_MAP, parse->source.lines[0]);
     for (size_t at = 0; parse->source.text[at];)
-        add_line(parse->outline, unit, read_logical_line(parse, &at));
-    apply_resets(unit);
+        parse_unit_line(parse->outline, unit, read_logical_line(parse, &at));
+    clear_overridden_values(unit);
     return true;
 }

@@ -24,7 +24,7 @@ static bool skip_past(const char *text, size_t *at, const char *mark)
 static void close_element(struct outline *outline, struct element *element)
 {
     struct entry *entry = element->entry;
-    struct excerpt text = draft_finish(&element->text, outline, entry->line);
+    struct excerpt text = excerpt_finish(&element->text, outline, entry->line);
     text = excerpt_trimmed(outline, text, 0, text.size);
     if (entry->first || !entry->key) {
         outline_add_unparsed(outline, entry, text);
@@ -56,7 +56,7 @@ bool parse_xml(const struct parse *parse)
     bool ok = true;
     for (size_t at = 0; ok && text[at];) {
         size_t tag = at + strcspn(text + at, "<");
-        draft_copy(&open[depth].text, parse->source, at, tag);
+        excerpt_add_range(&open[depth].text, parse->source, at, tag);
         at = tag;
         if (!text[tag])
             break;
@@ -65,8 +65,8 @@ bool parse_xml(const struct parse *parse)
         if (!skip_past(text, &at, comment ? "-->" : data ? "]]>" : ">")) {
             ok = refuse_syntax(parse, tag, "invalid XML: this tag or comment is not closed");
         } else if (data) {
-            draft_copy(&open[depth].text, parse->source, tag + strlen("<![CDATA["),
-                       at - strlen("]]>"));
+            excerpt_add_range(&open[depth].text, parse->source, tag + strlen("<![CDATA["),
+                              at - strlen("]]>"));
         } else if (text[tag + 1] == '/') {
             if (depth)
                 close_element(parse->outline, &open[depth--]);

@@ -26,7 +26,7 @@ struct loader {
 
 /* Returns the byte offset of a libyaml mark. Marks come in order, so the search only moves
  * forward. */
-static size_t offset_of(struct loader *loader, yaml_mark_t mark)
+static size_t byte_offset_of(struct loader *loader, yaml_mark_t mark)
 {
     const char *text = loader->parse->source.text;
     for (; loader->line < mark.line; loader->line++) {
@@ -42,9 +42,9 @@ static size_t offset_of(struct loader *loader, yaml_mark_t mark)
     return loader->reached;
 }
 
-static bool refuse_event(struct loader *loader, const char *why)
+static bool refuse_at_current_event(struct loader *loader, const char *why)
 {
-    return refuse_syntax(loader->parse, offset_of(loader, loader->event.start_mark), why);
+    return refuse_syntax(loader->parse, byte_offset_of(loader, loader->event.start_mark), why);
 }
 
 static bool next_event(struct loader *loader)
@@ -59,7 +59,7 @@ static bool next_event(struct loader *loader)
     return refuse_syntax(loader->parse,
                          parser->error == YAML_READER_ERROR
                              ? min_u64(parser->problem_offset, loader->parse->source.size)
-                             : offset_of(loader, parser->problem_mark),
+                             : byte_offset_of(loader, parser->problem_mark),
                          why);
 }
 
@@ -89,18 +89,19 @@ static bool normalize_integer(const yaml_event_t *event, char digits[static DIGI
 
 /* Returns the current scalar with line numbers. Folding and escapes alter the text, so each visible
  * character gets the line of its next occurrence in the source. */
-static struct excerpt scalar_of(struct loader *loader)
+static struct excerpt current_scalar_with_lines(struct loader *loader)
 {
     const yaml_event_t *event = &loader->event;
     struct excerpt source = loader->parse->source;
     struct excerpt_builder draft = {0};
-    size_t at = offset_of(loader, event->start_mark), end = offset_of(loader, event->end_mark);
+    size_t at = byte_offset_of(loader, event->start_mark),
+           end = byte_offset_of(loader, event->end_mark);
     uint32_t line = source.lines[at];
     char digits[DIGITS_SIZE];
     if (normalize_integer(event, digits)) {
         for (const char *digit = digits; *digit; digit++)
-            draft_add(&draft, *digit, line);
-        return draft_finish(&draft, loader->parse->outline, line);
+            excerpt_add_char(&draft, *digit, line);
+        return excerpt_finish(&draft, loader->parse->outline, line);
     }
     if (event->data.scalar.style == YAML_LITERAL_SCALAR_STYLE ||
         event->data.scalar.style == YAML_FOLDED_SCALAR_STYLE)
@@ -112,12 +113,13 @@ static struct excerpt scalar_of(struct loader *loader)
                 at++;
             line = at < end ? source.lines[at++] : line;
         }
-        draft_add(&draft, character ? character : ' ', line);
+        excerpt_add_char(&draft, character ? character : ' ', line);
     }
-    return draft_finish(&draft, loader->parse->outline, line);
+    return excerpt_finish(&draft, loader->parse->outline, line);
 }
 
-static void add_copy(struct outline *outline, struct entry *parent, const struct entry *original)
+static void append_entry_copy(struct outline *outline, struct entry *parent,
+                              const struct entry *original)
 {
     struct entry *copy = outline_add(outline, parent, original->kind, original->line);
     *copy = *original;
@@ -131,7 +133,7 @@ static void merge_members(struct outline *outline, struct entry *map, const stru
         size_t known = keys->count;
         map_put(keys, member->key ? name_hash(member->key) : 0, 0, 0);
         if (keys->count > known || !member->key)
-            add_copy(outline, map, member);
+            append_entry_copy(outline, map, member);
         else
             outline->entry_count++; /* skipped members also count towards the limit */
     }
@@ -173,7 +175,7 @@ static bool load_members(struct loader *loader, struct entry *map, unsigned dept
         const struct entry *key = keys.first;
         struct entry *parent = strcmp(key->value.text, "<<") == 0 ? &merges : map;
         if (key->kind != ENTRY_TEXT)
-            add_copy(outline, map, key);
+            append_entry_copy(outline, map, key);
         if (!load_entry(loader, parent, depth))
             return false;
         parent->last->key = key->value.text;
@@ -198,31 +200,32 @@ static bool load_alias(struct loader *loader, struct entry *parent)
     const char *name = (const char *)loader->event.data.alias.anchor;
     const uint64_t *index = map_find(&loader->anchors, name_hash(name), 0);
     if (!index)
-        return refuse_event(loader, "invalid YAML: this alias has no anchor before it");
-    add_copy(loader->parse->outline, parent, loader->anchored[*index]);
+        return refuse_at_current_event(loader, "invalid YAML: this alias has no anchor before it");
+    append_entry_copy(loader->parse->outline, parent, loader->anchored[*index]);
     parent->last->key = NULL;
     return true;
 }
 
 /* Returns true for a "!" at the start of a line. YAML reads it as a tag, but it is meant as a
  * comment in a properties file. */
-static bool is_comment_of_properties(struct loader *loader)
+static bool is_properties_file_comment(struct loader *loader)
 {
     const char *tag = (const char *)loader->event.data.scalar.tag;
     if (!tag || strcmp(tag, "!") != 0)
         return false;
-    size_t at = offset_of(loader, loader->event.start_mark);
+    size_t at = byte_offset_of(loader, loader->event.start_mark);
     return loader->offset + strspn(loader->parse->source.text + loader->offset, " \t") == at;
 }
 
-/* Adds the entry that begins with the current event. An anchor counts once its entry is complete,
- * so the outline has no cycles. */
+/* Loads the YAML node that begins with the current event into `parent`. An anchor is registered
+ * only after its node is complete, so aliases cannot form cycles. */
 static bool load_entry(struct loader *loader, struct entry *parent, unsigned depth)
 {
     const yaml_event_t *event = &loader->event;
     struct outline *outline = loader->parse->outline;
     if (depth > OUTLINE_DEPTH_MAX || outline->entry_count > OUTLINE_ENTRIES_MAX)
-        return refuse_event(loader, "the file is nested too deeply, or has too many aliases");
+        return refuse_at_current_event(loader,
+                                       "the file is nested too deeply, or has too many aliases");
     if (event->type == YAML_ALIAS_EVENT)
         return load_alias(loader, parent);
     bool scalar = event->type == YAML_SCALAR_EVENT, map = event->type == YAML_MAPPING_START_EVENT;
@@ -230,11 +233,12 @@ static bool load_entry(struct loader *loader, struct entry *parent, unsigned dep
                                 : map  ? event->data.mapping_start.anchor
                                        : event->data.sequence_start.anchor;
     uint64_t name = anchor ? name_hash((const char *)anchor) : 0;
-    if (scalar && is_comment_of_properties(loader))
-        return refuse_event(loader, "YAML comments begin with #, not with !");
-    uint32_t line = loader->parse->source.lines[offset_of(loader, event->start_mark)];
-    struct entry *entry = scalar ? outline_add_text(outline, parent, scalar_of(loader))
-                                 : outline_add(outline, parent, map ? ENTRY_MAP : ENTRY_LIST, line);
+    if (scalar && is_properties_file_comment(loader))
+        return refuse_at_current_event(loader, "YAML comments begin with #, not with !");
+    uint32_t line = loader->parse->source.lines[byte_offset_of(loader, event->start_mark)];
+    struct entry *entry = scalar
+                              ? outline_add_text(outline, parent, current_scalar_with_lines(loader))
+                              : outline_add(outline, parent, map ? ENTRY_MAP : ENTRY_LIST, line);
     if (!scalar && !(map ? load_members : load_items)(loader, entry, depth + 1))
         return false;
     if (name) {
