@@ -7,12 +7,13 @@
     (EFFECTS_ENDING_PROCESS | EFFECTS_DELAYING_WRITES | EFFECT(KEEPS_DOWN) | EFFECT(PAUSES) |      \
      EFFECT(SLOWS_STEPS))
 #define ON_SESSIONS (EFFECT(SILENCES_BROKER) | EFFECT(CHANGES_CLOCK) | EFFECT(REMOVES_MEMBER))
-/* These effects may slow a message down without stopping it. */
+/* Fault effects that may only slow a message down. They are less likely causes than effects that
+ * stop it. */
 #define MILD                                                                                       \
     (EFFECT(DELAYS) | EFFECT(REORDERS) | EFFECT(SLOWS_STEPS) | EFFECT(SLOWS_WRITES) |              \
      EFFECT(CHANGES_CLOCK) | EFFECT(BLOCKS_DIALS))
 
-struct exchange replication_between(uint32_t follower, uint32_t leader, struct timespan when)
+struct exchange replication_exchange(uint32_t follower, uint32_t leader, struct timespan when)
 {
     return (struct exchange){.node = follower,
                              .peer = leader,
@@ -22,14 +23,14 @@ struct exchange replication_between(uint32_t follower, uint32_t leader, struct t
                              .to_ns = when.to_ns};
 }
 
-struct exchange heartbeats_between(uint32_t broker, uint32_t controller, struct timespan when)
+struct exchange heartbeat_exchange(uint32_t broker, uint32_t controller, struct timespan when)
 {
     return (struct exchange){broker, controller,   RAFT_MSG_BIT(BROKER_HEARTBEAT),
                              0,      when.from_ns, when.to_ns};
 }
 
-/* Returns true if the deed dropped a message that matches the query. Node 0 in a record means a
- * client. */
+/* Returns true if the fault actually dropped a message that matches the query. In a dropped
+ * message, node 0 stands for a client and matches any node. */
 static bool has_dropped(const struct explain *explain, const struct deed *deed,
                         const struct fault_query *query)
 {
@@ -47,8 +48,8 @@ static bool has_dropped(const struct explain *explain, const struct deed *deed,
     return false;
 }
 
-/* Returns the matching fault with the highest weight. A fault weighs more the longer it lasted, and
- * if it was in effect when the wait began. */
+/* Returns the matching fault that best explains the query's period. A fault scores higher the
+ * longer it overlapped the period, and if it was already in effect at the start. */
 static struct node_fault most_likely_fault(const struct explain *explain, struct fault_query query)
 {
     enum { SEVERE = 8 };
@@ -64,12 +65,13 @@ static struct node_fault most_likely_fault(const struct explain *explain, struct
         if (deed->began_ns <= when->from_ns)
             ns += (when->to_ns - when->from_ns) / 2;
         uint64_t weight = (ns / NS_PER_MS + 1) * (action_does(deed->action, MILD) ? 1 : SEVERE);
-        best = node_fault_heavier(best, (struct node_fault){deed, query, weight});
+        best = likelier_fault(best, (struct node_fault){deed, query, weight});
     }
     return best;
 }
 
-/* TCP needs both directions of a link, whichever way the message goes. */
+/* Returns the most likely fault on the link between the two nodes. With TCP, a fault in either
+ * direction counts, because acknowledgements travel the other way. */
 static struct node_fault fault_of_link(const struct explain *explain, struct exchange exchange)
 {
     struct fault_query query = {.during = timespan(exchange.from_ns, exchange.to_ns),
@@ -81,12 +83,12 @@ static struct node_fault fault_of_link(const struct explain *explain, struct exc
         query.to = back ? exchange.node : exchange.peer;
         query.kinds = back ? exchange.back : exchange.there;
         if (query.kinds)
-            fault = node_fault_heavier(fault, most_likely_fault(explain, query));
+            fault = likelier_fault(fault, most_likely_fault(explain, query));
     }
     return fault;
 }
 
-struct node_fault fault_of(const struct explain *explain, struct exchange exchange)
+struct node_fault fault_delaying_exchange(const struct explain *explain, struct exchange exchange)
 {
     struct fault_query own = {.during = timespan(exchange.from_ns, exchange.to_ns),
                               .node = exchange.node,
@@ -98,13 +100,13 @@ struct node_fault fault_of(const struct explain *explain, struct exchange exchan
     if (exchange.there && (!exchange.peer || exchange.peer == exchange.node))
         own.effects |= EFFECT(PARTITIONS);
     struct node_fault fault = most_likely_fault(explain, own);
-    return exchange.peer ? node_fault_heavier(fault, fault_of_link(explain, exchange)) : fault;
+    return exchange.peer ? likelier_fault(fault, fault_of_link(explain, exchange)) : fault;
 }
 
-/* Clients use the best link among the nodes next to them, so all of those links must have a
- * fault. */
-struct node_fault fault_of_client(const struct explain *explain, uint32_t client,
-                                  struct exchange exchange)
+/* A client uses the best link of any node that it runs next to. So blame a fault only if all those
+ * links have one, and return the mildest. */
+struct node_fault fault_delaying_client(const struct explain *explain, uint32_t client,
+                                        struct exchange exchange)
 {
     const struct raft_set *near = &explain->page.scenario->clients[client - 1].near;
     struct node_fault least = {0};

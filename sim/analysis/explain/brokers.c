@@ -90,7 +90,8 @@ static void observe_append(struct brokers_seen *seen, const struct cluster_state
     record_slow_wait(seen, cluster, record->node, record->node, cluster->now_ns - since_ns);
 }
 
-/* The high watermark rises when the last replica in the ISR fetches. */
+/* The high watermark rises when the ISR's slowest replica fetches. So charge the wait to the
+ * follower whose fetch has just arrived. */
 static void observe_high_watermark(struct brokers_seen *seen, const struct cluster_state *cluster,
                                    const struct record *record)
 {
@@ -98,7 +99,8 @@ static void observe_high_watermark(struct brokers_seen *seen, const struct clust
         record_slow_wait(seen, cluster, seen->fetch.follower, record->node, seen->fetch.took_ns);
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void dispatch_broker_event(void *state, const struct cluster_state *cluster,
+                                  const struct record *record)
 {
     struct brokers_seen *seen = state;
     if (record->kind == RECORD_SENT) {
@@ -174,7 +176,7 @@ void brokers_seen_open(struct brokers_seen *seen, const struct cluster_state *cl
         cluster,
         KINDS(RECORD_DELIVERED, RECORD_BECAME_LEADER, RECORD_METADATA_PROPOSED, RECORD_STARTED,
               RECORD_CACHE_LOST, RECORD_SENT, RECORD_HIGH_WATERMARK, RECORD_APPENDED),
-        (struct subscription){.observe = observe,
+        (struct subscription){.observe = dispatch_broker_event,
                               .state = seen,
                               .messages = RAFT_MSG_BIT(BROKER_HEARTBEAT) | RAFT_MSG_BIT(FETCH) |
                                           RAFT_MSG_BIT(FETCH_REPLY) | RAFT_MSG_BIT(PRODUCE)});

@@ -16,7 +16,7 @@ struct fencing {
     uint64_t started_ns;            /* when the broker's process last started */
     uint16_t broker, controller;
     uint8_t reason; /* enum metadata_reason */
-    bool ran;       /* the broker has run without a break since it last renewed its session */
+    bool ran;       /* the broker has been running ever since it last renewed its session */
 };
 
 /* The last heartbeat of a broker's session, and the controller that received it (0 if none did). A
@@ -32,10 +32,10 @@ struct cache_lost {
     uint32_t broker, partition;
 };
 
-/* The time that records spent waiting for one replica. For a leader, this is the time from a
- * record's arrival until it is stored. For the last follower in the ISR to get the records, it is
- * the time from the leader's reply until the next fetch. Waits below SLOW_NS are normal and waits
- * of a second or more are outages, so neither is counted. */
+/* The total time that Kafka records waited for one replica. If the replica is the leader, a wait
+ * lasts from a record's arrival until it is stored. If it is the ISR's slowest follower, a wait
+ * lasts from the leader's reply until the next fetch. Only waits between SLOW_NS and one second
+ * count: shorter ones are normal, and longer ones are outages. */
 struct slowness {
     uint64_t sum_ns, count;
     uint64_t from_ns, to_ns;
@@ -57,7 +57,7 @@ struct brokers_seen {
         uint64_t at_ns, took_ns; /* took_ns: time since the leader's previous reply */
         uint32_t leader, follower;
     } fetch;                /* the latest fetch that reached a leader */
-    struct packed arrivals; /* [record - 1]: when a broker last received it */
+    struct packed arrivals; /* [Kafka record number - 1]: when a broker last received that record */
     struct deliveries deliveries;
     struct record *drops;  /* messages that the scenario dropped, oldest first */
     struct record *starts; /* process starts, oldest first */

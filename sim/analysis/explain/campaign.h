@@ -72,7 +72,7 @@ void answers_text(const struct explain *explain, const struct answers *answers, 
 
 /* Returns the campaign that started the term, or NULL. */
 const struct campaign *first_of_term(const struct explain *explain, uint64_t term);
-/* Returns when the leader elected in the episode first committed, or 0 if that is unknown. */
+/* Returns when the leader elected in the outage first committed, or 0 if that is unknown. */
 uint64_t first_commit_ns(const struct explain *explain, const struct episode *episode);
 /* Returns a clause that says why a campaign or term failed, such as "the vote was split". */
 const char *failure_words(enum failure failure);
@@ -82,16 +82,17 @@ const char *campaign_failure_words(const struct explain *explain, uint32_t at);
 bool is_forced(const struct campaign *campaign);
 /* Describes which timeout expired, and when the candidate last heard from the leader. */
 void timeout_text(const struct explain *explain, uint32_t campaign, struct text *text);
-/* Describes when the candidate's timer started, and why it ran longer or shorter than its random
- * timeout. This is the second part of timeout_text. */
+/* Describes when the candidate's election timer started, and why it ran longer or shorter than the
+ * randomly chosen timeout. */
 void timer_duration_text(const struct explain *explain, uint32_t campaign, struct text *text);
-/* Returns true if a timeout started the campaign, and the timer ran for just its randomly chosen
- * duration. */
+/* Returns true if a timeout started the campaign, and the timer expired neither earlier nor later
+ * than its randomly chosen duration. */
 bool timer_ran_as_drawn(const struct explain *explain, uint32_t campaign);
-/* Returns the first campaign caused by the same timeout, such as the pre-vote before a vote. */
+/* Returns the first campaign that the same timer expiry started. For example, for a vote it returns
+ * the pre-vote that preceded the vote. */
 uint32_t first_campaign_of_timeout(const struct explain *explain, uint32_t campaign);
-/* Explains why KRaft's vote was split in episode `at`. Returns false if it was not split, or if the
- * fetch timeout was not the reason. */
+/* Explains that KRaft's vote was split in outage `at` because two fetch timeouts expired together.
+ * Adds nothing and returns false if that did not happen. */
 bool split_text(const struct explain *explain, uint32_t at, struct text *text);
 /* Describes the votes that a campaign got and missed, and how it ended. */
 void campaign_text(const struct explain *explain, uint32_t campaign, struct text *text);

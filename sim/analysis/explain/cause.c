@@ -7,8 +7,8 @@
 #include "sim/scenario/epochs.h"
 #include "sim/show/ending.h"
 
-/* Returns the fault that delayed a write, looked up at the write's start because a write may
- * outlast the fault. */
+/* Returns the fault that delayed a disk write, or NULL. Searches at the time when the write began,
+ * because the write may outlast the fault. */
 static const struct deed *fault_delaying_write(const struct explain *explain, uint32_t node,
                                                uint64_t from_ns)
 {
@@ -17,9 +17,10 @@ static const struct deed *fault_delaying_write(const struct explain *explain, ui
     return from_ns == NONE_NS ? NULL : fault_find(explain->cluster, query);
 }
 
-/* Picks the last deed of the episode's item before the leader was lost. If that deed had already
- * ended, picks the next one, because a fault may hit a leader that is already waiting. */
-const struct deed *deed_causing_episode(const struct explain *explain,
+/* A timeline entry may fire several times. Picks its last firing before the leader was lost. If
+ * that fault had already ended, picks the next firing, because a fault may hit a leader that is
+ * already waiting. */
+const struct deed *fault_causing_outage(const struct explain *explain,
                                         const struct episode *episode)
 {
     const struct cluster_state *cluster = explain->cluster;
@@ -44,7 +45,7 @@ const struct deed *deed_causing_episode(const struct explain *explain,
 void episode_fault_text(const struct explain *explain, const struct episode *episode,
                         struct text *text)
 {
-    const struct deed *deed = deed_causing_episode(explain, episode);
+    const struct deed *deed = fault_causing_outage(explain, episode);
     if (!deed)
         return;
     uint64_t evident = episode->cause == CAUSE_REMOVAL ? EFFECT(REMOVES_MEMBER)
@@ -56,7 +57,7 @@ void episode_fault_text(const struct explain *explain, const struct episode *epi
     }
     if (!episode->awaited && action_does(deed->action, evident) &&
         raft_set_count(&deed->hit) == 1 && raft_set_has(&deed->hit, subject))
-        cite_deed(explain, deed, text);
+        cite_fault_line(explain, deed, text);
     else
         likely_cause_text(explain, deed, NULL, text);
 }
@@ -101,9 +102,10 @@ static void slow_write_text(const struct explain *explain, const struct episode 
     text_add(text, former->leads ? " and stalled all commits" : " and blocked the node");
 }
 
-/* Counts the episode's records of one kind that are still in the ring buffer. */
-static uint32_t count_episode_records(const struct explain *explain, const struct episode *episode,
-                                      enum record_kind kind)
+/* Counts the trace events of one kind during the outage. Only events still in the ring buffer are
+ * counted. */
+static uint32_t count_events_in_outage(const struct explain *explain, const struct episode *episode,
+                                       enum record_kind kind)
 {
     uint32_t count = 0;
     for (uint64_t i = 0; i < explain->watch->seen_count; i++) {
@@ -119,7 +121,7 @@ static void transfer_text(const struct explain *explain, const struct episode *e
 {
     const char *lost = name_of(explain, episode->lost),
                *transferee = name_of(explain, former->transferee);
-    const char *stop = deed_has_effect(deed_causing_episode(explain, episode), EFFECT(SHUTS_DOWN))
+    const char *stop = deed_has_effect(fault_causing_outage(explain, episode), EFFECT(SHUTS_DOWN))
                            ? "was shut down and "
                            : "";
     if (former->transferee && scenario_is_kraft(explain->page.scenario))
@@ -132,12 +134,12 @@ static void transfer_text(const struct explain *explain, const struct episode *e
     else
         text_add(text, "%s %sbegan to transfer leadership to %s, and accepted no commands %s", lost,
                  stop, transferee,
-                 count_episode_records(explain, episode, RECORD_TRANSFER_ABORTED)
+                 count_events_in_outage(explain, episode, RECORD_TRANSFER_ABORTED)
                      ? "until it aborted the transfer"
                      : "in the meantime");
 }
 
-/* Returns the deed that dropped the lost message, or NULL. */
+/* Returns the fault that dropped the lost message, or NULL. */
 static const struct deed *fault_that_dropped(const struct cluster_state *cluster,
                                              const struct record *lost)
 {
@@ -149,7 +151,7 @@ static const struct deed *fault_that_dropped(const struct cluster_state *cluster
     return fault_next(cluster, &query, NULL);
 }
 
-/* Returns the deed that dropped a message needed for the transfer, or NULL. It checks the request
+/* Returns the fault that dropped a message needed for the transfer, or NULL. It checks the request
  * to campaign first, then the votes, then the entries that the transferee needed to catch up. */
 static const struct deed *fault_dropping_transfer_message(const struct explain *explain,
                                                           const struct episode *episode,
@@ -177,8 +179,9 @@ static const struct deed *fault_dropping_transfer_message(const struct explain *
     return NULL;
 }
 
-/* Returns the fault that stopped the transfer, or NULL. A fault that always stops a transfer is
- * preferred to one that only may have. */
+/* Returns the fault that stopped the leadership transfer, or NULL. Looks first for faults that
+ * always stop a transfer, such as a crash, and then for faults that only might, such as packet
+ * loss. */
 static const struct deed *obstacle_to_transfer(const struct explain *explain,
                                                const struct episode *episode, uint32_t transferee)
 {
@@ -212,7 +215,7 @@ void transferee_text(const struct explain *explain, uint32_t at, struct text *te
         deed_words(explain, deed, text);
         text_add(text, ".");
     }
-    uint32_t dropped = count_episode_records(explain, episode, RECORD_PROPOSAL_DROPPED);
+    uint32_t dropped = count_events_in_outage(explain, episode, RECORD_PROPOSAL_DROPPED);
     if (dropped)
         text_add(text, " %s %s dropped.", short_count(dropped).text,
                  dropped == 1 ? "command was" : "commands were");
@@ -232,7 +235,7 @@ void host_bugs_text(const struct explain *explain, uint32_t node, struct text *t
                      host_fault_key(fault), helps[fault]);
 }
 
-/* Returns a phrase for what the waiting leader stopped doing. */
+/* Returns a phrase for how the leader stalled, such as "stopped committing". */
 static const char *stalled_leader_phrase(const struct episode *episode)
 {
     if (episode->awaited == AWAITED_APPLY)
@@ -261,7 +264,7 @@ static const char *follower_failure_phrase(const struct episode *episode,
 static void quorum_cause_text(const struct explain *explain, const struct episode *episode,
                               const struct lost_leader *former, struct text *text)
 {
-    const struct deed *deed = deed_causing_episode(explain, episode);
+    const struct deed *deed = fault_causing_outage(explain, episode);
     text_add(text, "%s %s", name_of(explain, episode->lost),
              episode->awaited ? stalled_leader_phrase(episode) : "lost its quorum");
     if (deed_has_effect(deed, EFFECTS_ON_MEMBERS))
@@ -275,7 +278,7 @@ static void leader_down_text(const struct explain *explain, const struct episode
                              struct text *text)
 {
     const char *lost = name_of(explain, episode->lost);
-    const struct deed *deed = deed_causing_episode(explain, episode);
+    const struct deed *deed = fault_causing_outage(explain, episode);
     if (deed_has_effect(deed, EFFECT(FAILS_WRITES)))
         text_add(text, "%s stopped when a disk write failed", lost);
     else if (episode->cause == CAUSE_REMOVAL)
@@ -302,8 +305,8 @@ void wiped_text(const struct explain *explain, uint32_t at, struct text *text)
     text_add(text, " were wiped%s.", set_empty(&spared) ? ", so no voter kept its log" : "");
 }
 
-static void wait_cause_text(const struct explain *explain, const struct episode *episode,
-                            const struct lost_leader *former, struct text *text)
+static void stalled_leader_text(const struct explain *explain, const struct episode *episode,
+                                const struct lost_leader *former, struct text *text)
 {
     const char *lost = name_of(explain, episode->lost);
     if (!former->up)
@@ -337,7 +340,8 @@ static const char *leader_failure_phrase(const struct episode *episode,
                                                             : "was deposed";
 }
 
-/* episode->cause is only the most likely fault, so the sentence states just what was observed. */
+/* Describes what was observed, and does not just print episode->cause, because that field is only a
+ * guess at the responsible fault. */
 void cause_text(const struct explain *explain, uint32_t at, struct text *text)
 {
     const struct episode *episode = &explain->page.episodes[at];
@@ -353,7 +357,7 @@ void cause_text(const struct explain *explain, uint32_t at, struct text *text)
     else if (episode->cause == CAUSE_QUORUM && (episode->awaited || !has_working_quorum))
         quorum_cause_text(explain, episode, former, text);
     else if (episode->awaited)
-        wait_cause_text(explain, episode, former, text);
+        stalled_leader_text(explain, episode, former, text);
     else if ((!former->up || (former->quit && !former->silent)) &&
              episode->noticed_ns > episode->begin_ns)
         text_add(text, "%s stopped working, and later %s down", name_of(explain, episode->lost),
@@ -361,7 +365,7 @@ void cause_text(const struct explain *explain, uint32_t at, struct text *text)
     else if (!former->up)
         leader_down_text(explain, episode, text);
     else if (episode->cause == CAUSE_CRASH &&
-             deed_has_effect(deed_causing_episode(explain, episode), EFFECT(SHUTS_DOWN)))
+             deed_has_effect(fault_causing_outage(explain, episode), EFFECT(SHUTS_DOWN)))
         text_add(text, "%s got SIGTERM and began to leave the cluster",
                  name_of(explain, episode->lost));
     else if (episode->cause == CAUSE_TRANSFER)
@@ -429,7 +433,7 @@ void challenger_text(const struct explain *explain, uint32_t at, struct text *te
     separating_fault_text(explain, first, text);
 }
 
-/* ---- all episodes ---- */
+/* ---- all outages ---- */
 
 void causes_text(const struct explain *explain, struct text *text)
 {

@@ -6,10 +6,10 @@
 
 /* ---- why a leader was lost (cause.c) ---- */
 
-/* Adds a clause with the cause of an episode, such as "n1 crashed". It names the disk write,
+/* Adds a clause with the cause of an outage, such as "n1 crashed". It names the disk write,
  * follower or transfer target if one was involved. */
 void cause_text(const struct explain *explain, uint32_t episode, struct text *text);
-/* Adds a sentence if several disks were wiped during the episode. */
+/* Adds a sentence if several disks were wiped during the outage. */
 void wiped_text(const struct explain *explain, uint32_t episode, struct text *text);
 /* Returns true if the leader had stopped working, but its heartbeats kept followers from
  * campaigning. */
@@ -22,10 +22,10 @@ void challenger_text(const struct explain *explain, uint32_t episode, struct tex
 void transferee_text(const struct explain *explain, uint32_t episode, struct text *text);
 /* Describes the simulated bugs, if any, in the application that hosts the node's Raft library. */
 void host_bugs_text(const struct explain *explain, uint32_t node, struct text *text);
-/* Returns the deed that caused the episode, or NULL. */
-const struct deed *deed_causing_episode(const struct explain *explain,
+/* Returns the injected fault or operator action that caused this outage, or NULL. */
+const struct deed *fault_causing_outage(const struct explain *explain,
                                         const struct episode *episode);
-/* Names the deed that caused the episode, if there is one. */
+/* Names the injected fault or operator action that caused this outage, if there is one. */
 void episode_fault_text(const struct explain *explain, const struct episode *episode,
                         struct text *text);
 /* Adds a sentence about the most frequent cause of outages, if it occurred three times or more. */
@@ -33,26 +33,27 @@ void causes_text(const struct explain *explain, struct text *text);
 
 /* ---- missed latency expectations (latency.c) ---- */
 
-/* Returns the index in run->findings of the first missed latency expectation. Returns UINT32_MAX if
- * there is none, or if another kind of expectation was missed too. */
+/* Returns the index in run->findings of the first failed latency check. Returns UINT32_MAX if no
+ * latency check failed, or if any other kind of check also failed. */
 uint32_t latency_missed(const struct run *run);
-/* Explains a missed latency expectation by the leader's distance from the clients and a quorum. */
+/* Explains a failed latency check: gives the leader's round-trip times to the clients and to a
+ * quorum. */
 void latency_text(const struct explain *explain, uint32_t finding, struct text *text);
 
 /* ---- too few voters (quorum.c) ---- */
 
-/* Returns the period without a quorum that best explains the episode, or NULL. */
+/* Returns the period without a quorum that best explains the outage, or NULL. */
 const struct no_quorum *quorum_missing(const struct explain *explain, uint32_t episode);
 /* Returns the current period without a quorum, or NULL if a quorum is connected. */
 const struct no_quorum *quorum_missing_now(const struct explain *explain);
-/* Returns true if a majority of the committed voters was connected, but they were still using other
- * configurations. */
-bool quorum_is_unsettled(const struct no_quorum *missing);
-/* Returns how long no quorum was connected during the episode. */
+/* Returns true if the quorum was missing only because of an unfinished membership change: a
+ * majority of the committed voters was connected, but they still used other configurations. */
+bool is_membership_unsettled(const struct no_quorum *missing);
+/* Returns how long no quorum was connected during the outage. */
 uint64_t quorum_missing_ns(const struct explain *explain, uint32_t episode);
 /* Describes a missing quorum, as in "Only n3 could respond. A quorum needs 2 of the voters (n1 and
- * n3)." Adds why the other voters were absent, and when, if that was only part of the episode.
- * `episode` may be NO_EPISODE. */
+ * n3)." Also says why the other voters were absent. Gives times if the quorum was missing for only
+ * part of the outage. `episode` may be NO_EPISODE. */
 void quorum_text(const struct explain *explain, const struct no_quorum *missing, uint32_t episode,
                  struct text *text);
 /* Returns the run's longest disk write if a voter was blocked by writes, and 0 otherwise. */
@@ -70,8 +71,9 @@ struct forgotten {
 
 /* Returns true, and fills in `forgotten`, if a loss of durable state broke the safety rule. */
 bool find_lost_durable_state(const struct explain *explain, struct forgotten *forgotten);
-/* Warns of a voter that forgot entries without breaking a rule. Returns false if none did. */
-bool memory_risk_line(const struct explain *explain, struct lines *lines);
+/* Adds a warning if a voter restarted without its stored entries, although no safety rule has been
+ * broken. Returns false if it adds no warning. */
+bool warn_of_lost_entries(const struct explain *explain, struct lines *lines);
 void memory_text(const struct explain *explain, const struct forgotten *forgotten,
                  struct text *text);
 

@@ -6,7 +6,7 @@
 
 enum { WAITS_SHOWN = 4 };
 
-/* ---- one wait ---- */
+/* ---- describing one delayed message ---- */
 
 static const char *failure_reason(enum disconnect failure)
 {
@@ -25,8 +25,8 @@ static uint32_t dialed_node(const struct message_wait *wait)
     return wait->dialer == wait->stall.node ? wait->stall.peer : wait->stall.node;
 }
 
-void wait_predicate(const struct explain *explain, const struct message_wait *wait,
-                    struct text *text)
+void delay_phrase_text(const struct explain *explain, const struct message_wait *wait,
+                       struct text *text)
 {
     const struct record *stall = &wait->stall;
     if (stall->detail != STALL_NONE) {
@@ -65,7 +65,7 @@ void wait_text(const struct explain *explain, const struct message_wait *wait, s
              name_of(explain, wait->stall.peer));
     if (wait->stall.detail != STALL_NONE)
         text_add(text, "at %s ", short_at(wait_sent_ns(wait)).text);
-    wait_predicate(explain, wait, text);
+    delay_phrase_text(explain, wait, text);
     text_add(text, ".");
 }
 
@@ -86,8 +86,8 @@ const struct message_wait *unless_partitioned(const struct explain *explain,
 
 /* ---- campaigns ---- */
 
-/* If heartbeats are sent as calls, a delayed reply also delays the next heartbeat, so replies count
- * too. */
+/* On a request/response channel, a delayed heartbeat reply also delays the next heartbeat, so
+ * search the replies too. */
 const struct message_wait *wait_before_campaign(const struct explain *explain, uint32_t campaign)
 {
     const struct connections *connections = &explain->page.scenario->connections;
@@ -104,9 +104,9 @@ const struct message_wait *wait_before_campaign(const struct explain *explain, u
                                         (calls ? RAFT_MSG_BIT(HEARTBEAT_REPLY) : 0),
                                 .from_ns = start->restart.at_ns,
                                 .to_ns = begun->at_ns};
-    const struct message_wait *heartbeat = waits_find(&explain->watch->waits, exchange);
+    const struct message_wait *heartbeat = find_delay_in_exchange(&explain->watch->waits, exchange);
     exchange.there = RAFT_MSGS_OF_LEADER;
-    return heartbeat ? heartbeat : waits_find(&explain->watch->waits, exchange);
+    return heartbeat ? heartbeat : find_delay_in_exchange(&explain->watch->waits, exchange);
 }
 
 const struct message_wait *wait_of_ballot(const struct explain *explain, uint32_t campaign,
@@ -123,12 +123,12 @@ const struct message_wait *wait_of_ballot(const struct explain *explain, uint32_
         exchange.back = begun->prevote ? RAFT_MSG_BIT(PREVOTE_REPLY) : RAFT_MSG_BIT(VOTE_REPLY);
     if (ballot->arrived_ns < exchange.to_ns &&
         ballot->arrived_ns - ballot->sent_ns < exchange.to_ns - ballot->arrived_ns)
-        exchange.there = 0; /* most of the time passed after the request had arrived */
-    return waits_find(&explain->watch->waits, exchange);
+        exchange.there = 0; /* ignore the request: most of the delay came after it had arrived */
+    return find_delay_in_exchange(&explain->watch->waits, exchange);
 }
 
-/* Only the oldest of the messages that wait together is recorded, so the wait may belong to an
- * earlier campaign. */
+/* When several messages are stuck together, only the oldest is stored, and it may predate this
+ * campaign. In that case, describe the stuck link instead of the message. */
 void ballot_wait_text(const struct explain *explain, uint32_t campaign,
                       const struct watched_vote *ballot, struct text *text)
 {
@@ -151,15 +151,15 @@ struct found {
     uint32_t count;
 };
 
-/* Returns one wait for each of the first few voters that the leader could not exchange messages
- * with. */
-static struct found waits_of_leader(const struct explain *explain, uint32_t leader,
-                                    uint64_t from_ns, uint64_t to_ns)
+/* Returns one delayed or lost message between the leader and each voter, for at most WAITS_SHOWN
+ * voters. */
+static struct found delays_between_leader_and_voters(const struct explain *explain, uint32_t leader,
+                                                     uint64_t from_ns, uint64_t to_ns)
 {
     struct found found = {0};
     for (uint32_t id = 1; id <= explain->page.scenario->node_count && found.count < WAITS_SHOWN;
          id++) {
-        const struct message_wait *wait = waits_find(
+        const struct message_wait *wait = find_delay_in_exchange(
             &explain->watch->waits, (struct exchange){leader, id, RAFT_MSGS_OF_LEADER,
                                                       RAFT_MSGS_OF_FOLLOWER, from_ns, to_ns});
         if (wait &&
@@ -169,7 +169,7 @@ static struct found waits_of_leader(const struct explain *explain, uint32_t lead
     return found;
 }
 
-static struct found waits_of_lost_leader(const struct explain *explain, uint32_t at)
+static struct found delays_of_lost_leader(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
     uint64_t length_ns = lasted_ns(explain->run, episode);
@@ -177,20 +177,21 @@ static struct found waits_of_lost_leader(const struct explain *explain, uint32_t
         return (struct found){0};
     if (episode->outcome != OUTCOME_RESUMED)
         length_ns = min_u64(length_ns, longest_timeout_ns(explain->page.scenario));
-    return waits_of_leader(explain, episode->lost, episode->begin_ns,
-                           episode->begin_ns + length_ns);
+    return delays_between_leader_and_voters(explain, episode->lost, episode->begin_ns,
+                                            episode->begin_ns + length_ns);
 }
 
-static struct found waits_of_new_leader(const struct explain *explain, uint32_t at)
+static struct found delays_of_new_leader(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
     if (episode->outcome != OUTCOME_ELECTED ||
         episode->end_ns - episode->elected_ns < explain->cluster->shortest_timeout_ns / 10)
         return (struct found){0};
-    return waits_of_leader(explain, episode->leader, episode->elected_ns, episode->end_ns);
+    return delays_between_leader_and_voters(explain, episode->leader, episode->elected_ns,
+                                            episode->end_ns);
 }
 
-static void add_wait_lines(const struct explain *explain, struct found found, struct lines *lines)
+static void add_delay_lines(const struct explain *explain, struct found found, struct lines *lines)
 {
     for (uint32_t i = 0; i < found.count; i++)
         wait_text(explain, found.items[i], lines_add(lines, i ? "" : "held up"));
@@ -198,17 +199,17 @@ static void add_wait_lines(const struct explain *explain, struct found found, st
 
 void lost_leader_waits(const struct explain *explain, uint32_t episode, struct lines *lines)
 {
-    struct found all = waits_of_lost_leader(explain, episode), kept = {0};
+    struct found all = delays_of_lost_leader(explain, episode), kept = {0};
     uint64_t end_ns = explain->page.episodes[episode].end_ns;
     for (uint32_t i = 0, partitioned = 0; i < all.count; i++)
         if (unless_partitioned(explain, all.items[i], end_ns) || !partitioned++)
             kept.items[kept.count++] = all.items[i];
-    add_wait_lines(explain, kept, lines);
+    add_delay_lines(explain, kept, lines);
 }
 
 void new_leader_waits(const struct explain *explain, uint32_t episode, struct lines *lines)
 {
-    add_wait_lines(explain, waits_of_new_leader(explain, episode), lines);
+    add_delay_lines(explain, delays_of_new_leader(explain, episode), lines);
 }
 
 /* ---- dials ---- */
@@ -250,7 +251,8 @@ static bool dial_fault_text(const struct explain *explain, const struct message_
     nodes_or_all_text(explain, &deed->from, "No node", text);
     text_add(text, all ? " could dial " : " could not dial ");
     nodes_or_all_text(explain, &deed->to, "any other node", text);
-    text_add(text, "%s because %s", deed->both ? ", or vice versa," : "", obstacle_words(deed));
+    text_add(text, "%s because %s", deed->both ? ", or vice versa," : "",
+             dial_failure_phrase(deed));
     item_text(explain, deed->item + 1, text);
     text_add(text, ".");
     return true;
@@ -273,15 +275,15 @@ void connections_summary(const struct explain *explain, uint32_t episode, struct
     }
     if (outage->campaign_count)
         first = wait_before_campaign(explain, outage->campaign_first);
-    first = first ? first : waits_of_lost_leader(explain, episode).items[0];
-    first = first ? first : waits_of_new_leader(explain, episode).items[0];
+    first = first ? first : delays_of_lost_leader(explain, episode).items[0];
+    first = first ? first : delays_of_new_leader(explain, episode).items[0];
     if (!dial_fault_text(explain, first, text))
         wait_text(explain, unless_partitioned(explain, first, outage->end_ns), text);
     if (!first || (vote && outage->terms > 1 && vote->stall.value > first->stall.value))
         wait_text(explain, vote, text);
 }
 
-/* ---- the whole run, and one instant ---- */
+/* ---- connection problems of the whole run, or at one instant ---- */
 
 /* Describes a connection failure, as in "n1 could not dial n2 and n3 (bad certificate), starting at
  * 1.000 s." */
@@ -350,8 +352,8 @@ void waiting_lines(const struct explain *explain, struct lines *lines)
     for (uint32_t from = 1; cluster->tcp && from <= cluster->node_count; from++) {
         for (uint32_t to = 1; to <= cluster->node_count; to++) {
             struct message_wait wait;
-            if (!waits_now(&explain->watch->waits, cluster, (uint32_t[]){from, to}, UINT64_MAX,
-                           &wait))
+            if (!find_current_delay(&explain->watch->waits, cluster, (uint32_t[]){from, to},
+                                    UINT64_MAX, &wait))
                 continue;
             if (count < LINKS_SHOWN)
                 wait_text(explain, &wait, lines_add(lines, count ? "" : "held up"));

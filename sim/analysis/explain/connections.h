@@ -14,22 +14,23 @@ const struct message_wait *wait_of_ballot(const struct explain *explain, uint32_
 void ballot_wait_text(const struct explain *explain, uint32_t campaign,
                       const struct watched_vote *ballot, struct text *text);
 
-/* Returns `wait`, or NULL if a network partition blocked the message until `until_ns`, because such
- * a delay needs no explanation. */
+/* Filters out a message delay that needs no explanation: returns NULL if a network partition
+ * blocked the message until `until_ns`, and `wait` otherwise. */
 const struct message_wait *unless_partitioned(const struct explain *explain,
                                               const struct message_wait *wait, uint64_t until_ns);
 
-/* Adds a predicate that says what happened to the message, such as "was held up for 1.5 s". */
-void wait_predicate(const struct explain *explain, const struct message_wait *wait,
-                    struct text *text);
+/* Adds a verb phrase that says what happened to the message, such as "was held up for 1.5 s". */
+void delay_phrase_text(const struct explain *explain, const struct message_wait *wait,
+                       struct text *text);
 /* Adds a full sentence about the delayed message. Does nothing if `wait` is NULL. */
 void wait_text(const struct explain *explain, const struct message_wait *wait, struct text *text);
 
-/* Describes the dials that failed in the episode, or else the message delay that best explains
- * it. */
+/* Explains how TCP affected the outage: describes the failed connection attempts, or else the most
+ * relevant message delay. */
 void connections_summary(const struct explain *explain, uint32_t episode, struct text *text);
-/* These add a line per delayed message that cut the episode's old leader off from its followers, or
- * that kept the new leader from committing. */
+/* Both functions add one line per delayed message. The first lists the delays that cut the old
+ * leader off from its followers. The second lists those that kept the new leader from
+ * committing. */
 void lost_leader_waits(const struct explain *explain, uint32_t episode, struct lines *lines);
 void new_leader_waits(const struct explain *explain, uint32_t episode, struct lines *lines);
 /* Lists the messages that are currently delayed, and the dials that have failed so far. */

@@ -17,9 +17,9 @@ static const struct service_wait *longest_consumer_wait(const struct service *se
     return longest;
 }
 
-/* Returns for how much of the wait the coordinator blocked the consumer. */
-static uint64_t blocked_ns(const struct watch *watch, uint32_t client,
-                           const struct service_wait *wait)
+/* Returns how much of the consumer's wait was spent waiting for its group coordinator. */
+static uint64_t coordinator_wait_ns(const struct watch *watch, uint32_t client,
+                                    const struct service_wait *wait)
 {
     struct intervals blocked = {0};
     for (size_t i = 0; i < watch->block_count; i++)
@@ -66,7 +66,7 @@ static void group_wait_text(const struct explain *explain, const struct service_
         &measures_service(explain->run->measures)->consumers[wait->flow.number];
     const struct client_plan *plan = &scenario->clients[flow->client - 1];
     const struct stall writes = partition_longest_wait(explain->run->measures, flow->lag.partition);
-    uint64_t coordinator_ns = blocked_ns(explain->watch, flow->client, wait);
+    uint64_t coordinator_ns = coordinator_wait_ns(explain->watch, flow->client, wait);
     if (coordinator_ns < LONG_WAIT_NS &&
         wait_length_ns(wait) < writes.to_ns - writes.from_ns + LONG_WAIT_NS)
         return;
@@ -87,8 +87,9 @@ static void group_wait_text(const struct explain *explain, const struct service_
     offsets_replicas_text(explain, plan->coordinator_partition, text);
 }
 
-/* Reports unavailable offsets partitions, but only if clients were unserved: a group without a
- * coordinator can keep reading from unchanged leaders. */
+/* Reports unavailable offsets partitions only if clients went unserved. Otherwise they may be
+ * harmless: a group without a coordinator keeps reading as long as its partition leaders do not
+ * change. */
 static void offsets_unavailable_text(const struct explain *explain, struct text *text)
 {
     const struct scenario *scenario = explain->page.scenario;

@@ -4,8 +4,8 @@
 
 #include "sim/analysis/explain/words.h"
 
-/* Describes the longest wait of a consumer, if its coordinator caused it or producers waited much
- * less. The text ends with a space. */
+/* Describes the longest wait of any consumer, but only if the group coordinator caused the wait or
+ * producers waited much less. The text ends with a space. */
 void consumers_summary(const struct explain *explain, struct text *text);
 
 #endif

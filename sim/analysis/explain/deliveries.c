@@ -18,7 +18,7 @@ struct pending_queue {
     struct delivery now;
 };
 
-static struct pending_record *pending_at(struct deliveries *all, uint64_t record)
+static struct pending_record *pending_record_at(struct deliveries *all, uint64_t record)
 {
     static const struct row_type type = {.size = sizeof(struct pending_record)};
     return packed_at_or_grow(&all->records, &type, record - 1);
@@ -48,9 +48,9 @@ static uint16_t followers_behind(const struct cluster_state *cluster, uint32_t b
     return behind;
 }
 
-/* Sets the stage of a record while the broker is handling a record of partition `ahead`. If that
- * record waits for a follower that is also in this partition's ISR, the follower is blamed instead
- * of the request order. */
+/* Works out why a Kafka record is stuck while its broker handles a record of partition `ahead`. If
+ * that other record waits for a follower that is also in this partition's ISR, reports a wait for
+ * the follower, not a wait in the queue. */
 static void set_stage_at_broker(const struct cluster_state *cluster, struct delivery *now,
                                 uint32_t ahead)
 {
@@ -85,7 +85,7 @@ static struct delivery current_delivery(struct deliveries *all, const struct clu
     uint32_t oldest = all->pending[partition].oldest;
     if (!oldest)
         return now;
-    const struct pending_record *record = pending_at(all, oldest);
+    const struct pending_record *record = pending_record_at(all, oldest);
     now.client = produced_at(cluster->brokers, oldest)->client;
     now.sent_ns = record->sent_ns;
     now.broker = record->broker;
@@ -112,7 +112,7 @@ static void update_stage(struct deliveries *all, const struct cluster_state *clu
 {
     struct delivery *last = &all->pending[partition].now;
     struct delivery now = current_delivery(all, cluster, partition);
-    if (deliveries_alike(last, &now)) {
+    if (is_same_delivery_stage(last, &now)) {
         now.from_ns = last->from_ns;
     } else if (last->stage && cluster->now_ns - last->from_ns >= RESOLUTION_NS) {
         last->to_ns = cluster->now_ns;
@@ -122,35 +122,37 @@ static void update_stage(struct deliveries *all, const struct cluster_state *clu
     *last = now;
 }
 
-static void enqueue(struct deliveries *all, struct pending_queue *queue, uint32_t record)
+static void enqueue_pending_record(struct deliveries *all, struct pending_queue *queue,
+                                   uint32_t record)
 {
-    pending_at(all, record)->stage = DELIVERY_UNSENT;
+    pending_record_at(all, record)->stage = DELIVERY_UNSENT;
     if (queue->oldest)
-        pending_at(all, queue->newest)->next = record;
+        pending_record_at(all, queue->newest)->next = record;
     else
         queue->oldest = record;
     queue->newest = record;
 }
 
-/* Removes an acknowledged or expired record. An expired record's request stays in flight, so the
- * producer's next record inherits its stage. */
-static void dequeue(struct deliveries *all, const struct cluster_state *cluster,
-                    const struct record *outcome)
+/* Removes an acknowledged or expired Kafka record from its partition's queue. The request of an
+ * expired record is still in flight, so the producer's next record takes over its delivery
+ * stage. */
+static void dequeue_finished_record(struct deliveries *all, const struct cluster_state *cluster,
+                                    const struct record *outcome)
 {
     struct pending_queue *queue = &all->pending[outcome->index];
-    struct pending_record done = *pending_at(all, outcome->value);
+    struct pending_record done = *pending_record_at(all, outcome->value);
     uint32_t next = produced_at(cluster->brokers, outcome->value)->next;
     if (outcome->kind == RECORD_PRODUCE_GIVEN_UP && next &&
-        pending_at(all, next)->sent_ns < done.sent_ns) {
-        done.next = pending_at(all, next)->next;
-        *pending_at(all, next) = done;
+        pending_record_at(all, next)->sent_ns < done.sent_ns) {
+        done.next = pending_record_at(all, next)->next;
+        *pending_record_at(all, next) = done;
     }
-    pending_at(all, outcome->value)->stage = DELIVERY_NONE;
-    while (queue->oldest && !pending_at(all, queue->oldest)->stage)
-        queue->oldest = pending_at(all, queue->oldest)->next;
+    pending_record_at(all, outcome->value)->stage = DELIVERY_NONE;
+    while (queue->oldest && !pending_record_at(all, queue->oldest)->stage)
+        queue->oldest = pending_record_at(all, queue->oldest)->next;
 }
 
-static void observe_message(struct pending_record *pending, const struct record *message)
+static void update_stage_from_message(struct pending_record *pending, const struct record *message)
 {
     bool request = message->message == RAFT_MSG_PRODUCE, sent = message->kind == RECORD_SENT;
     uint16_t broker = (uint16_t)(request == sent ? message->peer : message->node);
@@ -166,15 +168,16 @@ static void observe_message(struct pending_record *pending, const struct record 
         pending->stage = sent || !message->reject ? DELIVERY_REPLIED : DELIVERY_REFUSED;
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void observe_produce_event(void *state, const struct cluster_state *cluster,
+                                  const struct record *record)
 {
     struct deliveries *all = state;
     if (record->kind == RECORD_SENT || record->kind == RECORD_DELIVERED)
-        observe_message(pending_at(all, record->value), record);
+        update_stage_from_message(pending_record_at(all, record->value), record);
     else if (record->kind != RECORD_PRODUCED)
-        dequeue(all, cluster, record);
+        dequeue_finished_record(all, cluster, record);
     else if (produced_at(cluster->brokers, record->value)->acks != ACKS_NONE)
-        enqueue(all, &all->pending[record->index], (uint32_t)record->value);
+        enqueue_pending_record(all, &all->pending[record->index], (uint32_t)record->value);
     update_stage(all, cluster, (uint32_t)record->index);
 }
 
@@ -201,8 +204,8 @@ static void observe_lookup(void *state, const struct cluster_state *cluster,
     all->lookups[all->lookup_count++] = last;
 }
 
-/* Polls the stages, because no record reports a follower's progress. The interval grows with the
- * number of partitions. */
+/* Updates each partition's delivery stage by polling, because no trace event reports a follower's
+ * progress. Polls less often when there are many partitions. */
 static void poll_partitions(void *state, const struct cluster_state *cluster,
                             const struct record *record)
 {
@@ -229,7 +232,7 @@ void deliveries_open(struct deliveries *all, const struct cluster_state *cluster
         cluster,
         KINDS(RECORD_PRODUCED, RECORD_SENT, RECORD_DELIVERED, RECORD_ACKED,
               RECORD_PRODUCE_GIVEN_UP),
-        (struct subscription){.observe = observe,
+        (struct subscription){.observe = observe_produce_event,
                               .state = all,
                               .messages = RAFT_MSG_BIT(PRODUCE) | RAFT_MSG_BIT(PRODUCE_REPLY)});
     cluster_subscribe(cluster, KINDS(RECORD_SENT, RECORD_END),
@@ -252,8 +255,8 @@ void deliveries_close(struct deliveries *all)
     *all = (struct deliveries){0};
 }
 
-const struct leader_lookup *deliveries_failed_lookup(const struct deliveries *all,
-                                                     const struct delivery *stuck)
+const struct leader_lookup *find_timed_out_lookup(const struct deliveries *all,
+                                                  const struct delivery *stuck)
 {
     for (size_t i = 0; i < all->lookup_count; i++) {
         const struct leader_lookup *one = &all->lookups[i];
@@ -264,8 +267,8 @@ const struct leader_lookup *deliveries_failed_lookup(const struct deliveries *al
     return NULL;
 }
 
-struct delivery deliveries_longest(const struct deliveries *all, uint32_t partition,
-                                   uint64_t from_ns, uint64_t to_ns, uint64_t *total_ns)
+struct delivery longest_delivery_stage(const struct deliveries *all, uint32_t partition,
+                                       uint64_t from_ns, uint64_t to_ns, uint64_t *total_ns)
 {
     struct map totals = {0}, firsts = {0};
     struct delivery longest = {.from_ns = from_ns, .to_ns = to_ns};

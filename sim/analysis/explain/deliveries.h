@@ -1,5 +1,5 @@
-/* An observer that tracks where the oldest unacknowledged record of each partition was stuck, and
- * when. */
+/* An observer that follows each partition's oldest unacknowledged Kafka record, and stores where on
+ * its way (producer, network, broker) it was stuck and for how long. */
 #ifndef SIM_ANALYSIS_EXPLAIN_DELIVERIES_H
 #define SIM_ANALYSIS_EXPLAIN_DELIVERIES_H
 
@@ -19,19 +19,20 @@ enum delivery_stage {
     DELIVERY_REFUSED      /* the producer has received an error, and not yet retried */
 };
 
-/* A period that a partition's oldest record spent in one stage. */
+/* A period in which a partition's oldest unacknowledged Kafka record stayed at one delivery
+ * stage. */
 struct delivery {
     uint64_t from_ns, to_ns;
     uint64_t sent_ns; /* when the latest attempt was sent */
     uint32_t partition, client;
     uint16_t broker;
     uint16_t behind;   /* REPLICATING: bits of the replicas that have not confirmed the record */
-    uint32_t ahead;    /* QUEUED: the other partition */
-    uint32_t follower; /* QUEUED: a broker that the other partition waits for; 0: none */
+    uint32_t ahead;    /* DELIVERY_QUEUED only: the partition that this record is queued behind */
+    uint32_t follower; /* DELIVERY_QUEUED only: a broker that partition `ahead` waits for, or 0 */
     enum delivery_stage stage;
 };
 
-static inline bool deliveries_alike(const struct delivery *a, const struct delivery *b)
+static inline bool is_same_delivery_stage(const struct delivery *a, const struct delivery *b)
 {
     return a->partition == b->partition && a->stage == b->stage && a->broker == b->broker &&
            a->behind == b->behind && a->follower == b->follower;
@@ -39,7 +40,7 @@ static inline bool deliveries_alike(const struct delivery *a, const struct deliv
 
 /* A producer's request for metadata. */
 struct leader_lookup {
-    uint64_t from_ns, to_ns; /* when it was sent, and when the next one was */
+    uint64_t from_ns, to_ns; /* when this request was sent, and when the next request was sent */
     uint64_t number;
     uint32_t client, broker; /* broker is 0 once the request has been answered */
 };
@@ -48,10 +49,12 @@ struct leader_lookup {
 struct deliveries {
     struct delivery *items; /* ordered by end time; very short periods are left out */
     size_t count, room;
-    struct packed records;         /* [record - 1] */
+    /* the delivery state of each Kafka record, indexed by its number - 1 */
+    struct packed records;
     struct pending_queue *pending; /* [partition] */
     uint64_t next_poll_ns;
-    /* [client - 1]: the client's latest lookup; all lookups that timed out follow */
+    /* The first entries hold each client's latest metadata request, at index client - 1. All
+     * requests that timed out are appended after them. */
     struct leader_lookup *lookups;
     size_t lookup_count, lookup_room;
 };
@@ -60,13 +63,14 @@ struct deliveries {
 void deliveries_open(struct deliveries *all, const struct cluster_state *cluster);
 void deliveries_close(struct deliveries *all);
 
-/* Returns the stage in which the partition spent most of [from_ns, to_ns]. The result spans from
- * the first to the last instant in that stage, and *total_ns gets the time actually spent in it. */
-struct delivery deliveries_longest(const struct deliveries *all, uint32_t partition,
-                                   uint64_t from_ns, uint64_t to_ns, uint64_t *total_ns);
+/* Returns the delivery stage at which the partition's records were stuck longest in [from_ns,
+ * to_ns]. The result runs from the first to the last instant at that stage, so it may contain gaps.
+ * *total_ns gets the time without those gaps. */
+struct delivery longest_delivery_stage(const struct deliveries *all, uint32_t partition,
+                                       uint64_t from_ns, uint64_t to_ns, uint64_t *total_ns);
 
 /* Returns the first metadata request that timed out while the record was stuck, or NULL. */
-const struct leader_lookup *deliveries_failed_lookup(const struct deliveries *all,
-                                                     const struct delivery *stuck);
+const struct leader_lookup *find_timed_out_lookup(const struct deliveries *all,
+                                                  const struct delivery *stuck);
 
 #endif

@@ -1,4 +1,5 @@
-/* Provides single parts of an explanation, so that a picture can show each next to its subject. */
+/* Exposes the parts of an explanation one by one, so that the HTML page can show each next to the
+ * event that it explains. */
 #include <inttypes.h>
 
 #include "sim/analysis/explain/campaign.h"
@@ -66,7 +67,7 @@ void describe_delayed_heartbeat(const struct explained_run *told, uint32_t campa
     if (!wait)
         return;
     text_add(text, "the %s ", message_noun(wait->stall.message).text);
-    wait_predicate(&explain, wait, text);
+    delay_phrase_text(&explain, wait, text);
 }
 
 void describe_run_record(const struct explained_run *told, const struct record *record,
@@ -106,7 +107,7 @@ cJSON *partition_paragraphs(const struct explained_run *told)
     return tree_of_lines(&lines);
 }
 
-static void add_outage(void *list, const char *title, struct lines *lines)
+static void append_outage_paragraphs(void *list, const char *title, struct lines *lines)
 {
     (void)title;
     cJSON_AddItemToArray(list, tree_of_lines(lines));
@@ -116,6 +117,6 @@ cJSON *partition_outage_paragraphs(const struct explained_run *told)
 {
     struct explain explain = make_explain(told);
     cJSON *list = cJSON_CreateArray();
-    describe_partition_outages(&explain, add_outage, list);
+    describe_partition_outages(&explain, append_outage_paragraphs, list);
     return list;
 }

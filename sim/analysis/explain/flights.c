@@ -10,7 +10,7 @@ static int compare_message_ids(const void *a, const void *b)
     return (one->value > other->value) - (one->value < other->value);
 }
 
-static void drop_ended(struct flights *flights)
+static void drop_finished_messages(struct flights *flights)
 {
     size_t kept = 0;
     for (size_t i = 0; i < flights->count; i++)
@@ -37,7 +37,7 @@ void flights_watch(struct flights *flights, const struct record *record)
         return;
     sent->node = 0;
     if (2 * ++flights->ended > flights->count)
-        drop_ended(flights);
+        drop_finished_messages(flights);
 }
 
 void flights_close(struct flights *flights)

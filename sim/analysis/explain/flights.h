@@ -13,7 +13,7 @@ struct flights {
     size_t count, room, ended;
 };
 
-/* Updates the list with the record of a sent, delivered or lost message. */
+/* Adds a message to the list when it is sent, and removes it when it is delivered or lost. */
 void flights_watch(struct flights *flights, const struct record *record);
 void flights_close(struct flights *flights);
 

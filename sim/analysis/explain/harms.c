@@ -12,7 +12,8 @@ enum { FAULTS_NAMED_MAX = 3 };
 
 /* Names the lasting faults that match the query, as in "The problem coincided with the crash of n2
  * (line 6, from 0.100 s)." */
-static void faults_text(const struct explain *explain, struct fault_query query, struct text *text)
+static void coinciding_faults_text(const struct explain *explain, struct fault_query query,
+                                   struct text *text)
 {
     uint32_t count = 0;
     query.lasting = true;
@@ -27,17 +28,17 @@ static void faults_text(const struct explain *explain, struct fault_query query,
     if (count)
         text_add(text, ".");
     else
-        drop_last(text, ' ');
+        drop_trailing_char(text, ' ');
 }
 
-/* Names the faults that were in effect during a HARM_STATE harm, or during the whole run for other
- * harms. */
+/* Names the faults in effect while the harm lasted. Only a harm that persists to the end of the run
+ * (HARM_STATE) has a known start; for other harms, the whole run is searched. */
 static void faults_during_harm_text(const struct explain *explain, enum harm_id id,
                                     struct text *text)
 {
     uint64_t length_ns = explain->run->account.signs[id].length_ns;
     uint64_t from_ns = harm_at(id)->kind == HARM_STATE ? explain->run->simulated_ns - length_ns : 0;
-    faults_text(explain, (struct fault_query){.during = timespan_since(from_ns)}, text);
+    coinciding_faults_text(explain, (struct fault_query){.during = timespan_since(from_ns)}, text);
 }
 
 static void stranded_data_text(const struct explain *explain, enum harm_id id, struct text *text)
@@ -53,7 +54,7 @@ static void stranded_data_text(const struct explain *explain, enum harm_id id, s
     for (uint32_t node = 1; node <= explain->cluster->node_count; node++)
         if (has_lost_disk(explain->cluster, node))
             raft_set_add(&erased, node);
-        else if (never_returns(explain, node))
+        else if (is_permanently_down(explain, node))
             raft_set_add(&gone, node);
     if (!set_empty(&erased)) {
         names_text(explain, &erased, text);
@@ -65,14 +66,14 @@ static void stranded_data_text(const struct explain *explain, enum harm_id id, s
         names_text(explain, &gone, text);
     }
     text_add(text, ", and no other node has that data. ");
-    faults_text(explain, down, text);
+    coinciding_faults_text(explain, down, text);
 }
 
 /* ---- clients that wait ---- */
 
-/* Returns the last episode that had begun by `at_ns`. Its leader was working at that time, or was
- * the next to work. */
-static const struct episode *episode_at(const struct explain *explain, uint64_t at_ns)
+/* Returns the last outage that began at or before `at_ns`. The leader that ended this outage was
+ * working at `at_ns`, or was the next to work. */
+static const struct episode *last_outage_begun_by(const struct explain *explain, uint64_t at_ns)
 {
     uint32_t at = explain->page.episode_count - 1;
     while (at > 0 && explain->page.episodes[at].begin_ns > at_ns)
@@ -80,7 +81,7 @@ static const struct episode *episode_at(const struct explain *explain, uint64_t 
     return &explain->page.episodes[at];
 }
 
-/* Returns true if the episode's new leader was still holding back commands at `at_ns` (the option
+/* Returns true if the outage's new leader was still holding back commands at `at_ns` (the option
  * new_leader_waits), because a voter was down, paused or cut off. */
 static bool was_holding_commands(const struct explain *explain, const struct episode *episode,
                                  uint64_t at_ns)
@@ -99,7 +100,8 @@ static bool was_holding_commands(const struct explain *explain, const struct epi
     return false;
 }
 
-/* Returns the node's fault with one of these effects that lasted for most of the wait, or NULL. */
+/* Returns the fault on `node` that has one of these effects and covered at least half of the
+ * client's wait, or NULL. */
 static const struct deed *fault_covering_wait(const struct explain *explain,
                                               const struct service_wait *wait, uint32_t node,
                                               uint64_t effects)
@@ -109,15 +111,17 @@ static const struct deed *fault_covering_wait(const struct explain *explain,
     return node ? longest_fault(explain, query, (wait->to_ns - wait->from_ns) / 2) : NULL;
 }
 
-/* Adds `joint`, followed by the reason why the leader or the nodes next to the client did not
- * answer. Returns false if the reason is unknown. */
+/* Explains why the client got no answer: a problem of the leader, or of the nodes that the client
+ * uses. `joint` is the text that precedes the reason. Adds nothing and returns false if the reason
+ * is unknown. */
 static bool wait_cause_text(const struct explain *explain, const struct service_wait *wait,
                             const char *joint, struct text *text)
 {
     static const struct {
         uint64_t effects;
         const char *before, *after;
-        bool of_leader; /* the fault is on the leader, not on all nodes next to the client */
+        /* true: look for the fault on the leader; false: on all nodes that the client uses */
+        bool of_leader;
     } causes[] = {
         {EFFECT(KEEPS_DOWN) | EFFECT(FAILS_WRITES), "the client could only use ",
          " (down at the time)", false},
@@ -133,7 +137,7 @@ static bool wait_cause_text(const struct explain *explain, const struct service_
     const struct client_plan *plan = &explain->page.scenario->clients[wait->flow.number - 1];
     struct raft_set leader = {{0}};
     uint64_t middle_ns = wait->from_ns + (wait->to_ns - wait->from_ns) / 2;
-    const struct episode *episode = episode_at(explain, middle_ns);
+    const struct episode *episode = last_outage_begun_by(explain, middle_ns);
     uint32_t id = episode->leader;
     if (!id || plan->kind == CLIENT_PRODUCES)
         return false;
@@ -173,12 +177,12 @@ void long_wait_summary(const struct explain *explain, const struct service_wait 
     if (!wait_cause_text(explain, wait, ", because ", text))
         text_add(text, ", although there was a leader for most of that time");
     text_add(text, ". ");
-    faults_text(explain, (struct fault_query){.during = timespan(wait->from_ns, wait->to_ns)},
-                text);
+    coinciding_faults_text(
+        explain, (struct fault_query){.during = timespan(wait->from_ns, wait->to_ns)}, text);
     text_add(text, " ");
 }
 
-static uint64_t waits_since_ns(const struct explain *explain, uint32_t client)
+static uint64_t client_waiting_since_ns(const struct explain *explain, uint32_t client)
 {
     const struct harm_view view = harm_view_of(explain->cluster, explain->run->measures);
     return min_u64(flow_waits_since_ns(&view, (struct flow_id){client, FLOW_COMMANDS}),
@@ -188,7 +192,7 @@ static uint64_t waits_since_ns(const struct explain *explain, uint32_t client)
 static void unserved_client_text(const struct explain *explain, uint32_t client, struct text *text)
 {
     const struct client_plan *plan = &explain->page.scenario->clients[client - 1];
-    uint64_t since_ns = waits_since_ns(explain, client);
+    uint64_t since_ns = client_waiting_since_ns(explain, client);
     uint32_t running = 0;
     uint64_t until_ns = client_stops_ns(plan);
     text_add(text, "Client %u has not completed a request since %s", client,
@@ -217,7 +221,7 @@ static void clients_unserved_text(const struct explain *explain, enum harm_id id
     uint32_t longest = 0;
     uint64_t first_ns = NS_MAX;
     for (uint32_t client = 1; client <= explain->page.scenario->client_count; client++) {
-        uint64_t since_ns = waits_since_ns(explain, client);
+        uint64_t since_ns = client_waiting_since_ns(explain, client);
         longest = since_ns < first_ns ? client : longest;
         first_ns = min_u64(first_ns, since_ns);
     }
@@ -253,10 +257,10 @@ static void apply_stall_text(const struct explain *explain, enum harm_id id, str
         "Heartbeats continue during such a stall, so it does not trigger an election.",
         short_at(stalls.from_ns).text, short_at(stalls.from_ns + stalls.length_ns).text,
         name_of(explain, stalls.node));
-    if (run_long_wait(explain->run)) /* the sentences about the long wait name the faults */
+    if (run_long_wait(explain->run)) /* the long wait's own text already names the faults */
         return;
     text_add(text, " ");
-    faults_text(explain, (struct fault_query){.during = during}, text);
+    coinciding_faults_text(explain, (struct fault_query){.during = during}, text);
 }
 
 static void term_churn_text(const struct explain *explain, enum harm_id id, struct text *text)
@@ -283,7 +287,7 @@ static void term_churn_text(const struct explain *explain, enum harm_id id, stru
     faults_during_harm_text(explain, id, text);
 }
 
-static void not_fired_text(const struct explain *explain, enum harm_id id, struct text *text)
+static void fault_not_fired_text(const struct explain *explain, enum harm_id id, struct text *text)
 {
     uint32_t at = explain->run->account.signs[id].subject;
     const struct item *item = &explain->page.scenario->items[at];
@@ -307,7 +311,7 @@ static bool most_terms_began_in_outages(const struct run *run)
 
 /* Returns true if a section on leaders, partitions, records or snapshots already explains the
  * harm. */
-static bool has_section(const struct explain *explain, enum harm_id id)
+static bool is_explained_elsewhere(const struct explain *explain, enum harm_id id)
 {
     const uint32_t always = HARM_BIT(safety) | HARM_BIT(no_leader) | HARM_BIT(partitions_down) |
                             HARM_BIT(long_outage) | HARM_BIT(not_survived);
@@ -326,7 +330,8 @@ static bool has_section(const struct explain *explain, enum harm_id id)
     return harms_have(always, id);
 }
 
-/* Describes a harm. If it has no function of its own, names the faults that were in effect. */
+/* Describes a harm with its entry in `sentences`. For a harm without an entry, just names the
+ * faults that were in effect. */
 static void harm_details_text(const struct explain *explain, enum harm_id id, struct text *text)
 {
     static void (*const sentences[HARM_COUNT])(const struct explain *, enum harm_id,
@@ -335,7 +340,7 @@ static void harm_details_text(const struct explain *explain, enum harm_id id, st
         [HARM_clients_unserved] = clients_unserved_text,
         [HARM_followers_behind] = followers_behind_text,
         [HARM_term_churn] = term_churn_text,
-        [HARM_fault_not_fired] = not_fired_text,
+        [HARM_fault_not_fired] = fault_not_fired_text,
         [HARM_apply_stalled] = apply_stall_text,
     };
     (sentences[id] ? sentences[id] : faults_during_harm_text)(explain, id, text);
@@ -344,7 +349,7 @@ static void harm_details_text(const struct explain *explain, enum harm_id id, st
 void worst_harm_summary(const struct explain *explain, struct text *text)
 {
     enum harm_id id = account_most_serious(&explain->run->account);
-    if (id == HARM_COUNT || has_section(explain, id))
+    if (id == HARM_COUNT || is_explained_elsewhere(explain, id))
         return;
     harm_details_text(explain, id, text);
     text_add(text, " ");
@@ -355,7 +360,7 @@ void lesser_harms_summary(const struct explain *explain, struct text *text)
     const struct account *account = &explain->run->account;
     for (uint32_t left = account->harms & ~harms_implied(account->harms); left;) {
         enum harm_id id = harms_pop_most_serious(&left, account->outweighed);
-        if (id == account_most_serious(account) || has_section(explain, id))
+        if (id == account_most_serious(account) || is_explained_elsewhere(explain, id))
             continue;
         text_add(text, " Also, ");
         account_harm_text(explain->run, id, text);

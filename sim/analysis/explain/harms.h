@@ -1,5 +1,5 @@
-/* Writes the summary's sentences about harms that have no section of their own in an
- * explanation. */
+/* Writes the summary sentences for those harms (such as unserved clients or term churn) that no
+ * other section of the explanation covers. */
 #ifndef SIM_ANALYSIS_EXPLAIN_HARMS_H
 #define SIM_ANALYSIS_EXPLAIN_HARMS_H
 
@@ -15,7 +15,8 @@ void lesser_harms_summary(const struct explain *explain, struct text *text);
  * known. */
 void long_wait_headline(const struct explain *explain, const struct service_wait *wait,
                         struct text *text);
-/* Describes such a wait in full sentences, and names the faults. The text ends with a space. */
+/* Describes a client's long wait in full sentences, and names the faults in effect. The text ends
+ * with a space. */
 void long_wait_summary(const struct explain *explain, const struct service_wait *wait,
                        struct text *text);
 

@@ -1,4 +1,4 @@
-/* Explains a missed latency expectation by the leader's distance from the clients and from a
+/* Explains a failed latency check with the leader's round-trip times to the clients and to a
  * quorum. */
 #include <string.h>
 
@@ -37,8 +37,8 @@ struct round_trips {
     uint64_t client_ns, quorum_ns;
 };
 
-/* Returns the round-trip time to the leader from the first other node next to the client, or the
- * default round-trip time if there is no such node. */
+/* Estimates the client's round-trip time to the leader. Uses the first node that the client runs
+ * next to, other than the leader. Without such a node, uses the default link latency. */
 static uint64_t client_trip_ns(const struct scenario *scenario, const struct client_plan *client,
                                uint32_t leader)
 {

@@ -14,10 +14,10 @@ static uint64_t leaderless_ns_during(const struct run *run, const struct service
     return sum_ns;
 }
 
-/* Returns true if the wait is much longer than the time without a leader. The client's request
- * interval and a normal response time are allowed for, because a client needs both after a failed
- * request. */
-static bool is_unexplained(const struct run *run, const struct service_wait *wait)
+/* Returns true if the client waited much longer than the cluster was leaderless. First subtracts
+ * the client's request interval and a normal response time, because a retry takes that long
+ * anyway. */
+static bool is_wait_unexplained(const struct run *run, const struct service_wait *wait)
 {
     if (!flow_is_of_client(wait->flow))
         return false;
@@ -39,7 +39,7 @@ const struct service_wait *run_long_wait(const struct run *run)
     for (const struct service_wait *wait = service->waits;
          wait < service->waits + service->wait_count; wait++)
         if ((!longest || wait->to_ns - wait->from_ns > longest->to_ns - longest->from_ns) &&
-            is_unexplained(run, wait))
+            is_wait_unexplained(run, wait))
             longest = wait;
     return longest;
 }

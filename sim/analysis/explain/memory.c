@@ -42,7 +42,7 @@ void memory_watch(struct watch *watch, const struct cluster_state *cluster,
     }
 }
 
-/* ---- the loss that broke a rule ---- */
+/* ---- finding the data loss that broke a safety rule ---- */
 
 /* Returns the last committed entry that is missing from the leader's log, or 0. */
 static uint64_t missing_entry(const struct cluster_state *cluster, uint32_t leader)
@@ -55,7 +55,8 @@ static uint64_t missing_entry(const struct cluster_state *cluster, uint32_t lead
     return index;
 }
 
-/* Returns the last election that the node had won when the first rule broke, or UINT32_MAX. */
+/* Returns the index of the last election that the node won before the first safety violation, or
+ * UINT32_MAX. */
 static uint32_t last_election_won(const struct explain *explain, uint32_t leader)
 {
     for (uint32_t i = explain->page.campaign_count; i-- > 0;)
@@ -68,7 +69,7 @@ static uint32_t last_election_won(const struct explain *explain, uint32_t leader
 
 /* Returns true, and fills in `forgotten`, if a node involved in the violation lost its vote and
  * voted again in the same term. */
-static bool voted_twice(const struct explain *explain, struct forgotten *forgotten)
+static bool find_double_vote(const struct explain *explain, struct forgotten *forgotten)
 {
     const struct cluster_state *cluster = explain->cluster;
     for (uint32_t i = explain->watch->loss_count; i-- > 0;) {
@@ -106,12 +107,12 @@ bool find_lost_durable_state(const struct explain *explain, struct forgotten *fo
             return true;
         }
     }
-    return voted_twice(explain, forgotten);
+    return find_double_vote(explain, forgotten);
 }
 
 /* ---- in words ---- */
 
-/* Returns the node's last deed with one of these effects between `from_ns` and its restart, or
+/* Returns the node's last fault with one of these effects between `from_ns` and its restart, or
  * NULL. */
 static const struct deed *fault_before_restart(const struct explain *explain,
                                                const struct memory_loss *loss, uint64_t from_ns,
@@ -122,8 +123,8 @@ static const struct deed *fault_before_restart(const struct explain *explain,
     return fault_find(explain->cluster, query);
 }
 
-/* Returns the fault that made the disk lose data, or NULL. Faults that were over when the process
- * ended are ignored, except those that take effect at the next crash. */
+/* Returns the fault that made the disk lose data, or NULL. Ignores faults that ended before the
+ * process did, unless they damage unsynced writes at the next crash. */
 static const struct deed *disk_fault(const struct explain *explain, const struct memory_loss *loss)
 {
     const struct deed *ended = fault_before_restart(explain, loss, 0, EFFECTS_ENDING_PROCESS);
@@ -134,8 +135,8 @@ static const struct deed *disk_fault(const struct explain *explain, const struct
     return deed ? deed : fault_before_restart(explain, loss, 0, EFFECT(DAMAGES_PENDING));
 }
 
-static void advice_text(const struct explain *explain, const struct memory_loss *loss,
-                        struct text *text)
+static void durability_advice_text(const struct explain *explain, const struct memory_loss *loss,
+                                   struct text *text)
 {
     const struct deed *deed = disk_fault(explain, loss);
     const struct deed *wipe = fault_before_restart(explain, loss, loss->at_ns, EFFECT(ERASES_DISK));
@@ -159,7 +160,7 @@ static void advice_text(const struct explain *explain, const struct memory_loss 
     text_add(text, ".");
 }
 
-bool memory_risk_line(const struct explain *explain, struct lines *lines)
+bool warn_of_lost_entries(const struct explain *explain, struct lines *lines)
 {
     const struct watch *watch = explain->watch;
     for (uint32_t i = 0; i < watch->loss_count && !explain->cluster->stream->judge.broken; i++) {
@@ -172,7 +173,7 @@ bool memory_risk_line(const struct explain *explain, struct lines *lines)
                  "At %s %s came back as a voter without entries that it had stored. Its vote could "
                  "elect a leader that lacks committed writes.",
                  short_at(loss->at_ns).text, name_of(explain, loss->node));
-        advice_text(explain, loss, text);
+        durability_advice_text(explain, loss, text);
         return true;
     }
     return false;
@@ -205,5 +206,5 @@ void memory_text(const struct explain *explain, const struct forgotten *forgotte
     else
         text_add_terms(text, explain->page.scenario, ". So it voted for %s in the same term.",
                        leader);
-    advice_text(explain, loss, text);
+    durability_advice_text(explain, loss, text);
 }

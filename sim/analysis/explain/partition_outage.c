@@ -17,7 +17,7 @@ struct outage_context {
     const struct partition_outage *outage;
     const struct metadata_topic *topic;
     const struct isr_history *isr;
-    /* the state just before the outage; NULL if there was none yet */
+    /* the partition's leader and ISR just before the outage; NULL if it had none yet */
     const struct isr_change *before;
     const struct deed *last_named; /* the fault that was named last */
 };
@@ -27,7 +27,7 @@ const char *setting_name(const struct explain *explain, const char *kafka, const
     return explain->page.scenario->elector == &elector_kraft ? kafka : own;
 }
 
-static uint32_t replica_of(const struct outage_context *ctx, uint32_t position)
+static uint32_t broker_at_position(const struct outage_context *ctx, uint32_t position)
 {
     return metadata_replica(&ctx->explain->page.scenario->layout, ctx->outage->partition, position);
 }
@@ -56,7 +56,8 @@ static const char *was_or_were(uint16_t set)
 /* ---- faults of the scenario ---- */
 
 /* Returns the controller that last fenced the broker at or before `at_ns`, or 0. */
-static uint32_t fenced_by(const struct outage_context *ctx, uint32_t broker, uint64_t at_ns)
+static uint32_t controller_that_fenced(const struct outage_context *ctx, uint32_t broker,
+                                       uint64_t at_ns)
 {
     const struct brokers_seen *seen = &ctx->explain->watch->brokers;
     for (size_t i = seen->fencing_count; i-- > 0;)
@@ -65,8 +66,9 @@ static uint32_t fenced_by(const struct outage_context *ctx, uint32_t broker, uin
     return 0;
 }
 
-/* Blames the fault, unless it is the one that was named last. */
-static void fault_text(struct outage_context *ctx, struct node_fault fault, struct text *text)
+/* Adds a sentence that names the fault as the likely cause, unless it would repeat the previous
+ * such sentence. */
+static void blame_fault_once(struct outage_context *ctx, struct node_fault fault, struct text *text)
 {
     if (!fault.deed || fault.deed == ctx->last_named)
         return;
@@ -80,7 +82,7 @@ static struct exchange heartbeats_before(const struct outage_context *ctx, uint3
                                          uint64_t at_ns)
 {
     uint64_t session_ns = min_u64(at_ns, ctx->explain->page.scenario->elector_options.timeout_ns);
-    return heartbeats_between(broker, fenced_by(ctx, broker, at_ns),
+    return heartbeat_exchange(broker, controller_that_fenced(ctx, broker, at_ns),
                               timespan(at_ns - session_ns, at_ns));
 }
 
@@ -90,13 +92,14 @@ static void missing_heartbeat_text(const struct outage_context *ctx, uint32_t br
 {
     const struct explain *explain = ctx->explain;
     const struct message_wait *wait =
-        waits_find(&explain->watch->waits, heartbeats_before(ctx, broker, at_ns));
+        find_delay_in_exchange(&explain->watch->waits, heartbeats_before(ctx, broker, at_ns));
     wait_text(explain, is_brief(explain) ? unless_partitioned(explain, wait, at_ns) : wait, text);
 }
 
 /* ---- the ISR ---- */
 
-/* Returns the latest change, up to `change`, in which the replica joined or left the ISR. */
+/* Searches backwards from `change` for the change in which the replica last joined or left the
+ * ISR. */
 static const struct isr_change *last_isr_transition(const struct outage_context *ctx,
                                                     const struct isr_change *change,
                                                     uint32_t position)
@@ -147,7 +150,8 @@ static void out_of_sync_replicas_text(struct outage_context *ctx, const struct i
 {
     uint16_t all = metadata_all(&ctx->explain->page.scenario->layout, ctx->outage->partition);
     for (uint16_t out = (uint16_t)(all & ~change->isr); out; out &= (uint16_t)(out - 1)) {
-        uint32_t position = (uint32_t)__builtin_ctz(out), broker = replica_of(ctx, position);
+        uint32_t position = (uint32_t)__builtin_ctz(out),
+                 broker = broker_at_position(ctx, position);
         const struct isr_change *left = last_isr_transition(ctx, change, position);
         text_add(text, " %s left the ISR at %s because ", name_of(ctx->explain, broker),
                  short_at(left->at_ns).text);
@@ -158,10 +162,10 @@ static void out_of_sync_replicas_text(struct outage_context *ctx, const struct i
         if (left->reason == METADATA_FENCED)
             missed = heartbeats_before(ctx, broker, left->at_ns);
         else if (left->reason == METADATA_ISR_SHRINK)
-            missed = replication_between(broker, left->agreed,
-                                         timespan(left->at_ns - lag_ns, left->at_ns));
-        wait_text(ctx->explain, waits_find(&ctx->explain->watch->waits, missed), text);
-        fault_text(ctx, fault_of(ctx->explain, missed), text);
+            missed = replication_exchange(broker, left->agreed,
+                                          timespan(left->at_ns - lag_ns, left->at_ns));
+        wait_text(ctx->explain, find_delay_in_exchange(&ctx->explain->watch->waits, missed), text);
+        blame_fault_once(ctx, fault_delaying_exchange(ctx->explain, missed), text);
     }
 }
 
@@ -207,7 +211,7 @@ static uint16_t replicas_down_at(const struct outage_context *ctx, uint64_t at_n
          set; set &= (uint16_t)(set - 1)) {
         uint32_t position = (uint32_t)__builtin_ctz(set);
         const struct fault_query query = {.during = timespan_at(at_ns),
-                                          .node = replica_of(ctx, position),
+                                          .node = broker_at_position(ctx, position),
                                           .effects = EFFECT(KEEPS_DOWN)};
         if (fault_find(ctx->explain->cluster, query))
             down |= metadata_at(position);
@@ -217,7 +221,8 @@ static uint16_t replicas_down_at(const struct outage_context *ctx, uint64_t at_n
 
 /* Returns true if the controller moved the partition to another broker because its leader was
  * shutting down. */
-static bool was_moved(const struct explain *explain, const struct partition_episode *episode)
+static bool was_handed_over_on_shutdown(const struct explain *explain,
+                                        const struct partition_episode *episode)
 {
     const struct isr_history *isr = explain->watch->brokers.isr;
     const struct isr_change *first = NULL;
@@ -240,7 +245,7 @@ static void shutdown_text(const struct outage_context *ctx, struct text *text)
             deed_ending(explain->cluster, all[i].lost, all[i].begin_ns) != stop)
             continue;
         led++;
-        moved += was_moved(explain, &all[i]);
+        moved += was_handed_over_on_shutdown(explain, &all[i]);
     }
     if (moved == led)
         text_add(text, "got SIGTERM and handed over the partitions that it led");
@@ -249,7 +254,7 @@ static void shutdown_text(const struct outage_context *ctx, struct text *text)
                  led);
     else
         text_add(text, "got SIGTERM but could not hand over any partition");
-    if (was_moved(explain, episode) || !ctx->before)
+    if (was_handed_over_on_shutdown(explain, episode) || !ctx->before)
         return;
     uint16_t others = ctx->before->isr & (uint16_t)~metadata_bit(&explain->page.scenario->layout,
                                                                  episode->partition, episode->lost);
@@ -331,18 +336,19 @@ static void lost_leader_line(struct outage_context *ctx, struct lines *lines)
     uint64_t seen_ns = partition_cause_is_fault(episode->cause) && episode->elected_ns < NS_MAX
                            ? episode->elected_ns
                            : episode->begin_ns;
-    struct node_fault fault =
-        fault_of(explain, heartbeats_between(episode->lost, fenced_by(ctx, episode->lost, seen_ns),
-                                             timespan_at(episode->begin_ns)));
+    struct node_fault fault = fault_delaying_exchange(
+        explain,
+        heartbeat_exchange(episode->lost, controller_that_fenced(ctx, episode->lost, seen_ns),
+                           timespan_at(episode->begin_ns)));
     if (episode->cause == PARTITION_LOST_CRASH || episode->cause == PARTITION_LOST_STOP)
         fault = (struct node_fault){
             .deed = deed_ending(explain->cluster, episode->lost, episode->begin_ns),
             .query = {.node = episode->lost}};
     if (fault.deed && episode->cause == PARTITION_LOST_CRASH) {
         ctx->last_named = fault.deed;
-        cite_deed(explain, fault.deed, text);
+        cite_fault_line(explain, fault.deed, text);
     }
-    fault_text(ctx, fault, text);
+    blame_fault_once(ctx, fault, text);
     if (partition_failover_exceeds_outage(ctx->outage))
         text_add(text, " %s kept working as leader until at least %s.",
                  name_of(explain, episode->lost),
@@ -350,7 +356,7 @@ static void lost_leader_line(struct outage_context *ctx, struct lines *lines)
 }
 
 /* Returns the fencing of the lost leader during the outage, or NULL. */
-static const struct fencing *fencing_of(const struct outage_context *ctx)
+static const struct fencing *fencing_of_lost_leader(const struct outage_context *ctx)
 {
     const struct brokers_seen *seen = &ctx->explain->watch->brokers;
     const struct partition_outage *outage = ctx->outage;
@@ -385,8 +391,8 @@ static void all_fenced_text(const struct explain *explain, const struct fencing 
                  count);
 }
 
-static void session_line(const struct outage_context *ctx, const struct fencing *fencing,
-                         struct lines *lines)
+static void add_session_expiry_line(const struct outage_context *ctx, const struct fencing *fencing,
+                                    struct lines *lines)
 {
     const struct explain *explain = ctx->explain;
     const char *controller = name_of(explain, fencing->controller);
@@ -447,7 +453,8 @@ static const struct record *first_replica_start(const struct outage_context *ctx
 
 /* Adds a sentence and returns true if the partition has several replicas and all were down at
  * `at_ns`. */
-static bool all_down_text(const struct outage_context *ctx, uint64_t at_ns, struct text *text)
+static bool all_replicas_down_text(const struct outage_context *ctx, uint64_t at_ns,
+                                   struct text *text)
 {
     uint16_t all = metadata_all(&ctx->explain->page.scenario->layout, ctx->outage->partition);
     if (metadata_count(all) == 1 || replicas_down_at(ctx, at_ns) != all)
@@ -477,7 +484,7 @@ static void no_successor_line(const struct outage_context *ctx, const struct fen
     uint16_t may = after->isr | after->elr;
     struct text *text = lines_add(lines, "nobody");
     text_add(text, "No replica could take over.");
-    if (all_down_text(ctx, after->at_ns, text))
+    if (all_replicas_down_text(ctx, after->at_ns, text))
         return;
     if (may) {
         bool itself = may == metadata_bit(layout, ctx->outage->partition, fencing->broker);
@@ -497,7 +504,7 @@ static void no_successor_line(const struct outage_context *ctx, const struct fen
                               "unclean_leader_election"));
 }
 
-static void ended_line(const struct outage_context *ctx, struct lines *lines)
+static void add_outage_end_line(const struct outage_context *ctx, struct lines *lines)
 {
     const struct explain *explain = ctx->explain;
     const struct partition_episode *episode = ctx->outage->episode;
@@ -507,7 +514,7 @@ static void ended_line(const struct outage_context *ctx, struct lines *lines)
         bool decided =
             episode->decided_ns != UINT64_MAX && episode->decided_ns >= episode->begin_ns;
         text_add(text, "The outage lasted until the end of the run.");
-        if (!no_controller_text(explain, episode, text) && !decided && !fencing_of(ctx))
+        if (!no_controller_text(explain, episode, text) && !decided && !fencing_of_lost_leader(ctx))
             text_add(text, has_controller(explain->run) && partition_cause_is_fault(episode->cause)
                                ? " The controller had not yet fenced the old leader."
                                : " No new leader was chosen.");
@@ -538,7 +545,7 @@ static void ended_line(const struct outage_context *ctx, struct lines *lines)
 
 /* Returns the broker that the other nodes regard as the leader, even if its process is blocked, or
  * 0. */
-static uint32_t leader_of(const struct outage_context *ctx, const struct isr_change *change)
+static uint32_t acting_leader(const struct outage_context *ctx, const struct isr_change *change)
 {
     const struct metadata_layout *layout = &ctx->explain->page.scenario->layout;
     if (change->leader || !change->agreed)
@@ -552,13 +559,14 @@ static bool is_under_min_isr(const struct outage_context *ctx, const struct isr_
     return metadata_count(change->isr) < ctx->topic->min_insync;
 }
 
-/* Returns true if the two states differ in their leader or in whether the ISR is too small. */
+/* Returns true if the leader changed between the two states, or the ISR crossed its minimum
+ * size. */
 static bool leader_or_min_isr_differs(const struct outage_context *ctx, const struct isr_change *a,
                                       const struct isr_change *b)
 {
     if (!a || !b)
         return a != b;
-    return leader_of(ctx, a) != leader_of(ctx, b) || a->leader != b->leader ||
+    return acting_leader(ctx, a) != acting_leader(ctx, b) || a->leader != b->leader ||
            is_under_min_isr(ctx, a) != is_under_min_isr(ctx, b);
 }
 
@@ -571,7 +579,8 @@ static void left_isr_text(const struct outage_context *ctx, uint32_t position, u
         return;
     change = last_isr_transition(ctx, change, position);
     text_add(text, " %s left the ISR at %s because ",
-             name_of(ctx->explain, replica_of(ctx, position)), short_at(change->at_ns).text);
+             name_of(ctx->explain, broker_at_position(ctx, position)),
+             short_at(change->at_ns).text);
     isr_exit_reason_text(ctx, change, text);
     text_add(text, ".");
 }
@@ -588,14 +597,16 @@ struct outage_stretch {
     const char *leader_state; /* describes the fault if it is on the leader itself; else NULL */
 };
 
-static struct exchange fetches_of(const struct outage_context *ctx,
-                                  const struct outage_stretch *stretch, uint32_t position)
+static struct exchange replica_fetch_exchange(const struct outage_context *ctx,
+                                              const struct outage_stretch *stretch,
+                                              uint32_t position)
 {
-    return replication_between(replica_of(ctx, position), stretch->leader,
-                               timespan(stretch->delivery.from_ns, stretch->delivery.to_ns));
+    return replication_exchange(broker_at_position(ctx, position), stretch->leader,
+                                timespan(stretch->delivery.from_ns, stretch->delivery.to_ns));
 }
 
-/* Returns the most likely fault among the messages that the record was waiting for. */
+/* Returns the fault that most likely delayed the messages that the stuck Kafka record was waiting
+ * for. */
 static struct node_fault fault_of_messages(const struct outage_context *ctx,
                                            const struct outage_stretch *stretch)
 {
@@ -609,21 +620,24 @@ static struct node_fault fault_of_messages(const struct outage_context *ctx,
         .from_ns = min_u64(stuck->from_ns, stuck->sent_ns),
         .to_ns = stuck->to_ns};
     if (stuck->broker)
-        fault = fault_of_client(explain, stuck->client, exchange);
+        fault = fault_delaying_client(explain, stuck->client, exchange);
     if (stuck->follower)
-        fault = node_fault_heavier(
-            fault, fault_of(explain, replication_between(stuck->follower, stuck->broker,
-                                                         timespan(stuck->from_ns, stuck->to_ns))));
+        fault = likelier_fault(
+            fault, fault_delaying_exchange(
+                       explain, replication_exchange(stuck->follower, stuck->broker,
+                                                     timespan(stuck->from_ns, stuck->to_ns))));
     if (stuck->broker == stretch->leader) {
         for (uint16_t set = stuck->behind; set; set &= (uint16_t)(set - 1))
-            fault = node_fault_heavier(
-                fault, fault_of(explain, fetches_of(ctx, stretch, (uint32_t)__builtin_ctz(set))));
+            fault = likelier_fault(
+                fault,
+                fault_delaying_exchange(
+                    explain, replica_fetch_exchange(ctx, stretch, (uint32_t)__builtin_ctz(set))));
     } else if (stuck->stage == DELIVERY_UNSENT || stuck->stage == DELIVERY_REFUSED) {
         exchange = (struct exchange){
             0,           0, RAFT_MSG_BIT(METADATA_REPLY), RAFT_MSG_BIT(METADATA), stuck->from_ns,
             stuck->to_ns};
         while ((exchange.node = raft_set_next(&explain->page.scenario->brokers, exchange.node)))
-            fault = node_fault_heavier(fault, fault_of_client(explain, stuck->client, exchange));
+            fault = likelier_fault(fault, fault_delaying_client(explain, stuck->client, exchange));
     }
     return fault;
 }
@@ -643,19 +657,19 @@ static const char *leader_fault_phrase(const struct outage_stretch *stretch,
                : NULL;
 }
 
-static struct outage_stretch analyze_stretch(const struct outage_context *ctx, uint64_t from_ns,
-                                             uint64_t to_ns)
+static struct outage_stretch find_stall_reason(const struct outage_context *ctx, uint64_t from_ns,
+                                               uint64_t to_ns)
 {
     uint32_t partition = ctx->outage->partition;
     struct outage_stretch stretch = {.from_ns = from_ns,
                                      .to_ns = to_ns,
                                      .change = isr_at(ctx->isr, partition, from_ns),
                                      .length_ns = to_ns - from_ns};
-    stretch.leader = stretch.change ? leader_of(ctx, stretch.change) : 0;
+    stretch.leader = stretch.change ? acting_leader(ctx, stretch.change) : 0;
     if (!stretch.leader)
         return stretch;
-    stretch.delivery = deliveries_longest(&ctx->explain->watch->brokers.deliveries, partition,
-                                          from_ns, to_ns, &stretch.length_ns);
+    stretch.delivery = longest_delivery_stage(&ctx->explain->watch->brokers.deliveries, partition,
+                                              from_ns, to_ns, &stretch.length_ns);
     const struct delivery *stuck = &stretch.delivery;
     stretch.too_few = stuck->broker == stretch.leader && is_under_min_isr(ctx, stretch.change) &&
                       ctx->explain->page.scenario->clients[stuck->client - 1].acks == ACKS_ALL &&
@@ -666,7 +680,7 @@ static struct outage_stretch analyze_stretch(const struct outage_context *ctx, u
         return stretch;
     }
     stretch.fault = fault_of_messages(ctx, &stretch);
-    struct node_fault own = fault_of(
+    struct node_fault own = fault_delaying_exchange(
         ctx->explain,
         (struct exchange){.node = stuck->broker, .from_ns = stuck->from_ns, .to_ns = stuck->to_ns});
     if (!own.deed || own.weight <= stretch.fault.weight)
@@ -694,11 +708,11 @@ static void stale_leader_text(const struct explain *explain, const struct delive
                  name_of(explain, stuck->broker));
 }
 
-/* Gives the reason for a stall, as in "n1 was the leader, but it could not store records." Includes
- * the duration if it is well below `whole_ns`. */
-static void stretch_reason_text(const struct outage_context *ctx,
-                                const struct outage_stretch *stretch, uint64_t whole_ns,
-                                struct text *text)
+/* Gives the reason for a write stall, as in "n1 was the leader, but it could not store records." If
+ * that reason covers less than 90 % of `whole_ns`, also says how long it applied. */
+static void write_stall_reason_text(const struct outage_context *ctx,
+                                    const struct outage_stretch *stretch, uint64_t whole_ns,
+                                    struct text *text)
 {
     static const char *const words[] = {
         [DELIVERY_NONE] = "no record was acknowledged",
@@ -763,9 +777,10 @@ static void fetch_delay_text(const struct outage_context *ctx, const struct outa
 {
     const struct message_wait *longest = NULL;
     for (uint16_t set = awaited_followers(stretch); set; set &= (uint16_t)(set - 1))
-        longest = longer_wait(longest,
-                              waits_find(&ctx->explain->watch->waits,
-                                         fetches_of(ctx, stretch, (uint32_t)__builtin_ctz(set))));
+        longest = longer_wait(
+            longest, find_delay_in_exchange(
+                         &ctx->explain->watch->waits,
+                         replica_fetch_exchange(ctx, stretch, (uint32_t)__builtin_ctz(set))));
     wait_text(ctx->explain, longest, text);
 }
 
@@ -781,15 +796,15 @@ static void hung_disk_text(const struct outage_context *ctx, const struct outage
                  name_of(ctx->explain, stretch->leader));
 }
 
-/* Describes a second timeout, which occurs if the producer's request for the new leader also goes
- * unanswered. */
+/* Adds a sentence if the producer's metadata request for the new leader also timed out, which cost
+ * it a second timeout. */
 static void failed_lookup_text(const struct outage_context *ctx,
                                const struct outage_stretch *stretch, struct text *text)
 {
     const struct explain *explain = ctx->explain;
     const struct delivery *stuck = &stretch->delivery;
     const struct leader_lookup *lookup =
-        deliveries_failed_lookup(&explain->watch->brokers.deliveries, stuck);
+        find_timed_out_lookup(&explain->watch->brokers.deliveries, stuck);
     if (!lookup || stuck->broker == stretch->leader)
         return;
     text_add(text,
@@ -800,9 +815,10 @@ static void failed_lookup_text(const struct outage_context *ctx,
              setting_name(explain, "request.timeout.ms", "produce.timeout"));
 }
 
-/* Names one partition that, for most of the stretch, only waited behind others. */
-static void bystander_text(const struct outage_context *ctx, const struct outage_stretch *stretch,
-                           struct text *text)
+/* Names one other partition that stalled only as a side effect: its records were queued behind
+ * other partitions' records for most of this period. */
+static void indirectly_stalled_text(const struct outage_context *ctx,
+                                    const struct outage_stretch *stretch, struct text *text)
 {
     const struct scenario *scenario = ctx->explain->page.scenario;
     const struct deliveries *all = &ctx->explain->watch->brokers.deliveries;
@@ -824,57 +840,61 @@ static void bystander_text(const struct outage_context *ctx, const struct outage
     }
 }
 
-static void stretch_line(struct outage_context *ctx, const struct outage_stretch *stretch,
-                         struct lines *lines)
+static void add_stall_period_line(struct outage_context *ctx, const struct outage_stretch *stretch,
+                                  struct lines *lines)
 {
     struct text *text = lines_add(lines, short_at(stretch->from_ns).text);
     text_add(text, "For %s, ", short_span(stretch->to_ns - stretch->from_ns).text);
-    stretch_reason_text(ctx, stretch, stretch->to_ns - stretch->from_ns, text);
+    write_stall_reason_text(ctx, stretch, stretch->to_ns - stretch->from_ns, text);
     failed_lookup_text(ctx, stretch, text);
     if (is_brief(ctx->explain))
         return;
     if (stretch->too_few)
         out_of_sync_replicas_text(ctx, stretch->change, text);
     else if (!awaited_followers(stretch))
-        fault_text(ctx, stretch->fault, text);
+        blame_fault_once(ctx, stretch->fault, text);
     hung_disk_text(ctx, stretch, text);
     fetch_delay_text(ctx, stretch, text);
     for (uint16_t set = awaited_followers(stretch); set; set &= (uint16_t)(set - 1)) {
         uint32_t position = (uint32_t)__builtin_ctz(set);
-        fault_text(ctx, fault_of(ctx->explain, fetches_of(ctx, stretch, position)), text);
+        blame_fault_once(
+            ctx,
+            fault_delaying_exchange(ctx->explain, replica_fetch_exchange(ctx, stretch, position)),
+            text);
         left_isr_text(ctx, position, stretch->to_ns, text);
     }
-    bystander_text(ctx, stretch, text);
+    indirectly_stalled_text(ctx, stretch, text);
 }
 
-/* Returns the minimum length of a stretch. Shorter ones are not described. */
-static uint64_t least_stretch_ns(const struct partition_outage *outage)
+/* Returns how long a part of the outage must be to get its own description: 5 % of the outage. */
+static uint64_t min_described_duration_ns(const struct partition_outage *outage)
 {
     return (outage->to_ns - outage->from_ns) / 20;
 }
 
-/* Returns when the records moved on from the stage in which they were first stuck, or `to_ns` if
- * they did not. */
-static uint64_t stage_end(const struct outage_context *ctx, uint64_t from_ns, uint64_t to_ns)
+/* Returns when the partition's records went from their first lasting delivery stage to a different
+ * one, or `to_ns` if they did not. */
+static uint64_t delivery_stage_end_ns(const struct outage_context *ctx, uint64_t from_ns,
+                                      uint64_t to_ns)
 {
     const struct deliveries *all = &ctx->explain->watch->brokers.deliveries;
     const struct delivery *first = NULL;
-    uint64_t least_ns = max_u64(least_stretch_ns(ctx->outage), LONG_WAIT_NS / 2);
+    uint64_t least_ns = max_u64(min_described_duration_ns(ctx->outage), LONG_WAIT_NS / 2);
     for (size_t i = 0; i < all->count; i++) {
         const struct delivery *one = &all->items[i];
         if (one->partition != ctx->outage->partition ||
             min_u64(one->to_ns, to_ns) < max_u64(one->from_ns, from_ns) + least_ns)
             continue;
-        if (first && !deliveries_alike(first, one))
+        if (first && !is_same_delivery_stage(first, one))
             return one->from_ns;
         first = one;
     }
     return to_ns;
 }
 
-/* Returns the end of the stretch that begins at `from_ns`: the time when the reason for the stall
- * changes. */
-static uint64_t stretch_end(const struct outage_context *ctx, uint64_t from_ns)
+/* Returns the first time after `from_ns` at which the reason for the stall changes, or the end of
+ * the outage. */
+static uint64_t stall_reason_end_ns(const struct outage_context *ctx, uint64_t from_ns)
 {
     const struct partition_outage *outage = ctx->outage;
     const struct isr_change *first = isr_at(ctx->isr, outage->partition, from_ns);
@@ -883,24 +903,26 @@ static uint64_t stretch_end(const struct outage_context *ctx, uint64_t from_ns)
     for (; last && last->at_ns > from_ns; last = isr_before(ctx->isr, last))
         if (leader_or_min_isr_differs(ctx, last, first))
             to_ns = last->at_ns;
-    return first && first->leader ? stage_end(ctx, from_ns, to_ns) : to_ns;
+    return first && first->leader ? delivery_stage_end_ns(ctx, from_ns, to_ns) : to_ns;
 }
 
-/* Returns true if stretch `b` continues `a`. A leader whose disk hangs soon becomes fully blocked,
- * which does not count as a new reason. */
+/* Returns true if two consecutive parts of an outage have the same cause and can be merged. A
+ * leader whose disk hangs soon blocks completely; that is still the same cause. */
 static bool has_same_reason(const struct outage_stretch *a, const struct outage_stretch *b)
 {
     if (a->leader != b->leader || a->too_few != b->too_few || a->fault.deed != b->fault.deed)
         return false;
-    return b->leader_state || deliveries_alike(&a->delivery, &b->delivery);
+    return b->leader_state || is_same_delivery_stage(&a->delivery, &b->delivery);
 }
 
-static struct outage_stretch stretch_from(const struct outage_context *ctx, uint64_t from_ns)
+static struct outage_stretch same_cause_period_from(const struct outage_context *ctx,
+                                                    uint64_t from_ns)
 {
-    struct outage_stretch stretch = analyze_stretch(ctx, from_ns, stretch_end(ctx, from_ns));
+    struct outage_stretch stretch =
+        find_stall_reason(ctx, from_ns, stall_reason_end_ns(ctx, from_ns));
     while (stretch.to_ns < ctx->outage->to_ns) {
         struct outage_stretch next =
-            analyze_stretch(ctx, stretch.to_ns, stretch_end(ctx, stretch.to_ns));
+            find_stall_reason(ctx, stretch.to_ns, stall_reason_end_ns(ctx, stretch.to_ns));
         if (!has_same_reason(&stretch, &next))
             break;
         stretch.to_ns = next.to_ns;
@@ -909,21 +931,21 @@ static struct outage_stretch stretch_from(const struct outage_context *ctx, uint
     return stretch;
 }
 
-static void stalled_lines(struct outage_context *ctx, struct lines *lines)
+static void add_write_stall_lines(struct outage_context *ctx, struct lines *lines)
 {
     for (struct outage_stretch stretch = {.to_ns = ctx->outage->from_ns};
          stretch.to_ns < ctx->outage->to_ns;) {
-        stretch = stretch_from(ctx, stretch.to_ns);
-        if (stretch.to_ns - stretch.from_ns >= least_stretch_ns(ctx->outage))
-            stretch_line(ctx, &stretch, lines);
+        stretch = same_cause_period_from(ctx, stretch.to_ns);
+        if (stretch.to_ns - stretch.from_ns >= min_described_duration_ns(ctx->outage))
+            add_stall_period_line(ctx, &stretch, lines);
     }
 }
 
-static struct outage_stretch longest_stretch(const struct outage_context *ctx)
+static struct outage_stretch longest_stall_period(const struct outage_context *ctx)
 {
-    struct outage_stretch longest = stretch_from(ctx, ctx->outage->from_ns);
+    struct outage_stretch longest = same_cause_period_from(ctx, ctx->outage->from_ns);
     for (struct outage_stretch stretch = longest; stretch.to_ns < ctx->outage->to_ns;) {
-        stretch = stretch_from(ctx, stretch.to_ns);
+        stretch = same_cause_period_from(ctx, stretch.to_ns);
         if (stretch.length_ns > longest.length_ns)
             longest = stretch;
     }
@@ -959,18 +981,18 @@ static void outage_title_text(const struct explain *explain, const struct partit
 static void outage_lines(struct outage_context *ctx, struct lines *lines)
 {
     if (!ctx->outage->episode) {
-        stalled_lines(ctx, lines);
+        add_write_stall_lines(ctx, lines);
         return;
     }
     lost_leader_line(ctx, lines);
     if (ctx->before)
         isr_line(ctx, lines);
-    const struct fencing *fencing = fencing_of(ctx);
+    const struct fencing *fencing = fencing_of_lost_leader(ctx);
     if (fencing) {
-        session_line(ctx, fencing, lines);
+        add_session_expiry_line(ctx, fencing, lines);
         no_successor_line(ctx, fencing, lines);
     }
-    ended_line(ctx, lines);
+    add_outage_end_line(ctx, lines);
 }
 
 static struct outage_context outage_context_of(const struct explain *explain,
@@ -1012,12 +1034,12 @@ void partition_timeline(const struct explain *explain, const struct partition_ou
     struct outage_context ctx = outage_context_of(explain, outage);
     const struct partition_episode *episode = outage->episode;
     if (!episode) {
-        stalled_lines(&ctx, lines);
-        if (lines->count == 1) /* the summary already says the same */
+        add_write_stall_lines(&ctx, lines);
+        if (lines->count == 1) /* drop a one-line timeline: it would repeat the summary */
             lines_close(lines);
         return;
     }
-    const struct fencing *fencing = fencing_of(&ctx);
+    const struct fencing *fencing = fencing_of_lost_leader(&ctx);
     if (!fencing || fencing->reason != METADATA_FENCED)
         return;
     const char *controller = name_of(explain, fencing->controller);
@@ -1056,7 +1078,7 @@ static void lost_leader_summary(const struct outage_context *ctx, struct text *t
     const struct explain *explain = ctx->explain;
     const struct partition_outage *outage = ctx->outage;
     const struct partition_episode *episode = outage->episode;
-    const struct fencing *fencing = episode->lost ? fencing_of(ctx) : NULL;
+    const struct fencing *fencing = episode->lost ? fencing_of_lost_leader(ctx) : NULL;
     if (episode->lost) {
         text_add(text, "At %s %s ", short_at(episode->begin_ns).text,
                  name_of(explain, episode->lost));
@@ -1077,7 +1099,7 @@ static void lost_leader_summary(const struct outage_context *ctx, struct text *t
     const char *timeout = setting_name(explain, "broker.session.timeout.ms", "elector.timeout");
     struct short_text length = short_duration(explain->page.scenario->elector_options.timeout_ns);
     const struct isr_change *nobody = leaderless_change_after(ctx, fencing);
-    if (nobody && all_down_text(ctx, nobody->at_ns, text))
+    if (nobody && all_replicas_down_text(ctx, nobody->at_ns, text))
         return;
     if (nobody)
         text_add(text, ctx->topic->replication_factor == 1
@@ -1110,23 +1132,23 @@ uint32_t partition_outage_summary(const struct explain *explain, uint64_t least_
         lost_leader_summary(&ctx, text);
         return outages[0].alike + 1;
     }
-    struct outage_stretch stretch = longest_stretch(&ctx);
+    struct outage_stretch stretch = longest_stall_period(&ctx);
     text_add(text, "Writes to ");
     partition_names_text(explain, &outages[0], text);
     struct lines timeline = {0};
     if (is_brief(explain) && partitions_are_worst(explain))
         partition_timeline(explain, &outages[0], &timeline);
-    if (timeline.count) { /* the timeline gives the reasons */
+    if (timeline.count) { /* leave out the reasons here, because the timeline gives them */
         text_add(text, " stalled from %s to %s.", short_at(outages[0].from_ns).text,
                  short_at(outages[0].to_ns).text);
     } else {
         text_add(text, stretch.leader ? " stalled for %s. " : " stalled for %s: ",
                  short_span(outages[0].length_ns).text);
-        stretch_reason_text(&ctx, &stretch, outages[0].length_ns, text);
+        write_stall_reason_text(&ctx, &stretch, outages[0].length_ns, text);
         failed_lookup_text(&ctx, &stretch, text);
     }
     lines_close(&timeline);
-    fault_text(&ctx, stretch.fault, text);
+    blame_fault_once(&ctx, stretch.fault, text);
     if (is_brief(explain))
         hung_disk_text(&ctx, &stretch, text);
     fetch_delay_text(&ctx, &stretch, text);

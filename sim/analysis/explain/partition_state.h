@@ -12,7 +12,8 @@ struct troubled {
     uint32_t leaderless;       /* partitions that no running broker leads */
     uint32_t under_replicated; /* partitions with a leader, but with a replica outside the ISR */
     uint32_t named;
-    uint32_t partitions[TROUBLED_NAMED]; /* the first `named` of them, leaderless ones first */
+    /* the partitions to list by name, leaderless ones first; `named` is their count */
+    uint32_t partitions[TROUBLED_NAMED];
 };
 
 /* Returns the number of partitions for which the node acts as leader. */

@@ -6,9 +6,9 @@
 #include "sim/analysis/explain/words.h"
 #include "sim/observe/measure/partition_outage.h"
 
-/* Adds one sentence on how often and how long partitions had no leader, if that happened. `told` is
- * the number of these leader losses that the text already describes, or UINT32_MAX if the text is
- * empty. */
+/* Adds a sentence on how often and how long partitions had no leader, if any lost its leader.
+ * `told` is the number of leader losses that the text already describes, or UINT32_MAX if the text
+ * is empty. */
 void partitions_summary(const struct explain *explain, uint32_t told, struct text *text);
 void partition_lines(const struct explain *explain, struct lines *lines);
 enum { PARTITION_OUTAGES_SHOWN = 3 };
@@ -20,8 +20,8 @@ void describe_partition_outages(const struct explain *explain,
 /* Lists the few events that determined the length of an outage. */
 void partition_timeline(const struct explain *explain, const struct partition_outage *outage,
                         struct lines *lines);
-/* Returns true if the worst outage took longer than `least_ns`, and then adds a headline for it
- * unless `text` is NULL. */
+/* Returns true if the worst partition outage lasted longer than `least_ns`. In that case, also adds
+ * a headline for the outage, unless `text` is NULL. */
 bool partition_headline(const struct explain *explain, uint64_t least_ns, struct text *text);
 /* Describes the worst outage and its cause in a sentence or two. Returns how many partitions lost
  * their leader in it, or UINT32_MAX if no outage took longer than `least_ns`. */
@@ -33,8 +33,8 @@ bool no_controller_text(const struct explain *explain, const struct partition_ep
                         struct text *text);
 /* Returns the brokers at the given positions (a bit mask) in the partition's replica list. */
 struct raft_set replicas_of(const struct explain *explain, uint32_t partition, uint16_t positions);
-/* Returns Kafka's name for a setting if the scenario uses Kafka's elector, and raftsim's own name
- * otherwise. */
+/* Chooses between two names for a setting: `kafka` if the scenario elects partition leaders as
+ * KRaft does, and otherwise `own`, the name in scenario files. */
 const char *setting_name(const struct explain *explain, const char *kafka, const char *own);
 /* Returns the broker that delayed records most, if it was much slower than all others, or else 0
  * (slow_replica.c). */

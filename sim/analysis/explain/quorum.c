@@ -36,9 +36,10 @@ static void classify_nodes(const struct cluster_state *cluster, struct no_quorum
     }
 }
 
-/* Returns true if some voter reaches a quorum of its own configuration, as for an episode's
- * `quorum_ns`. Otherwise stores the best connected voter and the nodes that it reaches in `now`. */
-static bool check_quorum_links(const struct cluster_state *cluster, struct no_quorum *now)
+/* Returns true if some voter can reach a quorum of its own configuration; episode->quorum_ns uses
+ * the same test. Otherwise stores in `now` the best connected voter and the nodes that it
+ * reaches. */
+static bool can_any_voter_reach_quorum(const struct cluster_state *cluster, struct no_quorum *now)
 {
     for (uint32_t id = raft_set_next(&now->running, 0); id; id = raft_set_next(&now->running, id)) {
         if (health_has_quorum(cluster, id))
@@ -58,7 +59,7 @@ static bool same_set(const struct raft_set *a, const struct raft_set *b)
     return memcmp(a, b, sizeof *a) == 0;
 }
 
-static bool same_state(const struct no_quorum *a, const struct no_quorum *b)
+static bool is_same_voter_state(const struct no_quorum *a, const struct no_quorum *b)
 {
     return same_set(&a->members.voters, &b->members.voters) && same_set(&a->up, &b->up) &&
            same_set(&a->running, &b->running) && same_set(&a->most, &b->most) &&
@@ -66,7 +67,7 @@ static bool same_state(const struct no_quorum *a, const struct no_quorum *b)
            a->hub == b->hub;
 }
 
-static void watch_members(struct watch *watch, const struct cluster_state *cluster)
+static void track_membership_changes(struct watch *watch, const struct cluster_state *cluster)
 {
     if (cluster->members_from == watch->members_from)
         return;
@@ -92,7 +93,7 @@ static void watch_members(struct watch *watch, const struct cluster_state *clust
 void quorum_watch(struct watch *watch, const struct cluster_state *cluster,
                   const struct record *record)
 {
-    watch_members(watch, cluster);
+    track_membership_changes(watch, cluster);
     const struct disk *disk = &cluster->nodes[record->node]->disk;
     if (record->kind == RECORD_DURABLE && disk->hung) {
         watch->slow_write_count++;
@@ -117,8 +118,8 @@ void quorum_update(struct watch *watch, const struct cluster_state *cluster)
                             .members = cluster->members};
     watch->needs_review = false;
     classify_nodes(cluster, &now);
-    watch->connected = check_quorum_links(cluster, &now);
-    if (last && !watch->connected && same_state(last, &now))
+    watch->connected = can_any_voter_reach_quorum(cluster, &now);
+    if (last && !watch->connected && is_same_voter_state(last, &now))
         return;
     if (last)
         last->to_ns = cluster->now_ns;
@@ -135,7 +136,7 @@ const struct no_quorum *quorum_missing_now(const struct explain *explain)
     return watch->connected ? NULL : &watch->no_quorums[watch->no_quorum_count - 1];
 }
 
-/* Returns how much of episode `at` lies between the two times. */
+/* Returns how much of outage `at` lies between the two times. */
 static uint64_t episode_overlap_ns(const struct explain *explain, uint32_t at, uint64_t from_ns,
                                    uint64_t to_ns)
 {
@@ -155,7 +156,7 @@ uint64_t quorum_missing_ns(const struct explain *explain, uint32_t at)
 }
 
 /* Returns when a quorum was connected again after this state, or NONE_NS if it never was. */
-static uint64_t regained_ns(const struct watch *watch, const struct no_quorum *missing)
+static uint64_t quorum_regained_ns(const struct watch *watch, const struct no_quorum *missing)
 {
     const struct no_quorum *end = watch->no_quorums + watch->no_quorum_count;
     while (missing + 1 < end && missing[1].from_ns == missing->from_ns)
@@ -163,7 +164,8 @@ static uint64_t regained_ns(const struct watch *watch, const struct no_quorum *m
     return missing->to_ns;
 }
 
-/* Returns the longest state within the episode's longest period without a quorum, or NULL. */
+/* Finds the longest quorum loss during outage `at`. Returns the state of the voters that lasted
+ * longest within that loss, or NULL. */
 static const struct no_quorum *longest_quorum_loss(const struct explain *explain, uint32_t at)
 {
     const struct no_quorum *all = explain->watch->no_quorums, *found = NULL;
@@ -171,7 +173,7 @@ static const struct no_quorum *longest_quorum_loss(const struct explain *explain
     for (uint32_t i = 0; i < explain->watch->no_quorum_count; i++) {
         if (i == 0 || all[i].from_ns != all[i - 1].from_ns)
             whole_ns = episode_overlap_ns(explain, at, all[i].from_ns,
-                                          regained_ns(explain->watch, &all[i]));
+                                          quorum_regained_ns(explain->watch, &all[i]));
         uint64_t part_ns = episode_overlap_ns(explain, at, all[i].since_ns, all[i].to_ns);
         if (whole_ns < longest_ns || (whole_ns == longest_ns && part_ns <= state_ns))
             continue;
@@ -182,9 +184,9 @@ static const struct no_quorum *longest_quorum_loss(const struct explain *explain
     return found;
 }
 
-/* Prefers the state that has lasted for at least an election timeout at the end of the run.
- * Otherwise returns the longest state, if the quorum was missing for at least a quarter of the
- * episode. */
+/* If the outage never ended, returns the final state of the voters, provided that it lasted an
+ * election timeout. Otherwise returns their longest state, provided that the quorum was missing for
+ * at least a quarter of the outage. */
 const struct no_quorum *quorum_missing(const struct explain *explain, uint32_t at)
 {
     enum { PART = 4 };
@@ -200,8 +202,8 @@ const struct no_quorum *quorum_missing(const struct explain *explain, uint32_t a
 
 /* ---- in words ---- */
 
-/* Returns the node's last membership change up to `by_ns` whose index is below `before`, or
- * NULL. */
+/* Returns the node's last membership change at or before `by_ns`, or NULL. Searches only the first
+ * `before` stored changes. */
 static const struct membership *last_membership_change(const struct watch *watch, uint32_t node,
                                                        uint64_t by_ns, uint32_t before)
 {
@@ -211,9 +213,10 @@ static const struct membership *last_membership_change(const struct watch *watch
     return NULL;
 }
 
-/* Returns the last membership action that targeted the node while it was a voter, or NULL. */
-static const struct deed *removal_deed(const struct explain *explain,
-                                       const struct membership *removal)
+/* Returns the operator action that removed or demoted the voter, or NULL: the last membership
+ * action on the node since it became a voter. */
+static const struct deed *action_removing_voter(const struct explain *explain,
+                                                const struct membership *removal)
 {
     const struct cluster_state *cluster = explain->cluster;
     const struct membership *joined =
@@ -254,7 +257,7 @@ static void quorum_growth_text(const struct explain *explain, const struct no_qu
 static void removal_reason_text(const struct explain *explain, const struct membership *removal,
                                 struct text *text)
 {
-    const struct deed *deed = removal_deed(explain, removal);
+    const struct deed *deed = action_removing_voter(explain, removal);
     if (removal->departure == DEPARTURE_LEAVES) {
         text_add(text, ", when it left the cluster after SIGTERM (stop_leaves)");
     } else if (removal->departure == DEPARTURE_DEAD) {
@@ -323,11 +326,12 @@ static uint64_t effects_of_absence(enum absent how)
                                    : EFFECT(SLOWS_STEPS);
 }
 
-/* Returns the deed that caused the absence, or NULL. A slow write or step counts as blocking only
- * after an election timeout, when its deed may be over, so the search looks back that far. */
-static const struct deed *deed_of_absence(const struct explain *explain,
-                                          const struct no_quorum *missing, uint32_t voter,
-                                          enum absent how)
+/* Returns the fault that made the voter unavailable, or NULL. For a slow write or step, also
+ * searches one election timeout earlier: the voter counts as blocked only after that long, and the
+ * fault may have ended by then. */
+static const struct deed *fault_causing_absence(const struct explain *explain,
+                                                const struct no_quorum *missing, uint32_t voter,
+                                                enum absent how)
 {
     const struct cluster_state *cluster = explain->cluster;
     uint64_t late_ns = how >= ABSENT_WRITING ? cluster->shortest_timeout_ns : 0;
@@ -362,7 +366,7 @@ static struct absence absence_of(const struct explain *explain, const struct no_
                       : raft_set_has(&missing->paused, id)  ? ABSENT_PAUSED
                       : raft_set_has(&missing->writing, id) ? ABSENT_WRITING
                                                             : ABSENT_SLOW;
-    const struct deed *deed = deed_of_absence(explain, missing, id, how);
+    const struct deed *deed = fault_causing_absence(explain, missing, id, how);
     if (how == ABSENT_DOWN && !deed && node->panicked)
         how = node->led_on ? ABSENT_LED_ON : ABSENT_PANICKED;
     return (struct absence){how, deed};
@@ -402,7 +406,8 @@ static void absent_voters_text(const struct explain *explain, const struct no_qu
             raft_set_add(&alike, other);
             raft_set_add(&described, other);
         }
-        /* If no two voters are connected, the hub is as cut off as the others. */
+        /* If no two voters are connected, say that all were cut off from each other, not from one
+         * of them. */
         bool all_apart = absence.how == ABSENT_CUT && raft_set_count(&missing->most) == 1 &&
                          raft_set_count(&alike) + 1 == raft_set_count(&missing->running);
         if (all_apart)
@@ -472,7 +477,7 @@ static bool is_much_longer(uint64_t one_ns, uint64_t other_ns)
     return one_ns > other_ns + other_ns / 10;
 }
 
-static void span_text(uint64_t from_ns, uint64_t to_ns, struct text *text)
+static void time_range_text(uint64_t from_ns, uint64_t to_ns, struct text *text)
 {
     text_add(text, "%s", short_at(from_ns).text);
     if (to_ns == NONE_NS)
@@ -481,32 +486,32 @@ static void span_text(uint64_t from_ns, uint64_t to_ns, struct text *text)
         text_add(text, " to %s", short_at(to_ns).text);
 }
 
-/* Adds a phrase such as "From 2.000 s to 5.000 s, ". Adds nothing and returns false if the state
- * covers the whole episode. */
-static bool period_text(const struct explain *explain, const struct no_quorum *missing, uint32_t at,
-                        struct text *text)
+/* Says when the quorum was missing, as in "From 2.000 s to 5.000 s, ". Adds nothing and returns
+ * false if the voters were in this state for the whole outage. */
+static bool quorum_loss_period_text(const struct explain *explain, const struct no_quorum *missing,
+                                    uint32_t at, struct text *text)
 {
     const struct episode *episode = &explain->page.episodes[at];
     uint64_t to_ns = min_u64(missing->to_ns, episode->end_ns);
     if (missing->since_ns <= episode->begin_ns && to_ns == episode->end_ns)
         return false;
-    uint64_t whole_to_ns = min_u64(regained_ns(explain->watch, missing), episode->end_ns);
+    uint64_t whole_to_ns = min_u64(quorum_regained_ns(explain->watch, missing), episode->end_ns);
     uint64_t whole_ns = episode_overlap_ns(explain, at, missing->from_ns, whole_to_ns);
     if (is_much_longer(quorum_missing_ns(explain, at), whole_ns)) {
         text_add(text, "The quorum was lost more than once. ");
     } else if (is_much_longer(whole_ns,
                               episode_overlap_ns(explain, at, missing->since_ns, to_ns))) {
         text_add(text, "There was no quorum from ");
-        span_text(max_u64(missing->from_ns, episode->begin_ns), whole_to_ns, text);
+        time_range_text(max_u64(missing->from_ns, episode->begin_ns), whole_to_ns, text);
         text_add(text, ". ");
     }
     text_add(text, "From ");
-    span_text(max_u64(missing->since_ns, episode->begin_ns), to_ns, text);
+    time_range_text(max_u64(missing->since_ns, episode->begin_ns), to_ns, text);
     text_add(text, ", ");
     return true;
 }
 
-bool quorum_is_unsettled(const struct no_quorum *missing)
+bool is_membership_unsettled(const struct no_quorum *missing)
 {
     return raft_set_count(&missing->most) > raft_set_count(&missing->members.voters) / 2;
 }
@@ -516,8 +521,9 @@ void quorum_text(const struct explain *explain, const struct no_quorum *missing,
 {
     const struct raft_set *voters = &missing->members.voters;
     uint32_t needed = raft_set_count(voters) / 2 + 1, run = raft_set_count(&missing->running);
-    if (quorum_is_unsettled(missing)) {
-        bool timed = episode != NO_EPISODE && period_text(explain, missing, episode, text);
+    if (is_membership_unsettled(missing)) {
+        bool timed =
+            episode != NO_EPISODE && quorum_loss_period_text(explain, missing, episode, text);
         text_add(text,
                  "%s membership change was in progress, and no voter could reach a quorum of its "
                  "own configuration.",
@@ -529,7 +535,8 @@ void quorum_text(const struct explain *explain, const struct no_quorum *missing,
         names_text(explain, voters, text);
         text_add(text, " is the only voter.");
     } else {
-        bool timed = episode != NO_EPISODE && period_text(explain, missing, episode, text);
+        bool timed =
+            episode != NO_EPISODE && quorum_loss_period_text(explain, missing, episode, text);
         if (run >= needed) {
             text_add(text, timed ? "no " : "No ");
             text_add(text, needed == 2 ? "two" : "group of %u", needed);

@@ -7,10 +7,10 @@
 
 enum { SHOWN_MAX = 6 };
 
-/* Returns true if the broker that lacks the records rejoined the ISR after `since_ns`. An earlier
- * loss of its data is then not the cause. */
-static bool caught_up_since(const struct explain *explain, const struct records_lost *lost,
-                            uint64_t since_ns)
+/* Returns true if the broker that lacks the records rejoined the ISR after `since_ns`. It had then
+ * caught up, so data that it lost before `since_ns` cannot explain the missing records. */
+static bool has_rejoined_isr_since(const struct explain *explain, const struct records_lost *lost,
+                                   uint64_t since_ns)
 {
     const struct isr_history *isr = explain->watch->brokers.isr;
     uint16_t bit = metadata_bit(&explain->page.scenario->layout, lost->partition, lost->to);
@@ -30,7 +30,8 @@ static const struct cache_lost *find_cache_loss(const struct explain *explain,
     for (size_t i = seen->cache_count; i-- > 0;)
         if (seen->caches[i].partition == lost->partition && seen->caches[i].broker == lost->to &&
             seen->caches[i].at_ns <= lost->at_ns)
-            return caught_up_since(explain, lost, seen->caches[i].at_ns) ? NULL : &seen->caches[i];
+            return has_rejoined_isr_since(explain, lost, seen->caches[i].at_ns) ? NULL
+                                                                                : &seen->caches[i];
     return NULL;
 }
 
@@ -58,7 +59,7 @@ static void wipe_text(const struct explain *explain, const struct records_lost *
         const struct deed *its = last_disk_wipe(explain, lost, id);
         struct records_lost own = *lost;
         own.to = (uint16_t)id;
-        all &= its && !caught_up_since(explain, &own, its->began_ns);
+        all &= its && !has_rejoined_isr_since(explain, &own, its->began_ns);
     }
     if (all && raft_set_count(&replicas) > 1) {
         text_add(text, "The disks of all replicas were wiped: ");
@@ -71,21 +72,22 @@ static void wipe_text(const struct explain *explain, const struct records_lost *
              all ? "it was the only replica" : "no other in-sync replica was left");
 }
 
-/* Returns true if the last leader is permanently down and no broker took over. The records then
- * count as lost even if its disk has them. */
-static bool is_stranded(const struct explain *explain, const struct records_lost *lost)
+/* Returns true if the partition's last leader is down for good and no broker took over. Its records
+ * then count as lost, even though they may still be on its disk. */
+static bool is_last_leader_gone_for_good(const struct explain *explain,
+                                         const struct records_lost *lost)
 {
     return lost->from == lost->to && lost->at_ns == explain->run->simulated_ns &&
-           never_returns(explain, lost->to);
+           is_permanently_down(explain, lost->to);
 }
 
-static void stranded_text(const struct explain *explain, const struct records_lost *lost,
-                          struct text *text)
+static void replicas_gone_text(const struct explain *explain, const struct records_lost *lost,
+                               struct text *text)
 {
     const struct raft_set replicas = all_replicas(explain, lost);
     struct raft_set gone = {{0}};
     for (uint32_t id = raft_set_next(&replicas, 0); id; id = raft_set_next(&replicas, id))
-        if (never_returns(explain, id))
+        if (is_permanently_down(explain, id))
             raft_set_add(&gone, id);
     bool all = raft_set_count(&gone) == raft_set_count(&replicas);
     text_add(text, "The records were stored only on ");
@@ -112,10 +114,10 @@ static void loss_reason_text(const struct explain *explain, const struct records
     const struct cache_lost *cache = find_cache_loss(explain, lost);
     const char *from = name_of(explain, lost->from), *to = name_of(explain, lost->to);
     const struct deed *wipe = last_disk_wipe(explain, lost, lost->to);
-    if (wipe && !caught_up_since(explain, lost, wipe->began_ns))
+    if (wipe && !has_rejoined_isr_since(explain, lost, wipe->began_ns))
         wipe_text(explain, lost, wipe, text);
-    else if (is_stranded(explain, lost))
-        stranded_text(explain, lost, text);
+    else if (is_last_leader_gone_for_good(explain, lost))
+        replicas_gone_text(explain, lost, text);
     else if (cache && change && metadata_reason_unclean(change->reason))
         text_add(text,
                  "%s lost the records from its page cache when it lost power at %s. It was "
@@ -172,7 +174,7 @@ void records_lost_lines(const struct explain *explain, struct lines *lines)
             lines_add(lines, partition_name(explain->page.scenario, lost->partition).text);
         text_add(text, "%s acknowledged record%s missing", short_count(lost->count).text,
                  lost->count == 1 ? " is" : "s are");
-        if (!is_stranded(explain, lost))
+        if (!is_last_leader_gone_for_good(explain, lost))
             text_add(text, " from the log of %s", name_of(explain, lost->to));
         if (lost->from != lost->to)
             text_add(text, ", which took over from %s", name_of(explain, lost->from));

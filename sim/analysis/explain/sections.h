@@ -1,4 +1,4 @@
-/* Builds the sections about Raft that the terminal page, the JSON output and the picture share. */
+/* Builds the Raft sections of an explanation. The terminal, JSON and HTML outputs all use them. */
 #ifndef SIM_ANALYSIS_EXPLAIN_SECTIONS_H
 #define SIM_ANALYSIS_EXPLAIN_SECTIONS_H
 
@@ -6,9 +6,9 @@
 #include "sim/analysis/remedy/ladder.h"
 
 void episode_lines(const struct explain *explain, uint32_t episode, struct lines *lines);
-/* Prints the campaigns that decided an episode, one per row. */
+/* Prints the campaigns that decided an outage, one per row. */
 void campaign_table(const struct explain *explain, uint32_t episode);
-/* Adds a line that says how the episode ended, or that the run ended first. */
+/* Adds a line that says how the outage ended, or that the run ended first. */
 void ended_line(const struct explain *explain, uint32_t at, struct lines *lines);
 /* Describes the campaigns that took place while a leader was working. */
 void idle_campaign_lines(const struct explain *explain, struct lines *lines);
@@ -16,15 +16,15 @@ void idle_campaign_lines(const struct explain *explain, struct lines *lines);
  * partitions that have no replica left to lead them (trouble.c). */
 void recovery_ladder(const struct explain *explain, struct ladder *ladder);
 const char *recovery_title(const struct explain *explain);
-/* Lists the records that broke the safety rule, and the records that led to them. */
+/* Lists the trace events that broke the safety rule, and the earlier events that caused them. */
 void violation_lines(const struct explain *explain, struct lines *lines);
-/* Describes one record of a causal chain in a sentence. */
+/* Describes one trace event in a sentence. */
 void record_sentence_text(const struct explain *explain, const struct record *record,
                           struct text *text);
 /* Describes the current state of each node, and why there is no working leader. */
 void state_lines(const struct explain *explain, struct lines *lines);
-/* Describes the next campaign and the next working leader. Call it after the run, with the lines
- * from state_lines; it may correct the first of them. */
+/* Describes the next campaign and the next working leader. Call it after the run has ended, and
+ * pass the lines that state_lines produced, because it may correct their first line. */
 void next_lines(const struct explain *explain, struct lines *lines);
 
 #endif

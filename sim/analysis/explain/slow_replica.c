@@ -21,9 +21,9 @@ uint32_t slow_replica(const struct explain *explain)
 static void slowness_reason_text(const struct explain *explain, uint32_t slow, struct text *text)
 {
     const struct slowness *slowness = &explain->watch->brokers.slow[slow];
-    struct node_fault fault =
-        fault_of(explain, replication_between(slow, slowness->leader,
-                                              timespan(slowness->from_ns, slowness->to_ns)));
+    struct node_fault fault = fault_delaying_exchange(
+        explain,
+        replication_exchange(slow, slowness->leader, timespan(slowness->from_ns, slowness->to_ns)));
     uint64_t trip_ns = slowness->leader == slow
                            ? 0
                            : round_trip_ns(explain->page.scenario, slow, slowness->leader);

@@ -23,7 +23,7 @@ static struct short_text size_text(uint64_t bytes)
 
 /* ---- heartbeats behind a snapshot ---- */
 
-static uint64_t lower_limit(uint64_t a, uint64_t b)
+static uint64_t min_nonzero(uint64_t a, uint64_t b)
 {
     return a && b ? min_u64(a, b) : a + b;
 }
@@ -36,18 +36,20 @@ static uint64_t shared_bandwidth(const struct scenario *scenario,
     size_t link =
         (size_t)snapshot_transfer->from * (scenario->node_count + 1) + snapshot_transfer->to;
     uint64_t sender = scenario->nodes[snapshot_transfer->from].bandwidth;
-    uint64_t rest = lower_limit(scenario->classes[scenario->link_classes[link]].bandwidth,
+    uint64_t rest = min_nonzero(scenario->classes[scenario->link_classes[link]].bandwidth,
                                 scenario->nodes[snapshot_transfer->to].bandwidth);
-    return node == snapshot_transfer->to ? lower_limit(sender, rest) : sender;
+    return node == snapshot_transfer->to ? min_nonzero(sender, rest) : sender;
 }
 
-static uint64_t sending_ns(const struct snapshot_transfer *snapshot_transfer, uint64_t bandwidth)
+static uint64_t transfer_duration_ns(const struct snapshot_transfer *snapshot_transfer,
+                                     uint64_t bandwidth)
 {
     return (uint64_t)((double)snapshot_transfer->bytes * 8 / (double)bandwidth * (double)NS_PER_S);
 }
 
-/* Returns a snapshot from `leader` that was using the bandwidth to `node` at `at_ns` and needs it
- * for at least half an election timeout, or NULL. */
+/* Returns a snapshot transfer that delayed the leader's messages to `node` at `at_ns`, or NULL. A
+ * transfer counts only if it occupies their shared bandwidth for at least half an election
+ * timeout. */
 static const struct snapshot_transfer *
 blocking_snapshot(const struct explain *explain, uint32_t leader, uint32_t node, uint64_t at_ns)
 {
@@ -58,14 +60,14 @@ blocking_snapshot(const struct explain *explain, uint32_t leader, uint32_t node,
         uint64_t bandwidth = shared_bandwidth(explain->page.scenario, snapshot_transfer, node);
         if (snapshot_transfer->from == leader && snapshot_transfer->sent_ns <= at_ns &&
             at_ns <= snapshot_transfer->end_ns && bandwidth &&
-            sending_ns(snapshot_transfer, bandwidth) >= timeout_ns / 2)
+            transfer_duration_ns(snapshot_transfer, bandwidth) >= timeout_ns / 2)
             return snapshot_transfer;
     }
     return NULL;
 }
 
-/* If no challenger deposed the leader, episode->by is 0, so only the bandwidth of the leader's own
- * interface can explain the loss. */
+/* episode->by is the node that deposed the leader, or 0 if none did. With 0, only the bandwidth
+ * limit of the leader's own network interface is checked. */
 const struct snapshot_transfer *snapshot_blocking_heartbeats(const struct explain *explain,
                                                              uint32_t at)
 {
@@ -92,7 +94,7 @@ void blocked_heartbeats_text(const struct explain *explain, uint32_t at, struct 
              leader_heartbeat_noun(explain), name_of(explain, snapshot_transfer->from),
              size_text(snapshot_transfer->bytes).text, name_of(explain, snapshot_transfer->to),
              short_at(snapshot_transfer->sent_ns).text,
-             short_span(sending_ns(snapshot_transfer, bandwidth)).text);
+             short_span(transfer_duration_ns(snapshot_transfer, bandwidth)).text);
 }
 
 /* ---- snapshots that are out of date ---- */
@@ -110,8 +112,8 @@ static bool belongs_to_catch_up(const struct snapshot_transfer *snapshot_transfe
            snapshot_transfer->sent_ns <= one->end_ns;
 }
 
-const struct snapshot_transfer *most_outdated(const struct catch_ups *all,
-                                              const struct catch_up *one)
+const struct snapshot_transfer *most_outdated_snapshot(const struct catch_ups *all,
+                                                       const struct catch_up *one)
 {
     const struct snapshot_transfer *most = NULL;
     for (size_t i = 0; i < all->snapshot_transfer_count; i++) {
@@ -129,7 +131,7 @@ void catch_up_summary(const struct explain *explain, struct text *text)
     const struct catch_up *one = troubled_catch_up(run);
     if (!one)
         return;
-    const struct snapshot_transfer *outdated = most_outdated(catch_ups_of(explain), one);
+    const struct snapshot_transfer *outdated = most_outdated_snapshot(catch_ups_of(explain), one);
     text_add(text, " ");
     catch_up_text(run->cluster, one, text);
     if (outdated)
@@ -147,10 +149,11 @@ void catch_up_summary(const struct explain *explain, struct text *text)
                  short_at(one->restored_ns).text, short_count(one->lag).text);
 }
 
-/* ---- the section ---- */
+/* ---- the explanation's section on snapshots ---- */
 
-static void shipment_text(const struct explain *explain,
-                          const struct snapshot_transfer *snapshot_transfer, struct text *text)
+static void snapshot_transfer_text(const struct explain *explain,
+                                   const struct snapshot_transfer *snapshot_transfer,
+                                   struct text *text)
 {
     text_add(text, "At %s %s began to send %s a snapshot up to index %s",
              short_at(snapshot_transfer->sent_ns).text, name_of(explain, snapshot_transfer->from),
@@ -177,7 +180,8 @@ void snapshot_lines(const struct explain *explain, struct lines *lines)
         return;
     for (size_t i = 0; i < all->snapshot_transfer_count && lines->count < SHIPMENTS_SHOWN; i++)
         if (belongs_to_catch_up(&all->snapshot_transfers[i], one))
-            shipment_text(explain, &all->snapshot_transfers[i], lines_add(lines, "snapshot"));
+            snapshot_transfer_text(explain, &all->snapshot_transfers[i],
+                                   lines_add(lines, "snapshot"));
     struct text *text = lines_add(lines, "result");
     catch_up_text(explain->cluster, one, text);
     text_add(text, ".%s",

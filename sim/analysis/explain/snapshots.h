@@ -6,20 +6,20 @@
 #include "sim/analysis/explain/words.h"
 #include "sim/observe/measure/catch_up.h"
 
-/* Returns the worst catch-up if it is unfinished or needed a second snapshot, and NULL
- * otherwise. */
+/* Returns the run's worst case of a follower catching up from snapshots, if it never finished or
+ * needed a second snapshot. Returns NULL otherwise. */
 const struct catch_up *troubled_catch_up(const struct run *run);
-/* Returns the catch-up's outdated snapshot during whose transfer the most entries were written, or
- * NULL. */
-const struct snapshot_transfer *most_outdated(const struct catch_ups *all,
-                                              const struct catch_up *one);
-/* Returns the snapshot that the leader's heartbeats were queued behind when the episode began, or
+/* Looks at the snapshots of catch-up `one` that were out of date on arrival, and returns the
+ * transfer during which the most entries were written. Returns NULL if none was out of date. */
+const struct snapshot_transfer *most_outdated_snapshot(const struct catch_ups *all,
+                                                       const struct catch_up *one);
+/* Returns the snapshot that the leader's heartbeats were queued behind when the outage began, or
  * NULL. */
 const struct snapshot_transfer *snapshot_blocking_heartbeats(const struct explain *explain,
                                                              uint32_t episode);
 
-/* These add sentences to the summary, each after a space, if a snapshot delayed heartbeats or a
- * follower failed to catch up. */
+/* The first function adds sentences if a snapshot delayed heartbeats; the second, if a follower
+ * failed to catch up. The added text begins with a space. */
 void blocked_heartbeats_text(const struct explain *explain, uint32_t episode, struct text *text);
 void catch_up_summary(const struct explain *explain, struct text *text);
 void snapshot_lines(const struct explain *explain, struct lines *lines);

@@ -1,9 +1,9 @@
 /* Explains a split vote among KRaft controllers whose fetch timeouts expired together. */
 #include "sim/analysis/explain/campaign.h"
 
-enum { TOGETHER = 10 }; /* timeouts count as simultaneous within 1/10 of their length */
+enum { TOGETHER = 10 }; /* two timeouts are simultaneous if they expire within 1/10 of a timeout */
 
-/* Returns the node's first campaign in the episode if a fetch timeout started it, or else
+/* Returns the node's first campaign in the outage if a fetch timeout started it, or else
  * NO_CAMPAIGN. */
 static uint32_t fetch_timeout_campaign(const struct explain *explain, const struct episode *episode,
                                        uint32_t node)
@@ -18,10 +18,10 @@ static uint32_t fetch_timeout_campaign(const struct explain *explain, const stru
     return NO_CAMPAIGN;
 }
 
-/* Stores the episode's first two campaigns in `rivals`. Returns true if they split the vote of one
+/* Stores the outage's first two campaigns in `rivals`. Returns true if they split the vote of one
  * epoch. */
-static bool find_rivals(const struct explain *explain, const struct episode *episode,
-                        const struct campaign *rivals[2])
+static bool find_split_vote_campaigns(const struct explain *explain, const struct episode *episode,
+                                      const struct campaign *rivals[2])
 {
     uint32_t count = 0;
     for (uint32_t i = 0; i < episode->campaign_count && count < 2; i++) {
@@ -37,7 +37,8 @@ bool split_text(const struct explain *explain, uint32_t at, struct text *text)
 {
     const struct episode *episode = &explain->page.episodes[at];
     const struct campaign *campaigns = explain->page.campaigns, *rivals[2];
-    if (!scenario_is_kraft(explain->page.scenario) || !find_rivals(explain, episode, rivals))
+    if (!scenario_is_kraft(explain->page.scenario) ||
+        !find_split_vote_campaigns(explain, episode, rivals))
         return false;
     uint32_t one = fetch_timeout_campaign(explain, episode, rivals[0]->node);
     uint32_t other = fetch_timeout_campaign(explain, episode, rivals[1]->node);

@@ -1,5 +1,5 @@
-/* Writes the summary that opens an explanation, and picks the worst part of the run, which the
- * summary and the advice are about. */
+/* Writes the summary at the top of an explanation. Also picks the run's worst problem, which is the
+ * subject of both the summary and the advice. */
 #ifndef SIM_ANALYSIS_EXPLAIN_SUMMARY_H
 #define SIM_ANALYSIS_EXPLAIN_SUMMARY_H
 
@@ -15,12 +15,13 @@ bool has_controller(const struct run *run);
 /* Returns true if partitions lost acknowledged records, or kept clients waiting for longer than
  * Raft's outages did. */
 bool partitions_are_worst(const struct explain *explain);
-/* Returns true if a follower needed snapshots for longer than the cluster had no leader, and no
- * leader was lost because of it. */
+/* Returns true if a follower's slow catch-up is the run's worst problem: it needed snapshots for
+ * longer than the cluster was leaderless, and the snapshots caused no leader loss. */
 bool catch_up_is_worst(const struct explain *explain);
-/* Returns the episode that the summary describes: a quorum loss that outlasts the sequel, or else
- * the longest episode, counting its time in the sequel. The startup is chosen only if it is the
- * only episode or part of a long outage. */
+/* Returns the outage that the summary describes. A quorum loss that persists even in the extended
+ * rerun comes first. Otherwise the longest outage is chosen, including its time in that rerun. The
+ * startup election is chosen only if there is no other outage, or if it is part of a long
+ * outage. */
 uint32_t worst_episode(const struct explain *explain);
 
 /* Adds a sentence if a limit stopped the run early. */

@@ -21,8 +21,9 @@ static const struct no_quorum *lasting_quorum_loss(const struct explain *explain
     bool open = page->episodes[last].outcome == OUTCOME_OPEN;
     uint32_t at = open ? last : worst_episode(explain);
     const struct no_quorum *missing = quorum_missing(explain, at);
-    /* An open outage counts however short it is, unless its voters are back by the end. Slow disks
-     * are the exception, because they block voters only intermittently. */
+    /* An outage that lasts to the end of the run needs recovery steps however short it is, unless
+     * its voters are back by then. Slow disks block voters only intermittently, so they go through
+     * the duration test below. */
     if (open && !(missing && quorum_slowest_write_ns(explain, missing)))
         return quorum_missing_now(explain);
     uint64_t least_ns = TIMEOUTS * longest_timeout_ns(page->scenario);
@@ -53,7 +54,7 @@ static void add_hung_disk_step(const struct explain *explain, struct ladder *lad
     const struct lost_leader *former = &explain->watch->lost_leaders[at];
     if (!at || !former->leads || raft_set_count(&former->hung) < 2)
         return;
-    struct text *text = ladder_add(ladder, RUNG_START, "disks");
+    struct text *text = add_recovery_step(ladder, RUNG_START, "disks");
     text_add(text, "Fix the disks of ");
     names_text(explain, &former->hung, text);
     text_add(text, ", or replace these servers. An entry is committed only when a quorum has "
@@ -68,7 +69,7 @@ static bool all_running(const struct explain *explain, const struct raft_set *no
     return true;
 }
 
-/* Removes the nodes whose disks were lost at `at_ns` from `nodes`, and returns them. */
+/* Returns those of `nodes` that had lost their disks at `at_ns`, and removes them from `nodes`. */
 static struct raft_set extract_erased_nodes(const struct explain *explain, uint64_t at_ns,
                                             struct raft_set *nodes)
 {
@@ -131,11 +132,11 @@ static void add_quorum_steps(const struct explain *explain, struct ladder *ladde
     if (!missing)
         return;
     if (quorum_slowest_write_ns(explain, missing))
-        text_add(ladder_add(ladder, RUNG_START, "disks"),
+        text_add(add_recovery_step(ladder, RUNG_START, "disks"),
                  "Disk writes must finish within the election timeout. Use faster disks, or reduce "
                  "the load on them.");
-    else if (quorum_is_unsettled(missing))
-        text_add(ladder_add(ladder, RUNG_START, "return"),
+    else if (is_membership_unsettled(missing))
+        text_add(add_recovery_step(ladder, RUNG_START, "return"),
                  "Until the membership change is complete, a majority of both the old and the new "
                  "voters must be up and able to reach each other.");
     else
@@ -147,7 +148,7 @@ static void add_quorum_steps(const struct explain *explain, struct ladder *ladde
 /* The partitions that are leaderless at the end, because no eligible replica has a session. */
 struct offline {
     uint32_t count, first;
-    /* the first partition with an ineligible replica, or NO_PARTITION */
+    /* the first offline partition that has a replica in `others`, or NO_PARTITION */
     uint32_t first_with_others;
     struct raft_set eligible; /* replicas that may become leader, but are unavailable */
     struct raft_set others;   /* replicas that may not become leader */
@@ -163,8 +164,9 @@ static struct raft_set running_nodes(const struct explain *explain, struct raft_
     return nodes;
 }
 
-static void add_offline(const struct explain *explain, const struct partition_episode *episode,
-                        struct offline *offline)
+static void count_partition_if_offline(const struct explain *explain,
+                                       const struct partition_episode *episode,
+                                       struct offline *offline)
 {
     const struct metadata_layout *layout = &explain->page.scenario->layout;
     uint32_t partition = episode->partition;
@@ -177,12 +179,14 @@ static void add_offline(const struct explain *explain, const struct partition_ep
     struct raft_set running = running_nodes(explain, eligible);
     struct raft_set others =
         replicas_of(explain, partition, (uint16_t)(metadata_all(layout, partition) & ~may));
-    /* An eligible replica that is running is about to be elected, unless a fault cuts it off from
-     * the controller. */
+    /* Skip the partition if an eligible replica is running, because it is about to be elected. The
+     * exception is a replica that a fault cuts off from the controller. */
     for (uint32_t id = raft_set_next(&running, 0); id; id = raft_set_next(&running, id)) {
         const struct timespan now = timespan_at(explain->run->simulated_ns);
         if (last->agreed ||
-            !fault_of(explain, heartbeats_between(id, cluster_leader(explain->cluster), now)).deed)
+            !fault_delaying_exchange(explain,
+                                     heartbeat_exchange(id, cluster_leader(explain->cluster), now))
+                 .deed)
             return;
     }
     if (!offline->count++)
@@ -202,7 +206,7 @@ static struct offline find_offline_partitions(const struct explain *explain)
         has_controller(explain->run) ? measures_partitions(explain->run->measures, &episodes) : 0;
     for (uint32_t i = 0; i < count; i++)
         if (episodes[i].outcome == PARTITION_OPEN && episodes[i].lost)
-            add_offline(explain, &episodes[i], &offline);
+            count_partition_if_offline(explain, &episodes[i], &offline);
     return offline;
 }
 
@@ -244,7 +248,7 @@ static void add_partition_steps(const struct explain *explain, struct ladder *la
         evidence.topic = scenario->topic_names[topic];
         evidence.partition = offline.first_with_others - scenario->layout.topics[topic].first;
     }
-    ladder_add_partitions(ladder, &evidence);
+    add_partition_recovery_steps(ladder, &evidence);
     text_close(&names);
     text_close(&in_sync);
     text_close(&others);

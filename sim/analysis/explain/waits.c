@@ -17,11 +17,12 @@ static bool both_running(const struct cluster_state *cluster, const struct recor
            cluster->nodes[record->peer]->running;
 }
 
-/* Builds a wait from a stall record. While a stream is down, messages fall back to the next
- * channel, so the last failed channel is reported. A message never waits for a stream to be
- * dialed. */
-static struct message_wait wait_from_stall(const struct waits *waits,
-                                           const struct cluster_state *cluster, struct record stall)
+/* Describes a delayed message, adding why its connection was down. While a streaming channel is
+ * down, messages use the next channel instead of waiting for a redial. So follow that fallback
+ * chain and report the last channel that failed. */
+static struct message_wait delay_from_stall_event(const struct waits *waits,
+                                                  const struct cluster_state *cluster,
+                                                  struct record stall)
 {
     const struct connections *connections = &cluster->scenario->connections;
     bool reply = connections->replies >> stall.message & 1;
@@ -41,7 +42,7 @@ static struct message_wait wait_from_stall(const struct waits *waits,
     }
 }
 
-static struct wait_list *list_for(struct waits *waits, const struct record *record)
+static struct wait_list *delay_list_for_message(struct waits *waits, const struct record *record)
 {
     uint64_t at = *map_put(&waits->list_of, link_key(record->node, record->peer), record->message,
                            waits->list_count);
@@ -52,18 +53,19 @@ static struct wait_list *list_for(struct waits *waits, const struct record *reco
     return &waits->lists[at];
 }
 
-/* Stores a wait, replacing an earlier observation of the same message. If several messages stop
- * waiting at the same time, only the first is stored. */
+/* Stores a message delay, replacing an earlier observation of the same message. If several delayed
+ * messages arrive or are lost at the same instant, only the first is stored. */
 static void store_wait(struct waits *waits, struct message_wait wait)
 {
-    struct wait_list *list = list_for(waits, &wait.stall);
+    struct wait_list *list = delay_list_for_message(waits, &wait.stall);
     struct message_wait *last = list->count ? &list->items[list->count - 1] : NULL;
     list->longest_ns = max_u64(list->longest_ns, wait.stall.value);
     if (last && last->end == WAIT_OPEN && wait_sent_ns(last) == wait_sent_ns(&wait)) {
         *last = wait;
     } else if (last && last->end != WAIT_OPEN && last->stall.at_ns == wait.stall.at_ns &&
                last->stall.value >= wait.stall.value) {
-        if (wait.end == WAIT_LOST) /* RECORD_LOST follows the message's RECORD_STALLED */
+        /* this is the same message: its RECORD_LOST follows its RECORD_STALLED */
+        if (wait.end == WAIT_LOST)
             last->end = WAIT_LOST;
     } else {
         list->items = make_room(list->items, &list->room, list->count + 1, sizeof *list->items);
@@ -71,19 +73,19 @@ static void store_wait(struct waits *waits, struct message_wait wait)
     }
 }
 
-bool waits_now(const struct waits *waits, const struct cluster_state *cluster,
-               const uint32_t link[2], uint64_t kinds, struct message_wait *wait)
+bool find_current_delay(const struct waits *waits, const struct cluster_state *cluster,
+                        const uint32_t link[2], uint64_t kinds, struct message_wait *wait)
 {
     const struct packet *oldest = transport_oldest(world_of(cluster), link[0], link[1], kinds);
     if (!oldest || oldest->stall.reason == STALL_NONE ||
         cluster->now_ns - oldest->sent_ns < cluster->shortest_timeout_ns / 10)
         return false;
-    *wait = wait_from_stall(waits, cluster, stall_record(world_of(cluster), oldest));
+    *wait = delay_from_stall_event(waits, cluster, stall_record(world_of(cluster), oldest));
     return both_running(cluster, &wait->stall);
 }
 
 /* Stores the messages that are currently delayed on a link. Polling is needed because a message
- * that outlasts the run, its sender or its receiver produces no record. */
+ * that outlasts the run, its sender or its receiver produces no trace event. */
 static void poll_link(struct waits *waits, const struct cluster_state *cluster, uint32_t from,
                       uint32_t to)
 {
@@ -92,7 +94,7 @@ static void poll_link(struct waits *waits, const struct cluster_state *cluster, 
     if (from == to || !transport_oldest(world_of(cluster), from, to, UINT64_MAX))
         return;
     for (uint32_t kind = 0; kind < RAFT_MSG_KINDS; kind++)
-        if (waits_now(waits, cluster, link, UINT64_C(1) << kind, &wait))
+        if (find_current_delay(waits, cluster, link, UINT64_C(1) << kind, &wait))
             store_wait(waits, wait);
 }
 
@@ -131,12 +133,13 @@ static void observe_message(struct waits *waits, const struct cluster_state *clu
         stall.detail = STALL_NONE;
         stall.index = stall.value = 0;
     }
-    struct message_wait wait = wait_from_stall(waits, cluster, stall);
+    struct message_wait wait = delay_from_stall_event(waits, cluster, stall);
     wait.end = lost ? WAIT_LOST : WAIT_ARRIVED;
     store_wait(waits, wait);
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void dispatch_transport_event(void *state, const struct cluster_state *cluster,
+                                     const struct record *record)
 {
     struct waits *waits = state;
     if (record->kind == RECORD_STALLED || record->kind == RECORD_LOST)
@@ -154,11 +157,11 @@ void waits_open(struct waits *waits, const struct cluster_state *cluster)
 {
     waits_close(waits);
     if (cluster->scenario->tcp)
-        cluster_subscribe(cluster,
-                          KINDS(RECORD_STALLED, RECORD_LOST, RECORD_DISCONNECTED, RECORD_CONNECTED,
-                                RECORD_CAMPAIGN, RECORD_STEPPED_DOWN, RECORD_BROKER_FENCED,
-                                RECORD_END),
-                          (struct subscription){.observe = observe, .state = waits});
+        cluster_subscribe(
+            cluster,
+            KINDS(RECORD_STALLED, RECORD_LOST, RECORD_DISCONNECTED, RECORD_CONNECTED,
+                  RECORD_CAMPAIGN, RECORD_STEPPED_DOWN, RECORD_BROKER_FENCED, RECORD_END),
+            (struct subscription){.observe = dispatch_transport_event, .state = waits});
 }
 
 void waits_close(struct waits *waits)
@@ -180,10 +183,10 @@ static uint64_t overlap_ns(const struct message_wait *wait, const struct exchang
            max_u64(wait_sent_ns(wait), exchange->from_ns);
 }
 
-/* Returns true if `wait` explains the exchange's period better than `best`. A message that arrived
- * after a small part of the period does not explain it. */
-static bool explains_more(const struct message_wait *wait, const struct message_wait *best,
-                          const struct exchange *exchange)
+/* Returns true if the delay `wait` explains the exchange's period better than `best` does. A
+ * message that arrived is ignored if its delay covers less than a fifth of the period. */
+static bool is_better_explanation(const struct message_wait *wait, const struct message_wait *best,
+                                  const struct exchange *exchange)
 {
     enum { PART = 5 };
     uint64_t ns = overlap_ns(wait, exchange);
@@ -196,9 +199,9 @@ static bool explains_more(const struct message_wait *wait, const struct message_
     return wait->stall.value > best->stall.value;
 }
 
-static const struct message_wait *best_wait_in(const struct wait_list *list,
-                                               const struct exchange *exchange,
-                                               const struct message_wait *best)
+static const struct message_wait *delay_best_explaining(const struct wait_list *list,
+                                                        const struct exchange *exchange,
+                                                        const struct message_wait *best)
 {
     size_t low = 0, high = list->count;
     while (low < high) {
@@ -212,13 +215,14 @@ static const struct message_wait *best_wait_in(const struct wait_list *list,
         const struct message_wait *wait = &list->items[i];
         if (wait->stall.at_ns > exchange->to_ns + list->longest_ns)
             break;
-        if (wait_sent_ns(wait) < exchange->to_ns && explains_more(wait, best, exchange))
+        if (wait_sent_ns(wait) < exchange->to_ns && is_better_explanation(wait, best, exchange))
             best = wait;
     }
     return best;
 }
 
-const struct message_wait *waits_find(const struct waits *waits, struct exchange exchange)
+const struct message_wait *find_delay_in_exchange(const struct waits *waits,
+                                                  struct exchange exchange)
 {
     const struct message_wait *best = NULL;
     if (!waits->list_count || exchange.from_ns >= exchange.to_ns)
@@ -231,7 +235,7 @@ const struct message_wait *waits_find(const struct waits *waits, struct exchange
             there ? link_key(exchange.node, exchange.peer) : link_key(exchange.peer, exchange.node);
         const uint64_t *at = map_find(&waits->list_of, link, kind);
         if (at)
-            best = best_wait_in(&waits->lists[*at], &exchange, best);
+            best = delay_best_explaining(&waits->lists[*at], &exchange, best);
     }
     return best;
 }

@@ -10,11 +10,13 @@ enum wait_end { WAIT_OPEN, WAIT_ARRIVED, WAIT_LOST };
 
 /* A delayed or lost message between two running nodes. */
 struct message_wait {
-    /* its latest RECORD_STALLED; the detail is STALL_NONE if it was lost at once */
+    /* the message's latest RECORD_STALLED event; its detail is STALL_NONE if the message was lost
+     * without a delay */
     struct record stall;
     enum wait_end end;
-    enum disconnect failure; /* why its channel had failed at that time, if it had */
-    uint32_t dialer;         /* the node that dials that channel */
+    /* why the message's connection was down at that time, or DISCONNECT_NONE */
+    enum disconnect failure;
+    uint32_t dialer; /* the node that opens that connection */
 };
 
 static inline uint64_t wait_sent_ns(const struct message_wait *wait)
@@ -29,7 +31,7 @@ static inline const struct message_wait *longer_wait(const struct message_wait *
     return !a || (b && b->stall.value > a->stall.value) ? b : a;
 }
 
-/* The waits of one kind of message from one node to another, in the order of stall.at_ns. */
+/* The delayed or lost messages of one kind from one node to another, sorted by stall.at_ns. */
 struct wait_list {
     struct message_wait *items;
     size_t count, room;
@@ -39,8 +41,9 @@ struct wait_list {
 /* The observer's state. A zeroed struct is empty. */
 struct waits {
     struct wait_list *lists;
-    struct map list_of;         /* link, kind of message -> position in lists */
-    struct map failures;        /* link from the dialer, channel -> enum disconnect */
+    struct map list_of; /* (link, message kind) -> index in `lists` */
+    /* (link from the dialing node, channel) -> its latest enum disconnect */
+    struct map failures;
     struct record *disconnects; /* disconnects between running nodes, oldest first */
     size_t list_count, list_room, disconnect_count, disconnect_room;
 };
@@ -51,8 +54,8 @@ void waits_close(struct waits *waits);
 
 /* Finds the oldest message of these kinds that is currently delayed on the link. Returns false if
  * there is none. */
-bool waits_now(const struct waits *waits, const struct cluster_state *cluster,
-               const uint32_t link[2], uint64_t kinds, struct message_wait *wait);
+bool find_current_delay(const struct waits *waits, const struct cluster_state *cluster,
+                        const uint32_t link[2], uint64_t kinds, struct message_wait *wait);
 
 /* Selects the messages between two nodes in a period. `there` is a mask of the message kinds from
  * `node` to `peer`, and `back` a mask of those in the other direction. */
@@ -62,8 +65,9 @@ struct exchange {
     uint64_t from_ns, to_ns;
 };
 
-/* Returns the wait that covers most of the exchange's period, or else a message lost in that
- * period, or NULL. */
-const struct message_wait *waits_find(const struct waits *waits, struct exchange exchange);
+/* Returns the message delay that overlaps the exchange's period most. If there is none, returns a
+ * message lost in that period, or NULL. */
+const struct message_wait *find_delay_in_exchange(const struct waits *waits,
+                                                  struct exchange exchange);
 
 #endif

@@ -1,5 +1,5 @@
 /* Declares the data that `raftsim explain` collects during a run: votes, timers, lost leaders,
- * periods without a quorum, and recent records. */
+ * periods without a quorum, and recent trace events. */
 #ifndef SIM_ANALYSIS_EXPLAIN_WATCH_H
 #define SIM_ANALYSIS_EXPLAIN_WATCH_H
 
@@ -26,7 +26,7 @@ enum restart_how {
 struct restart {
     enum restart_how how;
     uint64_t at_ns;
-    uint32_t who; /* the node that it heard from or voted for */
+    uint32_t who; /* the node that this node heard from or voted for */
 };
 
 /* One voter's vote in one campaign. A time is NONE_NS if the event did not happen. */
@@ -47,10 +47,9 @@ struct watched_vote {
 /* What stopped a candidate during its campaign. */
 enum stop { STOP_NONE, STOP_DOWN, STOP_PAUSE, STOP_DISK, STOP_SLOW };
 
-/* A node's state when it began a campaign. These have the same indexes as the measured
- * campaigns. */
+/* A node's state when it began a campaign. watch->starts[i] belongs to the run's campaign i. */
 struct campaign_start {
-    uint32_t first, count; /* its range in watch->ballots */
+    uint32_t first, count; /* the campaign's votes: a slice of watch->ballots */
     /* the expired timeout, chosen at random from [low, high], in units of unit_ns */
     uint64_t drawn, low, high, unit_ns;
     struct restart restart;
@@ -60,28 +59,35 @@ struct campaign_start {
     bool after_prevote; /* it began because a pre-vote was won, not by a timeout */
     bool fetch_timeout; /* KRaft: the fetch timeout expired */
     bool backed_off;    /* KRaft: the back-off after a lost election expired */
-    /* it followed another campaign in the same step, as the node caught up on missed ticks */
+    /* the campaign directly followed another in the same step, because the node was catching up on
+     * missed ticks */
     bool made_up;
     bool polled;         /* its timer only polls whether the leader has been silent */
     uint64_t skipped;    /* ticks that the host skipped since the timer restarted */
     uint64_t started_ns; /* when the node's process started */
     uint64_t blocked_from_ns,
-        blocked_to_ns; /* when it was last blocked; 0: never; NONE_NS: still */
+        /* the node's last blocked period: 0 if it was never blocked; the end is NONE_NS while it
+         * still is */
+        blocked_to_ns;
     enum stop stop;
     uint64_t log_term, log_last;
     uint64_t committed_ns; /* when it first committed in the term that it won; 0: never */
 };
 
-/* A period without a quorum, during which the same voters were running and connected. */
+/* One state within a quorum loss. A new state begins whenever the running or connected voters
+ * change. */
 struct no_quorum {
     uint64_t from_ns; /* when the quorum was lost */
     /* start and end of this state; to_ns is NONE_NS if it has not ended */
     uint64_t since_ns, to_ns;
     struct raft_members members; /* the configuration at that time */
-    /* the running voters; the largest group that one voter reached */
+    /* `running`: voters that were up and not blocked. `most`: the largest group of them that a
+     * single voter could reach. */
     struct raft_set running, most;
-    uint32_t hub;                    /* the voter that reached `most`; 0 if none was running */
-    struct raft_set near;            /* nodes that were up and linked to the hub, voters or not */
+    /* the best connected voter, which reached `most`; 0 if none was running */
+    uint32_t hub;
+    /* nodes that were up and linked to `hub`, including non-voters */
+    struct raft_set near;
     struct raft_set up;              /* nodes that were not down */
     struct raft_set paused, writing; /* voters blocked by a pause; voters blocked by a disk write */
 };
@@ -95,19 +101,21 @@ struct membership {
     uint32_t leader;          /* the leader that committed the change */
 };
 
-/* The state of the lost leader at the beginning of an episode. */
+/* The state of the lost leader at the beginning of an outage. */
 struct lost_leader {
     uint32_t lost;
-    uint64_t heard_ns; /* when a follower last heard from it, before the episode or in it */
+    uint64_t heard_ns; /* when a follower last heard from it, before the outage or in it */
     bool up, runs, paused, quorum;
     bool quit;                 /* it stepped down because too few followers answered */
-    bool silent;               /* a write or a step has kept it from sending */
+    bool silent;               /* a slow disk write or processing step has kept it from sending */
     uint64_t led_ns, led_term; /* when it began to work as leader, and in which term */
-    uint64_t deposing_term;    /* the higher term that it lost its leadership to; 0: none did */
-    uint64_t write_from_ns, write_to_ns; /* the disk write in progress; NONE_NS: none, or no end */
-    bool write_lost;                     /* a crash interrupted that write */
-    uint64_t step;                       /* the simulation step in which it was lost */
-    uint32_t transferee;                 /* the target of its leadership transfer; 0: none */
+    uint64_t deposing_term;    /* the higher term that deposed it, or 0 */
+    /* its disk write in progress; the start is NONE_NS if there is none, and the end if it never
+     * finished */
+    uint64_t write_from_ns, write_to_ns;
+    bool write_lost;      /* a crash interrupted that write */
+    uint64_t step;        /* the simulation step in which it was lost */
+    uint32_t transferee;  /* the target of its leadership transfer; 0: none */
     bool by_up, by_held;  /* whether the node episode->by was up, and whether it was blocked */
     bool leads;           /* it still leads, and its heartbeats still arrive */
     struct raft_set hung; /* voters whose disk writes hang */
@@ -128,17 +136,21 @@ struct decision {
     uint32_t partition;
     uint16_t elector, chosen;
     uint8_t detail;
-    bool note; /* `detail` is an elector's note that had no effect, not a reason */
+    /* if true, `detail` is a note from the elector that had no effect; otherwise it is the
+     * decision's reason */
+    bool note;
 };
 
-/* What a node has acknowledged and granted. */
+/* The entries that a node has acknowledged and the vote that it has granted. Both must survive a
+ * restart. */
 struct promised {
     uint64_t last; /* the last entry that it acknowledged */
     uint64_t term; /* the last term in which it voted */
-    bool released; /* the node has been outside the voters since it stored its last entry */
+    bool released; /* at some time since it stored its last entry, the node was not a voter */
 };
 
-/* A node restarted with less than it had acknowledged or granted. */
+/* A restart in which a node lost entries that it had acknowledged, or a vote that it had
+ * granted. */
 struct memory_loss {
     uint32_t node;
     uint64_t at_ns;
@@ -147,7 +159,8 @@ struct memory_loss {
 
 struct watched_node {
     struct promised promised;
-    uint32_t writing; /* 1 + the first lost leader whose write is still in progress */
+    /* 1 + the index of the first `lost_leaders` entry whose disk write is still in progress */
+    uint32_t writing;
     /* The following fields hold the values from before the current step. */
     uint64_t timeout;  /* the randomly chosen election timeout */
     uint64_t ahead_ns; /* how far skipped ticks have put the node's Raft clock ahead */
@@ -158,8 +171,8 @@ struct watched_node {
     uint64_t quit_ns;    /* when it stepped down because it had no quorum */
     uint64_t stopped_ns; /* when it crashed or became blocked */
     uint64_t skipped;    /* ticks skipped since the timer restarted */
-    uint64_t started_ns, blocked_from_ns, blocked_to_ns; /* as in a campaign_start */
-    uint64_t led_ns, led_term;                           /* as in a lost_leader */
+    uint64_t started_ns, blocked_from_ns, blocked_to_ns; /* see struct campaign_start */
+    uint64_t led_ns, led_term;                           /* see struct lost_leader */
     uint32_t last;                                       /* 1 + the index of its last campaign */
 };
 
@@ -170,9 +183,10 @@ struct watch {
     struct watched_node *nodes; /* [1 .. node_count] */
     struct campaign_start *starts;
     struct watched_vote *ballots;
-    struct lost_leader *lost_leaders; /* one per episode */
+    /* one per outage, with the same indexes as the run's episodes */
+    struct lost_leader *lost_leaders;
     struct decision *decisions;
-    struct seen *seen; /* a ring buffer of the last SEEN_MAX records */
+    struct seen *seen; /* a ring buffer of the last SEEN_MAX trace events */
     struct memory_loss *losses;
     struct no_quorum *no_quorums;
     struct membership *memberships;
@@ -186,15 +200,16 @@ struct watch {
     uint32_t no_quorum_count, membership_count;
     size_t node_room, start_room, ballot_room, lost_leader_room, decision_room, loss_room;
     size_t no_quorum_room, membership_room;
-    struct map by_term; /* (term, pre-vote or not), node -> position of its start */
-    /* (message id, 0) -> index of its ballot; (voter, candidate) -> index of the latest request's
-     * ballot */
+    struct map by_term; /* (term, pre-vote or not), node -> index in `starts` */
+    /* Finds an index in `ballots` by either of two keys: (message id, 0), or (voter, candidate) for
+     * the latest request. */
     struct map by_id;
     uint64_t seen_count, step;
     struct evidence *evidence;
     struct brokers_seen brokers;
     struct waits waits;
-    struct record *blocks; /* a consumer began or ended a wait for its coordinator */
+    /* trace events in which a consumer began or stopped waiting for its coordinator */
+    struct record *blocks;
     size_t block_count, block_room;
     struct flights flights;
 };
@@ -204,7 +219,7 @@ static inline bool node_is_paused(const struct node_state *node)
     return node->running && node->holds > (node->disk.holds_node ? 1u : 0u);
 }
 
-/* Returns the run's record number `position`, or NULL if the ring buffer does not hold it. */
+/* Returns the run's trace event number `position`, or NULL if it is not in the ring buffer. */
 const struct seen *watch_seen(const struct watch *watch, uint64_t position);
 void quorum_watch(struct watch *watch, const struct cluster_state *cluster,
                   const struct record *record);

@@ -56,7 +56,7 @@ struct short_text short_others(uint64_t count, const char *noun)
     return result;
 }
 
-void drop_last(struct text *text, char last)
+void drop_trailing_char(struct text *text, char last)
 {
     if (text->count && text->data[text->count - 1] == last)
         text->data[--text->count] = '\0';
@@ -70,7 +70,8 @@ struct fault_name {
     const char *before_nodes; /* NULL: the fault is on links */
 };
 
-/* Returns the name from the first row whose effects are all effects of the deed's action. */
+/* Names a fault by its effects. The first matching entry of the table wins; an entry matches if the
+ * fault has all its effects. */
 static struct fault_name fault_name_of(const struct deed *deed)
 {
     static const struct fault_name names[] = {
@@ -124,7 +125,7 @@ static struct fault_name fault_name_of(const struct deed *deed)
     return (struct fault_name){0, "a ", deed->action->name, "on"};
 }
 
-const char *deed_noun(const struct deed *deed)
+const char *fault_noun(const struct deed *deed)
 {
     return fault_name_of(deed).noun;
 }
@@ -144,7 +145,8 @@ static void nodes_text(const struct explain *explain, const char *before,
         names_text(explain, nodes, text);
 }
 
-static void sides_text(const struct explain *explain, const struct deed *deed, struct text *text)
+static void partition_groups_text(const struct explain *explain, const struct deed *deed,
+                                  struct text *text)
 {
     const struct raft_set *sides = deed->sides;
     if (deed->side_count != 2) {
@@ -163,7 +165,7 @@ static void sides_text(const struct explain *explain, const struct deed *deed, s
         nodes_text(explain, "from", &sides[!swaps], text);
 }
 
-const char *obstacle_words(const struct deed *deed)
+const char *dial_failure_phrase(const struct deed *deed)
 {
     static const struct {
         const char *by, *words;
@@ -189,7 +191,7 @@ void deed_words(const struct explain *explain, const struct deed *deed, struct t
     const struct fault_name name = fault_name_of(deed);
     text_add(text, "the %s", name.noun);
     if (deed->side_count) {
-        sides_text(explain, deed, text);
+        partition_groups_text(explain, deed, text);
     } else if (raft_set_count(&deed->hit)) {
         nodes_text(explain, name.before_nodes ? name.before_nodes : "to and from", &deed->hit,
                    text);
@@ -208,7 +210,7 @@ void deed_words(const struct explain *explain, const struct deed *deed, struct t
         text_add(text, "%s", deed->both && !is_pair ? " in both directions" : "");
     }
     if (is_brief(explain) && action_does(deed->action, EFFECT(BLOCKS_DIALS)) && dial_obstacle(deed))
-        text_add(text, " because %s", obstacle_words(deed));
+        text_add(text, " because %s", dial_failure_phrase(deed));
     item_text(explain, deed->item + 1, text);
     if (explain->named)
         map_put(explain->named, deed->began_ns, deed->item + 1, 1);
@@ -219,7 +221,7 @@ void deed_timed_words(const struct explain *explain, const struct deed *deed,
 {
     bool lasts = deed_is_lasting(deed);
     deed_words(explain, deed, text);
-    drop_last(text, ')');
+    drop_trailing_char(text, ')');
     text_add(text, ", %s %s", lasts ? "from" : "at", short_at(deed->began_ns).text);
     uint64_t end_ns = lasts ? fault_end_for_ns(explain->cluster, deed, query) : NS_MAX;
     if (end_ns < NS_MAX)
@@ -230,7 +232,8 @@ void deed_timed_words(const struct explain *explain, const struct deed *deed,
     text_add(text, ")");
 }
 
-/* If a run has several faults, the verbose page names the fault again for each outage. */
+/* With -v and several faults in the run, this is always false, so that each outage names its own
+ * fault. */
 bool is_repeated(const struct explain *explain, const struct deed *deed)
 {
     return explain->named && (is_brief(explain) || explain->cluster->deed_count == 1) &&
@@ -254,13 +257,13 @@ void because_text(const struct explain *explain, const struct deed *deed, struct
 {
     if (!deed || (is_brief(explain) && is_repeated(explain, deed)))
         return;
-    text_add(text, " because of %s%s", fault_name_of(deed).article, deed_noun(deed));
+    text_add(text, " because of %s%s", fault_name_of(deed).article, fault_noun(deed));
     item_text(explain, deed->item + 1, text);
 }
 
-void cite_deed(const struct explain *explain, const struct deed *deed, struct text *text)
+void cite_fault_line(const struct explain *explain, const struct deed *deed, struct text *text)
 {
-    drop_last(text, '.');
+    drop_trailing_char(text, '.');
     item_text(explain, deed->item + 1, text);
     text_add(text, ".");
 }
@@ -281,7 +284,7 @@ const struct deed *longest_fault(const struct explain *explain, struct fault_que
     return found;
 }
 
-bool never_returns(const struct explain *explain, uint32_t node)
+bool is_permanently_down(const struct explain *explain, uint32_t node)
 {
     const struct fault_query down = {
         .running = true, .node = node, .effects = EFFECT(KEEPS_DOWN) | EFFECT(FAILS_WRITES)};

@@ -28,7 +28,7 @@ static inline bool is_brief(const struct explain *explain)
 
 struct explain explain_of(const struct report *report, const struct watch *watch,
                           const struct explain_options *options);
-/* Refreshes the page's episodes and campaigns from the run's measures. */
+/* Reloads the lists of outages and campaigns from the run's measurements. */
 void explain_episodes(struct explain *explain);
 
 /* Lists the names of the nodes, as in "n1, n2 and n3". */
@@ -38,20 +38,21 @@ const char *name_of(const struct explain *explain, uint32_t node);
  * "heartbeats". timeout_name returns the name of the timeout that expires without them. */
 const char *leader_heartbeat_noun(const struct explain *explain);
 const char *timeout_name(const struct campaign_start *start);
-/* Adds the location of a scenario item, such as " (line 24)". `item` is 1 + its index; 0 adds
- * nothing. */
+/* Adds where a timeline entry is in the scenario file, such as " (line 24)". `item` is 1 + the
+ * entry's index; 0 adds nothing. */
 void item_text(const struct explain *explain, uint32_t item, struct text *text);
 /* Formats a count of other things, such as "3 other partitions". */
 struct short_text short_others(uint64_t count, const char *noun);
 /* Removes the last character of the text if it equals `last`. */
-void drop_last(struct text *text, char last);
+void drop_trailing_char(struct text *text, char last);
 /* Returns a noun for the fault, such as "crash" or "packet loss". */
-const char *deed_noun(const struct deed *deed);
+const char *fault_noun(const struct deed *deed);
 /* Returns why the fault makes new connections fail, such as "the certificate was rejected". */
-const char *obstacle_words(const struct deed *deed);
+const char *dial_failure_phrase(const struct deed *deed);
 /* Names the fault with its nodes and location, as in "the crash of n1 (line 24)". */
 void deed_words(const struct explain *explain, const struct deed *deed, struct text *text);
-/* Like deed_words, but adds when the fault was in effect on the query's node or link. */
+/* Names the fault with its nodes and scenario line, and says when it was in effect on the query's
+ * node or link. */
 void deed_timed_words(const struct explain *explain, const struct deed *deed,
                       const struct fault_query *query, struct text *text);
 /* Returns true if the page has already named the fault and should not name it again. */
@@ -63,15 +64,16 @@ void likely_cause_text(const struct explain *explain, const struct deed *deed,
 /* Adds a clause such as " because of a crash (line 24)" to a sentence that already names the node.
  * Does nothing if `deed` is NULL. */
 void because_text(const struct explain *explain, const struct deed *deed, struct text *text);
-/* Adds the fault's line to the last sentence, which has said what the fault did. */
-void cite_deed(const struct explain *explain, const struct deed *deed, struct text *text);
-/* Returns the deed that was in effect longest during the query's period, or NULL if none lasted
+/* Appends the fault's scenario line, such as "(line 24)", to the previous sentence. Use it when
+ * that sentence has already described the fault. */
+void cite_fault_line(const struct explain *explain, const struct deed *deed, struct text *text);
+/* Returns the fault that was in effect longest during the query's period, or NULL if none lasted
  * `least_ns`. */
 const struct deed *longest_fault(const struct explain *explain, struct fault_query query,
                                  uint64_t least_ns);
 /* Returns true if the node is down and nothing in the scenario restarts it. */
-bool never_returns(const struct explain *explain, uint32_t node);
-/* Returns the duration of an episode. An open episode counts up to the end of the run. */
+bool is_permanently_down(const struct explain *explain, uint32_t node);
+/* Returns the duration of an outage. An open outage counts up to the end of the run. */
 uint64_t lasted_ns(const struct run *run, const struct episode *episode);
 
 #endif

@@ -13,23 +13,26 @@ enum subject {
     SUBJECT_SHOWN,
     SUBJECT_BEGINNING, /* the beginning of a long run, which shows the same harm */
     SUBJECT_PROBED,    /* the run with a writing client added, which shows a more serious harm */
-    SUBJECT_FAULT_FREE /* a long run without faults, in which the cluster's own delays cost leaders
-                        */
+    /* a long run without faults, in which slow disks, CPUs or links alone cause leader losses */
+    SUBJECT_FAULT_FREE
 };
 
 struct advice {
     enum subject subject;
-    struct trial_variant staging; /* the changes that turn the shown scenario into the subject */
-    struct scenario scenario;     /* the scenario with those changes */
+    /* the changes that turn the user's scenario into the one that the advice is about */
+    struct trial_variant staging;
+    struct scenario scenario; /* the scenario with those changes */
     struct trials trials;
     struct trial_variant before;
-    /* names the user's code if it has a bug, and no fix is tried then; else NULL */
+    /* the name of the user's faulty code, such as "the elector", or NULL; if set, no fixes are
+     * tried */
     const char *buggy;
     bool is_ordinary_failover; /* the impact was no worse than an ordinary failover */
     /* The faults and conditions that were each necessary for the harm. */
     struct lines necessary;
     bool partly_known; /* the budget was too small to test each fault */
-    /* used if no single fault is necessary; both are false if unknown */
+    /* When no single fault is necessary: whether the harm needs the faults together, or occurs
+     * without any. Both are false if that is unknown. */
     bool needs_faults, needs_no_fault;
     struct fixes fixes; /* all fixes that were run, best first */
     uint32_t untried;   /* the number of fixes skipped for lack of budget */
@@ -48,13 +51,14 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
 
 /* ---- internal to this folder ---- */
 
-/* Judges a fix by comparing the trials that were run both with and without it (judge.c). */
-struct judgement fix_judge(const struct trials *trials, const struct trial_variant *before,
+/* Rates a fix by comparing runs of the same seeds with and without it (judge.c). */
+struct judgement judge_fix(const struct trials *trials, const struct trial_variant *before,
                            const struct fix *fix);
 /* Returns true if fix `a` should be advised before fix `b`. */
 bool ranks_before(const struct fix *a, const struct fix *b);
-/* Adds the necessary faults to advice->necessary. `run` is trial 0 (necessary.c). */
-void necessary_find(const struct explain *explain, struct advice *advice, const struct run *run,
-                    uint64_t budget);
+/* Finds the faults without which the harm disappears, and adds them to advice->necessary. `run` is
+ * the unchanged run on the original seed (necessary.c). */
+void find_necessary_faults(const struct explain *explain, struct advice *advice,
+                           const struct run *run, uint64_t budget);
 
 #endif

@@ -1,5 +1,6 @@
 /* Proposes fixes that remove faults and permanent conditions: better disks, CPUs, clocks and links.
- * Each fix removes all faults of its kind, because other seeds have other leaders. */
+ * Each fix removes every fault of its kind, not only those on this run's leader, because other
+ * seeds elect other leaders. */
 #include "sim/analysis/explain/advice/fix.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/system_tools.h"
@@ -59,22 +60,23 @@ static bool hits_only_clients(const struct item *item)
                                   ~of_clients);
 }
 
-static const struct deed *first_deed(const struct fixes *fixes, const struct item *item)
+static const struct deed *first_firing_of(const struct fixes *fixes, const struct item *item)
 {
     const struct fault_query query = {.item = (uint32_t)(item - fixes->scenario->items) + 1};
     return fault_next(fixes->run->cluster, &query, NULL);
 }
 
-/* A fault may end by its own duration or by a heal. */
+/* Uses the fault's actual end if it fired, because a later heal action may end a fault that has no
+ * duration. */
 static bool is_temporary(const struct fixes *fixes, const struct item *item)
 {
-    const struct deed *deed = first_deed(fixes, item);
+    const struct deed *deed = first_firing_of(fixes, item);
     return deed ? fault_end_ns(deed) < NS_MAX : item->for_given;
 }
 
-/* Returns the part of the infrastructure that the item's fault affects. A permanent delay counts as
- * distance between servers, not as a network fault. */
-static enum part part_of_item(const struct fixes *fixes, const struct item *item)
+/* Returns the kind of infrastructure (disks, CPU, links, ...) that a timeline entry's fault
+ * affects. A permanent delay counts as distance between servers, not as a network fault. */
+static enum part infrastructure_affected_by(const struct fixes *fixes, const struct item *item)
 {
     const struct action *action = item->action;
     if (hits_only_clients(item))
@@ -97,9 +99,10 @@ static enum part part_of_item(const struct fixes *fixes, const struct item *item
     return links >> action->cause & 1 ? LINKS : NO_PART;
 }
 
-/* Adds a fix that removes all faults of one part, last item first so that indexes stay valid. A
- * clean, temporary network partition counts as an accident like a crash, which a cluster should
- * tolerate. */
+/* Adds a fix that removes all faults of one kind of infrastructure. Goes through the timeline
+ * backwards, so that removals do not shift the remaining indexes. If the only faults are clean,
+ * temporary network partitions, the fix is rated as a mere mitigation: a cluster should tolerate
+ * those, as it does crashes. */
 static struct fix *add_fault_removal(struct fixes *fixes, enum part part)
 {
     const struct scenario *scenario = fixes->scenario;
@@ -107,12 +110,12 @@ static struct fix *add_fault_removal(struct fixes *fixes, enum part part)
     bool accidents = true;
     for (uint32_t i = scenario->item_count; i-- > 0;) {
         const struct item *item = &scenario->items[i];
-        if (part_of_item(fixes, item) != part)
+        if (infrastructure_affected_by(fixes, item) != part)
             continue;
-        const struct deed *deed = first_deed(fixes, item);
+        const struct deed *deed = first_firing_of(fixes, item);
         accidents &= !deed || (splits_network(scenario, deed) && is_temporary(fixes, item));
         bool lasts = item->action->ends_by && part != ADDRESSES;
-        fix_set(fix, lasts ? "%s.for=0s" : "%s=null", item_path(scenario, item).text);
+        fix_set(fix, lasts ? "%s.for=0s" : "%s=null", timeline_entry_path(scenario, item).text);
     }
     fix->only_mitigates = accidents && fix->variant.count;
     return fix;
@@ -120,17 +123,17 @@ static struct fix *add_fault_removal(struct fixes *fixes, enum part part)
 
 /* ---- permanent conditions ---- */
 
-/* Returns true if the delay at least occasionally reaches a quarter of the election timeout. */
+/* Returns true if the delay's high end is at least a quarter of the election timeout. */
 static bool is_slow(const struct fixes *fixes, const struct distribution *delay)
 {
-    return distribution_high(delay) * 4 >= least_election_ns(fixes->options);
+    return distribution_high(delay) * 4 >= min_election_timeout_ns(fixes->options);
 }
 
 /* Returns true if the delay is slow only occasionally, as on a shared disk or link. */
 static bool has_spikes(const struct fixes *fixes, const struct distribution *delay)
 {
     return is_slow(fixes, delay) &&
-           distribution_median(delay) * 10 <= least_election_ns(fixes->options) &&
+           distribution_median(delay) * 10 <= min_election_timeout_ns(fixes->options) &&
            distribution_median(delay) * 10 < distribution_high(delay);
 }
 
@@ -152,13 +155,13 @@ static void add_disk_fix(struct fixes *fixes)
     if (fixes->goal->of_partitions)
         fix_format(fix, does,
                    "Use faster, healthy disks: a slow or stalled disk holds up its node");
-    /* A leader that applies entries between writes can delay its replies for many writes in a
-     * row. */
+    /* If the leader applies entries between writes, many writes in a row can delay its replies.
+     * Then propose a faster disk even if no single write is slow. */
     bool adds_up = fixes->scenario->nodes[1].host.applies_between_writes &&
                    distribution_median(fsync) > FAST_COMMIT_NS / 2;
     if (!is_slow(fixes, fsync) && !adds_up)
         return;
-    uint64_t fast_ns = min_u64(least_election_ns(fixes->options) / 10, FAST_WRITE_NS);
+    uint64_t fast_ns = min_u64(min_election_timeout_ns(fixes->options) / 10, FAST_WRITE_NS);
     fix_set(fix, "disk.fsync=%s",
             rounded_duration(has_spikes(fixes, fsync) ? distribution_median(fsync) : fast_ns).text);
     set_slow_condition(fix, "disk writes", fsync);
@@ -171,8 +174,9 @@ static void add_machine_fixes(struct fixes *fixes)
 {
     const struct scenario *scenario = fixes->scenario;
     struct fix *fix = add_fault_removal(fixes, CPU);
-    /* A leader takes a step for each message, so short steps add up. */
-    if (distribution_high(&scenario->step_time) * 100 >= least_election_ns(fixes->options)) {
+    /* A leader runs one processing step per message, and the steps add up. So treat a step as slow
+     * from 1 % of the election timeout. */
+    if (distribution_high(&scenario->step_time) * 100 >= min_election_timeout_ns(fixes->options)) {
         fix_set(fix, "cluster.step=%s", duration_write(FAST_STEP_NS).text);
         set_slow_condition(fix, "processing steps", &scenario->step_time);
     }
@@ -184,9 +188,10 @@ static void add_machine_fixes(struct fixes *fixes)
         }
 }
 
-/* Sets the key wherever the network, or an entry of its `links` or `interfaces`, has it. */
-static void set_in_network(const struct fixes *fixes, struct fix *fix, const char *key,
-                           const char *value)
+/* Overrides `key` everywhere that the scenario's "network" object sets it: at the top level, and in
+ * the entries of "links" and "interfaces". */
+static void override_network_key(const struct fixes *fixes, struct fix *fix, const char *key,
+                                 const char *value)
 {
     static const char *const lists[] = {"links", "interfaces"};
     const cJSON *network = json_member(fixes->tree, "network");
@@ -204,8 +209,8 @@ static void set_in_network(const struct fixes *fixes, struct fix *fix, const cha
 static void set_latency(const struct fixes *fixes, struct fix *fix,
                         const struct distribution *latency, uint64_t wanted_ns)
 {
-    set_in_network(fixes, fix, "latency", rounded_duration(wanted_ns).text);
-    set_in_network(fixes, fix, "rtt", rounded_duration(2 * wanted_ns).text);
+    override_network_key(fixes, fix, "latency", rounded_duration(wanted_ns).text);
+    override_network_key(fixes, fix, "rtt", rounded_duration(2 * wanted_ns).text);
     set_slow_condition(fix, "messages", latency);
 }
 
@@ -227,17 +232,17 @@ static void add_network_fixes(struct fixes *fixes)
     }
     struct fix *fix = add_fault_removal(fixes, LINKS);
     if (loss >= UINT64_MAX / 101) { /* a loss of about 1 % or more counts as a fault */
-        set_in_network(fixes, fix, "loss", "0");
+        override_network_key(fixes, fix, "loss", "0");
         fix_format(fix, condition, "%s %% packet loss",
                    short_number(100 * probability_number(loss), 1).text);
     }
     if (has_spikes(fixes, slowest))
         set_latency(fixes, fix, slowest, distribution_median(slowest));
     fix->only_mitigates &= !*fix->condition;
-    set_in_network(fixes, fix_add(fixes, &wider), "bandwidth", "10Gbit/s");
+    override_network_key(fixes, fix_add(fixes, &wider), "bandwidth", "10Gbit/s");
     fix = add_fault_removal(fixes, DISTANCE);
     if (is_slow(fixes, slowest) && !has_spikes(fixes, slowest))
-        set_latency(fixes, fix, slowest, least_election_ns(fixes->options) / 100);
+        set_latency(fixes, fix, slowest, min_election_timeout_ns(fixes->options) / 100);
 }
 
 void propose_fault_removals(struct fixes *fixes)

@@ -55,8 +55,8 @@ void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix
         pair->is_setting |= both[i]->is_setting;
         pair->only_mitigates |= both[i]->only_mitigates;
     }
-    variant_add(&pair->variant, &first->variant);
-    variant_add(&pair->variant, &second->variant);
+    variant_append_changes(&pair->variant, &first->variant);
+    variant_append_changes(&pair->variant, &second->variant);
     pair->second = second->kind;
     pair->effort = first->effort > second->effort ? first->effort : second->effort;
     fix_format(pair, does, "%s", text_of(&does));
@@ -85,7 +85,7 @@ const struct node_plan *usual_node(const struct scenario *scenario)
         uint32_t count = 0;
         for (uint32_t other = 1; other <= scenario->node_count; other++) {
             const struct raft_options *b = &scenario->nodes[other].options;
-            count += least_election_ns(a) == least_election_ns(b) &&
+            count += min_election_timeout_ns(a) == min_election_timeout_ns(b) &&
                      a->election_max == b->election_max && a->pre_vote == b->pre_vote &&
                      a->check_quorum == b->check_quorum;
         }
@@ -124,7 +124,7 @@ static bool cuts_only_links_of(const struct cluster_state *cluster, const struct
 uint32_t isolated_node(const struct fixes *fixes, const struct deed *deed)
 {
     const struct scenario *scenario = fixes->scenario;
-    /* With two nodes, each has the same links as the other. */
+    /* With two nodes, a cut link isolates both equally, so neither can be singled out. */
     if (scenario->node_count < 3 || !item_does(&scenario->items[deed->item], EFFECT(CUTS_LINKS)))
         return 0;
     for (uint32_t id = 1; id <= scenario->node_count; id++)
@@ -149,7 +149,7 @@ static uint32_t item_index(const struct scenario *scenario, const struct item *i
     return (uint32_t)(item - scenario->items) - (item->chaos ? timeline_count(scenario) : 0);
 }
 
-struct short_text item_path(const struct scenario *scenario, const struct item *item)
+struct short_text timeline_entry_path(const struct scenario *scenario, const struct item *item)
 {
     struct short_text path;
     snprintf(path.text, sizeof path.text, "%s[%u]", item->chaos ? "chaos" : "timeline",
@@ -157,7 +157,7 @@ struct short_text item_path(const struct scenario *scenario, const struct item *
     return path;
 }
 
-const cJSON *item_tree(const struct fixes *fixes, const struct item *item)
+const cJSON *timeline_entry_json(const struct fixes *fixes, const struct item *item)
 {
     return cJSON_GetArrayItem(json_member(fixes->tree, item->chaos ? "chaos" : "timeline"),
                               (int)item_index(fixes->scenario, item));
@@ -166,7 +166,8 @@ const cJSON *item_tree(const struct fixes *fixes, const struct item *item)
 /* ---- which fixes are possible ---- */
 
 /* Returns true if the real system allows the change on every node, and would still start. */
-static bool can_be_set(const struct scenario *was, const struct scenario *is, const struct fix *fix)
+static bool system_allows_fix(const struct scenario *was, const struct scenario *is,
+                              const struct fix *fix)
 {
     for (uint32_t id = 1; id <= was->node_count; id++) {
         struct node_options from = node_options_of(&was->nodes[id]),
@@ -202,7 +203,7 @@ static void complete_description(const struct scenario *was, const struct scenar
     text_close(&own);
     fix->is_setting = is_setting(fix);
     fix->shortens |= shortens_timeouts(was, is);
-    fix->lengthens = least_election_ns(&to.raft) > least_election_ns(&from.raft);
+    fix->lengthens = min_election_timeout_ns(&to.raft) > min_election_timeout_ns(&from.raft);
     fix->only_mitigates |= fix->effort >= EFFORT_LONGER && fix->traits & TIMERS;
 }
 
@@ -217,23 +218,25 @@ static bool can_address_harm(const struct fix *fix, const struct fixes *fixes)
     return true;
 }
 
-/* Returns true if the fix applies, changes the scenario, and is no duplicate of the first `kept`
- * fixes. Also completes its description. */
-static bool is_possible(const struct fixes *fixes, size_t kept, struct fix *fix)
+/* Returns true if the fix is worth trying: it suits the harm, the real system allows it, it changes
+ * the scenario, and it differs from the first `kept` fixes. If so, also completes its
+ * description. */
+static bool is_worth_trying(const struct fixes *fixes, size_t kept, struct fix *fix)
 {
     struct scenario changed = {0};
     bool ok = fix->variant.count > 0 && can_address_harm(fix, fixes);
     for (size_t i = 0; ok && i < kept; i++)
         ok = !variant_equals(&fixes->items[i].variant, &fix->variant);
     ok = ok && variant_scenario(&fix->variant, fixes->scenario, &changed) &&
-         changed.digest != fixes->scenario->digest && can_be_set(fixes->scenario, &changed, fix);
+         changed.digest != fixes->scenario->digest &&
+         system_allows_fix(fixes->scenario, &changed, fix);
     if (ok)
         complete_description(fixes->scenario, &changed, fix);
     scenario_close(&changed);
     return ok;
 }
 
-static void keep_possible_fixes(struct fixes *fixes)
+static void keep_fixes_worth_trying(struct fixes *fixes)
 {
     struct fix *all = fixes->items;
     size_t count = fixes->count;
@@ -244,7 +247,7 @@ static void keep_possible_fixes(struct fixes *fixes)
         for (size_t i = 0; i < count; i++) {
             if (all[i].effort != effort)
                 continue;
-            if (is_possible(fixes, fixes->count, &all[i]))
+            if (is_worth_trying(fixes, fixes->count, &all[i]))
                 fixes->items[fixes->count++] = all[i];
             else
                 variant_close(&all[i].variant);
@@ -252,7 +255,7 @@ static void keep_possible_fixes(struct fixes *fixes)
     free(all);
 }
 
-void fixes_list(struct fixes *fixes, const struct run *run, const struct goal *goal)
+void list_candidate_fixes(struct fixes *fixes, const struct run *run, const struct goal *goal)
 {
     const struct scenario *scenario = run->scenario;
     struct json json;
@@ -261,7 +264,7 @@ void fixes_list(struct fixes *fixes, const struct run *run, const struct goal *g
     *fixes = (struct fixes){scenario, &usual_node(scenario)->options, json.root, run, .goal = goal};
     for (size_t i = 0; ok && i < countof(makers); i++)
         makers[i](fixes);
-    keep_possible_fixes(fixes);
+    keep_fixes_worth_trying(fixes);
     *fixes = (struct fixes){.items = fixes->items, .count = fixes->count, .room = fixes->room};
     json_close(&json);
 }

@@ -1,6 +1,6 @@
-/* Lists candidate fixes: changes to a scenario that may reduce its harm. The code that proposes a
- * fix must rely on the cluster's state and on tables, never on names or on the order of items.
- * Trial runs decide later whether the fix works. */
+/* Lists candidate fixes: changes to a scenario that may reduce its harm. Reruns decide later
+ * whether a fix works. Code that proposes a fix must decide from the cluster's state and from
+ * tables, never from names or the order of timeline entries. */
 #ifndef SIM_ANALYSIS_EXPLAIN_ADVICE_FIX_H
 #define SIM_ANALYSIS_EXPLAIN_ADVICE_FIX_H
 
@@ -31,22 +31,23 @@ enum effort {
 };
 
 enum fix_trait {
-    /* Timing cannot fix a broken safety rule or lost data, so these harms are tried only with fixes
-     * that have the matching trait. */
+    /* The fix may prevent a safety violation (KEEPS_SAFE) or data loss (KEEPS_DATA). Only such
+     * fixes are tried on those harms, because a change of timing cannot cure them. */
     KEEPS_SAFE = 1 << 0,
     KEEPS_DATA = 1 << 1,
     MOVES_LEADER = 1 << 2, /* the fix may cause a deliberate failover */
-    /* the fix shortens a wait, so it needs measured delays: placeholders would flatter it */
+    /* The fix shortens a wait, so it is tried only if the scenario gives real delays. Placeholder
+     * delays would make it look too good. */
     NEEDS_DELAYS = 1 << 3,
     REMOVES_FAULTS = 1 << 4, /* the fix removes faults instead of tolerating them */
     TIMERS = 1 << 5, /* the fix changes when elections begin, so it may win one run by luck */
-    /* No timeout ends a state machine stall, so only fixes with this trait or REMOVES_FAULTS are
-     * tried on one. */
+    /* The fix avoids a state machine stall. No timeout ends such a stall, so only these fixes and
+     * REMOVES_FAULTS fixes are tried on it. */
     AVOIDS_STALLS = 1 << 6
 };
 
-/* The properties shared by all forms of a fix, such as different timeout values. Only the best form
- * is advised. */
+/* The properties shared by fixes that differ only in a value, such as the length of a timeout. Only
+ * the best fix of each kind is advised. */
 struct fix_kind {
     enum effort effort;
     uint32_t traits;
@@ -66,7 +67,8 @@ struct judgement {
     enum harm_id added; /* the most serious harm that more runs have than before */
     bool single_voter;  /* the fix leaves the cluster with one voter */
     bool other_faults;  /* a fault did not fire on this seed, so the runs cannot be compared */
-    /* These cover the other seeds that had the harm, with or without the fix. */
+    /* The number of other seeds that showed the harm (with or without the fix), and on how many of
+     * them the fix helped. The medians cover the same seeds. */
     uint32_t seeds, better;
     uint64_t median, median_before;
     uint64_t changes, changes_before; /* leader changes, summed over all trials */
@@ -81,17 +83,18 @@ struct fix {
     uint32_t traits;
     bool names_version; /* `own` names another version, not a setting */
     bool by_command;    /* leadership is transferred by an operator's command, not by a setting */
-    /* the fix can only reduce the harm: it assumes that an accident does not happen, or is a timer
-     * that hides or shortens it */
+    /* The fix is never rated as a complete cure: it assumes that an accident does not happen, or
+     * only changes a timer to hide or shorten the harm. */
     bool only_mitigates;
     bool shortens; /* the fix shortens a timeout after which a leader counts as lost */
     bool lengthens;
     bool is_setting; /* the fix changes the configuration and gives up no protection */
-    /* the fix adds copies beyond three, which a wider fault would also take down */
+    /* the fix adds voters or replicas beyond three; a larger failure would take those down too */
     bool adds_extra_copies;
-    bool prevents_loss;    /* the fix turns off the setting that allowed the data loss */
-    bool helps;            /* the fix is confirmed and will be advised */
-    char loss[FIX_TEXT];   /* why the comparison across seeds rates the fix as worse, or "" */
+    bool prevents_loss; /* the fix turns off the setting that allowed the data loss */
+    bool helps;         /* the fix is confirmed and will be advised */
+    /* why the fix makes the scenario worse across seeds, or "" if it does not */
+    char loss[FIX_TEXT];
     char misses[FIX_TEXT]; /* the objective that the fix misses, with value and limit, or "" */
     struct judgement judgement;
 };
@@ -111,47 +114,51 @@ struct fixes {
 
 /* Lists all fixes that the system's users could apply, ordered by effort. `run` is not used after
  * the call. */
-void fixes_list(struct fixes *fixes, const struct run *run, const struct goal *goal);
+void list_candidate_fixes(struct fixes *fixes, const struct run *run, const struct goal *goal);
 void fixes_close(struct fixes *fixes);
 /* Appends a fix and returns a pointer that is valid until the next call. A fix that is left without
  * changes is dropped later. */
 struct fix *fix_add(struct fixes *fixes, const struct fix_kind *kind);
-/* fix_set adds a PATH=VALUE change to a fix. fix_format overwrites one of its text fields. */
+/* fix_set adds a PATH=VALUE scenario override to a fix. fix_format printf-formats one of the fix's
+ * text fields. */
 #define fix_set(fix, ...) variant_set(&(fix)->variant, __VA_ARGS__)
 #define fix_format(fix, member, ...) snprintf((fix)->member, sizeof(fix)->member, __VA_ARGS__)
-/* Adds the reason that follows the colon in a fix's `does` as a separate sentence. Adds nothing if
- * `colon` points to the end of the string. */
+/* A fix's text has the form "instruction: reason". Given a pointer to the colon, adds the reason as
+ * a sentence of its own. Adds nothing if `colon` points to the end of the string. */
 void fix_reason_text(const char *colon, struct text *text);
 /* Appends a fix that combines two others. `second` must have been listed for the scenario with
  * `first` applied. */
 void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix *second);
 
-/* Returns a node that has the most common timers, which are those set by cluster.raft. */
+/* Returns a typical node: one with the most common timer settings, normally those of
+ * cluster.raft. */
 const struct node_plan *usual_node(const struct scenario *scenario);
-/* Returns the preset whose commands and versions apply, or NULL if there is none or the nodes run a
- * user's library. */
+/* Returns the name of the simulated system's preset, which selects the commands and versions in the
+ * advice. Returns NULL if there is no preset, or if the nodes run a user's library. */
 const char *system_of(const struct scenario *scenario);
-/* These return an item's path, such as "timeline[2]", and its JSON value. */
-struct short_text item_path(const struct scenario *scenario, const struct item *item);
-const cJSON *item_tree(const struct fixes *fixes, const struct item *item);
+/* These return a timeline entry's path in the scenario, such as "timeline[2]", and the entry's
+ * JSON. */
+struct short_text timeline_entry_path(const struct scenario *scenario, const struct item *item);
+const cJSON *timeline_entry_json(const struct fixes *fixes, const struct item *item);
 /* Formats a name as one component of a PATH, such as .n1 or ["eu.a"]. */
 struct short_text path_key(const char *name);
-/* Returns all nodes that the deed's action hit at the same instant, including through other
- * items. */
+/* Returns the nodes that this fault hit, plus those that other timeline entries hit with the same
+ * action at the same instant. */
 struct raft_set nodes_hit_together(const struct fixes *fixes, const struct deed *deed);
-/* Returns the node whose links are exactly those that the deed cut, in both directions; or 0. A
- * partition, a cut and a total loss can all isolate a node. */
+/* Returns the node that the fault isolated, or 0. The fault must cut all of that node's links in
+ * both directions, and no others. It may be written as a partition, a cut or 100 % loss. */
 uint32_t isolated_node(const struct fixes *fixes, const struct deed *deed);
 /* Sets PATH to a list of these nodes' names. */
 void fix_set_nodes(struct fix *fix, const char *path, const struct scenario *scenario,
                    const struct raft_set *nodes);
 
-static inline uint64_t least_election_ns(const struct raft_options *options)
+static inline uint64_t min_election_timeout_ns(const struct raft_options *options)
 {
     return options->election_min * timer_unit_ns(options);
 }
 
-/* Returns the time that a cluster needs after a change to have a leader that all nodes follow. */
+/* Returns how long to wait after a change until all nodes follow one leader: two election
+ * timeouts. */
 static inline uint64_t settling_ns(const struct scenario *scenario)
 {
     return 2 * longest_timeout_ns(scenario);
@@ -172,8 +179,8 @@ void propose_fault_removals(struct fixes *fixes);
  * (timers.c). */
 void scale_timeouts(struct trial_variant *variant, const struct scenario *scenario, uint64_t by,
                     uint64_t of);
-/* Adds brokers that do not vote. Returns false if they would escape a fault only because the
- * scenario does not name them (members.c). */
+/* Extends the fix with `count` non-voting brokers. Returns false if the test would be unfair: the
+ * new brokers would escape a fault only because the scenario does not name them (members.c). */
 bool add_brokers(const struct fixes *fixes, struct fix *fix, uint32_t count);
 
 #endif

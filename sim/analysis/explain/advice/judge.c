@@ -1,5 +1,5 @@
-/* Screens a fix: it must reduce the most serious harm and add no other. Fixes that pass are checked
- * again by the comparison in sim/analysis/change. */
+/* Decides whether a fix helps: it must reduce the most serious harm and add no other harm.
+ * sim/analysis/change later rechecks the fixes that pass. */
 #include <stdlib.h>
 
 #include "sim/analysis/change/harms.h"
@@ -8,19 +8,23 @@
 /* Totals over the trials in which the same faults fired with and without the fix. */
 struct sums {
     uint32_t runs, better, worse;
-    /* runs per harm; [0]: before the fix, including implied harms; [1]: after */
+    /* The number of runs with each harm. Index 0 is without the fix and includes implied harms;
+     * index 1 is with the fix. */
     uint32_t harmed[2][HARM_COUNT];
     uint32_t ordinary[2];
     uint64_t amount[2], leaderless_ns[2], wait_ns[2], failover_ns;
     uint64_t amounts[2][TRIALS_MAX];
 };
 
-static void add_trial(struct sums *sums, const struct score *const scores[2], bool counts)
+static void add_run_pair_to_totals(struct sums *sums, const struct score *const scores[2],
+                                   bool counts)
 {
     for (size_t side = 0; side < 2; side++) {
         uint32_t harms = scores[side]->harms;
-        if (side == 0) /* a broken rule stops the run, so it may hide any later harm */
-            harms |= is_broken(scores[0]) ? scores[1]->harms : harms_implied(harms);
+        /* a safety violation stops the run early, so do not blame the fix for harms that it
+         * uncovers */
+        if (side == 0)
+            harms |= broke_safety_rule(scores[0]) ? scores[1]->harms : harms_implied(harms);
         for (enum harm_id id = 0; id < HARM_COUNT; id++)
             sums->harmed[side][id] += harms_have(harms, id);
         sums->ordinary[side] += scores[side]->ordinary;
@@ -48,9 +52,10 @@ static bool is_at_most_percent(const uint64_t sum[2], uint64_t percent)
     return (double)sum[1] * 100 <= (double)sum[0] * (double)percent;
 }
 
-/* Rates a fix for a harm that is counted. While elections fail, the state at the end of a run
- * depends on luck, so the measured times must improve too. */
-static enum level remaining_count_level(const struct sums *sums, enum harm_id harm)
+/* Rates a fix against a harm that is measured as a count. Whether a run ends in an outage can be
+ * luck while elections keep failing. So for such harms, the leaderless time or the clients' wait
+ * must improve too. */
+static enum level rate_fix_by_harm_count(const struct sums *sums, enum harm_id harm)
 {
     bool in_time = harm_at(harm)->kind != HARM_STATE || harm == HARM_followers_behind ||
                    harm == HARM_step_unfinished ||
@@ -66,15 +71,15 @@ static enum level remaining_count_level(const struct sums *sums, enum harm_id ha
 
 /* Rates how much harm the fix leaves. One ordinary failover is unavoidable, so a fix that leaves no
  * more than that counts as complete. */
-static enum level remaining_harm_level(const struct sums *sums, const struct goal *goal,
-                                       const struct judgement *judgement)
+static enum level rate_remaining_harm(const struct sums *sums, const struct goal *goal,
+                                      const struct judgement *judgement)
 {
     enum { CHANGES_LEAST = 3 };
     uint32_t extraordinary = sums->runs - sums->ordinary[0];
     if (!sums->amount[0])
         return LEVEL_SAME;
     if (goal->gauge == GAUGE_COUNT)
-        return remaining_count_level(sums, goal->harm);
+        return rate_fix_by_harm_count(sums, goal->harm);
     if (is_at_most_percent(sums->amount, 85) && sums->better > 2 * sums->worse)
         return is_at_most_percent(sums->amount, 33) ||
                        (extraordinary * 2 > sums->runs &&
@@ -94,7 +99,7 @@ static uint64_t median(uint64_t *numbers, uint32_t count)
     return count ? numbers[(count - 1) / 2] : 0;
 }
 
-struct judgement fix_judge(const struct trials *trials, const struct trial_variant *before,
+struct judgement judge_fix(const struct trials *trials, const struct trial_variant *before,
                            const struct fix *fix)
 {
     const struct goal *goal = &trials->goal;
@@ -105,16 +110,16 @@ struct judgement fix_judge(const struct trials *trials, const struct trial_varia
     for (uint32_t i = 0; i < count; i++) {
         const struct score *const scores[] = {&before->scores[i], &after->scores[i]};
         bool same_faults = scores[1]->fired >= scores[0]->fired || !scores[1]->skipped ||
-                           is_broken(scores[1]) || after->without || fix->traits & REMOVES_FAULTS ||
-                           !scores[1]->losses;
+                           broke_safety_rule(scores[1]) || after->without ||
+                           fix->traits & REMOVES_FAULTS || !scores[1]->losses;
         if (!scores[0]->decided || !scores[1]->decided || !same_faults) {
             judgement.other_faults |= i == 0;
             continue;
         }
-        /* If the first leader is left to chance, the amount depends on which node the faults hit,
-         * so only the trial's harms count. */
-        bool counts = !trials->first_leader || !trial_has_any_leader(i);
-        add_trial(&sums, scores, counts);
+        /* If this run may elect any first leader, the harm's size depends on whether the faults
+         * happen to hit that leader. Then compare only which harms occur, not their size. */
+        bool counts = !trials->first_leader || !is_first_leader_left_random(i);
+        add_run_pair_to_totals(&sums, scores, counts);
         judgement.single_voter |= scores[1]->fewest_voters == 1 && scores[0]->fewest_voters > 1;
         judgement.changes_before += scores[0]->changes;
         judgement.changes += scores[1]->changes;
@@ -132,7 +137,7 @@ struct judgement fix_judge(const struct trials *trials, const struct trial_varia
         judgement.added = harm_is_added(&change, id, sums.runs) ? id : judgement.added;
         judgement.left = sums.harmed[1][id] * 2 > sums.runs ? id : judgement.left;
     }
-    judgement.level = remaining_harm_level(&sums, goal, &judgement);
+    judgement.level = rate_remaining_harm(&sums, goal, &judgement);
     if (sums.runs * 2 < count || (goal->harm > HARM_data_lost && increases_downtime(&sums, fix)))
         judgement.level = LEVEL_SAME;
     if (fix->only_mitigates && judgement.level == LEVEL_GONE)

@@ -11,7 +11,7 @@ struct shape {
     struct raft_set voters, learners, brokers;
 };
 
-static struct shape shape_of(const struct scenario *scenario)
+static struct shape initial_members_of(const struct scenario *scenario)
 {
     return (struct shape){scenario->node_count, scenario->members.voters,
                           scenario->members.learners, scenario->brokers};
@@ -19,7 +19,7 @@ static struct shape shape_of(const struct scenario *scenario)
 
 /* Appends the node's quoted name to a list. A new node is named "n" plus its id, with a suffix if
  * that name is taken. */
-static void add_name(const struct scenario *scenario, uint32_t id, struct text *text)
+static void append_quoted_node_name(const struct scenario *scenario, uint32_t id, struct text *text)
 {
     struct text name = {0};
     if (id <= scenario->node_count)
@@ -37,13 +37,14 @@ static void set_node_list(const struct fixes *fixes, struct fix *fix, const char
 {
     struct text list = {0};
     for (uint32_t id = raft_set_next(nodes, 0); id; id = raft_set_next(nodes, id))
-        add_name(fixes->scenario, id, &list);
+        append_quoted_node_name(fixes->scenario, id, &list);
     fix_set(fix, "cluster.%s=[%s]", key, text_of(&list));
     text_close(&list);
 }
 
-/* Adds the changes that give the cluster this shape, using the same keys as the scenario. */
-static void set_shape(const struct fixes *fixes, struct fix *fix, const struct shape *shape)
+/* Adds overrides that give the cluster these voters, learners and brokers. Uses the keys that the
+ * scenario already uses, such as "controllers" or "voters". */
+static void override_members(const struct fixes *fixes, struct fix *fix, const struct shape *shape)
 {
     const cJSON *cluster = json_member(fixes->tree, "cluster");
     bool by_roles = json_member(cluster, "controllers") ||
@@ -73,8 +74,9 @@ static uint32_t count_common(const struct raft_set *set, const struct raft_set *
     return count;
 }
 
-/* Puts the node into the zone with the fewest of its peers. With only two zones, one always holds
- * half the voters or more, so a voter is left outside both, at a site of its own. */
+/* Puts a voter into the zone with the fewest voters, or a broker into the zone with the fewest
+ * brokers. With only two zones, a voter gets no zone, which stands for a third site: one of two
+ * zones would always hold at least half of the voters. */
 static void assign_zone(const struct scenario *scenario, struct raft_set *zones, uint32_t id,
                         const struct shape *shape)
 {
@@ -126,8 +128,9 @@ static void set_zones(const struct fixes *fixes, struct fix *fix, const struct s
     free(zones);
 }
 
-/* Removes the moved voters from faults that hit all nodes of their old zone at once. Such a fault
- * stands for a zone failure, even if it lists the nodes by name. */
+/* Takes the moved voters out of any fault that hit their whole old zone at once. Such a fault
+ * represents a zone failure even if it lists nodes by name, so it must spare nodes that left the
+ * zone. */
 static void exempt_moved_voters(const struct fixes *fixes, struct fix *fix,
                                 const struct raft_set *zone, const struct raft_set *moved)
 {
@@ -135,7 +138,7 @@ static void exempt_moved_voters(const struct fixes *fixes, struct fix *fix,
     for (uint32_t i = scenario->item_count; i-- > 0;) {
         const struct deed *deed =
             fault_find(fixes->run->cluster, (struct fault_query){.item = i + 1});
-        const cJSON *target = json_member(item_tree(fixes, &scenario->items[i]), "node");
+        const cJSON *target = json_member(timeline_entry_json(fixes, &scenario->items[i]), "node");
         if (!deed || !target || !count_common(&deed->hit, moved) ||
             (cJSON_IsString(target) && strchr(target->valuestring, ':')))
             continue;
@@ -143,24 +146,24 @@ static void exempt_moved_voters(const struct fixes *fixes, struct fix *fix,
         struct text path = {0};
         for (uint32_t id = 0; (id = raft_set_next(moved, id));)
             raft_set_remove(&rest, id);
-        text_add(&path, "%s.node", item_path(scenario, &scenario->items[i]).text);
+        text_add(&path, "%s.node", timeline_entry_path(scenario, &scenario->items[i]).text);
         if (memcmp(&hit, zone, sizeof hit) == 0 && raft_set_count(&rest))
             fix_set_nodes(fix, text_of(&path), scenario, &rest);
         else if (memcmp(&hit, zone, sizeof hit) == 0)
-            fix_set(fix, "%s=null", item_path(scenario, &scenario->items[i]).text);
+            fix_set(fix, "%s=null", timeline_entry_path(scenario, &scenario->items[i]).text);
         text_close(&path);
     }
 }
 
 /* Proposes to move voters out of each zone whose failure would leave no quorum. */
-static void add_zone_spread(struct fixes *fixes)
+static void propose_spreading_voters(struct fixes *fixes)
 {
     static const struct fix_kind spread = {
         EFFORT_SHAPE, KEEPS_DATA,
         "Move a voter to another zone: no single zone then has a majority",
         "a majority of the voters in one zone", "commits may wait for the other zone"};
     const struct scenario *scenario = fixes->scenario;
-    const struct shape shape = shape_of(scenario);
+    const struct shape shape = initial_members_of(scenario);
     uint32_t most = (raft_set_count(&shape.voters) - 1) / 2;
     for (uint32_t zone = 0; zone < scenario->zone_count && most > 0; zone++) {
         const struct raft_set *nodes = &scenario->zones[zone].nodes;
@@ -202,7 +205,7 @@ static struct raft_set brokers_lost_together(const struct fixes *fixes)
 
 /* Proposes rack awareness, on the guess that brokers that failed together share a rack. The other
  * brokers are divided between two more racks. */
-static void add_rack_awareness(struct fixes *fixes)
+static void propose_rack_awareness(struct fixes *fixes)
 {
     static const struct fix_kind aware = {
         EFFORT_SHAPE, KEEPS_DATA,
@@ -228,10 +231,10 @@ static void add_rack_awareness(struct fixes *fixes)
 
 /* ---- more voters and brokers ---- */
 
-/* Returns true if a new peer would be spared only because the faults do not name it. That is
- * assumed for three or more peers if one kind of fault hits them all, or if links are cut between
- * named nodes. */
-static bool escapes_by_name(const struct fixes *fixes, const struct raft_set *peers)
+/* Returns true if an added node would escape the faults only because the scenario does not name it,
+ * which would make the fix look too good. With three or more peers, this is assumed if one kind of
+ * fault hits them all, or if links are cut between named nodes. */
+static bool would_new_node_escape_faults(const struct fixes *fixes, const struct raft_set *peers)
 {
     const struct scenario *scenario = fixes->scenario;
     const struct fault_query any = {0};
@@ -252,7 +255,8 @@ static bool escapes_by_name(const struct fixes *fixes, const struct raft_set *pe
     return false;
 }
 
-/* A fault may isolate a node by listing all its peers. The list must then cover new nodes too. */
+/* Extends faults that isolate a node by listing all its peers, so that the node is also cut off
+ * from the newly added nodes. */
 static void isolate_from_new_nodes(const struct fixes *fixes, struct fix *fix)
 {
     const struct scenario *scenario = fixes->scenario;
@@ -262,30 +266,30 @@ static void isolate_from_new_nodes(const struct fixes *fixes, struct fix *fix)
         uint32_t id = deed ? isolated_node(fixes, deed) : 0;
         if (!id || (deed->side_count && scenario->zone_count))
             continue;
-        const struct short_text path = item_path(scenario, &scenario->items[i]);
+        const struct short_text path = timeline_entry_path(scenario, &scenario->items[i]);
         const char *peers = raft_set_count(&deed->from) == 1 ? "to" : "from";
         if (deed->side_count)
             fix_set(fix, "%s.sides[%d]=[\"others\"]", path.text, raft_set_has(deed->sides, id));
-        else if (json_member(item_tree(fixes, &scenario->items[i]), peers))
+        else if (json_member(timeline_entry_json(fixes, &scenario->items[i]), peers))
             fix_set(fix, "%s.%s=null", path.text, peers);
     }
 }
 
 bool add_brokers(const struct fixes *fixes, struct fix *fix, uint32_t count)
 {
-    struct shape shape = shape_of(fixes->scenario);
+    struct shape shape = initial_members_of(fixes->scenario);
     for (; count > 0 && shape.count < RAFT_NODES_MAX; count--) {
         raft_set_add(&shape.brokers, ++shape.count);
         raft_set_add(&shape.learners, shape.count);
     }
-    set_shape(fixes, fix, &shape);
+    override_members(fixes, fix, &shape);
     set_zones(fixes, fix, &shape, &(struct raft_set){0});
     isolate_from_new_nodes(fixes, fix);
-    return !escapes_by_name(fixes, &fixes->scenario->brokers);
+    return !would_new_node_escape_faults(fixes, &fixes->scenario->brokers);
 }
 
-/* Returns true if some outage lacked a quorum or never ended. Otherwise, more voters would only
- * lower the chance that a fault hits the leader. */
+/* Returns true if some outage lacked a quorum or never ended. Only then are more voters worth
+ * proposing; otherwise they would just make a fault less likely to hit the leader. */
 static bool lacked_quorum(const struct fixes *fixes)
 {
     const struct episode *episodes;
@@ -295,18 +299,18 @@ static bool lacked_quorum(const struct fixes *fixes)
     return false;
 }
 
-/* Proposes the next larger odd number of voters, because an even number survives no more failures
- * than one fewer. */
-static void add_voters(struct fixes *fixes)
+/* Proposes to grow the cluster to the next odd number of voters. Even sizes are skipped: 4 voters
+ * survive no more failures than 3. */
+static void propose_more_voters(struct fixes *fixes)
 {
     static const struct fix_kind more = {EFFORT_SERVERS, KEEPS_DATA, "",
                                          .price =
                                              "more servers, and a larger quorum for each commit"};
     const struct scenario *scenario = fixes->scenario;
-    struct shape shape = shape_of(scenario);
+    struct shape shape = initial_members_of(scenario);
     uint32_t count = raft_set_count(&shape.voters), wanted = count + 1 + count % 2;
     bool combined = count_common(&shape.voters, &shape.brokers) == count;
-    if (escapes_by_name(fixes, &shape.voters) || shape.count + 2 > RAFT_NODES_MAX)
+    if (would_new_node_escape_faults(fixes, &shape.voters) || shape.count + 2 > RAFT_NODES_MAX)
         return;
     while (raft_set_count(&shape.voters) < wanted) {
         raft_set_add(&shape.voters, ++shape.count);
@@ -314,7 +318,7 @@ static void add_voters(struct fixes *fixes)
             raft_set_add(&shape.brokers, shape.count);
     }
     struct fix *fix = fix_add(fixes, &more);
-    set_shape(fixes, fix, &shape);
+    override_members(fixes, fix, &shape);
     set_zones(fixes, fix, &shape, &(struct raft_set){0});
     isolate_from_new_nodes(fixes, fix);
     const char *voters = has_controller(fixes->run) ? "controller" : "voter";
@@ -332,7 +336,7 @@ static void add_voters(struct fixes *fixes)
 
 /* Proposes to promote servers that run without a vote, whether from the start or added as learners.
  * Dedicated brokers are not meant to vote, so they are left alone. */
-static void add_promotion(struct fixes *fixes)
+static void propose_promoting_learners(struct fixes *fixes)
 {
     static const struct fix_kind promoted = {
         EFFORT_STEP, KEEPS_DATA,
@@ -340,7 +344,7 @@ static void add_promotion(struct fixes *fixes)
         "servers that are up but cannot vote", "a larger quorum for each commit"};
     const struct scenario *scenario = fixes->scenario;
     const struct fault_query adds = {.effects = EFFECT(ADDS_MEMBER)};
-    struct shape shape = shape_of(scenario);
+    struct shape shape = initial_members_of(scenario);
     struct raft_set added = {0};
     struct fix *fix = fix_add(fixes, &promoted);
     bool any = false;
@@ -348,12 +352,12 @@ static void add_promotion(struct fixes *fixes)
         return;
     for (const struct deed *deed = NULL; (deed = fault_next(fixes->run->cluster, &adds, deed));) {
         const struct item *item = &scenario->items[deed->item];
-        const cJSON *as = json_member(item_tree(fixes, item), "as");
+        const cJSON *as = json_member(timeline_entry_json(fixes, item), "as");
         for (uint32_t id = 0; (id = raft_set_next(&deed->hit, id));)
             raft_set_add(&added, id);
         if (!item->chaos && as && strcmp(as->valuestring, "learner") == 0 &&
             count_common(&deed->hit, &fixes->run->cluster->members.learners))
-            fix_set(fix, "%s.as=voter", item_path(scenario, item).text);
+            fix_set(fix, "%s.as=voter", timeline_entry_path(scenario, item).text);
     }
     for (uint32_t id = 1; id <= shape.count && raft_set_count(&shape.voters) < 7; id++) {
         if (raft_set_has(&shape.voters, id) || raft_set_has(&added, id) ||
@@ -364,15 +368,15 @@ static void add_promotion(struct fixes *fixes)
         any = true;
     }
     if (any)
-        set_shape(fixes, fix, &shape);
+        override_members(fixes, fix, &shape);
 }
 
 void propose_membership_fixes(struct fixes *fixes)
 {
-    add_promotion(fixes);
-    add_rack_awareness(fixes);
+    propose_promoting_learners(fixes);
+    propose_rack_awareness(fixes);
     if (!lacked_quorum(fixes))
         return;
-    add_zone_spread(fixes);
-    add_voters(fixes);
+    propose_spreading_voters(fixes);
+    propose_more_voters(fixes);
 }

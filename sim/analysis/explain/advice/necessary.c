@@ -1,5 +1,5 @@
-/* Finds the cause of a harm by removing each item of the scenario in turn, and then each node that
- * the item hit. */
+/* Finds which faults caused a harm, by rerunning the scenario without each timeline entry in turn.
+ * For an entry that hit several nodes, also reruns it with each node spared. */
 #include <stdlib.h>
 
 #include "sim/analysis/explain/advice/advice.h"
@@ -7,23 +7,25 @@
 
 enum { NODES_MAX = 8 };
 
-/* Returns true if the harm disappears in the variant, which lacks one fault or target. Closes the
- * variant. */
-static bool was_necessary(struct advice *advice, struct trial_variant variant, uint64_t budget)
+/* Reruns the scenario with one fault or one of its target nodes left out, as `variant` says.
+ * Returns true if the harm disappears. Frees the variant. */
+static bool is_harm_gone_in_variant(struct advice *advice, struct trial_variant variant,
+                                    uint64_t budget)
 {
     struct fix fix = {.variant = variant, .traits = REMOVES_FAULTS | MOVES_LEADER};
     struct trial_variant *const variants[] = {&fix.variant};
-    trials_screen(&advice->trials, variants, 1, &advice->before, budget);
+    run_variants_against_baseline(&advice->trials, variants, 1, &advice->before, budget);
     advice->partly_known |= !fix.variant.tried || !fix.variant.scores->decided;
-    struct judgement judgement = fix_judge(&advice->trials, &advice->before, &fix);
-    /* A more serious harm hides a lesser one, but does not end it. */
+    struct judgement judgement = judge_fix(&advice->trials, &advice->before, &fix);
+    /* The harm does not count as gone if a more serious harm remains, which may just be hiding
+     * it. */
     bool gone = judgement.level == LEVEL_GONE && judgement.left >= advice->trials.goal.harm &&
                 fix.variant.scores[0].amount < advice->before.scores[0].amount;
     variant_close(&fix.variant);
     return gone;
 }
 
-/* Returns the nodes that the deed must hit for the harm to occur. */
+/* Returns the nodes that the fault must hit for the harm to occur. */
 static struct raft_set necessary_nodes(struct advice *advice, const struct deed *deed,
                                        uint64_t budget)
 {
@@ -32,22 +34,22 @@ static struct raft_set necessary_nodes(struct advice *advice, const struct deed 
     struct raft_set necessary = {0};
     uint32_t count = raft_set_count(&deed->hit);
     struct text path = {0};
-    text_add(&path, "%s.node", item_path(scenario, item).text);
+    text_add(&path, "%s.node", timeline_entry_path(scenario, item).text);
     for (uint32_t id = 0;
          !item->chaos && count > 1 && count <= NODES_MAX && (id = raft_set_next(&deed->hit, id));) {
         struct raft_set others = deed->hit;
         struct fix fewer = {0};
         raft_set_remove(&others, id);
         fix_set_nodes(&fewer, text_of(&path), scenario, &others);
-        if (was_necessary(advice, fewer.variant, budget))
+        if (is_harm_gone_in_variant(advice, fewer.variant, budget))
             raft_set_add(&necessary, id);
     }
     text_close(&path);
     return necessary;
 }
 
-static void add_fault(const struct explain *explain, struct advice *advice, const struct deed *deed,
-                      uint64_t budget)
+static void add_necessary_fault(const struct explain *explain, struct advice *advice,
+                                const struct deed *deed, uint64_t budget)
 {
     const struct raft_set nodes = necessary_nodes(advice, deed, budget);
     uint32_t count = raft_set_count(&nodes);
@@ -55,23 +57,24 @@ static void add_fault(const struct explain *explain, struct advice *advice, cons
     const struct item *item = &advice->scenario.items[deed->item];
     if (item->chaos || item->turns > 1) {
         text_add(text, item->chaos ? "the recurring %s" : "the %s of one node after another",
-                 deed_noun(deed));
+                 fault_noun(deed));
         item_text(explain, deed->item + 1, text);
     } else {
         deed_words(explain, deed, text);
     }
-    /* A run stops at the first broken rule, so it cannot show that the other nodes are harmless. */
+    /* Do not single out nodes for a safety violation: the run stops at the first one, so it cannot
+     * show that the fault was harmless on the other nodes. */
     if (advice->trials.goal.harm == HARM_safety || advice->partly_known || count == 0 ||
         count == raft_set_count(&deed->hit))
         return;
-    drop_last(text, ')');
+    drop_trailing_char(text, ')');
     text_add(text, "; ");
     names_text(explain, &nodes, text);
     text_add(text, count == 1 ? " matters most)" : " matter most)");
 }
 
-void necessary_find(const struct explain *explain, struct advice *advice, const struct run *run,
-                    uint64_t budget)
+void find_necessary_faults(const struct explain *explain, struct advice *advice,
+                           const struct run *run, uint64_t budget)
 {
     const struct scenario *scenario = &advice->scenario;
     const struct fault_query any = {0};
@@ -80,15 +83,16 @@ void necessary_find(const struct explain *explain, struct advice *advice, const 
     measures_episodes(run->measures, &episodes);
     for (const struct deed *deed = NULL; (deed = fault_next(run->cluster, &any, deed));) {
         const struct item *item = &scenario->items[deed->item];
-        /* A setup action before the first leader works only selects that leader, so it is no
-         * cause. */
-        bool stages = is_setup_item(item) && (deed->began_ns <= episodes[0].end_ns ||
-                                              action_does(item->action, EFFECT(HEALS)));
+        /* Skip setup actions that ran before the first leader worked: they only choose that leader
+         * and are not a cause. */
+        bool stages = is_setup_entry(item) && (deed->began_ns <= episodes[0].end_ns ||
+                                               action_does(item->action, EFFECT(HEALS)));
         if (seen[deed->item] || stages)
             continue;
         seen[deed->item] = any_fault = true;
-        if (was_necessary(advice, (struct trial_variant){.without = deed->item + 1}, budget))
-            add_fault(explain, advice, deed, budget);
+        if (is_harm_gone_in_variant(advice, (struct trial_variant){.without = deed->item + 1},
+                                    budget))
+            add_necessary_fault(explain, advice, deed, budget);
     }
     free(seen);
     if (advice->necessary.count)
@@ -98,7 +102,7 @@ void necessary_find(const struct explain *explain, struct advice *advice, const 
 
     if (any_fault)
         trials_run(&advice->trials, &fault_free.variant, advice->before.tried);
-    enum level level = fix_judge(&advice->trials, &advice->before, &fault_free).level;
+    enum level level = judge_fix(&advice->trials, &advice->before, &fault_free).level;
     advice->needs_faults = !advice->partly_known && level == LEVEL_GONE;
     advice->needs_no_fault =
         !any_fault || (level == LEVEL_SAME && fault_free.variant.scores[0].amount > 0);

@@ -1,5 +1,6 @@
-/* Searches for advice. Every fix gets a few trials, and the best fixes get all trials. The budget
- * is counted in simulated events, so the result is the same on every machine. */
+/* Searches for fixes worth advising. Every candidate is rerun on a few seeds, and the best ones on
+ * all seeds. The search budget counts simulated events, not time, so the result is the same on
+ * every machine. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -11,13 +12,14 @@
 #include "sim/observe/measure/silent_node.h"
 #include "sim/show/objectives.h"
 
-/* The budget grows with --seeds. For a long run, it is raised to allow at least RUNS_LEAST runs. */
+/* The search budget, in simulated events, grows with --seeds. For a long run, it is raised to allow
+ * at least RUNS_LEAST runs. */
 enum { EVENTS_PER_SEED = 400000, EVENTS_LEAST = 2000000, RUNS_LEAST = 12 };
 /* These are the percentages of the budget that may be spent by the end of each stage. */
 enum { NECESSARY_SHARE = 15, SINGLES_SHARE = 55, PAIRS_SHARE = 70 };
 enum { SCREENING_TRIALS = 4, CONFIRMED_MAX = 6, ADVISED_MAX = 3, FIRSTS_MAX = 4 };
 enum { EXTRA_SETTINGS_MAX = 2 };
-/* A fix must prevent a broken rule in at least this many trials, or its success may be luck. */
+/* A fix must prevent a safety violation in at least this many runs, or its success may be luck. */
 enum { BROKEN_LEAST = 5 };
 
 struct search {
@@ -29,14 +31,14 @@ struct search {
 
 /* ---- which run the advice is about ---- */
 
-/* Runs the shown scenario with the changes in `staging`. Makes it the subject of the advice, and
- * returns true, if `is_better` is NULL or accepts the run. */
-static bool try_subject(struct search *search, struct trial_variant staging,
-                        bool (*is_better)(const struct run *run, const struct goal *shown))
+/* Runs the user's scenario with the changes in `staging`. If `is_better` is NULL or accepts that
+ * run, bases the advice on the changed scenario and returns true. */
+static bool try_basing_advice_on(struct search *search, struct trial_variant staging,
+                                 bool (*is_better)(const struct run *run, const struct goal *shown))
 {
     struct advice *advice = search->advice;
     const struct run *shown = search->explain->run;
-    const struct goal goal = goal_of_run(shown);
+    const struct goal goal = choose_quantity_to_reduce(shown);
     if (!shown->scenario->duration_given && !staging.count)
         variant_set(&staging, "duration=%s",
                     duration_write(round_up(2 * shown->simulated_ns + NS_PER_S, 2)).text);
@@ -53,11 +55,11 @@ static bool try_subject(struct search *search, struct trial_variant staging,
     return false;
 }
 
-/* Returns true if the run shows a more serious problem than the shown one. Lost Raft entries do not
- * count, because they are expected once no quorum is left. */
+/* Returns true if `run` has a more serious problem than the user's original run. Lost Raft entries
+ * do not count, because they are expected once no quorum is left. */
 static bool shows_worse_problem(const struct run *run, const struct goal *shown)
 {
-    struct goal goal = goal_of_run(run);
+    struct goal goal = choose_quantity_to_reduce(run);
     if (goal.harm == HARM_data_lost && !goal.of_partitions)
         return false;
     return goal.harm < shown->harm ||
@@ -70,8 +72,9 @@ static bool loses_leaders(const struct run *run, const struct goal *shown)
     return score_of(run, shown).changes >= 2;
 }
 
-/* Builds a fault-free variant that runs for about a fortieth of the budget. Returns false if that
- * is too short, or if there is no slow disk, CPU or network to fix. */
+/* Builds a long variant of the scenario without faults, sized to use about 1/40 of the event
+ * budget. Returns false if it would not be at least twice as long as the original run, or if there
+ * is no slow disk, CPU or network to fix. */
 static bool make_fault_free_variant(const struct search *search, struct trial_variant *fault_free)
 {
     static const char *const keys[] = {"timeline", "chaos",   "until",
@@ -81,7 +84,7 @@ static bool make_fault_free_variant(const struct search *search, struct trial_va
     const struct goal any = {.harm = HARM_COUNT};
     struct fixes fixes;
     bool fixable = false;
-    fixes_list(&fixes, shown, &any);
+    list_candidate_fixes(&fixes, shown, &any);
     for (size_t i = 0; i < fixes.count; i++)
         fixable |= fixes.items[i].traits & REMOVES_FAULTS && *fixes.items[i].condition;
     fixes_close(&fixes);
@@ -98,12 +101,12 @@ static bool make_fault_free_variant(const struct search *search, struct trial_va
 
 static bool shows_same_problem(const struct run *run, const struct goal *shown)
 {
-    struct goal goal = goal_of_run(run);
+    struct goal goal = choose_quantity_to_reduce(run);
     return goal.harm == shown->harm && goal.gauge == shown->gauge && !score_of(run, &goal).ordinary;
 }
 
-/* Builds a variant of a long run that ends some time after its timeline and its first few leader
- * losses. Returns false if that would save little. */
+/* Shortens a long run to save budget: the variant ends 60 election timeouts after the timeline and
+ * the first few leader losses. Returns false if that would save little. */
 static bool make_shortened_variant(const struct search *search, struct trial_variant *shorter)
 {
     enum { LOSSES = 3, TIMEOUTS = 60, SHARE = 200 };
@@ -122,37 +125,38 @@ static bool make_shortened_variant(const struct search *search, struct trial_var
     return true;
 }
 
-static bool is_beyond_objective(const struct run *run)
+static bool exceeds_objective_limit(const struct run *run)
 {
     const struct objective_answers answers = run_objectives(run);
     return objectives_find_beyond_limit(&answers) != NULL;
 }
 
 /* Chooses the run that the advice is about. Returns false if the scenario cannot be run again. */
-static bool choose_subject(struct search *search)
+static bool choose_run_to_advise_on(struct search *search)
 {
     const struct run *shown = search->explain->run;
-    const struct goal goal = goal_of_run(shown);
+    const struct goal goal = choose_quantity_to_reduce(shown);
     struct trial_variant probe = {0}, fault_free = {0}, shorter = {0};
     enum subject *subject = &search->advice->subject;
     if (goal.gauge != GAUGE_NOTHING && make_shortened_variant(search, &shorter) &&
-        try_subject(search, shorter, shows_same_problem))
+        try_basing_advice_on(search, shorter, shows_same_problem))
         *subject = SUBJECT_BEGINNING;
     else if (goal.harm > HARM_data_lost && shown->scenario->duration_given &&
              shown->events < search->budget / RUNS_LEAST &&
              add_waiting_client(shown->scenario, &probe) &&
-             try_subject(search, probe, shows_worse_problem))
+             try_basing_advice_on(search, probe, shows_worse_problem))
         *subject = SUBJECT_PROBED;
-    else if (score_of(shown, &goal).ordinary && !is_beyond_objective(shown) &&
+    else if (score_of(shown, &goal).ordinary && !exceeds_objective_limit(shown) &&
              make_fault_free_variant(search, &fault_free) &&
-             try_subject(search, fault_free, loses_leaders))
+             try_basing_advice_on(search, fault_free, loses_leaders))
         *subject = SUBJECT_FAULT_FREE;
-    return *subject != SUBJECT_SHOWN || try_subject(search, (struct trial_variant){0}, NULL);
+    return *subject != SUBJECT_SHOWN ||
+           try_basing_advice_on(search, (struct trial_variant){0}, NULL);
 }
 
-/* Sets up the trials and runs the first ones without a fix. A long run gets fewer trials. A broken
- * rule gets twice as many, with the faults shifted in time. */
-static void plan_trials(struct search *search)
+/* Decides how many reruns to make, and runs the first few without any fix as a baseline. A long run
+ * gets fewer reruns. A safety violation gets twice as many, with the faults shifted in time. */
+static void plan_reruns_and_run_baseline(struct search *search)
 {
     enum { TRIALS_LEAST = 3, EVENTS_TIMES = 6, FIXES_EXPECTED = 40 };
     struct advice *advice = search->advice;
@@ -161,7 +165,7 @@ static void plan_trials(struct search *search)
     struct trials *trials = &advice->trials;
     measures_episodes(run->measures, &episodes);
     *trials =
-        (struct trials){&advice->scenario, goal_of_run(run), run->seed,
+        (struct trials){&advice->scenario, choose_quantity_to_reduce(run), run->seed,
                         .jobs = (uint32_t)search->explain->options->jobs,
                         .event_limit = max_u64(run->events * EVENTS_TIMES, search->budget / 10)};
     bool broken = trials->goal.harm == HARM_safety;
@@ -196,9 +200,9 @@ static void sort_by_rank(struct fixes *fixes)
 }
 
 /* Returns true if the fix shortens a timeout too much. Shorter timeouts depose healthy leaders more
- * often, which the trials cannot show because a scenario has few of the real cluster's faults.
- * `cheaply` skips the veto's long run. */
-static bool is_vetoed(struct advice *advice, const struct fix *fix, bool cheaply)
+ * often, and the reruns cannot show that, because a scenario has few of a real cluster's faults.
+ * With `cheaply`, the check skips its long simulation. */
+static bool shortens_timeout_too_much(struct advice *advice, const struct fix *fix, bool cheaply)
 {
     struct scenario changed = {0};
     struct text why = {0};
@@ -214,25 +218,27 @@ static bool is_vetoed(struct advice *advice, const struct fix *fix, bool cheaply
     return vetoed;
 }
 
-/* Returns true if the fix should not even be tried. If a running leader was deposed, the timeouts
- * are not too long, so shorter ones are withheld. */
-static bool is_withheld(struct advice *advice, const struct fix *fix)
+/* Returns true if the fix should not even be tried. For example, shorter timeouts are not tried if
+ * a running leader was deposed, because the timeouts were then not too long. */
+static bool should_skip_fix(struct advice *advice, const struct fix *fix)
 {
     return (advice->is_ordinary_failover && fix->effort > EFFORT_MACHINES) ||
-           is_vetoed(advice, fix, true) || (fix->shortens && advice->before.scores[0].deposed);
+           shortens_timeout_too_much(advice, fix, true) ||
+           (fix->shortens && advice->before.scores[0].deposed);
 }
 
-/* Gives each fix a few trials, and moves those that change the run into the advice. Closes
- * the list. */
-static void screen_fixes(struct search *search, struct fixes *fixes, uint64_t share)
+/* Reruns each fix on a few seeds, and moves the fixes that had any effect into the advice. Frees
+ * the `fixes` list. */
+static void try_fixes_on_few_seeds(struct search *search, struct fixes *fixes, uint64_t share)
 {
     struct advice *advice = search->advice;
     struct trial_variant **variants = allocate(fixes->count, sizeof(struct trial_variant *));
     size_t count = 0;
     for (size_t i = 0; i < fixes->count; i++)
-        if (!is_withheld(advice, &fixes->items[i]))
+        if (!should_skip_fix(advice, &fixes->items[i]))
             variants[count++] = &fixes->items[i].variant;
-    trials_screen(&advice->trials, variants, count, &advice->before, search->budget / 100 * share);
+    run_variants_against_baseline(&advice->trials, variants, count, &advice->before,
+                                  search->budget / 100 * share);
     for (size_t i = 0; i < count; i++)
         advice->untried += !variants[i]->tried || !variants[i]->scores->decided;
     for (size_t i = 0; i < fixes->count; i++) {
@@ -240,7 +246,7 @@ static void screen_fixes(struct search *search, struct fixes *fixes, uint64_t sh
         const struct score *after = fix->variant.scores, *before = advice->before.scores;
         if (!after || (after->hash == before->hash && after->amount == before->amount))
             continue;
-        fix->judgement = fix_judge(&advice->trials, &advice->before, fix);
+        fix->judgement = judge_fix(&advice->trials, &advice->before, fix);
         *fix_add(&advice->fixes, fix->kind) = *fix;
         fix->variant = (struct trial_variant){0};
     }
@@ -256,14 +262,15 @@ static bool is_safe_improvement(const struct judgement *judgement)
 }
 
 /* Returns true if the fix ends every harm and is easy enough for an operator to apply. */
-static bool is_complete(const struct fix *fix)
+static bool is_complete_and_easy_fix(const struct fix *fix)
 {
     return is_safe_improvement(&fix->judgement) && fix->judgement.level == LEVEL_GONE &&
            fix->judgement.left == HARM_COUNT && fix->effort <= EFFORT_SHAPE;
 }
 
-/* Returns true if the fix may be combined with `first`. Removing a fault is paired only with
- * another removal that reduces the harm by itself, because faults may be independent. */
+/* Returns true if `fix` may be combined with `first`. A fix that removes faults is combined only
+ * with another such fix that already helps alone, because the two faults may do harm
+ * independently. */
 static bool may_be_paired(const struct fix *fix, const struct fix *first)
 {
     if (fix->traits & REMOVES_FAULTS)
@@ -274,7 +281,8 @@ static bool may_be_paired(const struct fix *fix, const struct fix *first)
 
 /* Applies `first`, lists the fixes for the resulting scenario, and pairs `first` with each suitable
  * one. */
-static void list_pairs(struct search *search, const struct fix *first, struct fixes *pairs)
+static void list_fix_combinations(struct search *search, const struct fix *first,
+                                  struct fixes *pairs)
 {
     struct advice *advice = search->advice;
     struct scenario changed = {0};
@@ -283,8 +291,8 @@ static void list_pairs(struct search *search, const struct fix *first, struct fi
         run_execute(search->run, &changed, advice->trials.seed,
                     &(struct run_options){.event_limit = advice->trials.event_limit});
         advice->trials.spent += search->run->events;
-        const struct goal left = goal_of_run(search->run);
-        fixes_list(&seconds, search->run, &left);
+        const struct goal left = choose_quantity_to_reduce(search->run);
+        list_candidate_fixes(&seconds, search->run, &left);
     }
     for (size_t i = 0; i < seconds.count; i++)
         if (may_be_paired(&seconds.items[i], first) && seconds.items[i].kind != first->kind)
@@ -293,13 +301,13 @@ static void list_pairs(struct search *search, const struct fix *first, struct fi
     scenario_close(&changed);
 }
 
-static void screen_pairs(struct search *search)
+static void try_fix_combinations(struct search *search)
 {
     struct advice *advice = search->advice;
     struct fixes pairs = {0};
     uint32_t firsts = 0, untried = advice->untried;
     for (size_t i = 0; i < advice->fixes.count; i++)
-        if (is_complete(&advice->fixes.items[i]) || advice->is_ordinary_failover)
+        if (is_complete_and_easy_fix(&advice->fixes.items[i]) || advice->is_ordinary_failover)
             return;
     for (size_t i = 0; i < advice->fixes.count && firsts < FIRSTS_MAX &&
                        advice->trials.spent < search->budget / 100 * PAIRS_SHARE;
@@ -308,17 +316,17 @@ static void screen_pairs(struct search *search)
         if (!may_be_paired(first, first) ||
             (first->traits & TIMERS && !is_safe_improvement(&first->judgement)))
             continue;
-        list_pairs(search, first, &pairs);
+        list_fix_combinations(search, first, &pairs);
         firsts++;
     }
-    screen_fixes(search, &pairs, PAIRS_SHARE);
+    try_fixes_on_few_seeds(search, &pairs, PAIRS_SHARE);
     advice->untried = untried;
 }
 
 /* ---- confirming ---- */
 
-/* Returns true if another form of the fix is already advised, or if it is a pair that does no
- * better than one of its parts. */
+/* Returns true if the fix adds nothing: a fix of the same kind is already advised, or it combines
+ * two fixes and does no better than one of them alone. */
 static bool is_redundant(const struct fixes *fixes, const struct fix *fix)
 {
     for (size_t i = 0; i < fixes->count; i++) {
@@ -336,22 +344,22 @@ static bool is_redundant(const struct fixes *fixes, const struct fix *fix)
     return false;
 }
 
-/* Returns true if the fix introduces a more serious harm. Harms are ranked as before the fix, so an
- * old harm that now comes first does not count as new. */
-static bool is_more_serious(const struct score *after, const struct score *before)
+/* Returns true if the fix introduces a more serious harm. Both runs use the ranking of harms from
+ * before the fix, so that an existing harm does not look new just because its rank rose. */
+static bool adds_more_serious_harm(const struct score *after, const struct score *before)
 {
     return harms_most_serious(before->harms | after->harms, before->outweighed) !=
            harms_most_serious(before->harms, before->outweighed);
 }
 
-/* Returns true if the trials show that the fix helps. If no other seed has the harm, the fix must
- * end it on this seed, and not by changing timers, which may be luck. */
-static bool helps(struct advice *advice, const struct fix *fix)
+/* Returns true if the reruns show that the fix helps. If only the original seed shows the harm, the
+ * fix must end the harm completely, and must not be a timer change, which could succeed by luck. */
+static bool is_fix_confirmed(struct advice *advice, const struct fix *fix)
 {
     const struct judgement *judgement = &fix->judgement;
     const struct score *after = fix->variant.scores, *before = advice->before.scores;
     bool gone = judgement->level == LEVEL_GONE;
-    if (!is_safe_improvement(judgement) || is_more_serious(after, before) ||
+    if (!is_safe_improvement(judgement) || adds_more_serious_harm(after, before) ||
         after->amount > before->amount || (advice->is_ordinary_failover && !gone))
         return false;
     if (advice->trials.goal.harm == HARM_safety)
@@ -361,12 +369,13 @@ static bool helps(struct advice *advice, const struct fix *fix)
     struct deposals deposals = {0};
     for (uint32_t i = 0; fix->shortens && i < fix->variant.tried; i++)
         deposals_add(&deposals, before[i].deposed, after[i].deposed);
-    return deposals.more == 0 && !is_vetoed(advice, fix, false);
+    return deposals.more == 0 && !shortens_timeout_too_much(advice, fix, false);
 }
 
-/* Returns true if the fix makes the scenario worse across seeds, and stores the reason in the fix.
- * This check is needed because trials choose the first leader and add a client. */
-static bool is_worse(const struct advice *advice, struct fix *fix)
+/* Returns true if the fix makes the plain scenario worse across seeds, and stores the reason in
+ * fix->loss. The earlier reruns can miss this, because they force the first leader and add a
+ * client. */
+static bool is_worse_across_seeds(const struct advice *advice, struct fix *fix)
 {
     const struct trials *trials = &advice->trials;
     struct scenario changed;
@@ -384,8 +393,9 @@ static bool is_worse(const struct advice *advice, struct fix *fix)
     return *fix->loss;
 }
 
-/* Returns true if the scenario misses an objective with the fix, and stores which one. Tests the
- * user's own scenario, unless the fix changes a client that raftsim added. */
+/* Returns true if the scenario, with the fix applied, misses one of its objectives. Stores that
+ * objective in fix->misses. Tests the user's own scenario, unless the fix changes a client that
+ * raftsim added. */
 static bool misses_objective(const struct search *search, struct fix *fix)
 {
     const struct scenario *own = search->explain->run->scenario;
@@ -409,9 +419,9 @@ static bool misses_objective(const struct search *search, struct fix *fix)
     return *fix->misses;
 }
 
-/* Runs the best fixes on all seeds. This includes a fix that added a harm in a few trials, because
- * that may be chance; if the harm is real, the page shows the trade-off. If no setting is among the
- * best fixes, the next few settings are tried too. */
+/* Reruns the best fixes on all seeds to confirm them. A fix that added a harm in the first few runs
+ * is included, because that may have been chance; a real harm is reported as a trade-off. If none
+ * of the best fixes is a configuration change, also tries the next few configuration changes. */
 static void confirm_best_fixes(struct search *search)
 {
     struct advice *advice = search->advice;
@@ -431,8 +441,9 @@ static void confirm_best_fixes(struct search *search)
             continue;
         trials_run(trials, &advice->before, trials->count);
         trials_run(trials, &fix->variant, trials->count);
-        fix->judgement = fix_judge(trials, &advice->before, fix);
-        fix->helps = helps(advice, fix) && !is_worse(advice, fix) && !misses_objective(search, fix);
+        fix->judgement = judge_fix(trials, &advice->before, fix);
+        fix->helps = is_fix_confirmed(advice, fix) && !is_worse_across_seeds(advice, fix) &&
+                     !misses_objective(search, fix);
         confirmed++;
         advised += fix->helps;
         has_setting |= fix->helps && fix->is_setting;
@@ -440,9 +451,9 @@ static void confirm_best_fixes(struct search *search)
     sort_by_rank(&advice->fixes);
 }
 
-/* Adds a permanent condition to the causes if a fix that removes only that condition ends the
+/* Lists a permanent condition, such as slow disks, as a cause if removing it alone ends the
  * harm. */
-static void add_conditions(struct advice *advice)
+static void add_conditions_as_causes(struct advice *advice)
 {
     for (size_t i = 0; i < advice->fixes.count; i++) {
         const struct fix *fix = &advice->fixes.items[i];
@@ -469,23 +480,25 @@ void advice_find(const struct explain *explain, struct advice *advice)
                                      ? "the silent node"
                                  : stuck ? "the elector"
                                          : NULL};
-    /* Each trial would have to start the user's program again. */
+    /* Try no fixes if the user's elector program failed: each rerun would have to start it
+     * again. */
     if (judge_library_failed(&run->cluster->stream->judge) &&
         only_elector_is_user_code(run->scenario))
         advice->buggy = "the elector";
-    else if (choose_subject(&search) && goal_of_run(search.run).gauge != GAUGE_NOTHING) {
-        plan_trials(&search);
+    else if (choose_run_to_advise_on(&search) &&
+             choose_quantity_to_reduce(search.run).gauge != GAUGE_NOTHING) {
+        plan_reruns_and_run_baseline(&search);
         const struct score *before = advice->before.scores;
         advice->is_ordinary_failover =
-            before->ordinary && before->decided && !before->missed && !is_beyond_objective(run);
-        necessary_find(explain, advice, search.run, search.budget / 100 * NECESSARY_SHARE);
+            before->ordinary && before->decided && !before->missed && !exceeds_objective_limit(run);
+        find_necessary_faults(explain, advice, search.run, search.budget / 100 * NECESSARY_SHARE);
     }
     if (advice->before.tried && !advice->buggy) {
-        fixes_list(&singles, search.run, &advice->trials.goal);
-        screen_fixes(&search, &singles, SINGLES_SHARE);
-        screen_pairs(&search);
+        list_candidate_fixes(&singles, search.run, &advice->trials.goal);
+        try_fixes_on_few_seeds(&search, &singles, SINGLES_SHARE);
+        try_fix_combinations(&search);
         confirm_best_fixes(&search);
-        add_conditions(advice);
+        add_conditions_as_causes(advice);
     }
     run_free(search.run);
 }

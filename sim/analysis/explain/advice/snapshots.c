@@ -12,7 +12,7 @@ static uint64_t entries_to_keep(const struct run *run)
 {
     const struct catch_up *one = troubled_catch_up(run);
     const struct snapshot_transfer *late =
-        one ? most_outdated(measures_catch_ups(run->measures), one) : NULL;
+        one ? most_outdated_snapshot(measures_catch_ups(run->measures), one) : NULL;
     return late ? round_near(2 * max_u64(late->written, late->outdated_by - late->index), 2) : 0;
 }
 
@@ -21,7 +21,7 @@ static bool delays_syncs(const cJSON *options)
     return json_member(json_member(options, "snapshot"), "delays_syncs") != NULL;
 }
 
-static void add_dedicated_log_disk(struct fixes *fixes)
+static void propose_dedicated_log_disk(struct fixes *fixes)
 {
     static const struct fix_kind apart = {
         EFFORT_DISKS, REMOVES_FAULTS,
@@ -55,7 +55,7 @@ void propose_snapshot_fixes(struct fixes *fixes)
         "slow snapshots", "data must be deleted or moved to another cluster"};
     const struct snapshot_options *snapshot = &usual_node(fixes->scenario)->host.snapshot;
     uint64_t entries = entries_to_keep(fixes->run);
-    add_dedicated_log_disk(fixes);
+    propose_dedicated_log_disk(fixes);
     for (uint64_t more = entries; more && more <= 5 * entries; more *= 5)
         if (more > snapshot->keep)
             fix_set(fix_add(fixes, &keep), "cluster.raft.snapshot.keep=%" PRIu64, more);

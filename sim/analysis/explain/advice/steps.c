@@ -12,24 +12,25 @@
 #define EFFECTS_OF_STEPS                                                                           \
     (EFFECT(SHUTS_DOWN) | EFFECTS_ON_MEMBERS | EFFECT(TRANSFERS) | EFFECT(REASSIGNS))
 
-static const struct item *item_of(const struct fixes *fixes, const struct deed *deed)
+static const struct item *timeline_entry_of(const struct fixes *fixes, const struct deed *deed)
 {
     return &fixes->scenario->items[deed->item];
 }
 
-static struct short_text path_of(const struct fixes *fixes, const struct deed *deed)
+static struct short_text entry_path_of(const struct fixes *fixes, const struct deed *deed)
 {
-    return item_path(fixes->scenario, item_of(fixes, deed));
+    return timeline_entry_path(fixes->scenario, timeline_entry_of(fixes, deed));
 }
 
-/* Returns the next timeline deed with one of these effects (0 for any), skipping chaos and setup
- * actions. */
-static const struct deed *next_deed(const struct fixes *fixes, uint64_t effects,
-                                    const struct deed *deed)
+/* Returns the next fault or operator action after `deed` that has one of these effects (0 matches
+ * any). Skips random (chaos) faults and setup actions. */
+static const struct deed *next_timeline_action(const struct fixes *fixes, uint64_t effects,
+                                               const struct deed *deed)
 {
     do
         deed = fault_next(fixes->run->cluster, &(struct fault_query){.effects = effects}, deed);
-    while (deed && (item_of(fixes, deed)->chaos || is_setup_item(item_of(fixes, deed))));
+    while (deed && (timeline_entry_of(fixes, deed)->chaos ||
+                    is_setup_entry(timeline_entry_of(fixes, deed))));
     return deed;
 }
 
@@ -48,11 +49,11 @@ static void set_command(struct fix *fix, const char *command)
     fix_format(fix, own, "%s", command ? command : "");
 }
 
-/* ---- new items ---- */
+/* ---- new timeline entries ---- */
 
-/* Appends a timeline item at `at_ns`. `more` holds its other keys as JSON text. */
-static void append_item(const struct fixes *fixes, struct fix *fix, uint64_t at_ns,
-                        const char *more)
+/* Appends a timeline entry at `at_ns`. `more` holds its other keys as JSON text. */
+static void append_timeline_entry(const struct fixes *fixes, struct fix *fix, uint64_t at_ns,
+                                  const char *more)
 {
     uint32_t position = timeline_count(fixes->scenario);
     for (size_t i = 0; i < fix->variant.count; i++)
@@ -66,17 +67,19 @@ static void append_action(const struct fixes *fixes, struct fix *fix, uint64_t a
 {
     struct text more = {0};
     text_add(&more, "\"do\": \"%s\", \"node\": \"%s\"", action, fixes->scenario->nodes[node].name);
-    append_item(fixes, fix, at_ns, text_of(&more));
+    append_timeline_entry(fixes, fix, at_ns, text_of(&more));
     text_close(&more);
 }
 
-/* Makes the deed's item name the nodes that it hit. A related new item names a node, so both must
- * hit the same node on every seed. */
-static void pin_targets(const struct fixes *fixes, struct fix *fix, const struct deed *deed)
+/* Replaces a target such as "leader" in the fault's timeline entry with the nodes that it hit in
+ * this run. The fix adds an entry that names one of these nodes, and both entries must hit the same
+ * node on every seed. */
+static void pin_fault_to_nodes_hit(const struct fixes *fixes, struct fix *fix,
+                                   const struct deed *deed)
 {
-    const struct targets *targets = item_of(fixes, deed)->subject;
+    const struct targets *targets = timeline_entry_of(fixes, deed)->subject;
     struct text path = {0};
-    text_add(&path, "%s.node", path_of(fixes, deed).text);
+    text_add(&path, "%s.node", entry_path_of(fixes, deed).text);
     if (raft_set_count(&deed->hit) && targets && targets->count &&
         targets->items[0].kind != TARGET_NODES)
         fix_set_nodes(fix, text_of(&path), fixes->scenario, &deed->hit);
@@ -85,24 +88,25 @@ static void pin_targets(const struct fixes *fixes, struct fix *fix, const struct
 
 /* ---- which faults were planned operations ---- */
 
-/* Returns the deed's duration. For a random duration it returns the minimum, so that items with the
- * same distribution compare as equal. */
-static uint64_t deed_duration_ns(const struct fixes *fixes, const struct deed *deed)
+/* Returns the fault's duration. For a random duration, returns the distribution's minimum, so that
+ * faults with the same distribution compare as equal. */
+static uint64_t fault_duration_ns(const struct fixes *fixes, const struct deed *deed)
 {
-    const struct distribution *length = &item_of(fixes, deed)->length;
+    const struct distribution *length = &timeline_entry_of(fixes, deed)->length;
     return length->kind == DISTRIBUTION_CONSTANT ? fault_end_ns(deed) - deed->began_ns
                                                  : distribution_min(length);
 }
 
-/* Returns true if the deed looks like part of a rolling restart: several servers are killed one by
+/* Returns true if the fault looks like part of a rolling restart: several servers are killed one by
  * one, each for the same time. */
 static bool is_rolling_restart(const struct fixes *fixes, const struct deed *deed)
 {
     struct raft_set killed = {0};
-    for (const struct deed *other = NULL; (other = next_deed(fixes, EFFECT(KILLS), other));) {
+    for (const struct deed *other = NULL;
+         (other = next_timeline_action(fixes, EFFECT(KILLS), other));) {
         const struct raft_set hit = nodes_hit_together(fixes, other);
         if (raft_set_count(&hit) == 1 && !is_permanent_stop(other) &&
-            deed_duration_ns(fixes, other) == deed_duration_ns(fixes, deed) &&
+            fault_duration_ns(fixes, other) == fault_duration_ns(fixes, deed) &&
             ending_by(other) != ENDING_POWER)
             raft_set_add(&killed, raft_set_next(&hit, 0));
     }
@@ -111,13 +115,13 @@ static bool is_rolling_restart(const struct fixes *fixes, const struct deed *dee
            raft_set_count(&killed) * 2 > raft_set_count(&fixes->scenario->members.voters);
 }
 
-/* Returns true if a permanent crash looks like a planned retirement. It does if other servers
- * joined before it, or if it hits a group that an accident would not: all voters while others stand
- * by, or some nodes of every zone. */
+/* Guesses whether a permanent crash was a planned retirement. Returns true if new servers joined
+ * before it. Also returns true if it hit a group that an accident would not: all voters while spare
+ * servers exist, or some nodes of every zone. */
 static bool is_retirement(const struct fixes *fixes, const struct deed *deed)
 {
     const struct scenario *scenario = fixes->scenario;
-    const struct deed *joined = next_deed(fixes, EFFECT(ADDS_MEMBER), NULL);
+    const struct deed *joined = next_timeline_action(fixes, EFFECT(ADDS_MEMBER), NULL);
     const struct raft_set hit = nodes_hit_together(fixes, deed);
     struct raft_set zones = {0};
     uint32_t voters = 0;
@@ -134,12 +138,12 @@ static bool is_retirement(const struct fixes *fixes, const struct deed *deed)
 
 static bool may_be_accident(const struct fixes *fixes, const struct deed *deed)
 {
-    return !item_of(fixes, deed)->planned_given && action_crashes(deed->action);
+    return !timeline_entry_of(fixes, deed)->planned_given && action_crashes(deed->action);
 }
 
 static bool is_planned(const struct fixes *fixes, const struct deed *deed)
 {
-    const struct item *item = item_of(fixes, deed);
+    const struct item *item = timeline_entry_of(fixes, deed);
     if (may_be_accident(fixes, deed))
         return is_permanent_stop(deed) ? is_retirement(fixes, deed)
                                        : is_rolling_restart(fixes, deed);
@@ -150,7 +154,8 @@ static bool is_planned(const struct fixes *fixes, const struct deed *deed)
 
 /* Prefixes the advice with "If the downtime was planned" when the crash may have been an
  * accident. */
-static void qualify_if_accident(const struct fixes *fixes, struct fix *fix, const struct deed *deed)
+static void add_if_planned_caveat(const struct fixes *fixes, struct fix *fix,
+                                  const struct deed *deed)
 {
     const char *does = fix->kind->does;
     if (!may_be_accident(fixes, deed))
@@ -161,10 +166,10 @@ static void qualify_if_accident(const struct fixes *fixes, struct fix *fix, cons
 
 /* ---- planned stops ---- */
 
-/* Proposes a graceful shutdown for planned stops. With `transfers`, an operator's leadership
- * transfer before each stop is simulated as a transfer on SIGTERM. Brokers hand over their
- * partitions on SIGTERM anyway. */
-static void add_hand_over(struct fixes *fixes, bool transfers)
+/* Proposes a graceful shutdown (SIGTERM) for planned stops. With `transfers`, the advice is to
+ * transfer leadership before each stop, which is simulated as a transfer on SIGTERM. Brokers always
+ * hand over their partitions on SIGTERM. */
+static void propose_graceful_shutdown(struct fixes *fixes, bool transfers)
 {
     static const struct fix_kind kinds[] = {
         {EFFORT_STEP, KEEPS_DATA | MOVES_LEADER,
@@ -176,20 +181,21 @@ static void add_hand_over(struct fixes *fixes, bool transfers)
                  "wait for a timeout"}};
     struct fix *fix = fix_add(fixes, &kinds[transfers]);
     bool any = false;
-    for (const struct deed *deed = NULL; (deed = next_deed(fixes, EFFECTS_ENDING_PROCESS, deed));) {
+    for (const struct deed *deed = NULL;
+         (deed = next_timeline_action(fixes, EFFECTS_ENDING_PROCESS, deed));) {
         bool kills = action_crashes(deed->action) || action_restarts(deed->action);
-        const struct short_text path = path_of(fixes, deed);
+        const struct short_text path = entry_path_of(fixes, deed);
         if (!is_planned(fixes, deed) || !(kills || action_does(deed->action, EFFECT(SHUTS_DOWN))))
             continue;
         any = true;
-        qualify_if_accident(fixes, fix, deed);
+        add_if_planned_caveat(fixes, fix, deed);
         if (kills)
             fix_set(fix, "%s.do=stop", path.text);
-        if (json_member(item_tree(fixes, item_of(fixes, deed)), "power"))
+        if (json_member(timeline_entry_json(fixes, timeline_entry_of(fixes, deed)), "power"))
             fix_set(fix, "%s.power=null", path.text);
         if (action_restarts(deed->action)) /* allow enough downtime for the transfer */
             fix_set(fix, "%s.for=%s", path.text,
-                    duration_write(round_up(least_election_ns(fixes->options) / 2, 1)).text);
+                    duration_write(round_up(min_election_timeout_ns(fixes->options) / 2, 1)).text);
     }
     if (any && transfers)
         fix_set(fix, "cluster.raft.stop_hands_over=true");
@@ -212,7 +218,8 @@ static void move_replicas(const struct fixes *fixes, struct turns *turns)
     const struct scenario *scenario = fixes->scenario;
     struct raft_set staying = scenario->brokers;
     struct text list = {0}, more = {0};
-    for (const struct deed *deed = NULL; (deed = next_deed(fixes, EFFECT(KEEPS_DOWN), deed));)
+    for (const struct deed *deed = NULL;
+         (deed = next_timeline_action(fixes, EFFECT(KEEPS_DOWN), deed));)
         for (uint32_t id = 0; is_permanent_stop(deed) && (id = raft_set_next(&deed->hit, id));)
             raft_set_remove(&staying, id);
     for (uint32_t id = 0; (id = raft_set_next(&staying, id));)
@@ -220,7 +227,7 @@ static void move_replicas(const struct fixes *fixes, struct turns *turns)
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++, text_clear(&more)) {
         text_add(&more, "\"do\": \"reassign\", \"topic\": \"%s\", \"to\": [%s]",
                  scenario->topic_names[i], text_of(&list));
-        append_item(fixes, turns->fix, turns->free_ns, text_of(&more));
+        append_timeline_entry(fixes, turns->fix, turns->free_ns, text_of(&more));
     }
     text_close(&list);
     text_close(&more);
@@ -240,44 +247,46 @@ static void remove_before_stop(const struct fixes *fixes, struct turns *turns, u
     turns->free_ns += turns->wait_ns;
 }
 
-/* Moves the deed's item to `at_ns`. If a heal ended the fault, the item gets an explicit duration,
- * because the heal does not move. */
-static void postpone(const struct fixes *fixes, struct fix *fix, const struct deed *deed,
-                     uint64_t at_ns)
+/* Moves the fault's timeline entry to `at_ns`. If a separate heal action ended the fault, gives the
+ * entry an explicit duration, because the heal keeps its old time. */
+static void postpone_timeline_entry(const struct fixes *fixes, struct fix *fix,
+                                    const struct deed *deed, uint64_t at_ns)
 {
-    const struct short_text path = path_of(fixes, deed);
+    const struct short_text path = entry_path_of(fixes, deed);
     fix_set(fix, "%s.at=%s", path.text, duration_write(round_up(at_ns, 4)).text);
-    if (action_is_lasting_fault(deed->action) && !item_of(fixes, deed)->for_given &&
+    if (action_is_lasting_fault(deed->action) && !timeline_entry_of(fixes, deed)->for_given &&
         fault_end_ns(deed) < NS_MAX)
-        fix_set(fix, "%s.for=%s", path.text, duration_write(deed_duration_ns(fixes, deed)).text);
+        fix_set(fix, "%s.for=%s", path.text, duration_write(fault_duration_ns(fixes, deed)).text);
 }
 
-/* Schedules the deed's step for node `id` at the next free time. The original item keeps the first
- * node, and each further node gets a copy of the item. */
+/* Schedules an operator's step on node `id` at turns->free_ns, when the previous step is over. A
+ * step on several nodes is split: the first node keeps the original timeline entry, and each other
+ * node gets a copy. */
 static void schedule_step(const struct fixes *fixes, struct turns *turns, const struct deed *deed,
                           uint32_t id)
 {
-    const struct short_text path = path_of(fixes, deed);
+    const struct short_text path = entry_path_of(fixes, deed);
     if (id == 0 || id == raft_set_next(&deed->hit, 0)) {
         if (turns->free_ns > deed->began_ns)
-            postpone(fixes, turns->fix, deed, turns->free_ns);
+            postpone_timeline_entry(fixes, turns->fix, deed, turns->free_ns);
         if (id && (raft_set_count(&deed->hit) > 1 || turns->retires))
             fix_set(turns->fix, "%s.node=%s", path.text, fixes->scenario->nodes[id].name);
         return;
     }
-    cJSON *copy = cJSON_Duplicate(item_tree(fixes, item_of(fixes, deed)), true);
+    cJSON *copy = cJSON_Duplicate(timeline_entry_json(fixes, timeline_entry_of(fixes, deed)), true);
     cJSON_DeleteItemFromObjectCaseSensitive(copy, "at");
     cJSON_DeleteItemFromObjectCaseSensitive(copy, "id");
     cJSON_ReplaceItemInObjectCaseSensitive(copy, "node",
                                            cJSON_CreateString(fixes->scenario->nodes[id].name));
     char *text = json_text(copy);
     text[strlen(text) - 1] = '\0';
-    append_item(fixes, turns->fix, turns->free_ns, text + 1);
+    append_timeline_entry(fixes, turns->fix, turns->free_ns, text + 1);
     free(text);
     cJSON_Delete(copy);
 }
 
-/* Returns the only node that the deed hit, or the single node at one end of its links, or 0. */
+/* Returns the one node that the fault singles out: its only target, or the only node at one end of
+ * the affected links. Returns 0 if there is no such node. */
 static uint32_t faulty_node(const struct deed *deed)
 {
     for (uint32_t side = 0; deed->side_count == 2 && side < 2; side++)
@@ -289,14 +298,15 @@ static uint32_t faulty_node(const struct deed *deed)
     return raft_set_count(nodes) == 1 ? raft_set_next(nodes, 0) : 0;
 }
 
-/* Moves a node's temporary faults along with its restart if they begin during it or just after it,
- * because the restart caused them. Returns how long the step lasts including these faults. */
+/* When a restart is postponed, also postpones the node's temporary faults that began during or just
+ * after the restart, because the restart caused them. Returns the restart's duration including
+ * these faults. */
 static uint64_t move_related_faults(const struct fixes *fixes, const struct turns *turns,
                                     const struct deed *step, uint32_t id)
 {
     uint64_t back_ns = fault_end_ns(step), end_ns = back_ns,
              delay_ns = turns->free_ns - step->began_ns;
-    for (const struct deed *deed = NULL; (deed = next_deed(fixes, 0, deed));) {
+    for (const struct deed *deed = NULL; (deed = next_timeline_action(fixes, 0, deed));) {
         bool hits = faulty_node(deed) == id ||
                     (raft_set_count(&deed->to) == 1 && raft_set_has(&deed->to, id));
         if (!hits || deed->began_ns < step->began_ns ||
@@ -304,55 +314,57 @@ static uint64_t move_related_faults(const struct fixes *fixes, const struct turn
             fault_end_ns(deed) == NS_MAX || !action_is_lasting_fault(deed->action) ||
             is_planned(fixes, deed))
             continue;
-        if (delay_ns && item_of(fixes, deed)->at_given)
-            postpone(fixes, turns->fix, deed, deed->began_ns + delay_ns);
+        if (delay_ns && timeline_entry_of(fixes, deed)->at_given)
+            postpone_timeline_entry(fixes, turns->fix, deed, deed->began_ns + delay_ns);
         end_ns = max_u64(end_ns, fault_end_ns(deed));
     }
     return end_ns - step->began_ns;
 }
 
-/* Lengthens the interval of an item with an "each:" target. All its turns share one interval, so
- * only its first deed is handled. */
-static void lengthen_turn_interval(const struct fixes *fixes, struct turns *turns,
-                                   const struct deed *deed)
+/* Lengthens the pause between nodes for a timeline entry that hits them in turn (an "each:"
+ * target). The entry has a single interval, so only its first firing is handled. */
+static void lengthen_rolling_interval(const struct fixes *fixes, struct turns *turns,
+                                      const struct deed *deed)
 {
-    const struct item *item = item_of(fixes, deed);
+    const struct item *item = timeline_entry_of(fixes, deed);
     const struct fault_query query = {.item = deed->item + 1};
     if (fault_previous(fixes->run->cluster, &query, deed) || fault_end_ns(deed) == NS_MAX)
         return;
-    uint64_t step_ns = deed_duration_ns(fixes, deed) + distribution_high(&fixes->scenario->startup);
+    uint64_t step_ns =
+        fault_duration_ns(fixes, deed) + distribution_high(&fixes->scenario->startup);
     uint64_t old_ns = distribution_min(&item->every);
     uint64_t every_ns = max_u64(old_ns, round_up(step_ns + turns->wait_ns, 2));
     uint64_t first_ns = max_u64(item->at_given ? turns->free_ns : 0, deed->began_ns);
-    qualify_if_accident(fixes, turns->fix, deed);
+    add_if_planned_caveat(fixes, turns->fix, deed);
     if (first_ns > deed->began_ns)
-        postpone(fixes, turns->fix, deed, first_ns);
+        postpone_timeline_entry(fixes, turns->fix, deed, first_ns);
     if (every_ns > old_ns)
-        fix_set(turns->fix, "%s.every=%s", path_of(fixes, deed).text,
+        fix_set(turns->fix, "%s.every=%s", entry_path_of(fixes, deed).text,
                 duration_write(every_ns).text);
     turns->free_ns = first_ns + item->turns * every_ns;
     turns->late_ns =
         max_u64(turns->late_ns, turns->free_ns - deed->began_ns - item->turns * old_ns);
 }
 
-static void add_spaced_steps(struct fixes *fixes, const struct fix_kind *kind, struct turns turns)
+static void propose_spaced_out_steps(struct fixes *fixes, const struct fix_kind *kind,
+                                     struct turns turns)
 {
     const struct scenario *scenario = fixes->scenario;
     bool any_retired = false;
     turns.fix = fix_add(fixes, kind);
     if (turns.retires)
         set_command(turns.fix, commands_of(fixes).leave);
-    for (const struct deed *deed = NULL; (deed = next_deed(fixes, 0, deed));) {
-        const struct item *item = item_of(fixes, deed);
+    for (const struct deed *deed = NULL; (deed = next_timeline_action(fixes, 0, deed));) {
+        const struct item *item = timeline_entry_of(fixes, deed);
         if (!is_planned(fixes, deed))
             continue;
         if (item->turns)
-            lengthen_turn_interval(fixes, &turns, deed);
+            lengthen_rolling_interval(fixes, &turns, deed);
         if (item->turns || !item->at_given)
             continue;
         bool each = action_does(deed->action, EFFECTS_ENDING_PROCESS | EFFECT(PAUSES));
         uint32_t id = each ? raft_set_next(&deed->hit, 0) : 0;
-        qualify_if_accident(fixes, turns.fix, deed);
+        add_if_planned_caveat(fixes, turns.fix, deed);
         do {
             turns.free_ns = max_u64(turns.free_ns, deed->began_ns);
             if (turns.retires && is_permanent_stop(deed))
@@ -372,7 +384,7 @@ static void add_spaced_steps(struct fixes *fixes, const struct fix_kind *kind, s
                 duration_write(round_up(scenario->duration_ns + turns.late_ns, 2)).text);
 }
 
-static void add_one_at_a_time(struct fixes *fixes)
+static void propose_one_step_at_a_time(struct fixes *fixes)
 {
     static const struct fix_kind in_turn = {EFFORT_STEP, KEEPS_SAFE | KEEPS_DATA | MOVES_LEADER,
                                             "Take one step at a time: wait until each server is "
@@ -393,9 +405,9 @@ static void add_one_at_a_time(struct fixes *fixes)
     for (uint64_t times = 1; times <= 6; times += 5) {
         uint64_t wait_ns = times * settling_ns(scenario);
 
-        add_spaced_steps(fixes, scenario->elector ? &emptied : &retired,
-                         (struct turns){.wait_ns = wait_ns, .retires = true});
-        add_spaced_steps(fixes, &in_turn, (struct turns){.wait_ns = wait_ns});
+        propose_spaced_out_steps(fixes, scenario->elector ? &emptied : &retired,
+                                 (struct turns){.wait_ns = wait_ns, .retires = true});
+        propose_spaced_out_steps(fixes, &in_turn, (struct turns){.wait_ns = wait_ns});
     }
 }
 
@@ -403,7 +415,7 @@ static void add_one_at_a_time(struct fixes *fixes)
 
 /* Proposes to add new servers as learners. An unreachable voter counts towards the quorum size, but
  * a learner does not. */
-static void add_join_as_learner(struct fixes *fixes)
+static void propose_joining_as_learner(struct fixes *fixes)
 {
     static const struct fix_kind learner = {
         EFFORT_STEP, 0,
@@ -411,14 +423,15 @@ static void add_join_as_learner(struct fixes *fixes)
         "count towards the quorum",
         .condition = "a new server that joins directly as a voter"};
     struct fix *fix = fix_add(fixes, &learner);
-    for (const struct deed *deed = NULL; (deed = next_deed(fixes, EFFECT(ADDS_MEMBER), deed));)
+    for (const struct deed *deed = NULL;
+         (deed = next_timeline_action(fixes, EFFECT(ADDS_MEMBER), deed));)
         if (field_find(deed->action->fields, "as") &&
             is_voter(fixes->run->cluster, raft_set_next(&deed->hit, 0)))
-            fix_set(fix, "%s.as=learner", path_of(fixes, deed).text);
+            fix_set(fix, "%s.as=learner", entry_path_of(fixes, deed).text);
 }
 
-/* Returns the deed that keeps the voter down or cut off at the end of the run, or NULL. */
-static const struct deed *fault_keeping_away(const struct fixes *fixes, uint32_t voter)
+/* Returns the fault that keeps the voter down or cut off at the end of the run, or NULL. */
+static const struct deed *fault_keeping_voter_absent(const struct fixes *fixes, uint32_t voter)
 {
     const struct fault_query running = {.running = true},
                              of_voter = {.running = true, .node = voter};
@@ -426,7 +439,7 @@ static const struct deed *fault_keeping_away(const struct fixes *fixes, uint32_t
          (deed = fault_next(fixes->run->cluster, &running, deed));) {
         bool removes =
             action_does(deed->action, EFFECT(KEEPS_DOWN)) || deed->action->cause == CAUSE_ISOLATE;
-        if (!item_of(fixes, deed)->chaos &&
+        if (!timeline_entry_of(fixes, deed)->chaos &&
             (removes ? fault_matches(fixes->run->cluster, deed, &of_voter)
                      : isolated_node(fixes, deed) == voter))
             return deed;
@@ -434,18 +447,19 @@ static const struct deed *fault_keeping_away(const struct fixes *fixes, uint32_t
     return NULL;
 }
 
-/* Returns when an operator could have reacted to an event at `at_ns`, before the next action.
- * Returns 0 if no action follows late enough to leave time for that. */
+/* Returns a time at which an operator could have reacted to an event at `at_ns`, before the next
+ * timeline action. Returns 0 if no action follows at least two election timeouts after the
+ * event. */
 static uint64_t reaction_time_ns(const struct fixes *fixes, uint64_t at_ns)
 {
     const struct deed *next = NULL;
-    while ((next = next_deed(fixes, 0, next)) &&
-           next->began_ns < at_ns + 2 * least_election_ns(fixes->options))
+    while ((next = next_timeline_action(fixes, 0, next)) &&
+           next->began_ns < at_ns + 2 * min_election_timeout_ns(fixes->options))
         continue;
     return next ? at_ns + min_u64((next->began_ns - at_ns) / 2, settling_ns(fixes->scenario)) : 0;
 }
 
-static void add_removals(struct fixes *fixes)
+static void propose_removing_dead_voters(struct fixes *fixes)
 {
     static const struct fix_kind removed = {EFFORT_STEP, KEEPS_DATA,
                                             "Remove each voter that is permanently down: a "
@@ -460,25 +474,26 @@ static void add_removals(struct fixes *fixes)
     const struct deed *removal = NULL;
     set_command(fix, commands_of(fixes).remove);
     for (uint32_t id = 0; (id = raft_set_next(&cluster->members.voters, id));) {
-        const struct deed *deed = fault_keeping_away(fixes, id);
+        const struct deed *deed = fault_keeping_voter_absent(fixes, id);
         uint64_t at_ns = reaction_time_ns(fixes, deed ? deed->began_ns : 0);
         if (!at_ns || (!deed && cluster->nodes[id]->incarnation > 0))
             continue;
         if (deed)
-            pin_targets(fixes, fix, deed);
+            pin_fault_to_nodes_hit(fixes, fix, deed);
         append_action(fixes, fix, at_ns, "remove-node", id);
-        while ((removal = next_deed(fixes, EFFECT(REMOVES_MEMBER), removal)) &&
+        while ((removal = next_timeline_action(fixes, EFFECT(REMOVES_MEMBER), removal)) &&
                (removal->began_ns < at_ns ||
-                fault_keeping_away(fixes, raft_set_next(&removal->hit, 0))))
+                fault_keeping_voter_absent(fixes, raft_set_next(&removal->hit, 0))))
             continue;
         if (removal)
-            fix_set(fix - 1, "%s.node=%s", path_of(fixes, removal).text, scenario->nodes[id].name);
+            fix_set(fix - 1, "%s.node=%s", entry_path_of(fixes, removal).text,
+                    scenario->nodes[id].name);
     }
 }
 
 /* Proposes that a server with an empty disk rejoins as a new member, because it has lost its votes
  * and acknowledged entries. */
-static void add_rejoin(struct fixes *fixes)
+static void propose_rejoin_as_new_member(struct fixes *fixes)
 {
     static const struct fix_kind anew = {
         EFFORT_STEP, KEEPS_SAFE | KEEPS_DATA | MOVES_LEADER,
@@ -486,7 +501,8 @@ static void add_rejoin(struct fixes *fixes)
         .condition = "a member that votes again after it has lost its disk"};
     struct fix *fix = fix_add(fixes, &anew);
     set_command(fix, commands_of(fixes).remove);
-    for (const struct deed *deed = NULL; (deed = next_deed(fixes, EFFECT(ERASES_DISK), deed));) {
+    for (const struct deed *deed = NULL;
+         (deed = next_timeline_action(fixes, EFFECT(ERASES_DISK), deed));) {
         uint32_t id = raft_set_next(&deed->hit, 0);
         uint64_t lead_ns = min_u64(settling_ns(fixes->scenario), deed->began_ns / 4);
         if (raft_set_count(&deed->hit) != 1 || !raft_set_has(&fixes->scenario->members.voters, id))
@@ -494,7 +510,7 @@ static void add_rejoin(struct fixes *fixes)
         uint64_t back_ns = fault_end_ns(deed); /* a lost machine may be replaced much later */
         if (back_ns == NS_MAX)
             continue;
-        pin_targets(fixes, fix, deed);
+        pin_fault_to_nodes_hit(fixes, fix, deed);
         append_action(fixes, fix, back_ns - lead_ns, "remove-node", id);
         append_action(fixes, fix, back_ns + lead_ns, "add-node", id);
     }
@@ -502,7 +518,7 @@ static void add_rejoin(struct fixes *fixes)
 
 /* Proposes to start the servers with data first. Otherwise the empty voters can elect one of
  * themselves. */
-static void add_start_with_data_first(struct fixes *fixes)
+static void propose_starting_intact_nodes_first(struct fixes *fixes)
 {
     static const struct fix_kind ordered = {
         EFFORT_RESCUE, KEEPS_SAFE | KEEPS_DATA,
@@ -513,15 +529,17 @@ static void add_start_with_data_first(struct fixes *fixes)
     const struct scenario *scenario = fixes->scenario;
     struct fix *fix = fix_add(fixes, &ordered);
     uint64_t late_ns = 0;
-    for (const struct deed *empty = NULL; (empty = next_deed(fixes, EFFECT(ERASES_DISK), empty));) {
+    for (const struct deed *empty = NULL;
+         (empty = next_timeline_action(fixes, EFFECT(ERASES_DISK), empty));) {
         uint64_t back_ns = fault_end_ns(empty), start_ns = 0;
-        for (const struct deed *down = NULL; (down = next_deed(fixes, EFFECT(KEEPS_DOWN), down));)
+        for (const struct deed *down = NULL;
+             (down = next_timeline_action(fixes, EFFECT(KEEPS_DOWN), down));)
             if (!action_destroys(down->action) && !is_permanent_stop(down) &&
                 down->began_ns <= back_ns && back_ns <= fault_end_ns(down))
                 start_ns = max_u64(start_ns, fault_end_ns(down) + settling_ns(scenario));
         if (!start_ns)
             continue;
-        fix_set(fix, "%s.for=%s", path_of(fixes, empty).text,
+        fix_set(fix, "%s.for=%s", entry_path_of(fixes, empty).text,
                 duration_write(round_up(start_ns - empty->began_ns, 3)).text);
         late_ns = max_u64(late_ns, start_ns - back_ns);
     }
@@ -533,12 +551,12 @@ static void add_start_with_data_first(struct fixes *fixes)
 /* ---- transfers ---- */
 
 /* Proposes a leadership transfer shortly before the leader is removed. */
-static void add_transfer_first(struct fixes *fixes)
+static void propose_transfer_before_removal(struct fixes *fixes)
 {
     static const struct fix_kind first = {
         EFFORT_STEP, MOVES_LEADER, .does = "Transfer leadership before you remove the leader"};
     const struct episode *episodes;
-    uint64_t lead_ns = least_election_ns(fixes->options);
+    uint64_t lead_ns = min_election_timeout_ns(fixes->options);
     uint32_t count = measures_episodes(fixes->run->measures, &episodes);
     if (!commands_of(fixes).hand_over && !system_allows_any_option(fixes->scenario->preset))
         return;
@@ -546,47 +564,48 @@ static void add_transfer_first(struct fixes *fixes)
     set_command(fix, commands_of(fixes).hand_over);
     for (uint32_t i = 1; i < count; i++) {
         const struct deed *deed = NULL;
-        while ((deed = next_deed(fixes, EFFECT(REMOVES_MEMBER), deed)) &&
+        while ((deed = next_timeline_action(fixes, EFFECT(REMOVES_MEMBER), deed)) &&
                deed->item + 1 != episodes[i].item)
             continue;
         if (!deed || deed->began_ns < lead_ns || !raft_set_has(&deed->hit, episodes[i].lost))
             continue;
-        pin_targets(fixes, fix, deed);
-        append_item(fixes, fix, deed->began_ns - lead_ns,
-                    "\"do\": \"transfer\", \"to\": \"follower\"");
+        pin_fault_to_nodes_hit(fixes, fix, deed);
+        append_timeline_entry(fixes, fix, deed->began_ns - lead_ns,
+                              "\"do\": \"transfer\", \"to\": \"follower\"");
     }
 }
 
 /* Proposes a leadership transfer shortly before the leader's state machine stalls. */
-static void add_transfer_before_stall(struct fixes *fixes)
+static void propose_transfer_before_stall(struct fixes *fixes)
 {
     static const struct fix_kind before = {
         EFFORT_STEP, MOVES_LEADER | AVOIDS_STALLS,
         .does = "Transfer leadership before maintenance that stalls the leader: a follower can "
                 "safely stall while it serves no clients"};
     const struct episode *episodes;
-    uint64_t lead_ns = min_u64(least_election_ns(fixes->options), NS_PER_S);
+    uint64_t lead_ns = min_u64(min_election_timeout_ns(fixes->options), NS_PER_S);
     uint32_t count = measures_episodes(fixes->run->measures, &episodes), at = 0;
     if (!commands_of(fixes).hand_over && !system_allows_any_option(fixes->scenario->preset))
         return;
     struct fix *fix = fix_add(fixes, &before);
     set_command(fix, commands_of(fixes).hand_over);
-    for (const struct deed *deed = NULL; (deed = next_deed(fixes, EFFECT(STALLS_APPLY), deed));) {
-        const struct item *item = item_of(fixes, deed);
+    for (const struct deed *deed = NULL;
+         (deed = next_timeline_action(fixes, EFFECT(STALLS_APPLY), deed));) {
+        const struct item *item = timeline_entry_of(fixes, deed);
         while (at + 1 < count && episodes[at + 1].begin_ns <= deed->began_ns)
             at++;
         if (deed->began_ns < lead_ns || (item->planned_given && !item->planned) ||
             raft_set_count(&deed->hit) != 1 || !raft_set_has(&deed->hit, episodes[at].leader))
             continue;
-        pin_targets(fixes, fix, deed);
-        append_item(fixes, fix, deed->began_ns - lead_ns,
-                    "\"do\": \"transfer\", \"to\": \"follower\"");
+        pin_fault_to_nodes_hit(fixes, fix, deed);
+        append_timeline_entry(fixes, fix, deed->began_ns - lead_ns,
+                              "\"do\": \"transfer\", \"to\": \"follower\"");
     }
 }
 
-/* Proposes other targets for a transfer that failed or led to high latency. After any other
- * transfer, a different leader would help only by dodging later faults. */
-static void add_other_transferee(struct fixes *fixes)
+/* Proposes other target nodes for a leadership transfer that failed or led to high latency. Other
+ * transfers are skipped: a different leader would help only by happening to avoid later faults. */
+static void propose_other_transfer_target(struct fixes *fixes)
 {
     enum { TRIED_MAX = 5 };
     static const struct fix_kind other = {EFFORT_STEP, MOVES_LEADER, .does = ""};
@@ -606,7 +625,7 @@ static void add_other_transferee(struct fixes *fixes)
         if (id == leader)
             continue;
         struct fix *fix = fix_add(fixes, &other);
-        fix_set(fix, "%s.to=%s", item_path(scenario, &scenario->items[item - 1]).text,
+        fix_set(fix, "%s.to=%s", timeline_entry_path(scenario, &scenario->items[item - 1]).text,
                 scenario->nodes[id].name);
         fix_format(fix, does, "Transfer leadership to %s instead", scenario->nodes[id].name);
     }
@@ -614,9 +633,9 @@ static void add_other_transferee(struct fixes *fixes)
 
 /* ---- during the incident ---- */
 
-/* Proposes to restart failed servers before the next fault. Removing them may not be enough: of
- * three voters, two are needed either way. */
-static void add_early_restarts(struct fixes *fixes)
+/* Proposes to restart failed servers before the next fault. Removing them may not be enough: a
+ * cluster that shrinks from three voters to two still needs two votes. */
+static void propose_early_restarts(struct fixes *fixes)
 {
     static const struct fix_kind restored = {
         EFFORT_RESCUE, KEEPS_DATA,
@@ -626,32 +645,34 @@ static void add_early_restarts(struct fixes *fixes)
     for (uint32_t id = 0; (id = raft_set_next(&scenario->members.voters, id));)
         if (!fixes->run->cluster->nodes[id]->incarnation)
             fix_set(fix, "cluster.overrides%s.start=0s", path_key(scenario->nodes[id].name).text);
-    for (const struct deed *deed = NULL; (deed = next_deed(fixes, EFFECT(KEEPS_DOWN), deed));) {
+    for (const struct deed *deed = NULL;
+         (deed = next_timeline_action(fixes, EFFECT(KEEPS_DOWN), deed));) {
         uint64_t at_ns = reaction_time_ns(fixes, deed->began_ns);
         if (at_ns && at_ns < fault_end_ns(deed) && !action_destroys(deed->action))
-            fix_set(fix, "%s.for=%s", path_of(fixes, deed).text,
+            fix_set(fix, "%s.for=%s", entry_path_of(fixes, deed).text,
                     duration_write(round_up(at_ns - deed->began_ns, 2)).text);
     }
 }
 
 /* Proposes to replace a lost machine before the next fault. The empty replacement must join as a
  * new member. */
-static void add_replacements(struct fixes *fixes)
+static void propose_replacing_lost_machines(struct fixes *fixes)
 {
     static const struct fix_kind replaced = {
         EFFORT_RESCUE, KEEPS_DATA,
         .does = "Replace a lost machine before another one fails: remove the old member, then add "
                 "the empty machine as a new member"};
-    uint64_t step_ns = least_election_ns(fixes->options);
+    uint64_t step_ns = min_election_timeout_ns(fixes->options);
     struct fix *fix = fix_add(fixes, &replaced);
     set_command(fix, commands_of(fixes).remove);
-    for (const struct deed *deed = NULL; (deed = next_deed(fixes, EFFECT(ERASES_DISK), deed));) {
+    for (const struct deed *deed = NULL;
+         (deed = next_timeline_action(fixes, EFFECT(ERASES_DISK), deed));) {
         uint64_t at_ns = reaction_time_ns(fixes, deed->began_ns);
         uint32_t id = raft_set_next(&deed->hit, 0);
         if (!at_ns || at_ns >= fault_end_ns(deed) || raft_set_count(&deed->hit) != 1)
             continue;
-        pin_targets(fixes, fix, deed);
-        fix_set(fix, "%s.for=%s", path_of(fixes, deed).text,
+        pin_fault_to_nodes_hit(fixes, fix, deed);
+        fix_set(fix, "%s.for=%s", entry_path_of(fixes, deed).text,
                 duration_write(round_up(at_ns + step_ns - deed->began_ns, 3)).text);
         if (!raft_set_has(&fixes->scenario->members.voters, id))
             continue;
@@ -662,20 +683,21 @@ static void add_replacements(struct fixes *fixes)
 
 /* Proposes to stop a faulty node, because a node that hangs may keep sending heartbeats and so
  * remain the leader. */
-static void add_stop_faulty_node(struct fixes *fixes)
+static void propose_stopping_faulty_node(struct fixes *fixes)
 {
     enum { TRIED_MAX = 3 };
     static const struct fix_kind stopped = {EFFORT_RESCUE, MOVES_LEADER, .does = ""};
     uint64_t alert_ns = fixes->scenario->elector ? 10 * NS_PER_S : settling_ns(fixes->scenario);
     uint32_t tried = 0;
-    for (const struct deed *deed = NULL; (deed = next_deed(fixes, 0, deed)) && tried < TRIED_MAX;) {
+    for (const struct deed *deed = NULL;
+         (deed = next_timeline_action(fixes, 0, deed)) && tried < TRIED_MAX;) {
         uint32_t id = faulty_node(deed);
         if (!id || !action_is_lasting_fault(deed->action) ||
             action_does(deed->action, EFFECTS_ENDING_PROCESS) ||
             fault_end_ns(deed) - deed->began_ns < 2 * alert_ns)
             continue;
         struct fix *fix = fix_add(fixes, &stopped);
-        pin_targets(fixes, fix, deed);
+        pin_fault_to_nodes_hit(fixes, fix, deed);
         append_action(fixes, fix, deed->began_ns + alert_ns, "crash", id);
         fix_format(fix, does, "Stop the faulty node, %s: the rest of the cluster then carries on",
                    fixes->scenario->nodes[id].name);
@@ -685,19 +707,19 @@ static void add_stop_faulty_node(struct fixes *fixes)
 
 void propose_procedure_fixes(struct fixes *fixes)
 {
-    add_rejoin(fixes);
-    add_start_with_data_first(fixes);
-    add_join_as_learner(fixes);
-    add_removals(fixes);
+    propose_rejoin_as_new_member(fixes);
+    propose_starting_intact_nodes_first(fixes);
+    propose_joining_as_learner(fixes);
+    propose_removing_dead_voters(fixes);
     if (fixes->scenario->elector || usual_node(fixes->scenario)->host.hands_over)
-        add_hand_over(fixes, false);
+        propose_graceful_shutdown(fixes, false);
     if (!usual_node(fixes->scenario)->host.hands_over)
-        add_hand_over(fixes, true);
-    add_one_at_a_time(fixes);
-    add_transfer_first(fixes);
-    add_transfer_before_stall(fixes);
-    add_other_transferee(fixes);
-    add_early_restarts(fixes);
-    add_replacements(fixes);
-    add_stop_faulty_node(fixes);
+        propose_graceful_shutdown(fixes, true);
+    propose_one_step_at_a_time(fixes);
+    propose_transfer_before_removal(fixes);
+    propose_transfer_before_stall(fixes);
+    propose_other_transfer_target(fixes);
+    propose_early_restarts(fixes);
+    propose_replacing_lost_machines(fixes);
+    propose_stopping_faulty_node(fixes);
 }

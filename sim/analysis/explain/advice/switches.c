@@ -14,7 +14,7 @@ static const struct switch_row {
     const char *key;
     size_t offset; /* offset of the option's bool in struct node_plan */
     bool wanted;
-    /* the option matters only after an action with one of these effects; 0: always */
+    /* propose the change only if the run had an action with one of these effects; 0 means always */
     uint64_t effects;
     struct fix_kind kind;
 } switches[] = {
@@ -68,8 +68,8 @@ static bool any_action_had_effect(const struct fixes *fixes, uint64_t effects)
 
 /* Sets a Raft option for the cluster, and in each node override that would otherwise undo the
  * change. */
-static void set_everywhere(const struct fixes *fixes, struct fix *fix, const char *key,
-                           const char *value)
+static void set_option_on_all_nodes(const struct fixes *fixes, struct fix *fix, const char *key,
+                                    const char *value)
 {
     const cJSON *overrides = json_member(json_member(fixes->tree, "cluster"), "overrides");
     fix_set(fix, "cluster.raft.%s=%s", key, value);
@@ -78,9 +78,10 @@ static void set_everywhere(const struct fixes *fixes, struct fix *fix, const cha
             fix_set(fix, "cluster.overrides%s.%s=%s", path_key(one->string).text, key, value);
 }
 
-/* Proposes the row's change if it is relevant. For pre-vote on an old version it proposes an
- * upgrade, because the option may exist there but not work well. */
-static void add_switch(struct fixes *fixes, const struct switch_row *row)
+/* Proposes to flip one option from the `switches` table, if that is relevant to the run. For
+ * pre-vote on an old version, proposes an upgrade instead, because the option may exist there but
+ * not work well. */
+static void propose_option_toggle(struct fixes *fixes, const struct switch_row *row)
 {
     static const struct fix_kind upgrade = {
         EFFORT_VERSION, 0,
@@ -95,13 +96,14 @@ static void add_switch(struct fixes *fixes, const struct switch_row *row)
     if (!differs || (row->effects && !any_action_had_effect(fixes, row->effects)))
         return;
     if (row->offset != RAFT(pre_vote) || !preset || !preset->pre_vote_since) {
-        set_everywhere(fixes, fix_add(fixes, &row->kind), row->key, row->wanted ? "true" : "false");
+        set_option_on_all_nodes(fixes, fix_add(fixes, &row->kind), row->key,
+                                row->wanted ? "true" : "false");
         return;
     }
     struct fix *fix = fix_add(fixes, &upgrade);
     fix_set(fix, "cluster.raft.preset=%s", preset->pre_vote_preset);
     if (json_member(json_member(json_member(fixes->tree, "cluster"), "raft"), row->key))
-        set_everywhere(fixes, fix, row->key, "true");
+        set_option_on_all_nodes(fixes, fix, row->key, "true");
     fix_format(fix, own, "%s or later", preset->pre_vote_since);
     fix->names_version = true;
 }
@@ -133,14 +135,14 @@ static void add_host_fixes(struct fixes *fixes)
     fix = fix_add(fixes, &repaired);
     for (enum host_fault fault = 0; fault < HOST_FAULT_COUNT; fault++)
         if (faults >> fault & 1)
-            set_everywhere(fixes, fix, host_fault_key(fault), "false");
+            set_option_on_all_nodes(fixes, fix, host_fault_key(fault), "false");
     if (any_action_had_effect(fixes, EFFECT(REMOVES_MEMBER)) && !usual_node(scenario)->host.exits)
         fix_set(fix_add(fixes, &stopped), "cluster.raft.exit_on_removal=0s");
 }
 
 /* Proposes to keep disk writes from blocking the whole node. Only the application's author can do
  * that, so real systems' presets are skipped. */
-static void add_nonblocking_writes(struct fixes *fixes)
+static void propose_nonblocking_writes(struct fixes *fixes)
 {
     static const struct fix_kind apart = {
         EFFORT_LONGER, 0,
@@ -155,7 +157,7 @@ static void add_nonblocking_writes(struct fixes *fixes)
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *item = &scenario->items[i];
         if (action_does(item->action, EFFECT(HANGS_WRITES)))
-            fix_set(fix, "%s.blocks=writes", item_path(scenario, item).text);
+            fix_set(fix, "%s.blocks=writes", timeline_entry_path(scenario, item).text);
     }
 }
 
@@ -163,7 +165,7 @@ static void add_nonblocking_writes(struct fixes *fixes)
 
 /* Returns the delay after which the system removes dead servers when that feature is on, or 0 if it
  * lacks the feature. */
-static uint64_t dead_after_ns(const char *preset)
+static uint64_t dead_server_removal_delay_ns(const char *preset)
 {
     for (size_t i = 0; !system_allows_any_option(preset) && i < system_setting_count(); i++) {
         struct system_value values[SYSTEM_SETTINGS_MAX] = {0};
@@ -177,7 +179,7 @@ static uint64_t dead_after_ns(const char *preset)
     return 0;
 }
 
-static void add_autopilot(struct fixes *fixes)
+static void propose_dead_server_settings(struct fixes *fixes)
 {
     static const struct fix_kind keeps = {
         EFFORT_SETTING, KEEPS_DATA,
@@ -194,9 +196,9 @@ static void add_autopilot(struct fixes *fixes)
     uint32_t voters = raft_set_count(&scenario->members.voters);
     if (host->dead_after_ns && host->min_voters < voters)
         fix_set(fix_add(fixes, &keeps), "cluster.raft.min_voters=%u", voters);
-    if (!host->dead_after_ns && dead_after_ns(scenario->preset))
+    if (!host->dead_after_ns && dead_server_removal_delay_ns(scenario->preset))
         fix_set(fix_add(fixes, &removes), "cluster.raft.remove_dead_after=%s",
-                duration_write(dead_after_ns(scenario->preset)).text);
+                duration_write(dead_server_removal_delay_ns(scenario->preset)).text);
 }
 
 /* ---- reads ---- */
@@ -231,8 +233,8 @@ void propose_switch_fixes(struct fixes *fixes)
 {
     add_host_fixes(fixes);
     add_read_fixes(fixes);
-    add_autopilot(fixes);
+    propose_dead_server_settings(fixes);
     for (size_t i = 0; i < countof(switches); i++)
-        add_switch(fixes, &switches[i]);
-    add_nonblocking_writes(fixes);
+        propose_option_toggle(fixes, &switches[i]);
+    propose_nonblocking_writes(fixes);
 }

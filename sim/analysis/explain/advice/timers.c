@@ -11,7 +11,7 @@
     "a slow disk or network is more likely to depose a healthy leader (check with `raftsim tune`)"
 #define TOO_LONG "a leader crash takes longer to detect (check with `raftsim tune`)"
 
-/* Sets the timers of `wanted` that differ from `present`, as options of the cluster. */
+/* Adds a cluster.raft override for each timer whose value in `wanted` differs from `present`. */
 static void set_timers(struct trial_variant *variant, const struct raft_options *present,
                        const struct raft_options *wanted)
 {
@@ -35,14 +35,14 @@ void scale_timeouts(struct trial_variant *variant, const struct scenario *scenar
     const struct raft_options *present = &usual_node(scenario)->options;
     struct raft_options wanted = *present;
     if (!system_scale_elections(scenario->preset, &wanted, by, of) ||
-        least_election_ns(&wanted) < NS_PER_MS)
+        min_election_timeout_ns(&wanted) < NS_PER_MS)
         return;
     if (wanted.heartbeat * 2 > wanted.election_min)
         wanted.heartbeat = wanted.election_min > 5 ? wanted.election_min / 5 : 1;
     set_timers(variant, present, &wanted);
 }
 
-static void add_default_timeouts(struct fixes *fixes)
+static void propose_default_timeouts(struct fixes *fixes)
 {
     static const struct fix_kind longer = {EFFORT_DEFAULTS, TIMERS,
                                            "Go back to the system's default timeouts",
@@ -53,16 +53,18 @@ static void add_default_timeouts(struct fixes *fixes)
     if (system_allows_any_option(fixes->scenario->preset))
         return;
     const struct raft_options preset = preset_options(preset_find(fixes->scenario->preset)).raft;
-    uint64_t default_ns = least_election_ns(&preset), own_ns = least_election_ns(fixes->options);
+    uint64_t default_ns = min_election_timeout_ns(&preset),
+             own_ns = min_election_timeout_ns(fixes->options);
     if (default_ns > own_ns || 3 * default_ns <= own_ns)
         set_timers(&fix_add(fixes, default_ns > own_ns ? &longer : &shorter)->variant,
                    fixes->options, &preset);
 }
 
-/* ---- longer ---- */
+/* ---- longer timeouts ---- */
 
-/* Returns the longest step, write or added message delay under this fault. It samples the action's
- * own hooks, so the result does not depend on how the scenario writes the fault. */
+/* Returns the longest processing step, disk write or added message delay that this fault causes.
+ * Samples the action's callbacks instead of reading its parameters, so that it works however the
+ * fault is written. */
 static uint64_t longest_delay_under(const struct scenario *scenario, const struct deed *deed)
 {
     enum { SAMPLES = 200 };
@@ -92,7 +94,8 @@ static uint64_t longest_silence_ns(const struct fixes *fixes)
         if (action_does(deed->action, silent) && fault_end_ns(deed) < NS_MAX)
             longest_ns = max_u64(longest_ns, fault_end_ns(deed) - deed->began_ns);
         uint64_t length_ns = min_u64(fault_end_ns(deed), fixes->run->simulated_ns) - deed->began_ns;
-        if (deed->turns > 2) /* links that flap are down for less than one cycle */
+        /* for a flapping link, count one up/down cycle as the longest silence */
+        if (deed->turns > 2)
             longest_ns = max_u64(longest_ns, length_ns / (deed->turns / 2));
         longest_ns = max_u64(longest_ns, longest_delay_under(fixes->scenario, deed));
     }
@@ -101,7 +104,7 @@ static uint64_t longest_silence_ns(const struct fixes *fixes)
 
 /* Returns the broadcast time: a round trip on the slowest link, including permanent added delays,
  * plus the disk syncs for a vote. */
-static uint64_t broadcast_ns(const struct fixes *fixes)
+static uint64_t broadcast_time_ns(const struct fixes *fixes)
 {
     const struct fault_query delays = {.effects = EFFECT(DELAYS), .running = true};
     uint64_t link_ns = 0, added_ns = 0;
@@ -114,11 +117,11 @@ static uint64_t broadcast_ns(const struct fixes *fixes)
            syncs * min_u64(distribution_high(&fixes->scenario->fsync), NS_MAX / syncs);
 }
 
-/* Proposes longer election timeouts, shortest first: twice and five times the current one; twice
- * the broadcast time, which must be far below the timeout (Raft paper, section 5.6); and more than
- * the longest silence. The last two limits also apply to the timeout after which a leader without a
- * quorum steps down. */
-static void add_longer_timeouts(struct fixes *fixes)
+/* Proposes up to four longer election timeouts, shortest first: 2 and 5 times the current timeout;
+ * twice the broadcast time, which must be far below the timeout (Raft paper, section 5.6); and
+ * longer than any node was silent. The last two are sized so that the leader's check-quorum timeout
+ * is long enough too. */
+static void propose_longer_timeouts(struct fixes *fixes)
 {
     static const struct fix_kind long_enough = {
         EFFORT_SETTING, TIMERS,
@@ -130,10 +133,10 @@ static void add_longer_timeouts(struct fixes *fixes)
         "Lengthen the election timeout: late heartbeats then do not trigger an election",
         .price = TOO_LONG};
     enum { FACTOR_MAX = 10000 };
-    uint64_t least_ns = least_election_ns(fixes->options);
+    uint64_t least_ns = min_election_timeout_ns(fixes->options);
     uint64_t quorum_ns = fixes->options->quorum_timeout * timer_unit_ns(fixes->options);
     uint64_t unit_ns = quorum_ns && quorum_ns < least_ns ? quorum_ns : least_ns;
-    uint64_t factors[] = {2, 5, (2 * broadcast_ns(fixes) + unit_ns - 1) / unit_ns,
+    uint64_t factors[] = {2, 5, (2 * broadcast_time_ns(fixes) + unit_ns - 1) / unit_ns,
                           (longest_silence_ns(fixes) + least_ns + unit_ns - 1) / unit_ns};
     const struct fix_kind *kind = factors[2] > 1 ? &long_enough : &longer;
     stable_sort(factors, countof(factors), sizeof *factors, compare_numbers);
@@ -144,7 +147,7 @@ static void add_longer_timeouts(struct fixes *fixes)
 
 /* Proposes a wider range of election timeouts, because followers that time out within one broadcast
  * time of each other split the vote. */
-static void add_wider_timeout_range(struct fixes *fixes)
+static void propose_wider_timeout_range(struct fixes *fixes)
 {
     static const struct fix_kind random_enough = {
         EFFORT_SETTING, TIMERS,
@@ -157,15 +160,15 @@ static void add_wider_timeout_range(struct fixes *fixes)
         .price = "some elections begin later"};
     struct raft_options wanted = *fixes->options;
     uint64_t width = wanted.election_max - wanted.election_min;
-    bool alike =
-        width < wanted.election_min / 4 && width * timer_unit_ns(&wanted) < broadcast_ns(fixes);
+    bool alike = width < wanted.election_min / 4 &&
+                 width * timer_unit_ns(&wanted) < broadcast_time_ns(fixes);
     wanted.election_max = wanted.election_min + 3 * max_u64(width, wanted.election_min / 4);
     set_timers(&fix_add(fixes, alike ? &random_enough : &wider)->variant, fixes->options, &wanted);
 }
 
-/* Proposes twice as many heartbeats. If the interval is one tick, it halves the tick and doubles
- * the tick counts of the timeouts. */
-static void add_faster_heartbeats(struct fixes *fixes)
+/* Proposes to send heartbeats twice as often. If the interval is already one tick, halves the tick
+ * instead, and doubles the timeouts' tick counts to keep their length. */
+static void propose_faster_heartbeats(struct fixes *fixes)
 {
     static const struct fix_kind more = {
         EFFORT_LONGER, TIMERS,
@@ -187,9 +190,9 @@ static void add_faster_heartbeats(struct fixes *fixes)
     set_timers(&fix_add(fixes, &more)->variant, fixes->options, &wanted);
 }
 
-/* ---- equal ---- */
+/* ---- the same timers on all nodes ---- */
 
-static void drop_timers(struct fix *fix, const cJSON *options, const char *path)
+static void remove_timer_overrides(struct fix *fix, const cJSON *options, const char *path)
 {
     for (const cJSON *option = options ? options->child : NULL; option; option = option->next)
         if (strcmp(option->string, "preset") == 0 || option_is_timer(option->string))
@@ -197,7 +200,8 @@ static void drop_timers(struct fix *fix, const cJSON *options, const char *path)
 }
 
 /* Proposes to give all nodes the timers of `wanted`, also after restarts. */
-static void add_equal_timers(struct fixes *fixes, const struct raft_options *wanted, bool shortens)
+static void propose_same_timers_everywhere(struct fixes *fixes, const struct raft_options *wanted,
+                                           bool shortens)
 {
     static const struct fix_kind equal = {EFFORT_SETTING, TIMERS,
                                           "Give every server the same timers",
@@ -209,12 +213,14 @@ static void add_equal_timers(struct fixes *fixes, const struct raft_options *wan
     struct text text = {0};
     for (const cJSON *one = overrides ? overrides->child : NULL; one; one = one->next) {
         text_add(&text, "cluster.overrides%s", path_key(one->string).text);
-        drop_timers(fix, one, text_of(&text));
+        remove_timer_overrides(fix, one, text_of(&text));
         text_clear(&text);
     }
     for (uint32_t i = 0; i < scenario->item_count; i++) {
-        text_add(&text, "%s.set", item_path(scenario, &scenario->items[i]).text);
-        drop_timers(fix, json_member(item_tree(fixes, &scenario->items[i]), "set"), text_of(&text));
+        text_add(&text, "%s.set", timeline_entry_path(scenario, &scenario->items[i]).text);
+        remove_timer_overrides(fix,
+                               json_member(timeline_entry_json(fixes, &scenario->items[i]), "set"),
+                               text_of(&text));
         text_clear(&text);
     }
     if (fix->variant.count && variant_scenario(&fix->variant, scenario, &alike))
@@ -228,14 +234,14 @@ static void add_equal_timers(struct fixes *fixes, const struct raft_options *wan
 
 /* Returns the options with the longest election timeout that any node had at the start or end of
  * the run. */
-static const struct raft_options *slowest_options(const struct fixes *fixes)
+static const struct raft_options *options_with_longest_timeout(const struct fixes *fixes)
 {
     const struct raft_options *slowest = fixes->options;
     for (uint32_t id = 1; id <= fixes->scenario->node_count; id++) {
         const struct raft_options *both[] = {&fixes->scenario->nodes[id].options,
                                              &fixes->run->cluster->nodes[id]->options};
         for (size_t i = 0; i < countof(both); i++)
-            if (least_election_ns(both[i]) > least_election_ns(slowest))
+            if (min_election_timeout_ns(both[i]) > min_election_timeout_ns(slowest))
                 slowest = both[i];
     }
     return slowest;
@@ -247,15 +253,15 @@ void propose_timer_fixes(struct fixes *fixes)
         EFFORT_SHORTER, TIMERS,
         "Halve the election timeout: followers then detect a failed leader sooner",
         .price = TOO_SHORT};
-    const struct raft_options *slowest = slowest_options(fixes);
-    add_equal_timers(fixes, slowest, false);
+    const struct raft_options *slowest = options_with_longest_timeout(fixes);
+    propose_same_timers_everywhere(fixes, slowest, false);
     if (slowest != fixes->options)
-        add_equal_timers(fixes, fixes->options, true);
-    add_default_timeouts(fixes);
+        propose_same_timers_everywhere(fixes, fixes->options, true);
+    propose_default_timeouts(fixes);
     if (!scenario_is_kraft(fixes->scenario))
-        add_wider_timeout_range(fixes);
-    add_longer_timeouts(fixes);
+        propose_wider_timeout_range(fixes);
+    propose_longer_timeouts(fixes);
     if (!scenario_is_kraft(fixes->scenario))
-        add_faster_heartbeats(fixes);
+        propose_faster_heartbeats(fixes);
     scale_timeouts(&fix_add(fixes, &shorter)->variant, fixes->scenario, 1, 2);
 }

@@ -119,7 +119,8 @@ enum topic_key { REPLICAS, IN_SYNC, UNCLEAN, FLUSHES };
 
 static const struct topic_row {
     enum topic_key key;
-    int step; /* added to the value, within its limits */
+    /* the amount to add to the topic's setting; for a boolean, 1 turns it on and -1 off */
+    int step;
     struct fix_kind kind;
 } topic_rows[] = {
     {UNCLEAN,
@@ -168,14 +169,15 @@ static int adjusted_setting(const struct metadata_topic *topic, enum topic_key k
     return value >= (key <= IN_SYNC) && value <= most[key] ? value : -1;
 }
 
-/* Returns true if the row applies to the offsets topic, where only availability matters. Raising
- * its replicas to three is a separate fix. */
+/* Returns true if this topic change also applies to the consumer offsets topic. Changes that only
+ * protect data do not, because only availability matters there. Raising its replicas to three is a
+ * separate fix. */
 static bool applies_to_offsets(const struct topic_row *row, int value)
 {
     return row->key == REPLICAS ? value > 3 : !(row->kind.traits & KEEPS_DATA);
 }
 
-static void add_offsets_replicas(struct fixes *fixes)
+static void propose_more_offsets_replicas(struct fixes *fixes)
 {
     static const struct fix_kind kind = {
         EFFORT_SETTING, 0,
@@ -193,7 +195,7 @@ static void add_offsets_replicas(struct fixes *fixes)
     fix_format(fix, own, "offsets.topic.replication.factor = %u", replicas);
 }
 
-static void add_topic_row(struct fixes *fixes, const struct topic_row *row, int step)
+static void propose_topic_setting_change(struct fixes *fixes, const struct topic_row *row, int step)
 {
     static const char *const keys[] = {"replication_factor", "min_insync_replicas",
                                        "unclean_leader_election", "flush_each_record"};
@@ -218,7 +220,8 @@ static void add_topic_row(struct fixes *fixes, const struct topic_row *row, int 
             text_add(&own, " for %s", scenario->topic_names[i]);
         if (row->key == REPLICAS && topic->replication_factor < 3)
             fix_format(fix, condition, "a replication factor of %u", topic->replication_factor);
-        /* With all replicas required, no broker may fail; two of three is the usual setting. */
+        /* Requiring all replicas in sync lets no broker fail. So lowering the minimum counts as a
+         * normal setting, not a risky one, as long as it stays at two or more. */
         if (row->key == IN_SYNC && step < 0 && value >= 2) {
             fix->effort = EFFORT_SETTING;
             fix_format(fix, condition, "a minimum ISR size of %u", topic->min_insync);
@@ -249,21 +252,22 @@ void propose_topic_fixes(struct fixes *fixes)
     if (!fixes->scenario->elector)
         return;
     add_election_rule_fixes(fixes);
-    add_offsets_replicas(fixes);
+    propose_more_offsets_replicas(fixes);
     for (const struct topic_row *row = topic_rows; row < topic_rows + countof(topic_rows); row++) {
-        if (row->key == REPLICAS) /* from one replica, three is preferred to two */
-            add_topic_row(fixes, row, 2);
-        add_topic_row(fixes, row, row->step);
+        /* try two more replicas first, so that one replica becomes three */
+        if (row->key == REPLICAS)
+            propose_topic_setting_change(fixes, row, 2);
+        propose_topic_setting_change(fixes, row, row->step);
     }
     add_elector_timer_fixes(fixes);
 }
 
 /* ---- clients ---- */
 
-/* Proposes a request timeout of 5 s, which is enough for a commit in a healthy cluster. Clients of
- * a leader that cannot commit try another node only after this timeout. It never deposes a leader,
- * so it is safe on any network. */
-static void add_client_timeouts(struct fixes *fixes, bool longer)
+/* Proposes a request timeout of 5 s, which is enough for a commit in a healthy cluster. The timeout
+ * matters because clients of a stuck leader try another node only when it expires. A client timeout
+ * never deposes a leader, so the change is safe on any network. */
+static void propose_client_timeouts(struct fixes *fixes, bool longer)
 {
     static const struct fix_kind kinds[] = {
         {EFFORT_NUMBER, 0,
@@ -289,7 +293,7 @@ static void add_client_timeouts(struct fixes *fixes, bool longer)
     }
 }
 
-static void add_larger_buffers(struct fixes *fixes)
+static void propose_larger_buffers(struct fixes *fixes)
 {
     static const struct fix_kind kind = {
         EFFORT_NUMBER, 0,
@@ -323,7 +327,7 @@ void propose_client_fixes(struct fixes *fixes)
             fix_set(fix, "clients[%u].produce.acks=all", i);
     if (is_kafka(scenario))
         fix_format(fix, own, "acks = all for the producer");
-    add_client_timeouts(fixes, false);
-    add_client_timeouts(fixes, true);
-    add_larger_buffers(fixes);
+    propose_client_timeouts(fixes, false);
+    propose_client_timeouts(fixes, true);
+    propose_larger_buffers(fixes);
 }

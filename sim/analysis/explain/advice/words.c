@@ -68,7 +68,7 @@ static struct short_text amount_text(const struct goal *goal, uint64_t amount)
     return amount_is_time(goal) ? short_span(amount) : short_count(amount);
 }
 
-static const char *amount_name(const struct goal *goal)
+static const char *measured_quantity_name(const struct goal *goal)
 {
     if (goal->harm == HARM_data_lost)
         return "the number of lost acknowledged writes";
@@ -103,9 +103,9 @@ static void score_text(const struct goal *goal, const struct score *score, struc
              amount_text(goal, shown_amount(goal, score)).text);
 }
 
-/* Returns true if the fix ends the problem at the end of the run, but the time shown does not
- * improve because an earlier outage remains the longest. */
-static bool time_hides_gain(const struct advice *advice, const struct fix *fix)
+/* Returns true if the fix helps but the reported time would not show it: the run no longer ends in
+ * an outage, but an earlier outage is still the longest. */
+static bool is_gain_hidden_by_earlier_outage(const struct advice *advice, const struct fix *fix)
 {
     const struct score *after = fix->variant.scores, *before = advice->before.scores;
     const struct goal *goal = &advice->trials.goal;
@@ -118,20 +118,20 @@ static void effect_text(const struct advice *advice, const struct fix *fix, stru
 {
     const struct score *after = fix->variant.scores, *before = advice->before.scores;
     const struct goal *goal = &advice->trials.goal;
-    if (is_broken(after) || is_broken(before) || goal->harm == HARM_safety) {
-        const struct score *broken = is_broken(after) ? after : before;
+    if (broke_safety_rule(after) || broke_safety_rule(before) || goal->harm == HARM_safety) {
+        const struct score *broken = broke_safety_rule(after) ? after : before;
         text_add(text, " With %s, the run %s%s.", changes_phrase(fix),
-                 is_broken(after) ? "" : "no longer ",
+                 broke_safety_rule(after) ? "" : "no longer ",
                  broken->library_failed ? "ends with a failure in your code"
                                         : "violates a safety rule");
         return;
     }
-    if (time_hides_gain(advice, fix)) {
+    if (is_gain_hidden_by_earlier_outage(advice, fix)) {
         text_add(text, " With %s, the run no longer ends in an outage.", changes_phrase(fix));
         return;
     }
     text_add(text, " In this run, %s goes from ",
-             translate_raft_terms(&advice->scenario, amount_name(goal)).text);
+             translate_raft_terms(&advice->scenario, measured_quantity_name(goal)).text);
     score_text(goal, before, text);
     text_add(text, " to ");
     score_text(goal, after, text);
@@ -143,7 +143,8 @@ static void effect_text(const struct advice *advice, const struct fix *fix, stru
     text_add(text, ".");
 }
 
-static void seeds_text(const struct advice *advice, const struct fix *fix, struct text *text)
+static void other_seeds_result_text(const struct advice *advice, const struct fix *fix,
+                                    struct text *text)
 {
     const struct judgement *judgement = &fix->judgement;
     const struct trials *trials = &advice->trials;
@@ -160,7 +161,7 @@ static void seeds_text(const struct advice *advice, const struct fix *fix, struc
     else if (!judgement->seeds)
         text_add(text, " The problem did not occur with %s, so the improvement may be luck.",
                  short_counted(trials->count - 1, "other seed").text);
-    else if (time_hides_gain(advice, fix))
+    else if (is_gain_hidden_by_earlier_outage(advice, fix))
         text_add(text, " The fix also helps on %u of %s.", judgement->better,
                  short_counted(judgement->seeds, "other seed").text);
     else if (judgement->seeds == 1)
@@ -201,7 +202,7 @@ static void setting_text(const struct advice *advice, const struct fix *fix, str
 }
 
 /* Adds the instruction, such as "Turn pre-vote on (etcd-3.4: pre-vote = true)", and returns the
- * rest of `does`. */
+ * rest of fix->does: the colon and the reason. */
 static const char *instruction_text(const struct advice *advice, const struct fix *fix,
                                     struct text *text)
 {
@@ -225,15 +226,15 @@ static void fix_lines(const struct explain *explain, const struct advice *advice
     snprintf(label, sizeof label, "%u", (uint32_t)(fix - advice->fixes.items) + 1);
     struct text *text = lines_add(lines, label);
     fix_text(advice, fix, text);
-    seeds_text(advice, fix, text);
+    other_seeds_result_text(advice, fix, text);
     drawbacks_text(fix, text);
-    variant_line(explain, &advice->staging, &fix->variant, lines);
+    add_rerun_command_line(explain, &advice->staging, &fix->variant, lines);
 }
 
 /* Adds the best configuration change to the short explanation, because the best fix overall may be
  * beyond the user's control. */
-static void setting_lines(const struct explain *explain, const struct advice *advice,
-                          struct lines *lines)
+static void add_best_setting_lines(const struct explain *explain, const struct advice *advice,
+                                   struct lines *lines)
 {
     const struct fix *best = advice->fixes.items, *fix = best, *end = best + advice->fixes.count;
     while (fix < end && !(fix->helps && fix->is_setting))
@@ -245,14 +246,14 @@ static void setting_lines(const struct explain *explain, const struct advice *ad
     text_add(text, ".");
     effect_text(advice, fix, text);
     if (!fix->judgement.seeds)
-        seeds_text(advice, fix, text);
+        other_seeds_result_text(advice, fix, text);
     drawbacks_text(fix, text);
-    variant_line(explain, &advice->staging, &fix->variant, lines);
+    add_rerun_command_line(explain, &advice->staging, &fix->variant, lines);
 }
 
 /* Describes a change that operators might try, and why it is not advised. For example, longer
  * timeouts can stop elections without helping clients. Returns the kind of the fix, or NULL. */
-static const struct fix_kind *trade_off_line(const struct advice *advice, struct lines *lines)
+static const struct fix_kind *add_trade_off_line(const struct advice *advice, struct lines *lines)
 {
     const struct score *before = advice->before.scores;
     const struct fix *best = advice->fixes.items;
@@ -287,7 +288,8 @@ static const struct fix_kind *trade_off_line(const struct advice *advice, struct
             text_add(
                 text,
                 " The change prevents the elections, but clients wait for the old leader instead.");
-        if (!saves_data) /* go on, to name every setting that would have kept the data */
+        /* for lost data, keep looping to list every setting that would have saved it */
+        if (!saves_data)
             return fix->kind;
     }
     return NULL;
@@ -316,9 +318,10 @@ static bool objective_conflict_line(const struct explain *explain, const struct 
     return false;
 }
 
-/* Names an operator's action that makes most runs safe, for when no fix makes all of them safe.
- * Returns its kind, or NULL. */
-static const struct fix_kind *lower_risk_line(const struct advice *advice, struct lines *lines)
+/* Suggests an operator action that prevents the safety violation in most runs. Used when no fix
+ * prevents it in all runs. Returns the kind of the suggested fix, or NULL. */
+static const struct fix_kind *suggest_risk_reducing_action(const struct advice *advice,
+                                                           struct lines *lines)
 {
     for (size_t i = 0; advice->trials.goal.harm == HARM_safety && i < advice->fixes.count; i++) {
         const struct fix *fix = &advice->fixes.items[i];
@@ -334,9 +337,9 @@ static const struct fix_kind *lower_risk_line(const struct advice *advice, struc
     return NULL;
 }
 
-/* Returns true if the fix must not be listed as useless. Fixes are judged by one figure, such as
- * the longest wait, which can hide a gain: a rescue may come after that wait but prevent all later
- * ones. */
+/* Returns true if the fix may help, and so must not be listed under "no help". Fixes are rated by
+ * one value, such as the longest wait, which can hide a gain: an operator's intervention may come
+ * after that wait but prevent all later ones. */
 static bool may_help(const struct advice *advice, const struct fix *fix)
 {
     return fix->judgement.level != LEVEL_SAME || fix->judgement.other_faults ||
@@ -359,7 +362,8 @@ static void unhelpful_fixes_line(const struct advice *advice, const struct fix_k
             continue;
         const char *does = *fix->kind->does && strstr(fix->does, fix->kind->does + 1)
                                ? fix->kind->does
-                               : fix->does; /* the kind's text has no "If ..., " prefix */
+                               /* prefer the generic text, which has no "If ..., " prefix */
+                               : fix->does;
         several = tried.count > 0;
         text_add(&tried, "%s%c%.*s", several ? "; " : "", tolower((unsigned char)*does),
                  (int)strcspn(does + 1, ":"), does + 1);
@@ -372,7 +376,7 @@ static void unhelpful_fixes_line(const struct advice *advice, const struct fix_k
 
 /* Adds a warning, and returns true, if rare delays would depose healthy leaders too often. Even a
  * long run can miss a delay that occurs once per week. */
-static bool risk_line(const struct advice *advice, struct lines *lines)
+static bool warn_of_rare_delays(const struct advice *advice, struct lines *lines)
 {
     struct text why = {0};
     bool at_risk = needless_exceeds_limit(&advice->scenario, &why);
@@ -385,7 +389,7 @@ static bool risk_line(const struct advice *advice, struct lines *lines)
     return at_risk;
 }
 
-static void no_fix_line(const struct advice *advice, struct lines *lines)
+static void explain_why_no_fix(const struct advice *advice, struct lines *lines)
 {
     const char *preset = advice->scenario.preset;
     struct text *text = lines_add(
@@ -417,7 +421,7 @@ static void no_fix_line(const struct advice *advice, struct lines *lines)
 
 /* Adds a caveat for clusters with topics: a real one may recover more slowly than the
  * simulation. */
-static void limits_line(const struct explain *explain, struct lines *lines)
+static void add_simulation_limits_line(const struct explain *explain, struct lines *lines)
 {
     const struct scenario *scenario = explain->run->scenario;
     if (scenario->elector && scenario->item_count)
@@ -427,9 +431,10 @@ static void limits_line(const struct explain *explain, struct lines *lines)
             "many partitions or consumer groups, a real cluster can take minutes longer.");
 }
 
-/* Compares the run's leader changes with those measured on the real cluster, because the run
- * explains them only if the rates are similar. Returns false if none were measured. */
-static bool measured_line(const struct run *run, struct lines *lines)
+/* Compares the run's rate of leader changes with the rate measured on the real cluster. The run
+ * explains the real changes only if the rates are similar. Returns false if the scenario gives no
+ * measurement. */
+static bool compare_with_real_cluster(const struct run *run, struct lines *lines)
 {
     const struct scenario *scenario = run->scenario;
     if (!scenario->measured.leader_changes)
@@ -451,15 +456,15 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
 {
     const struct fix *fixes = advice->fixes.items;
     bool any = advice->fixes.count && fixes[0].helps, missed = false;
-    bool warned = memory_risk_line(explain, lines);
-    warned |= measured_line(explain->run, lines);
+    bool warned = warn_of_lost_entries(explain, lines);
+    warned |= compare_with_real_cluster(explain->run, lines);
     if (advice->buggy)
         text_add(
             lines_add(lines, "the code"),
             "Fix %s first. raftsim tried no other settings, because they would only hide the bug.",
             advice->buggy);
     if (!advice->before.tried && !advice->buggy)
-        limits_line(explain, lines);
+        add_simulation_limits_line(explain, lines);
     if (!advice->before.tried || advice->buggy)
         return;
     if (advice->subject == SUBJECT_FAULT_FREE) {
@@ -470,12 +475,12 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
     if (advice->subject == SUBJECT_BEGINNING)
         text_add(lines_add(lines, "long run"), "The advice is based on the first %s of the run.",
                  short_duration(advice->scenario.duration_ns).text);
-    const struct fix_kind *safer = any ? NULL : lower_risk_line(advice, lines);
+    const struct fix_kind *safer = any ? NULL : suggest_risk_reducing_action(advice, lines);
     bool conflicts =
         !any && !advice->is_ordinary_failover && objective_conflict_line(explain, advice, lines);
     if (!any && !safer && !conflicts &&
-        !(advice->is_ordinary_failover && (risk_line(advice, lines) || warned)))
-        no_fix_line(advice, lines);
+        !(advice->is_ordinary_failover && (warn_of_rare_delays(advice, lines) || warned)))
+        explain_why_no_fix(advice, lines);
     else if (any && advice->is_ordinary_failover)
         text_add(lines_add(lines, "ordinary"),
                  "The impact was no worse than a normal failover, but you can still reduce it.");
@@ -485,20 +490,20 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
         missed |= fixes[i].variant.scores[0].missed;
     }
     if (brief)
-        setting_lines(explain, advice, lines);
+        add_best_setting_lines(explain, advice, lines);
     else if (any)
         objective_conflict_line(explain, advice, lines);
     if (missed && !advice->before.scores[0].missed)
         text_add(lines_add(lines, "expected"),
                  "If you apply a fix, you may need to update the scenario's checks.");
     if (advice->is_ordinary_failover) {
-        limits_line(explain, lines);
+        add_simulation_limits_line(explain, lines);
         return;
     }
     if (!brief)
-        unhelpful_fixes_line(advice, safer ? safer : trade_off_line(advice, lines), lines);
+        unhelpful_fixes_line(advice, safer ? safer : add_trade_off_line(advice, lines), lines);
     else if (advice->trials.goal.harm == HARM_data_lost)
-        trade_off_line(advice, lines);
+        add_trade_off_line(advice, lines);
     if (advice->veto.count)
         text_add(lines_add(lines, "not tried"), "Shorter server timeouts are not advised. %s",
                  brief ? "Use -v to see why." : text_of(&advice->veto));

@@ -2,8 +2,9 @@
 #include "sim/analysis/batch/runs.h"
 #include "sim/analysis/explain/trials/trial.h"
 
-/* Returns true if a link reorders messages, and can delay one so long that a queue behind it could
- * cost a leader. */
+/* Returns true if some link lets messages overtake one that is delayed by a quarter of an election
+ * timeout or more. Over TCP, later messages would queue behind it, which could depose the
+ * leader. */
 static bool reorders_long_delays(const struct scenario *scenario)
 {
     uint64_t least_ns = shortest_election_ns(scenario);
@@ -24,7 +25,8 @@ void order_lines(const struct explain *explain, struct lines *lines)
                             .event_limit = shown->events * EVENTS_TIMES + EVENTS_MORE};
     const struct score before = score_of(shown, &trials.goal);
     struct trial_variant fifo = {0};
-    if (shown->scenario->tcp || !reorders_long_delays(shown->scenario) || is_broken(&before))
+    if (shown->scenario->tcp || !reorders_long_delays(shown->scenario) ||
+        broke_safety_rule(&before))
         return;
     variant_set(&fifo, "network.order=fifo");
     trials_run(&trials, &fifo, 1);
@@ -33,7 +35,7 @@ void order_lines(const struct explain *explain, struct lines *lines)
                  "In this scenario, messages can overtake a delayed message. Over TCP they would "
                  "queue behind it, and the cluster would lose its leader %s times instead of %s.",
                  short_count(fifo.scores->losses).text, short_count(before.losses).text);
-        variant_line(explain, &(struct trial_variant){0}, &fifo, lines);
+        add_rerun_command_line(explain, &(struct trial_variant){0}, &fifo, lines);
     }
     variant_close(&fifo);
 }

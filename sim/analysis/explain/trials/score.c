@@ -18,8 +18,8 @@ static uint32_t harms_of(const struct run *run)
     return run->account.harms & ~HARMS_OF_SCENARIO;
 }
 
-/* Returns the longest wait in a run with consumers. It also reads the harms, because no metric
- * includes the time in which a group cannot commit. */
+/* Returns the longest client wait in a run with Kafka consumers. Also checks the durations of the
+ * detected harms, because no metric includes the time in which a group cannot commit offsets. */
 static uint64_t consumer_wait_ns(const struct run *run)
 {
     const struct harm_sign *signs = run->account.signs, *ended = &signs[HARM_client_outage];
@@ -42,17 +42,19 @@ static uint64_t longest_wait_ns(const struct run *run, const struct harm_view *v
         start->outcome != OUTCOME_OPEN && start->end_ns <= harm_failover_ns(view, false);
     const struct interval wait = clients_longest_wait(run->measures, ordinary ? start->end_ns : 0);
     uint64_t wait_ns = wait.to_ns - wait.from_ns, pause_ns = 0;
-    if (ordinary) /* this metric also leaves out the retry that ends the cold start */
+    /* cap the wait by this metric, which also excludes the retry that ends the cold start */
+    if (ordinary)
         wait_ns = min_u64(wait_ns, metric_ns(run, "client.wait_ms"));
     for (uint32_t i = 0; i < run->scenario->client_count; i++)
         pause_ns = max_u64(pause_ns, distribution_high(&run->scenario->clients[i].every));
-    const struct service_wait *other = run_long_wait(run); /* this wait may be for a read */
+    /* the longest wait may be for a read, so include reads too */
+    const struct service_wait *other = run_long_wait(run);
     return max_u64(wait_ns - min_u64(wait_ns, pause_ns), other ? other->to_ns - other->from_ns : 0);
 }
 
-/* Counts the terms that began while a leader was working, in an unplanned election, or after the
- * first term of an outage. */
-static uint32_t needless_terms(const struct run *run)
+/* Counts the unnecessary terms. A term is unnecessary if it began while a leader was working, if it
+ * belongs to an unplanned election, or if it is not the first term of its outage. */
+static uint32_t count_unnecessary_terms(const struct run *run)
 {
     const struct term_begun *terms;
     const struct episode *episodes;
@@ -76,7 +78,7 @@ bool splits_network(const struct scenario *scenario, const struct deed *deed)
     return splits || action_does(action, EFFECT(PARTITIONS));
 }
 
-static bool began_with_split(const struct run *run, const struct episode *episode)
+static bool began_with_network_split(const struct run *run, const struct episode *episode)
 {
     if (episode->cause != CAUSE_LINK || !episode->item)
         return false;
@@ -86,10 +88,10 @@ static bool began_with_split(const struct run *run, const struct episode *episod
     return deed && splits_network(run->scenario, deed);
 }
 
-/* Counts the leader losses and decides whether they were ordinary. A crashed or removed leader
- * costs a failover under any settings, and a split vote may add a term. One other fault of the
- * leader is tolerated too, but a lost quorum or a leader deposed by another node is not. */
-static void count_losses(const struct run *run, const struct goal *goal, struct score *score)
+/* Counts the leader losses, and clears score->ordinary unless all were normal failovers. Losing a
+ * crashed or removed leader is normal, even if a split vote adds a term. One loss to another fault
+ * of the leader is also normal. A lost quorum, or a leader deposed by another node, is not. */
+static void count_leader_losses(const struct run *run, const struct goal *goal, struct score *score)
 {
     const uint32_t gone = CAUSE_BIT(CRASH) | CAUSE_BIT(REMOVAL);
     const uint32_t own = CAUSE_BIT(ISOLATE) | CAUSE_BIT(PARTITION) | CAUSE_BIT(QUORUM) |
@@ -106,15 +108,16 @@ static void count_losses(const struct run *run, const struct goal *goal, struct 
         if (episode->cause == CAUSE_TRANSFER && episode->outcome == OUTCOME_ELECTED)
             continue;
         score->deposed += is_deposed(episode->cause, episode->outcome);
-        score->ordinary &= episode->quorum_ns == episode->begin_ns && episode->terms <= 3 &&
-                           (gone >> episode->cause & 1 ||
-                            ((own >> episode->cause & 1 || began_with_split(run, episode)) &&
-                             episode->outcome == OUTCOME_ELECTED &&
-                             episode->leader != episode->lost && !tolerated++));
+        score->ordinary &=
+            episode->quorum_ns == episode->begin_ns && episode->terms <= 3 &&
+            (gone >> episode->cause & 1 ||
+             ((own >> episode->cause & 1 || began_with_network_split(run, episode)) &&
+              episode->outcome == OUTCOME_ELECTED && episode->leader != episode->lost &&
+              !tolerated++));
     }
 }
 
-static void count_fenced(const struct run *run, struct score *score)
+static void count_deposed_partition_leaders(const struct run *run, struct score *score)
 {
     const uint32_t needless =
         1U << PARTITION_LOST_PAUSE | 1U << PARTITION_LOST_SESSION | 1U << PARTITION_LOST_SPURIOUS;
@@ -125,7 +128,8 @@ static void count_fenced(const struct run *run, struct score *score)
     }
 }
 
-static uint64_t amount_of(const struct run *run, const struct goal *goal, const struct score *score)
+static uint64_t measure_problem_size(const struct run *run, const struct goal *goal,
+                                     const struct score *score)
 {
     switch (goal->gauge) {
     case GAUGE_COUNT:
@@ -137,7 +141,7 @@ static uint64_t amount_of(const struct run *run, const struct goal *goal, const 
     case GAUGE_WAIT:
         return score->wait_ns;
     case GAUGE_TERMS:
-        return needless_terms(run);
+        return count_unnecessary_terms(run);
     case GAUGE_CATCH_UP:
         return metric_ns(run, "snapshots.catch_up_ms");
     case GAUGE_LATENCY:
@@ -165,19 +169,20 @@ struct score score_of(const struct run *run, const struct goal *goal)
         .events = run->events + (run->account.ran_on_ns ? run->sequel->events : 0),
     };
     score.ordinary = !score.harms && score.wait_ns <= score.failover_ns;
-    count_losses(run, goal, &score);
-    count_fenced(run, &score);
+    count_leader_losses(run, goal, &score);
+    count_deposed_partition_leaders(run, &score);
     score.ordinary &= score.losses || !run_long_wait(run);
     if (goal->gauge == GAUGE_LATENCY)
         score.decided &= run->findings[goal->finding].got.known;
-    score.amount = score.decided ? amount_of(run, goal, &score) : 0;
+    score.amount = score.decided ? measure_problem_size(run, goal, &score) : 0;
     score.ordinary &= goal->gauge < GAUGE_TERMS || score.amount == 0;
     return score;
 }
 
-/* Chooses the gauge for the run's most notable delay. The time without a controller is ignored,
- * because partitions keep their leaders and clients are unaffected. */
-static enum gauge choose_time_gauge(const struct run *run, const struct score *score)
+/* Chooses what advice should reduce: the clients' wait, the leaderless time or the number of terms.
+ * Time without a Kafka controller is ignored, because partitions keep their leaders and clients are
+ * unaffected. */
+static enum gauge choose_delay_to_reduce(const struct run *run, const struct score *score)
 {
     enum { CLIMBED_LEAST = 3 };
     uint64_t leaderless_ns = has_controller(run) ? 0 : score->leaderless_ns;
@@ -189,12 +194,13 @@ static enum gauge choose_time_gauge(const struct run *run, const struct score *s
         return GAUGE_WAIT;
     if (score->losses)
         return GAUGE_LEADERLESS;
-    if (needless_terms(run) >= CLIMBED_LEAST && !harms_have(score->harms, HARM_long_outage))
+    if (count_unnecessary_terms(run) >= CLIMBED_LEAST &&
+        !harms_have(score->harms, HARM_long_outage))
         return GAUGE_TERMS;
     return score->terms > 1 || score->harms ? GAUGE_LEADERLESS : GAUGE_NOTHING;
 }
 
-struct goal goal_of_run(const struct run *run)
+struct goal choose_quantity_to_reduce(const struct run *run)
 {
     const struct harm_view view = harm_view_of(run->cluster, run->measures);
     const struct catch_up *catch_up = troubled_catch_up(run);
@@ -220,7 +226,7 @@ struct goal goal_of_run(const struct run *run)
     else if (goal.harm == HARM_COUNT && goal.finding != UINT32_MAX)
         goal.gauge = GAUGE_LATENCY;
     else
-        goal.gauge = choose_time_gauge(run, &score);
+        goal.gauge = choose_delay_to_reduce(run, &score);
     if (goal.harm == HARM_backlog && goal.gauge == GAUGE_LEADERLESS && !score.losses)
         goal.gauge = GAUGE_WAIT;
     goal.with_start &= goal.gauge != GAUGE_TERMS;

@@ -1,4 +1,4 @@
-/* Runs variants of a scenario in its trials. */
+/* Builds variants of a scenario, and runs them on several seeds. */
 #include "sim/analysis/explain/trials/trial.h"
 
 #include <inttypes.h>
@@ -22,7 +22,7 @@ void variant_set(struct trial_variant *variant, const char *format, ...)
     variant->sets[variant->count++] = text.data;
 }
 
-void variant_add(struct trial_variant *variant, const struct trial_variant *more)
+void variant_append_changes(struct trial_variant *variant, const struct trial_variant *more)
 {
     for (size_t i = 0; i < more->count; i++)
         variant_set(variant, "%s", more->sets[i]);
@@ -53,8 +53,8 @@ void variant_close(struct trial_variant *variant)
     *variant = (struct trial_variant){0};
 }
 
-void variant_line(const struct explain *explain, const struct trial_variant *first,
-                  const struct trial_variant *second, struct lines *lines)
+void add_rerun_command_line(const struct explain *explain, const struct trial_variant *first,
+                            const struct trial_variant *second, struct lines *lines)
 {
     struct text *text = lines_add(lines, "");
     lines->items[lines->count - 1].command = true;
@@ -74,7 +74,7 @@ uint32_t timeline_count(const struct scenario *scenario)
     return count;
 }
 
-bool is_setup_item(const struct item *item)
+bool is_setup_entry(const struct item *item)
 {
     return action_does(item->action, EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT) |
                                          EFFECT(PROPOSES) | EFFECT(HEALS));
@@ -101,8 +101,8 @@ bool add_writing_client(const struct scenario *scenario, struct trial_variant *v
     return true;
 }
 
-/* Clients must wait for replies, because a leader whose disk hangs may keep committing, and only a
- * waiting client reveals the problem. */
+/* Gives the clients a timeout so that they wait for replies. A leader whose disk hangs may keep
+ * committing, and only a waiting client reveals the problem. */
 bool add_waiting_client(const struct scenario *scenario, struct trial_variant *variant)
 {
     const struct short_text timeout =
@@ -115,8 +115,8 @@ bool add_waiting_client(const struct scenario *scenario, struct trial_variant *v
     return true;
 }
 
-/* Applies the changes if they are valid, and closes `more`. They are invalid if, for example, a
- * library accepts no commands or cannot be made to campaign. */
+/* Applies the changes in `more` to the scenario, unless the result is invalid, and frees `more`.
+ * For example, adding a writing client is invalid if the user's library accepts no commands. */
 static void apply_if_valid(struct scenario *scenario, struct trial_variant *more)
 {
     struct scenario changed = {0};
@@ -129,9 +129,10 @@ static void apply_if_valid(struct scenario *scenario, struct trial_variant *more
     variant_close(more);
 }
 
-/* Derives each item's random key from its action and time instead of its position in the file, so
- * that the order of items does not affect the advice. */
-static void key_by_time(struct scenario *scenario, const struct scenario *original)
+/* Seeds each timeline entry's randomness from its action and time, not from its position in the
+ * file. Reordering the entries then does not change the advice. */
+static void seed_entries_by_action_and_time(struct scenario *scenario,
+                                            const struct scenario *original)
 {
     for (uint32_t i = 0; i < original->item_count; i++) {
         const struct item *item = &original->items[i];
@@ -150,7 +151,7 @@ static void key_by_time(struct scenario *scenario, const struct scenario *origin
 /* Delays all faults by the same random time. In half of the trials, each fault is also delayed and
  * lengthened a little on its own. Clients are delayed too, so faults meet requests and timers at
  * different moments. */
-static void shift_in_time(struct scenario *scenario, uint64_t key, uint64_t most_ns)
+static void delay_faults_and_clients(struct scenario *scenario, uint64_t key, uint64_t most_ns)
 {
     enum { TOGETHER, APART, FIRST_CLIENT, APART_SHARE = 8 };
     uint64_t together_ns = chance_between(chance_draw(key, TOGETHER), 0, most_ns);
@@ -177,18 +178,19 @@ static void shift_in_time(struct scenario *scenario, uint64_t key, uint64_t most
         scenario->duration_ns += 2 * most_ns;
 }
 
-/* Disables the item that `without` selects by moving it past the end of the run. Also makes items
- * optional, so that one without a target does not end the run. */
-static void disable_items(struct scenario *scenario, const struct trials *trials, uint32_t without)
+/* Disables the timeline entry that `without` selects, by moving it past the end of the run. Also
+ * marks the entries as optional, so that an entry that finds no target does not end the run. */
+static void disable_timeline_entries(struct scenario *scenario, const struct trials *trials,
+                                     uint32_t without)
 {
     const struct scenario *original = trials->scenario;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         struct item *item = &scenario->items[i];
-        /* An optional step never counts as unfinished, so steps stay required when that is the
-         * harm. */
+        /* Keep entries required when an unfinished operator step is the harm: an optional step
+         * never counts as unfinished. */
         item->optional |= trials->goal.harm != HARM_step_unfinished;
         if (without == WITHOUT_ANY_FAULT
-                ? is_setup_item(item)
+                ? is_setup_entry(item)
                 : !without || strcmp(item->id, original->items[without - 1].id) != 0)
             continue;
         distribution_close(&item->after);
@@ -211,16 +213,16 @@ static uint64_t prepare_trial(const struct trials *trials, uint32_t number,
     if (!trials->moved_ns) {
         add_writing_client(scenario, &more);
         apply_if_valid(scenario, &more);
-        if (trials->first_leader && !trial_has_any_leader(number))
+        if (trials->first_leader && !is_first_leader_left_random(number))
             variant_set(&more,
                         "timeline[%u]={\"at\": \"1ms\", \"do\": \"campaign\", \"node\": \"%s\"}",
                         timeline_count(scenario), scenario->nodes[trials->first_leader].name);
         apply_if_valid(scenario, &more);
-        key_by_time(scenario, trials->scenario);
+        seed_entries_by_action_and_time(scenario, trials->scenario);
     }
     if (moved)
-        shift_in_time(scenario, rng_key(trials->seed, RNG_MOVE, number, 0),
-                      trials->moved_ns / share);
+        delay_faults_and_clients(scenario, rng_key(trials->seed, RNG_MOVE, number, 0),
+                                 trials->moved_ns / share);
     return moved && number % 2 ? trials->seed : (trials->seed + number) & WHOLE_MAX;
 }
 
@@ -230,26 +232,29 @@ struct observed {
     uint32_t fired, skipped, fewest_voters;
 };
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void track_actions_and_voter_count(void *state, const struct cluster_state *cluster,
+                                          const struct record *record)
 {
     struct observed *seen = state;
     if (record->kind != RECORD_MEMBERS) {
         const struct item *item = &cluster->scenario->items[record->index];
         *(record->kind == RECORD_ACTION_BEGIN ? &seen->fired : &seen->skipped) +=
-            item->at_given && !is_setup_item(item);
+            item->at_given && !is_setup_entry(item);
     } else if (record->value > 0 && record->value < seen->fewest_voters) {
         seen->fewest_voters = (uint32_t)record->value;
     }
 }
 
-static void subscribe(void *context, const struct cluster_state *cluster)
+static void attach_trial_observer(void *context, const struct cluster_state *cluster)
 {
-    cluster_subscribe(cluster, KINDS(RECORD_ACTION_BEGIN, RECORD_ACTION_SKIPPED, RECORD_MEMBERS),
-                      (struct subscription){.observe = observe, .state = context});
+    cluster_subscribe(
+        cluster, KINDS(RECORD_ACTION_BEGIN, RECORD_ACTION_SKIPPED, RECORD_MEMBERS),
+        (struct subscription){.observe = track_actions_and_voter_count, .state = context});
 }
 
-/* Reruns the trial to measure outages by the original timeouts, so that longer timeouts cannot hide
- * one. The harms remain those that `raftsim run` would find. */
+/* Repeats the run, this time detecting outages with the original scenario's timeouts, so that a fix
+ * cannot hide an outage by lengthening them. Does not change score->harms, which must match
+ * `raftsim run`. */
 static void measure_with_original_timeouts(const struct trials *trials, struct run *run,
                                            struct score *score)
 {
@@ -273,10 +278,10 @@ static struct score run_trial(const struct trials *trials, struct run *run,
     if (variant_scenario(variant, trials->scenario, &scenario)) {
         uint64_t seed = prepare_trial(trials, number, &scenario);
         struct observed seen = {.fewest_voters = raft_set_count(&scenario.members.voters)};
-        disable_items(&scenario, trials, variant->without);
+        disable_timeline_entries(&scenario, trials, variant->without);
         run_execute(run, &scenario, seed,
                     &(struct run_options){.event_limit = trials->event_limit,
-                                          .subscribe = subscribe,
+                                          .subscribe = attach_trial_observer,
                                           .context = &seen});
         score = score_of(run, &trials->goal);
         score.fired = seen.fired;
@@ -291,8 +296,8 @@ static struct score run_trial(const struct trials *trials, struct run *run,
 
 /* ---- many trials ---- */
 
-/* A batch of parallel jobs. If `same` is set, each job runs one variant; otherwise each runs one
- * trial of the only variant. */
+/* A batch of parallel jobs. If the baseline `same` is set, each job runs one variant on the
+ * baseline's seeds. Otherwise there is only one variant, and each job runs it on one seed. */
 struct round {
     struct trials *trials;
     struct trial_variant *const *variants;
@@ -310,8 +315,8 @@ static void run_job(void *context, struct run **worlds, uint64_t job, struct byt
          number++) {
         struct score score = run_trial(round->trials, worlds[0], variant, number);
         bytes_add(result, &score, sizeof score);
-        /* The hash does not cover partition logs, so runs with equal hashes may still differ in
-         * lost records. */
+        /* Stop if the variant changed nothing. Compare the harm's size as well as the hash, because
+         * the hash does not cover partition logs and so misses lost records. */
         if (round->same && number == 0 && score.hash == round->same->scores[0].hash &&
             score.amount == round->same->scores[0].amount)
             return;
@@ -340,8 +345,9 @@ void trials_run(struct trials *trials, struct trial_variant *variant, uint32_t c
                                                .work = run_job, .take = collect_scores});
 }
 
-void trials_screen(struct trials *trials, struct trial_variant *const *variants,
-                   size_t variant_count, const struct trial_variant *same, uint64_t budget)
+void run_variants_against_baseline(struct trials *trials, struct trial_variant *const *variants,
+                                   size_t variant_count, const struct trial_variant *same,
+                                   uint64_t budget)
 {
     struct round round = {trials, variants, same, .budget = budget};
     if (variant_count && trials->spent < budget)

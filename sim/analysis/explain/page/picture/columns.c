@@ -1,12 +1,12 @@
-/* Converts a run's records for its picture. Each sentence is stored once, and records refer to it
- * by index. */
+/* Converts a run's trace events for its HTML page. Each distinct sentence is stored once, and
+ * events refer to it by index. */
 #include <stdlib.h>
 
 #include "sim/analysis/explain/page/picture/parts.h"
 #include "sim/base/map.h"
 #include "sim/cluster/user_log.h"
 
-/* A table of texts that many records share, such as "n1 votes for n2 in term 3". Text 0 is
+/* A table of texts that many trace events share, such as "n1 votes for n2 in term 3". Text 0 is
  * empty. */
 struct pool {
     cJSON *list;
@@ -14,14 +14,14 @@ struct pool {
     uint32_t count;
 };
 
-static struct pool pool_open(cJSON *tree, const char *name)
+static struct pool text_table_create(cJSON *tree, const char *name)
 {
     struct pool pool = {.list = cJSON_AddArrayToObject(tree, name), .count = 1};
     cJSON_AddItemToArray(pool.list, cJSON_CreateString(""));
     return pool;
 }
 
-static uint32_t pool_add(struct pool *pool, const struct text *text)
+static uint32_t text_table_append(struct pool *pool, const struct text *text)
 {
     cJSON_AddItemToArray(pool->list, cJSON_CreateString(text_of(text)));
     return pool->count++;
@@ -29,8 +29,8 @@ static uint32_t pool_add(struct pool *pool, const struct text *text)
 
 /* ---- sentences ---- */
 
-/* Adds a sentence without numbers for a disk record, so that these frequent records share one text.
- * Returns false for other records. */
+/* Describes a disk event without its numbers, so that these frequent events share one text. Returns
+ * false for other kinds of event. */
 static bool add_generic_sentence(const struct record *record, const char *node, struct text *text)
 {
     if (record->kind == RECORD_WRITE)
@@ -42,7 +42,7 @@ static bool add_generic_sentence(const struct record *record, const char *node, 
     return true;
 }
 
-static uint64_t hash_of_numbers(const struct record *record)
+static uint64_t hash_of_index_and_value(const struct record *record)
 {
     const uint8_t *plain = KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST, RECORD_WRITE,
                                  RECORD_DURABLE, RECORD_PROPOSED, RECORD_CALLED, RECORD_ANSWERED,
@@ -52,15 +52,16 @@ static uint64_t hash_of_numbers(const struct record *record)
                : (record->index + 1) * UINT64_C(0x9e3779b97f4a7c15) + record->value;
 }
 
-static uint32_t sentence_index(const struct facts *facts, struct pool *pool,
-                               const struct recorded_event *recorded)
+static uint32_t intern_event_sentence(const struct facts *facts, struct pool *pool,
+                                      const struct recorded_event *recorded)
 {
     const struct record *record = &recorded->record;
     uint64_t who = (uint64_t)record->node << 48 | (uint64_t)(record->peer & 0xffff) << 32 |
                    (uint64_t)record->kind << 24 | (uint64_t)record->message << 16 |
                    (uint64_t)record->detail << 8 |
                    (recorded->flags & (RECORDED_REJECT | RECORDED_PREVOTE));
-    uint64_t *known = map_put(&pool->known, who, record->term ^ hash_of_numbers(record) << 20, 0);
+    uint64_t *known =
+        map_put(&pool->known, who, record->term ^ hash_of_index_and_value(record) << 20, 0);
     if (*known)
         return (uint32_t)*known;
     struct text text = {0};
@@ -71,17 +72,18 @@ static uint32_t sentence_index(const struct facts *facts, struct pool *pool,
                  user_log_line(facts->report->run->cluster, record->value)->text);
     else if (!add_generic_sentence(record, node, &text))
         describe_run_record(&told, record, &text);
-    *known = pool_add(pool, &text);
+    *known = text_table_append(pool, &text);
     text_close(&text);
     return (uint32_t)*known;
 }
 
-/* ---- short words ---- */
+/* ---- labels ---- */
 
-/* Returns the record whose detail is shown with an event, or NULL. For a refused vote, that is the
- * voter's record, which has the reason. */
-static const struct record *record_with_detail(const struct recording *recording,
-                                               const struct recorded_event *recorded)
+/* Returns the trace event that supplies this event's label, or NULL. Usually that is the event
+ * itself. For a reply that refuses a vote, it is the voter's refusal event, which has the
+ * reason. */
+static const struct record *event_supplying_label(const struct recording *recording,
+                                                  const struct recorded_event *recorded)
 {
     if (recorded->record.kind != RECORD_SENT)
         return &recorded->record;
@@ -90,7 +92,7 @@ static const struct record *record_with_detail(const struct recording *recording
                : NULL;
 }
 
-static uint32_t label_index(struct pool *pool, const struct record *record)
+static uint32_t intern_event_label(struct pool *pool, const struct record *record)
 {
     const char *word = record ? record_detail_name(record) : NULL;
     if (!word)
@@ -99,28 +101,29 @@ static uint32_t label_index(struct pool *pool, const struct record *record)
     if (!*known) {
         struct text text = {0};
         text_add(&text, "%s", word);
-        *known = pool_add(pool, &text);
+        *known = text_table_append(pool, &text);
         text_close(&text);
     }
     return (uint32_t)*known;
 }
 
-/* ---- columns ---- */
+/* ---- the list of events ---- */
 
-struct picture_record *records_of(const struct facts *facts, cJSON *tree)
+struct picture_record *build_page_events(const struct facts *facts, cJSON *tree)
 {
     const struct recording *recording = facts->recording;
-    struct pool sentences = pool_open(tree, "sentences"), words = pool_open(tree, "words");
+    struct pool sentences = text_table_create(tree, "sentences"),
+                words = text_table_create(tree, "words");
     struct picture_record *records = allocate(recording->count + 1, sizeof *records);
     for (size_t i = 0; i < recording->count; i++) {
         const struct recorded_event *recorded = &recording->recorded_events[i];
         records[i] = (struct picture_record){
-            .at_us = us_of(recorded->record.at_ns),
+            .at_us = ns_to_us_rounded_up(recorded->record.at_ns),
             .term = recorded->record.term,
             .node = recorded->record.node,
             .peer = recorded->record.peer,
-            .word = label_index(&words, record_with_detail(recording, recorded)),
-            .sentence = sentence_index(facts, &sentences, recorded),
+            .word = intern_event_label(&words, event_supplying_label(recording, recorded)),
+            .sentence = intern_event_sentence(facts, &sentences, recorded),
             .cause = recorded->cause,
             .besides = recorded->besides,
             .kind = recorded->record.kind,

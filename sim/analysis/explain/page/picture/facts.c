@@ -1,4 +1,4 @@
-/* Builds the JSON for everything that the picture shows besides records: nodes, faults, outages and
+/* Builds the HTML page's JSON for everything except trace events: nodes, faults, outages and
  * campaigns. */
 #include <inttypes.h>
 
@@ -14,22 +14,22 @@ static const struct scenario *scenario_of(const struct facts *facts)
     return facts->report->run->scenario;
 }
 
-static struct explained_run told_of(const struct facts *facts)
+static struct explained_run explained_run_of(const struct facts *facts)
 {
     return (struct explained_run){facts->report, facts->watch};
 }
 
 /* ---- JSON helpers ---- */
 
-/* JavaScript numbers represent microseconds exactly for up to 285 years. */
-cJSON *tree_of_us(uint64_t ns)
+/* The cast to double is safe: a JavaScript number holds up to 285 years of microseconds exactly. */
+cJSON *microseconds_json(uint64_t ns)
 {
-    return ns >= NS_MAX ? cJSON_CreateNull() : cJSON_CreateNumber((double)us_of(ns));
+    return ns >= NS_MAX ? cJSON_CreateNull() : cJSON_CreateNumber((double)ns_to_us_rounded_up(ns));
 }
 
-static void add_us(cJSON *object, const char *name, uint64_t ns)
+static void add_time_in_us(cJSON *object, const char *name, uint64_t ns)
 {
-    cJSON_AddItemToObject(object, name, tree_of_us(ns));
+    cJSON_AddItemToObject(object, name, microseconds_json(ns));
 }
 
 static void add_text(cJSON *object, const char *name, struct text *text)
@@ -38,7 +38,7 @@ static void add_text(cJSON *object, const char *name, struct text *text)
     text_close(text);
 }
 
-static void add_numbers(cJSON *object, const char *name, const struct raft_set *set)
+static void add_node_id_array(cJSON *object, const char *name, const struct raft_set *set)
 {
     cJSON *list = cJSON_AddArrayToObject(object, name);
     for (uint32_t id = raft_set_next(set, 0); id; id = raft_set_next(set, id))
@@ -47,8 +47,8 @@ static void add_numbers(cJSON *object, const char *name, const struct raft_set *
 
 /* ---- nodes ---- */
 
-static uint32_t campaign_at(const struct facts *facts, uint32_t node,
-                            const struct look_change *look)
+static uint32_t campaign_number_for_role(const struct facts *facts, uint32_t node,
+                                         const struct look_change *look)
 {
     const struct campaign *campaigns;
     uint32_t count = measures_campaigns(facts->report->run->measures, &campaigns);
@@ -68,19 +68,20 @@ static uint32_t campaign_at(const struct facts *facts, uint32_t node,
     return 0;
 }
 
-/* Returns the node's roles over time, as a list of [from, look, term, 1 + campaign]. Each entry
- * holds until the next. */
-static cJSON *tree_of_lane(const struct facts *facts, uint32_t node)
+/* Returns the node's roles over time, as a JSON list of [from, role (enum look), term, 1 + campaign
+ * index]. Each entry applies until the next. */
+static cJSON *role_history_json(const struct facts *facts, uint32_t node)
 {
     const struct lane *lane = strip_lane(facts->report->strip, node);
     cJSON *list = cJSON_CreateArray();
     for (size_t i = 0; i < lane->count; i++) {
         const struct look_change *change = &lane->items[i];
         cJSON *item = cJSON_CreateArray();
-        cJSON_AddItemToArray(item, tree_of_us(change->at_ns));
+        cJSON_AddItemToArray(item, microseconds_json(change->at_ns));
         cJSON_AddItemToArray(item, cJSON_CreateNumber(change->look));
         cJSON_AddItemToArray(item, cJSON_CreateNumber((double)change->term));
-        cJSON_AddItemToArray(item, cJSON_CreateNumber(campaign_at(facts, node, change)));
+        cJSON_AddItemToArray(item,
+                             cJSON_CreateNumber(campaign_number_for_role(facts, node, change)));
         cJSON_AddItemToArray(list, item);
     }
     return list;
@@ -100,15 +101,15 @@ static void add_nodes(const struct facts *facts, cJSON *tree)
                               scenario->elector && raft_set_has(&scenario->brokers, node));
         cJSON_AddBoolToObject(item, "voter", members_vote(&scenario->members, node));
         cJSON_AddBoolToObject(item, "timed", plan->backend.election_due != NULL);
-        cJSON_AddItemToObject(item, "lane", tree_of_lane(facts, node));
-        cJSON_AddItemToObject(item, "leads", tree_of_leads(facts->recording, node));
+        cJSON_AddItemToObject(item, "lane", role_history_json(facts, node));
+        cJSON_AddItemToObject(item, "leads", led_partition_counts_json(facts->recording, node));
         cJSON_AddItemToArray(nodes, item);
     }
 }
 
 /* ---- the scenario's actions ---- */
 
-static cJSON *tree_of_fault(const struct facts *facts, const struct span *span)
+static cJSON *fault_to_json(const struct facts *facts, const struct span *span)
 {
     const struct deed *deed = &facts->report->run->cluster->deeds[span->number];
     struct page page = {
@@ -117,9 +118,9 @@ static cJSON *tree_of_fault(const struct facts *facts, const struct span *span)
     cJSON *item = cJSON_CreateObject();
     deed_text(&page, deed, &words);
     add_text(item, "words", &words);
-    add_us(item, "at", span->begin_ns);
-    add_us(item, "end", deed_is_lasting(deed) ? span->end_ns : span->begin_ns);
-    add_numbers(item, "nodes", &deed->hit);
+    add_time_in_us(item, "at", span->begin_ns);
+    add_time_in_us(item, "end", deed_is_lasting(deed) ? span->end_ns : span->begin_ns);
+    add_node_id_array(item, "nodes", &deed->hit);
     return item;
 }
 
@@ -129,22 +130,22 @@ static void add_faults(const struct facts *facts, cJSON *tree)
     size_t count = strip_spans(facts->report->strip, &spans);
     cJSON *faults = cJSON_AddArrayToObject(tree, "faults");
     for (size_t i = 0; i < count; i++)
-        cJSON_AddItemToArray(faults, tree_of_fault(facts, &spans[i]));
+        cJSON_AddItemToArray(faults, fault_to_json(facts, &spans[i]));
 }
 
 /* ---- campaigns ---- */
 
-static cJSON *tree_of_campaign(const struct facts *facts, uint32_t at)
+static cJSON *page_campaign_json(const struct facts *facts, uint32_t at)
 {
     const struct campaign *campaigns;
-    struct explained_run told = told_of(facts);
+    struct explained_run told = explained_run_of(facts);
     struct text words = {0};
     measures_campaigns(facts->report->run->measures, &campaigns);
     const struct campaign *campaign = &campaigns[at];
     cJSON *item = cJSON_CreateObject();
     cJSON_AddNumberToObject(item, "node", campaign->node);
-    add_us(item, "at", campaign->at_ns);
-    add_us(item, "heard", last_leader_contact_ns(&told, at));
+    add_time_in_us(item, "at", campaign->at_ns);
+    add_time_in_us(item, "heard", last_leader_contact_ns(&told, at));
     struct text silence = {0};
     describe_delayed_heartbeat(&told, at, &silence);
     add_text(item, "silence", &silence);
@@ -153,7 +154,7 @@ static cJSON *tree_of_campaign(const struct facts *facts, uint32_t at)
         cJSON_AddNumberToObject(item, "outage", campaign->episode);
     cJSON_AddBoolToObject(item, "prevote", campaign->prevote);
     cJSON_AddStringToObject(item, "why", trigger_name(campaign->trigger));
-    add_numbers(item, "votes", &campaign->votes);
+    add_node_id_array(item, "votes", &campaign->votes);
     tree_add_count(item, "needs", campaign->voters / 2 + 1);
     cJSON_AddBoolToObject(item, "won", campaign->won);
     cJSON_AddStringToObject(item, "failure",
@@ -169,16 +170,16 @@ static void add_campaigns(const struct facts *facts, cJSON *tree)
     uint32_t count = measures_campaigns(facts->report->run->measures, &campaigns);
     cJSON *list = cJSON_AddArrayToObject(tree, "campaigns");
     for (uint32_t i = 0; i < count; i++)
-        cJSON_AddItemToArray(list, tree_of_campaign(facts, i));
+        cJSON_AddItemToArray(list, page_campaign_json(facts, i));
 }
 
 /* ---- outages ---- */
 
-void add_part(cJSON *parts, const char *words, uint64_t end_ns)
+void add_outage_phase(cJSON *parts, const char *words, uint64_t end_ns)
 {
     cJSON *part = cJSON_CreateArray();
     cJSON_AddItemToArray(part, cJSON_CreateString(words));
-    cJSON_AddItemToArray(part, tree_of_us(end_ns));
+    cJSON_AddItemToArray(part, microseconds_json(end_ns));
     cJSON_AddItemToArray(parts, part);
 }
 
@@ -199,22 +200,22 @@ static void add_phases(cJSON *item, const struct episode *episode)
         uint64_t end_ns = phase_begins_ns(episode, phase + 1);
         if (end_ns <= before_ns || end_ns > episode->end_ns)
             continue;
-        add_part(parts, words[phase], end_ns);
+        add_outage_phase(parts, words[phase], end_ns);
         before_ns = end_ns;
     }
 }
 
-static cJSON *tree_of_episode(const struct facts *facts, uint32_t at)
+static cJSON *page_outage_json(const struct facts *facts, uint32_t at)
 {
     const struct episode *episodes;
-    struct explained_run told = told_of(facts);
+    struct explained_run told = explained_run_of(facts);
     struct text cause = {0};
     measures_episodes(facts->report->run->measures, &episodes);
     const struct episode *episode = &episodes[at];
     cJSON *item = cJSON_CreateObject();
     cJSON_AddBoolToObject(item, "startup", at == 0);
-    add_us(item, "at", episode->begin_ns);
-    add_us(item, "end", episode->end_ns);
+    add_time_in_us(item, "at", episode->begin_ns);
+    add_time_in_us(item, "end", episode->end_ns);
     describe_episode_cause(&told, at, &cause);
     add_text(item, "cause", &cause);
     cJSON_AddNumberToObject(item, "leader", episode->leader);
@@ -229,8 +230,8 @@ static void add_outages(const struct facts *facts, cJSON *tree)
     uint32_t count = measures_episodes(facts->report->run->measures, &episodes);
     cJSON *list = cJSON_AddArrayToObject(tree, "outages");
     for (uint32_t i = 0; i < count; i++)
-        cJSON_AddItemToArray(list, tree_of_episode(facts, i));
-    partitions_add(facts, tree, list);
+        cJSON_AddItemToArray(list, page_outage_json(facts, i));
+    add_partitions_json(facts, tree, list);
 }
 
 /* ---- the run ---- */
@@ -238,20 +239,20 @@ static void add_outages(const struct facts *facts, cJSON *tree)
 static void add_broken_rule(const struct facts *facts, cJSON *tree)
 {
     const struct run *run = facts->report->run;
-    struct explained_run told = told_of(facts);
+    struct explained_run told = explained_run_of(facts);
     if (!run->cluster->stream->judge.broken)
         return;
     cJSON *broken = cJSON_AddObjectToObject(tree, "broken");
-    add_us(broken, "at", run->cluster->stream->judge.at_ns);
+    add_time_in_us(broken, "at", run->cluster->stream->judge.at_ns);
     cJSON_AddStringToObject(broken, "rule", run->cluster->stream->judge.rule);
     cJSON_AddItemToObject(broken, "told", violation_paragraphs(&told));
 }
 
-static void add_run(const struct facts *facts, cJSON *tree)
+static void add_verdict_and_summary(const struct facts *facts, cJSON *tree)
 {
     const struct run *run = facts->report->run;
     struct text settings = {0}, verdict = {0}, summary = {0}, replay = {0};
-    struct explained_run told = told_of(facts);
+    struct explained_run told = explained_run_of(facts);
     cJSON_AddStringToObject(tree, "schema", "raftsim-picture/1");
     settings_words(run->scenario, &settings);
     text_add(&settings, ", seed %" PRIu64, run->seed);
@@ -270,7 +271,7 @@ static void add_run(const struct facts *facts, cJSON *tree)
     add_text(tree, "gist", &summary);
     report_replay(facts->report, &replay);
     add_text(tree, "replay", &replay);
-    add_us(tree, "end", run->simulated_ns);
+    add_time_in_us(tree, "end", run->simulated_ns);
     tree_add_count(tree, "count", facts->recording->count);
     tree_add_count(tree, "seen", facts->recording->seen);
 }
@@ -303,10 +304,10 @@ static void add_objectives(const struct run *run, cJSON *tree)
     }
 }
 
-cJSON *facts_tree(const struct facts *facts)
+cJSON *page_data_json(const struct facts *facts)
 {
     cJSON *tree = cJSON_CreateObject();
-    add_run(facts, tree);
+    add_verdict_and_summary(facts, tree);
     add_objectives(facts->report->run, tree);
     add_results(facts->report->run, tree);
     add_broken_rule(facts, tree);
@@ -315,6 +316,6 @@ cJSON *facts_tree(const struct facts *facts)
     add_faults(facts, tree);
     add_campaigns(facts, tree);
     add_outages(facts, tree);
-    offers_add(facts, tree);
+    add_what_if_menu(facts, tree);
     return tree;
 }

@@ -8,16 +8,16 @@
 
 #define SUFFIX "-what-if"
 
-/* These effects alone change nothing that a picture shows. */
+/* Actions with these effects are not offered: alone, they change nothing that the page shows. */
 #define UNSEEN_EFFECTS                                                                             \
     (EFFECT(ADDS_MEMBER) | EFFECT(PROPOSES) | EFFECT(DAMAGES_PENDING) | EFFECT(FAKES_DURABILITY))
 
 #define VOTERS_INPUTS                                                                              \
     (1u << RAFT_CAMPAIGN | 1u << RAFT_SET_TIMEOUT | 1u << RAFT_TRANSFER | 1u << RAFT_CONFIGURE)
 
-/* Returns true if the scenario would accept the action, and would run unchanged until the action
- * begins. */
-static bool can_offer(const struct scenario *scenario, const struct action *action)
+/* Returns true if the "What if?" menu may offer the action. The scenario must support it, and
+ * adding it must not change the run before the action begins. */
+static bool can_offer_as_what_if(const struct scenario *scenario, const struct action *action)
 {
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (scenario->nodes[id].backend.lacks & action->inputs)
@@ -29,8 +29,8 @@ static bool can_offer(const struct scenario *scenario, const struct action *acti
            (scenario->elector || !(action->traits & ACTION_ON_BROKERS));
 }
 
-/* Returns the key in the action's example that the clicked node fills in ("from" for a link), or
- * NULL. */
+/* Returns which key of the action's example JSON receives the node that the user clicks: "from",
+ * "node" or "to". Returns NULL if the action takes no node. */
 static const char *target_key_of(const struct action *action, const cJSON *example)
 {
     static const char *const keys[] = {"from", "node", "to"};
@@ -41,7 +41,7 @@ static const char *target_key_of(const struct action *action, const cJSON *examp
     return NULL;
 }
 
-static void add_offer(const struct action *action, cJSON *offers)
+static void add_what_if_action(const struct action *action, cJSON *offers)
 {
     cJSON *example = cJSON_Parse(action->example);
     const char *target_key = target_key_of(action, example);
@@ -74,14 +74,14 @@ static uint64_t fault_length_ns(const struct scenario *scenario)
 
 /* Adds the command for a what-if run. That run gets a new name, so that its page does not replace
  * this one. */
-static void add_command(const struct report *report, cJSON *tree)
+static void add_what_if_command(const struct report *report, cJSON *tree)
 {
     struct text name = {0}, command = {0};
     text_file_name(&name, report->run->scenario->given_name);
     report_command(report, "plot", &command);
     text_add(&command, " --seed %" PRIu64, report->run->seed);
     const char *suffix = strstr(text_of(&name), SUFFIX);
-    if (suffix) /* each earlier what-if fault added two --set changes */
+    if (suffix) /* number the run; each earlier what-if fault added two --set options */
         text_add(&command, " --set name=%.*s" SUFFIX "-%u", (int)(suffix - text_of(&name)),
                  text_of(&name), (report->settings ? report->settings->count : 0) / 2 + 1);
     else
@@ -91,7 +91,7 @@ static void add_command(const struct report *report, cJSON *tree)
     text_close(&command);
 }
 
-void offers_add(const struct facts *facts, cJSON *tree)
+void add_what_if_menu(const struct facts *facts, cJSON *tree)
 {
     const struct scenario *scenario = facts->report->run->scenario;
     cJSON *what_if = cJSON_AddObjectToObject(tree, "whatIf");
@@ -100,11 +100,12 @@ void offers_add(const struct facts *facts, cJSON *tree)
     while (position < scenario->item_count && !scenario->items[position].chaos)
         position++;
     for (size_t i = 0; i < action_count(); i++)
-        if (can_offer(scenario, action_at(i)))
-            add_offer(action_at(i), offers);
-    add_command(facts->report, what_if);
+        if (can_offer_as_what_if(scenario, action_at(i)))
+            add_what_if_action(action_at(i), offers);
+    add_what_if_command(facts->report, what_if);
     cJSON_AddNumberToObject(what_if, "position", position);
-    cJSON_AddItemToObject(what_if, "lasts", tree_of_us(fault_length_ns(scenario)));
-    cJSON_AddItemToObject(what_if, "duration",
-                          tree_of_us(scenario->duration_given ? scenario->duration_ns : NS_MAX));
+    cJSON_AddItemToObject(what_if, "lasts", microseconds_json(fault_length_ns(scenario)));
+    cJSON_AddItemToObject(
+        what_if, "duration",
+        microseconds_json(scenario->duration_given ? scenario->duration_ns : NS_MAX));
 }

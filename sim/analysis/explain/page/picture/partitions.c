@@ -1,4 +1,4 @@
-/* Builds the picture's JSON for partitions: their outages, their leaders and their in-sync
+/* Builds the HTML page's JSON for partitions: their outages, their leaders and their in-sync
  * replicas. */
 #include <stdlib.h>
 #include <string.h>
@@ -18,7 +18,8 @@ static uint64_t episode_length_ns(const struct run *run, const struct partition_
     return end_ns - episode->begin_ns;
 }
 
-/* Returns true if the partition had a leader and lost it in this episode. */
+/* Returns true if the partition really lost a leader, unlike at startup or when the same leader was
+ * re-elected. */
 static bool is_leader_loss(const struct partition_episode *episode)
 {
     return episode->cause != PARTITION_LOST_START && episode->outcome != PARTITION_KEPT;
@@ -60,8 +61,8 @@ static uint64_t last_heartbeat_ns(const struct facts *facts,
 
 /* Adds "session" as [broker, from, to] if the election had to wait for the lost leader's session to
  * expire. Returns false otherwise. */
-static bool add_session(const struct facts *facts, const struct partition_episode *episode,
-                        cJSON *item)
+static bool add_session_expiry_span(const struct facts *facts,
+                                    const struct partition_episode *episode, cJSON *item)
 {
     static const uint32_t losses = 1u << PARTITION_LOST_CRASH | 1u << PARTITION_LOST_PAUSE |
                                    1u << PARTITION_LOST_ISOLATE | 1u << PARTITION_LOST_SESSION;
@@ -72,15 +73,15 @@ static bool add_session(const struct facts *facts, const struct partition_episod
         return false;
     cJSON *session = cJSON_AddArrayToObject(item, "session");
     cJSON_AddItemToArray(session, cJSON_CreateNumber(episode->lost));
-    cJSON_AddItemToArray(session, tree_of_us(from_ns));
-    cJSON_AddItemToArray(session, tree_of_us(episode->decided_ns));
+    cJSON_AddItemToArray(session, microseconds_json(from_ns));
+    cJSON_AddItemToArray(session, microseconds_json(episode->decided_ns));
     return true;
 }
 
 static void add_phases(const struct facts *facts, const struct partition_episode *episode,
                        cJSON *item)
 {
-    bool session = add_session(facts, episode, item);
+    bool session = add_session_expiry_span(facts, episode, item);
     cJSON *parts = cJSON_AddArrayToObject(item, "parts");
     struct text words = {0};
     if (episode->outcome != PARTITION_ELECTED || episode->decided_ns <= episode->begin_ns ||
@@ -91,9 +92,9 @@ static void add_phases(const struct facts *facts, const struct partition_episode
                  facts->report->run->scenario->nodes[episode->lost].name);
     else
         text_add(&words, "until a leader is chosen");
-    add_part(parts, text_of(&words), episode->decided_ns);
-    add_part(parts, "to commit the change", episode->elected_ns);
-    add_part(parts, "until the new leader takes over", episode->end_ns);
+    add_outage_phase(parts, text_of(&words), episode->decided_ns);
+    add_outage_phase(parts, "to commit the change", episode->elected_ns);
+    add_outage_phase(parts, "until the new leader takes over", episode->end_ns);
     text_close(&words);
 }
 
@@ -125,10 +126,10 @@ static void add_cause(const struct run *run, const struct partition_episode *epi
     text_close(&cause);
 }
 
-/* Returns one outage for a group of partitions that lost their leaders at the same instant for the
- * same reason. */
-static cJSON *tree_of_group(const struct facts *facts, const struct partition_episode *items,
-                            uint32_t count, const cJSON *told)
+/* Returns a single JSON outage for a group of partitions that lost their leaders at the same
+ * instant for the same reason. */
+static cJSON *grouped_outage_json(const struct facts *facts, const struct partition_episode *items,
+                                  uint32_t count, const cJSON *told)
 {
     const struct run *run = facts->report->run;
     const struct partition_episode *longest = items;
@@ -145,9 +146,10 @@ static cJSON *tree_of_group(const struct facts *facts, const struct partition_ep
     add_cause(run, items, count > 1, &names);
     cJSON *item = cJSON_CreateObject();
     cJSON_AddNumberToObject(item, "partitions", count);
-    cJSON_AddItemToObject(item, "at", tree_of_us(items->begin_ns));
+    cJSON_AddItemToObject(item, "at", microseconds_json(items->begin_ns));
     cJSON_AddItemToObject(
-        item, "end", tree_of_us(longest->outcome == PARTITION_OPEN ? NS_MAX : longest->end_ns));
+        item, "end",
+        microseconds_json(longest->outcome == PARTITION_OPEN ? NS_MAX : longest->end_ns));
     cJSON_AddStringToObject(item, "cause", text_of(&names));
     cJSON_AddNumberToObject(item, "leader", longest->leader);
     add_phases(facts, longest, item);
@@ -175,8 +177,8 @@ static void add_stalls(const struct facts *facts, const cJSON *told, cJSON *outa
         cJSON *item = cJSON_CreateObject();
         cJSON_AddBoolToObject(item, "stall", true);
         cJSON_AddNumberToObject(item, "partitions", stall->alike + 1);
-        cJSON_AddItemToObject(item, "at", tree_of_us(stall->from_ns));
-        cJSON_AddItemToObject(item, "end", tree_of_us(stall->open ? NS_MAX : stall->to_ns));
+        cJSON_AddItemToObject(item, "at", microseconds_json(stall->from_ns));
+        cJSON_AddItemToObject(item, "end", microseconds_json(stall->open ? NS_MAX : stall->to_ns));
         cJSON_AddStringToObject(item, "cause", text_of(&cause));
         cJSON_AddArrayToObject(item, "parts");
         if (i < (uint32_t)cJSON_GetArraySize(told))
@@ -187,7 +189,7 @@ static void add_stalls(const struct facts *facts, const cJSON *told, cJSON *outa
     }
 }
 
-static void add_groups(const struct facts *facts, cJSON *outages)
+static void add_partition_outages(const struct facts *facts, cJSON *outages)
 {
     const struct partition_episode *items;
     uint32_t count = measures_partitions(facts->report->run->measures, &items);
@@ -198,23 +200,24 @@ static void add_groups(const struct facts *facts, cJSON *outages)
                items[end].cause == items[first].cause && is_leader_loss(&items[end]))
             end++;
         if (is_leader_loss(&items[first]))
-            cJSON_AddItemToArray(outages, tree_of_group(facts, &items[first], end - first, told));
+            cJSON_AddItemToArray(outages,
+                                 grouped_outage_json(facts, &items[first], end - first, told));
     }
     add_stalls(facts, told, outages);
     cJSON_Delete(told);
 }
 
-/* ---- rows ---- */
+/* ---- one chart row per partition ---- */
 
 /* Returns the longest wait of the partition's producers, or 0 if it is below LONG_WAIT_NS. */
-static uint64_t stall_ns(const struct run *run, uint32_t partition)
+static uint64_t longest_write_stall_ns(const struct run *run, uint32_t partition)
 {
     struct stall stall = partition_longest_wait(run->measures, partition);
     return stall.to_ns - stall.from_ns >= LONG_WAIT_NS ? stall.to_ns - stall.from_ns : 0;
 }
 
-/* Chooses the partitions that get a row: those with the longest outages or stalls, then the first
- * of the others. Returns a flag per partition, which the caller frees. */
+/* Chooses up to ROWS_MAX partitions to draw in the chart, preferring those with the longest outages
+ * or write stalls. Returns a flag per partition, in an array that the caller frees. */
 static bool *choose_partition_rows(const struct facts *facts)
 {
     const struct run *run = facts->report->run;
@@ -224,7 +227,7 @@ static bool *choose_partition_rows(const struct facts *facts)
     uint64_t *outage_ns = allocate(count, sizeof *outage_ns);
     bool *chosen = allocate(count, sizeof *chosen);
     for (uint32_t i = 0; i < count; i++)
-        outage_ns[i] = stall_ns(run, i);
+        outage_ns[i] = longest_write_stall_ns(run, i);
     for (uint32_t i = 0; i < episodes; i++) {
         uint64_t *most = &outage_ns[items[i].partition];
         if (is_leader_loss(&items[i]) && episode_length_ns(run, &items[i]) > *most)
@@ -244,11 +247,11 @@ static bool *choose_partition_rows(const struct facts *facts)
 
 /* Returns a partition's state as [from, leader, in-sync replicas...]. It holds until the next
  * change. */
-static cJSON *tree_of_change(const struct facts *facts, const struct partition_move *move)
+static cJSON *partition_state_json(const struct facts *facts, const struct partition_move *move)
 {
     const struct metadata_layout *layout = &facts->report->run->scenario->layout;
     cJSON *item = cJSON_CreateArray();
-    cJSON_AddItemToArray(item, tree_of_us(move->at_ns));
+    cJSON_AddItemToArray(item, microseconds_json(move->at_ns));
     cJSON_AddItemToArray(item, cJSON_CreateNumber(move->node));
     for (uint32_t position = 0; position < layout->stride; position++)
         if (move->isr & metadata_at(position))
@@ -257,7 +260,7 @@ static cJSON *tree_of_change(const struct facts *facts, const struct partition_m
     return item;
 }
 
-static cJSON *tree_of_row(const struct facts *facts, uint32_t partition)
+static cJSON *partition_history_json(const struct facts *facts, uint32_t partition)
 {
     const struct run *run = facts->report->run;
     const struct partition_episode *items;
@@ -268,34 +271,35 @@ static cJSON *tree_of_row(const struct facts *facts, uint32_t partition)
     for (size_t i = 0; i < facts->recording->move_count; i++) {
         const struct partition_move *move = &facts->recording->moves[i];
         if (move->partition == partition && move->kind == RECORD_PARTITION_CHANGED)
-            cJSON_AddItemToArray(changes, tree_of_change(facts, move));
+            cJSON_AddItemToArray(changes, partition_state_json(facts, move));
     }
-    if (stall_ns(run, partition)) {
+    if (longest_write_stall_ns(run, partition)) {
         struct stall longest = partition_longest_wait(run->measures, partition);
         cJSON *stall = cJSON_AddArrayToObject(row, "stall");
-        cJSON_AddItemToArray(stall, tree_of_us(longest.from_ns));
-        cJSON_AddItemToArray(stall, tree_of_us(longest.to_ns));
+        cJSON_AddItemToArray(stall, microseconds_json(longest.from_ns));
+        cJSON_AddItemToArray(stall, microseconds_json(longest.to_ns));
     }
     cJSON *without = cJSON_AddArrayToObject(row, "without");
     for (uint32_t i = 0; i < count; i++) {
         if (items[i].partition != partition || items[i].outcome == PARTITION_KEPT)
             continue;
         cJSON *times = cJSON_CreateArray();
-        cJSON_AddItemToArray(times, tree_of_us(items[i].begin_ns));
+        cJSON_AddItemToArray(times, microseconds_json(items[i].begin_ns));
         cJSON_AddItemToArray(
-            times, tree_of_us(items[i].outcome == PARTITION_OPEN ? NS_MAX : items[i].end_ns));
+            times,
+            microseconds_json(items[i].outcome == PARTITION_OPEN ? NS_MAX : items[i].end_ns));
         cJSON_AddItemToArray(without, times);
     }
     return row;
 }
 
-void partitions_add(const struct facts *facts, cJSON *tree, cJSON *outages)
+void add_partitions_json(const struct facts *facts, cJSON *tree, cJSON *outages)
 {
     uint32_t count = facts->report->run->scenario->layout.partition_count;
     struct explained_run told = {facts->report, facts->watch};
     if (!count)
         return;
-    add_groups(facts, outages);
+    add_partition_outages(facts, outages);
     cJSON *partitions = cJSON_AddObjectToObject(tree, "partitions");
     tree_add_count(partitions, "count", data_partition_count(facts->report->run->scenario));
     cJSON_AddBoolToObject(partitions, "controller",
@@ -305,33 +309,34 @@ void partitions_add(const struct facts *facts, cJSON *tree, cJSON *outages)
     bool *chosen = choose_partition_rows(facts);
     for (uint32_t i = 0; i < count; i++)
         if (chosen[i])
-            cJSON_AddItemToArray(rows, tree_of_row(facts, i));
+            cJSON_AddItemToArray(rows, partition_history_json(facts, i));
     free(chosen);
 }
 
 /* ---- brokers ---- */
 
-static void add_lead_count(cJSON *list, uint64_t at_ns, uint32_t count)
+static void append_led_partition_count(cJSON *list, uint64_t at_ns, uint32_t count)
 {
     cJSON *item = cJSON_CreateArray();
-    cJSON_AddItemToArray(item, tree_of_us(at_ns));
+    cJSON_AddItemToArray(item, microseconds_json(at_ns));
     cJSON_AddItemToArray(item, cJSON_CreateNumber(count));
     cJSON_AddItemToArray(list, item);
 }
 
-cJSON *tree_of_leads(const struct recording *recording, uint32_t node)
+cJSON *led_partition_counts_json(const struct recording *recording, uint32_t node)
 {
     cJSON *list = cJSON_CreateArray();
     uint64_t since_ns = 0;
     uint32_t count = 0, told = 0;
-    /* A leader takes a partition over again in each new epoch, without leaving it in between. */
+    /* Keep a flag per partition to avoid counting it twice: a leader reports the partition again in
+     * each new epoch, without giving it up first. */
     bool *leads = allocate(recording->run->scenario->layout.partition_count + 1, sizeof *leads);
     for (size_t i = 0; i < recording->move_count; i++) {
         const struct partition_move *move = &recording->moves[i];
         if (move->node != node || move->kind == RECORD_PARTITION_CHANGED)
             continue;
         if (move->at_ns != since_ns && count != told) { /* merge all changes at the same instant */
-            add_lead_count(list, since_ns, count);
+            append_led_partition_count(list, since_ns, count);
             told = count;
         }
         since_ns = move->at_ns;
@@ -341,6 +346,6 @@ cJSON *tree_of_leads(const struct recording *recording, uint32_t node)
     }
     free(leads);
     if (count != told)
-        add_lead_count(list, since_ns, count);
+        append_led_partition_count(list, since_ns, count);
     return list;
 }

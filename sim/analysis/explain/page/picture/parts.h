@@ -7,46 +7,49 @@
 #include "sim/observe/timeline/recording.h"
 #include "sim/show/browser/picture.h"
 
-/* The inputs of a picture. facts_tree converts them to the JSON that the page draws; the caller
- * owns the result. */
+/* The data from which a run's HTML page is built. page_data_json converts it to JSON, which the
+ * caller owns. */
 struct facts {
     const struct report *report;
     const struct watch *watch;
     const struct recording *recording;
 };
-cJSON *facts_tree(const struct facts *facts);
-/* Adds "partitions" to the tree, and the partitions' outages to `outages`. */
-void partitions_add(const struct facts *facts, cJSON *tree, cJSON *outages);
-/* Returns how many partitions the broker led over time, as a list of [from, count]. Each entry
- * holds until the next. */
-cJSON *tree_of_leads(const struct recording *recording, uint32_t node);
+cJSON *page_data_json(const struct facts *facts);
+/* Adds a "partitions" object to the page's JSON, and appends the partitions' outages to
+ * `outages`. */
+void add_partitions_json(const struct facts *facts, cJSON *tree, cJSON *outages);
+/* Returns how many partitions the broker led over time, as a JSON list of [from, count]. Each count
+ * applies until the next entry. */
+cJSON *led_partition_counts_json(const struct recording *recording, uint32_t node);
 
-/* Adds "whatIf": the actions that the page offers, and the command that adds one. */
-void offers_add(const struct facts *facts, cJSON *tree);
+/* Adds "whatIf" to the page's JSON: the faults that the user can add from the page, and the command
+ * that reruns with one. */
+void add_what_if_menu(const struct facts *facts, cJSON *tree);
 
-/* Tracks the cluster's state. Call states_update after each event. Once the recording is finished,
- * states_add gives the page references to the collected states. */
+/* Collects the cluster's state over time for the HTML page. Call states_update after each event,
+ * and attach_states_to_page when the recording is finished. The page then points into `states`, so
+ * free `states` last. */
 struct states;
 struct states *states_open(const struct recording *recording, const struct cluster_state *cluster);
 void states_update(struct states *states, const struct cluster_state *cluster);
-void states_add(struct states *states, struct picture_page *page);
+void attach_states_to_page(struct states *states, struct picture_page *page);
 void states_free(struct states *states);
 
-/* Converts to microseconds. It rounds up, so that `explain --at` with a record's time shows the
- * record's effect. */
-static inline uint64_t us_of(uint64_t ns)
+/* Converts nanoseconds to microseconds. Rounds up, so that passing an event's time to `explain
+ * --at` shows the state after that event. */
+static inline uint64_t ns_to_us_rounded_up(uint64_t ns)
 {
     return ns / NS_PER_US + (ns % NS_PER_US != 0);
 }
 
 /* Returns a time as JSON, in microseconds since the start of the run, or null for NS_MAX and
  * above. */
-cJSON *tree_of_us(uint64_t ns);
+cJSON *microseconds_json(uint64_t ns);
 /* Appends a phase of an outage as [words, end]. Each phase begins where the previous one ends. */
-void add_part(cJSON *parts, const char *words, uint64_t end_ns);
+void add_outage_phase(cJSON *parts, const char *words, uint64_t end_ns);
 
-/* Returns the recorded events as an array that the caller frees. Adds the sentences and labels that
- * they refer to to the tree. */
-struct picture_record *records_of(const struct facts *facts, cJSON *tree);
+/* Returns the recorded trace events as an array that the caller frees. The events refer to
+ * sentences and labels by index; those lists are added to the JSON object `tree`. */
+struct picture_record *build_page_events(const struct facts *facts, cJSON *tree);
 
 #endif

@@ -1,4 +1,4 @@
-/* Runs a scenario with the observers that its picture needs, and writes the page. */
+/* Runs a scenario while recording what its HTML page shows, and writes the page. */
 #include "sim/analysis/explain/page/picture/run.h"
 
 #include <inttypes.h>
@@ -14,24 +14,24 @@ struct picture_observers {
     struct states *states;
 };
 
-static bool write_run(const struct facts *facts, struct states *states, const char *path,
-                      struct error *error)
+static bool write_html_page(const struct facts *facts, struct states *states, const char *path,
+                            struct error *error)
 {
     const struct scenario *scenario = facts->report->run->scenario;
     struct picture_page page = {.name = scenario->name,
                                 .description = scenario->description,
-                                .facts = facts_tree(facts),
+                                .facts = page_data_json(facts),
                                 .count = facts->recording->count};
-    struct picture_record *records = records_of(facts, page.facts);
+    struct picture_record *records = build_page_events(facts, page.facts);
     page.records = records;
-    states_add(states, &page);
+    attach_states_to_page(states, &page);
     bool ok = picture_write_page(&page, path, error);
     free(records);
     cJSON_Delete(page.facts);
     return ok;
 }
 
-static void subscribe(void *context, const struct cluster_state *cluster)
+static void attach_page_observers(void *context, const struct cluster_state *cluster)
 {
     struct picture_observers *observers = context;
     strip_open(observers->strip, cluster);
@@ -45,7 +45,7 @@ bool picture_write(const struct picture_plan *picture, struct text *name, struct
     struct watch *watch = watch_new();
     struct recording recording = {.run = run};
     struct picture_observers observers = {strip_new(), &recording, NULL};
-    struct run_options options = {.subscribe = subscribe, .context = &observers};
+    struct run_options options = {.subscribe = attach_page_observers, .context = &observers};
     struct record evidence[EVIDENCE_MAX];
     struct text path = {0};
     struct report report = {.run = run,
@@ -62,8 +62,8 @@ bool picture_write(const struct picture_plan *picture, struct text *name, struct
     text_file_name(name, picture->name);
     text_add(name, "-seed%" PRIu64 ".html", picture->seed);
     text_add(&path, "%s/%s", picture->folder, text_of(name));
-    bool ok = write_run(&(struct facts){&report, watch, &recording}, observers.states,
-                        text_of(&path), error);
+    bool ok = write_html_page(&(struct facts){&report, watch, &recording}, observers.states,
+                              text_of(&path), error);
     text_close(&path);
     states_free(observers.states);
     recording_close(&recording);

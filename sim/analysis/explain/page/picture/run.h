@@ -1,4 +1,4 @@
-/* Runs a scenario and writes the run's picture as an HTML page. */
+/* Runs a scenario and writes an HTML page that visualizes the run. */
 #ifndef SIM_ANALYSIS_EXPLAIN_PAGE_PICTURE_RUN_H
 #define SIM_ANALYSIS_EXPLAIN_PAGE_PICTURE_RUN_H
 

@@ -1,6 +1,6 @@
-/* Tracks the state of each node, link and partition after each event, for the page to show at its
- * cursor. A timer can change without a record, so this reads the world directly, as `explain --at`
- * does. */
+/* Stores the state of each node, link and partition after each event, so that the HTML page can
+ * show it at the cursor. Reads the simulator's state directly, as `explain --at` does, because a
+ * timer can change without a trace event. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -16,16 +16,17 @@ struct states {
     struct raft_set *cut;         /* [from]: the nodes that it does not reach */
     struct text troubled;         /* the latest description of unhealthy partitions, one per line */
     cJSON *cuts, *partitions;
-    uint64_t whole_from_ns; /* the recording's whole_from_ns when the states were last thinned */
+    /* the value of recording->whole_from_ns when routine states were last dropped */
+    uint64_t whole_from_ns;
     bool links_changed, partitions_changed;
 };
 
 /* ---- nodes ---- */
 
-static struct picture_state state_of(const struct cluster_state *cluster, uint32_t id)
+static struct picture_state current_node_state(const struct cluster_state *cluster, uint32_t id)
 {
     const struct node_state *node = cluster->nodes[id];
-    struct picture_state state = {.at_us = us_of(cluster->now_ns), .node = id};
+    struct picture_state state = {.at_us = ns_to_us_rounded_up(cluster->now_ns), .node = id};
     if (!node->running) {
         state.process = node->incarnation ? PROCESS_DOWN : PROCESS_ABSENT;
         return state;
@@ -37,7 +38,7 @@ static struct picture_state state_of(const struct cluster_state *cluster, uint32
     state.term = node->view->term;
     state.vote = node->view->vote;
     state.lead = node->view->lead;
-    state.due_us = due_ns < NS_MAX ? us_of(due_ns) : 0;
+    state.due_us = due_ns < NS_MAX ? ns_to_us_rounded_up(due_ns) : 0;
     state.last = node->view->last;
     state.last_term = state.last ? node_entry(node, state.last).term : 0;
     return state;
@@ -53,7 +54,7 @@ static bool is_routine_change(const struct picture_state *before, const struct p
 
 static void update_node(struct states *states, const struct cluster_state *cluster, uint32_t id)
 {
-    struct picture_state state = state_of(cluster, id), *latest = &states->latest[id];
+    struct picture_state state = current_node_state(cluster, id), *latest = &states->latest[id];
     if (is_routine_change(latest, &state) && latest->due_us == state.due_us &&
         latest->last == state.last && latest->last_term == state.last_term)
         return;
@@ -62,8 +63,9 @@ static void update_node(struct states *states, const struct cluster_state *clust
     states->items[states->count++] = *latest = state;
 }
 
-/* Merges each run of routine states into one without timer and log, wherever the recording has
- * dropped routine traffic. */
+/* Saves space in the periods for which the recording dropped routine traffic. There, consecutive
+ * states of a node that differ only in timer and log are merged into one state without those
+ * fields. */
 static void drop_routine_states(struct states *states, uint32_t node_count)
 {
     struct picture_state *before = allocate(node_count + 1, sizeof *before);
@@ -97,7 +99,7 @@ static void update_links(struct states *states, const struct cluster_state *clus
         return;
     states->cut[from] = cut;
     cJSON *item = cJSON_CreateArray();
-    cJSON_AddItemToArray(item, tree_of_us(cluster->now_ns));
+    cJSON_AddItemToArray(item, microseconds_json(cluster->now_ns));
     cJSON_AddItemToArray(item, cJSON_CreateNumber(from));
     for (uint32_t to = raft_set_next(&cut, 0); to; to = raft_set_next(&cut, to))
         cJSON_AddItemToArray(item, cJSON_CreateNumber(to));
@@ -116,7 +118,7 @@ static void update_partitions(struct states *states, const struct cluster_state 
     }
     if (strcmp(text_of(&words), text_of(&states->troubled)) != 0) {
         cJSON *item = cJSON_CreateArray();
-        cJSON_AddItemToArray(item, tree_of_us(cluster->now_ns));
+        cJSON_AddItemToArray(item, microseconds_json(cluster->now_ns));
         cJSON_AddItemToArray(item, cJSON_CreateString(text_of(&words)));
         cJSON_AddItemToArray(states->partitions, item);
     }
@@ -126,7 +128,8 @@ static void update_partitions(struct states *states, const struct cluster_state 
 
 /* ---- lifecycle ---- */
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void flag_link_or_partition_change(void *state, const struct cluster_state *cluster,
+                                          const struct record *record)
 {
     struct states *states = state;
     states->links_changed |= record->kind == RECORD_LINKS;
@@ -141,11 +144,12 @@ struct states *states_open(const struct recording *recording, const struct clust
                               .cut = allocate(cluster->node_count + 1, sizeof *states->cut),
                               .cuts = cJSON_CreateArray(),
                               .partitions = cJSON_CreateArray()};
-    cluster_subscribe(cluster,
-                      KINDS(RECORD_LINKS, RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED,
-                            RECORD_RESUMED, RECORD_ACTION_BEGIN, RECORD_ACTION_END,
-                            RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_PARTITION_LEFT),
-                      (struct subscription){.observe = observe, .state = states});
+    cluster_subscribe(
+        cluster,
+        KINDS(RECORD_LINKS, RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED,
+              RECORD_ACTION_BEGIN, RECORD_ACTION_END, RECORD_PARTITION_CHANGED,
+              RECORD_PARTITION_LED, RECORD_PARTITION_LEFT),
+        (struct subscription){.observe = flag_link_or_partition_change, .state = states});
     return states;
 }
 
@@ -163,7 +167,7 @@ void states_update(struct states *states, const struct cluster_state *cluster)
         drop_routine_states(states, cluster->node_count);
 }
 
-void states_add(struct states *states, struct picture_page *page)
+void attach_states_to_page(struct states *states, struct picture_page *page)
 {
     drop_routine_states(states, states->recording->run->cluster->node_count);
     page->states = states->items;
