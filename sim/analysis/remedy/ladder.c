@@ -4,7 +4,7 @@
 
 #include "sim/scenario/system_tools.h"
 
-struct text *ladder_add(struct ladder *ladder, enum rung rung, const char *what)
+struct text *add_recovery_step(struct ladder *ladder, enum rung rung, const char *what)
 {
     must(ladder->count < STEPS_MAX);
     ladder->steps[ladder->count] = (struct step){.rung = rung, .what = what};
@@ -54,7 +54,7 @@ static void add_bring_back_step(struct ladder *ladder, const struct trouble *tro
              present = trouble->voters - trouble->absent_count - trouble->erased_count;
     bool counts = trouble->voters && present < needed, is_cut = trouble->absence == ABSENT_CUT_OFF;
     bool is_down = trouble->absence == ABSENT_DOWN || trouble->absence == ABSENT_FAILED;
-    struct text *text = ladder_add(ladder, is_cut ? RUNG_NETWORK : RUNG_START, "return");
+    struct text *text = add_recovery_step(ladder, is_cut ? RUNG_NETWORK : RUNG_START, "return");
     if (trouble->absence == ABSENT_FAILED)
         text_add(text, "Fix the error that made the process exit. ");
     text_add(text, is_down ? "Start " : is_cut ? "Reconnect " : "Bring back ");
@@ -84,7 +84,7 @@ static bool too_few_have_data(const struct trouble *trouble)
 static void add_lost_disk_step(struct ladder *ladder, const struct trouble *trouble)
 {
     bool one = trouble->erased_count == 1;
-    struct text *text = ladder_add(ladder, RUNG_LOOK, "lost");
+    struct text *text = add_recovery_step(ladder, RUNG_LOOK, "lost");
     text_add(text, "%s lost %s. ", trouble->erased, one ? "its disk" : "their disks");
     text_add(text,
              "Do not start %s without data under the old %s, because an empty voter can help elect "
@@ -98,7 +98,7 @@ static void add_start_steps(struct ladder *ladder, const struct advice_context *
 {
     const struct trouble *trouble = advice->trouble;
     if (trouble->reason == REASON_DATA || trouble->damaged)
-        text_add(ladder_add(ladder, RUNG_START, "volume"),
+        text_add(add_recovery_step(ladder, RUNG_START, "volume"),
                  "The data may be intact elsewhere. Check the data path in %s, and use `findmnt -T "
                  "DIRECTORY` to check that the right volume is mounted. If either is wrong, fix "
                  "only that and start the member.",
@@ -106,12 +106,12 @@ static void add_start_steps(struct ladder *ladder, const struct advice_context *
     switch ((int)trouble->reason) {
     case REASON_OTHER:
         if (trouble->majority != MAJORITY_UNKNOWN && !trouble->absent_count)
-            text_add(ladder_add(ladder, RUNG_START, "start"),
+            text_add(add_recovery_step(ladder, RUNG_START, "start"),
                      "Check that the unresponsive members are running and reachable. Start any "
                      "that are down, keeping their data.");
         break;
     case REASON_NAME:
-        text_add(ladder_add(ladder, RUNG_START, "start"),
+        text_add(add_recovery_step(ladder, RUNG_START, "start"),
                  "Check that these members are running. A stopped container or pod has no "
                  "DNS entry. Start any that are down, keeping their data.");
         break;
@@ -121,17 +121,17 @@ static void add_start_steps(struct ladder *ladder, const struct advice_context *
     case REASON_NO_ROUTE:
     case REASON_SILENT:
     case REASON_TIMEOUT:
-        text_add(ladder_add(ladder, RUNG_START, "start"),
+        text_add(add_recovery_step(ladder, RUNG_START, "start"),
                  "Check that the unreachable members and their hosts are running. Start any that "
                  "are down, keeping their data.");
         break;
     case REASON_DISK_FULL:
-        text_add(ladder_add(ladder, RUNG_START, "disk"),
+        text_add(add_recovery_step(ladder, RUNG_START, "disk"),
                  "Free space on that disk, but do not delete anything in the data directory. Then "
                  "start the member.");
         break;
     case REASON_PORT_TAKEN:
-        text_add(ladder_add(ladder, RUNG_START, "port"),
+        text_add(add_recovery_step(ladder, RUNG_START, "port"),
                  "Run `ss -ltnp` to find the process that is using the port; it may be an old "
                  "instance of this member. Stop it, then start the member.");
         break;
@@ -145,7 +145,7 @@ static void add_network_step(struct ladder *ladder, const struct advice_context 
     const char *const *phrases = advice->phrases;
     switch ((int)advice->trouble->reason) {
     case REASON_NAME:
-        text_add(ladder_add(ladder, RUNG_NETWORK, "names"),
+        text_add(add_recovery_step(ladder, RUNG_NETWORK, "names"),
                  "If the members are running, try `getent hosts HOST` on the host that cannot "
                  "reach them. Fix the DNS records or the names in %s.",
                  phrases[HOW_PEERS]);
@@ -153,7 +153,7 @@ static void add_network_step(struct ladder *ladder, const struct advice_context 
     case REASON_REFUSED:
     case REASON_FAILED:
     case REASON_GONE:
-        text_add(ladder_add(ladder, RUNG_NETWORK, "ports"),
+        text_add(add_recovery_step(ladder, RUNG_NETWORK, "ports"),
                  "If the members are running, use `ss -ltn` to check that each listens on the "
                  "address and port that the others dial. Compare %s with %s. %s",
                  phrases[HOW_LISTEN], phrases[HOW_PEERS], phrases[HOW_MOVED]);
@@ -161,25 +161,25 @@ static void add_network_step(struct ladder *ladder, const struct advice_context 
     case REASON_NO_ROUTE:
     case REASON_SILENT:
     case REASON_TIMEOUT:
-        text_add(ladder_add(ladder, RUNG_NETWORK, "network"),
+        text_add(add_recovery_step(ladder, RUNG_NETWORK, "network"),
                  "If the members are running, try `nc -vz -w 3 HOST PORT` between them to see "
                  "whether a firewall blocks the port. %s",
                  phrases[HOW_MOVED]);
         break;
     case REASON_CERTIFICATE:
-        text_add(ladder_add(ladder, RUNG_NETWORK, "TLS"),
+        text_add(add_recovery_step(ladder, RUNG_NETWORK, "TLS"),
                  "Each certificate must be unexpired, signed by a CA that the other members trust, "
                  "and valid for %s. Inspect it with `openssl x509 -noout -text -in CERTIFICATE`, "
                  "and check %s.",
                  phrases[HOW_CERTIFIED], phrases[HOW_TLS]);
         break;
     case REASON_PLAINTEXT:
-        text_add(ladder_add(ladder, RUNG_NETWORK, "TLS"),
+        text_add(add_recovery_step(ladder, RUNG_NETWORK, "TLS"),
                  "Turn TLS on for all members or for none. Check %s.", phrases[HOW_TLS]);
         break;
     case REASON_LOGIN:
     case REASON_FORBIDDEN:
-        add_sentence(ladder_add(ladder, RUNG_NETWORK, "login"), phrases[HOW_LOGIN]);
+        add_sentence(add_recovery_step(ladder, RUNG_NETWORK, "login"), phrases[HOW_LOGIN]);
         break;
     default:
         break;
@@ -192,7 +192,7 @@ static void add_replace_steps(struct ladder *ladder, const struct advice_context
                               const char *which)
 {
     if (advice->trouble->too_few_left) {
-        text_add(ladder_add(ladder, RUNG_MEMBERS, "check"),
+        text_add(add_recovery_step(ladder, RUNG_MEMBERS, "check"),
                  "Do not replace %s yet. It would need a leader to copy the data from, and too few "
                  "other voters are up to elect one. Start the voters that are down, then run "
                  "diagnose on the new logs.",
@@ -200,10 +200,10 @@ static void add_replace_steps(struct ladder *ladder, const struct advice_context
         return;
     }
     text_add(
-        ladder_add(ladder, RUNG_MEMBERS, "check"),
+        add_recovery_step(ladder, RUNG_MEMBERS, "check"),
         "Continue only if the other members hold your data and have elected a leader without %s.",
         which);
-    text_add(ladder_add(ladder, RUNG_MEMBERS, "replace"),
+    text_add(add_recovery_step(ladder, RUNG_MEMBERS, "replace"),
              "Stop only that member and move its data directory aside. %s",
              advice->phrases[HOW_REPLACE]);
     mark_destructive(ladder, "This loses any data that exists only on this member.");
@@ -216,24 +216,24 @@ static void add_membership_steps(struct ladder *ladder, const struct advice_cont
     if (trouble->reason == REASON_DATA && trouble->majority != MAJORITY_LOST) {
         add_replace_steps(ladder, advice, "the damaged member");
     } else if (trouble->reason == REASON_CLUSTER) {
-        text_add(ladder_add(ladder, RUNG_MEMBERS, "compare"),
+        text_add(add_recovery_step(ladder, RUNG_MEMBERS, "compare"),
                  "%s If a member uses the wrong data directory or connects to another cluster, fix "
                  "only that.",
                  phrases[HOW_IDS]);
         add_replace_steps(ladder, advice, "the mismatched member");
         if (!trouble->has_leader && phrases[HOW_BOOTSTRAP]) {
-            text_add(ladder_add(ladder, RUNG_MEMBERS, "anew"),
+            text_add(add_recovery_step(ladder, RUNG_MEMBERS, "anew"),
                      "Use this alternative only if the cluster is new and has never stored "
                      "anything. Stop all members and move their data directories aside. %s",
                      phrases[HOW_BOOTSTRAP]);
             mark_destructive(ladder, "This loses all data in the cluster.");
         }
     } else if (trouble->reason == REASON_STRANGER) {
-        add_sentence(ladder_add(ladder, RUNG_MEMBERS, "compare"), phrases[HOW_LISTS]);
+        add_sentence(add_recovery_step(ladder, RUNG_MEMBERS, "compare"), phrases[HOW_LISTS]);
     }
     if (!trouble->stays_away || trouble->voters == 1 || too_few_have_data(trouble))
         return;
-    struct text *text = ladder_add(ladder, RUNG_MEMBERS, "remove");
+    struct text *text = add_recovery_step(ladder, RUNG_MEMBERS, "remove");
     const char *command = system_commands(trouble->system).remove;
     text_add(text, "Voters that are permanently gone still count towards the quorum size. Once "
                    "there is a leader, remove those voters");
@@ -245,20 +245,20 @@ static void add_membership_steps(struct ladder *ladder, const struct advice_cont
 
 /* ---- a new cluster ---- */
 
-/* Adds the steps to restore a snapshot, for when no voter has usable data. For a sole voter this
- * does not count as forcing a new cluster. */
+/* Adds the steps to restore a snapshot, for when no voter has usable data. With a single voter,
+ * they are ranked as a membership change, not as forcing a new cluster. */
 static void add_restore_steps(struct ladder *ladder, const struct advice_context *advice)
 {
     bool is_alone = advice->trouble->voters == 1;
     enum rung rung = is_alone ? RUNG_MEMBERS : RUNG_FORCE;
     const char *how = advice->phrases[HOW_RESTORE];
-    text_add(ladder_add(ladder, rung, "check"), "%s",
+    text_add(add_recovery_step(ladder, rung, "check"), "%s",
              is_alone
                  ? "Continue only if this is the only voter and it cannot start with its data. "
                    "Copy what is left of its data directory, because no other member has the data."
                  : "Continue only if no voter can start with its data. Copy every data directory, "
                    "because even a damaged one may contain writes that no snapshot has.");
-    text_add(ladder_add(ladder, rung, "restore"), "Restore the latest snapshot: %s",
+    text_add(add_recovery_step(ladder, rung, "restore"), "Restore the latest snapshot: %s",
              how ? how : "follow the procedure in your system's manual.");
     mark_destructive(ladder, "This loses all writes since the snapshot.");
 }
@@ -273,24 +273,24 @@ static void add_force_cluster_steps(struct ladder *ladder, const struct advice_c
         return;
     }
     if (!phrases[HOW_FORCE]) {
-        text_add(ladder_add(ladder, RUNG_FORCE, "do not"),
+        text_add(add_recovery_step(ladder, RUNG_FORCE, "do not"),
                  "Do not replace a majority with empty members, because they can elect a leader "
                  "that has none of the data.");
         return;
     }
     text_add(
-        ladder_add(ladder, RUNG_FORCE, "check"),
+        add_recovery_step(ladder, RUNG_FORCE, "check"),
         "Continue only if no member has a leader and you cannot recover a majority of the voters "
         "with their data. Make sure that the missing members are stopped and stay stopped, or you "
         "will have two clusters. Copy every remaining data directory.%s",
         trouble->damaged ? " A damaged member counts as missing." : "");
-    add_sentence(ladder_add(ladder, RUNG_FORCE, "force"), phrases[HOW_FORCE]);
+    add_sentence(add_recovery_step(ladder, RUNG_FORCE, "force"), phrases[HOW_FORCE]);
     mark_destructive(
         ladder, "This can lose acknowledged writes. Any write that the remaining members have not "
                 "committed may be lost.");
     if (!phrases[HOW_RESTORE])
         return;
-    text_add(ladder_add(ladder, RUNG_FORCE, "restore"),
+    text_add(add_recovery_step(ladder, RUNG_FORCE, "restore"),
              "Restore a snapshot only if no member's data is intact. To do so, %s",
              phrases[HOW_RESTORE]);
     mark_destructive(ladder, "This loses all writes since the snapshot.");
@@ -298,7 +298,7 @@ static void add_force_cluster_steps(struct ladder *ladder, const struct advice_c
 
 static void add_do_not_force_step(struct ladder *ladder, const struct advice_context *advice)
 {
-    struct text *text = ladder_add(ladder, RUNG_FORCE, "not yet");
+    struct text *text = add_recovery_step(ladder, RUNG_FORCE, "not yet");
     const char *tool = advice->phrases[HOW_FORCE_NAME];
     text_add(text, "Do not force a new cluster");
     if (tool)
@@ -317,10 +317,10 @@ void ladder_add_trouble(struct ladder *ladder, const struct trouble *trouble)
     bool is_healthy =
         trouble->has_leader && trouble->reason == REASON_OTHER && !trouble->absent_count;
     if (!trouble->is_simulated && !is_healthy && advice.phrases[HOW_STATUS])
-        text_add(ladder_add(ladder, RUNG_LOOK, "look"), "Check for a leader: %s",
+        text_add(add_recovery_step(ladder, RUNG_LOOK, "look"), "Check for a leader: %s",
                  advice.phrases[HOW_STATUS]);
     else if (!is_healthy && trouble->product && !trouble->system)
-        text_add(ladder_add(ladder, RUNG_LOOK, "look"),
+        text_add(add_recovery_step(ladder, RUNG_LOOK, "look"),
                  "raftsim has no commands for %s, so see that product's manual.", trouble->product);
     if (trouble->erased_count)
         add_lost_disk_step(ladder, trouble);
@@ -341,7 +341,7 @@ void ladder_add_trouble(struct ladder *ladder, const struct trouble *trouble)
 static void add_unclean_election_step(struct ladder *ladder,
                                       const struct offline_partitions *offline)
 {
-    struct text *text = ladder_add(ladder, RUNG_FORCE, "unclean");
+    struct text *text = add_recovery_step(ladder, RUNG_FORCE, "unclean");
     text_add(text, "%s %s %s, which %s not in sync",
              offline->in_sync_count ? "If that is not possible," : "Then",
              offline->others_run ? "use" : "start", offline->others,
@@ -360,15 +360,15 @@ static void add_unclean_election_step(struct ladder *ladder,
                 "replicas return later.");
 }
 
-void ladder_add_partitions(struct ladder *ladder, const struct offline_partitions *offline)
+void add_partition_recovery_steps(struct ladder *ladder, const struct offline_partitions *offline)
 {
     if (offline->erased)
         text_add(
-            ladder_add(ladder, RUNG_LOOK, "lost"),
+            add_recovery_step(ladder, RUNG_LOOK, "lost"),
             "The records on %s were lost with the disk, and a restart will not bring them back.",
             offline->erased);
     if (offline->in_sync_count)
-        text_add(ladder_add(ladder, RUNG_START, "in sync"),
+        text_add(add_recovery_step(ladder, RUNG_START, "in sync"),
                  "For %s, first %s %s with %s intact. A clean election needs a replica that was "
                  "last in sync. %s",
                  offline->names, offline->in_sync_run ? "bring back" : "start", offline->in_sync,
@@ -376,11 +376,11 @@ void ladder_add_partitions(struct ladder *ladder, const struct offline_partition
                  offline->lost_cache ? "This loses only the records that were still in the page "
                                        "cache when the power failed."
                                      : "This loses no records.");
-    text_add(ladder_add(ladder, RUNG_FORCE, "check"),
+    text_add(add_recovery_step(ladder, RUNG_FORCE, "check"),
              "Continue only if no replica that was in sync can return with its disk.");
     if (offline->other_count)
         add_unclean_election_step(ladder, offline);
-    text_add(ladder_add(ladder, RUNG_FORCE, "empty"),
+    text_add(add_recovery_step(ladder, RUNG_FORCE, "empty"),
              "Do this only if every replica's disk is lost. Start a broker with an empty disk and "
              "a lost broker's id, and request an unclean election if it does not become leader.");
     mark_destructive(ladder, "This loses all records in the partition.");
@@ -388,7 +388,7 @@ void ladder_add_partitions(struct ladder *ladder, const struct offline_partition
 
 /* ---- JSON ---- */
 
-static cJSON *tree_of_commands(const char *text)
+static cJSON *backquoted_commands_json(const char *text)
 {
     cJSON *list = cJSON_CreateArray();
     const char *open, *close;
@@ -415,7 +415,7 @@ cJSON *tree_of_ladder(const struct ladder *ladder)
         cJSON_AddStringToObject(item, "rung", rungs[step->rung]);
         cJSON_AddBoolToObject(item, "destructive", step->loses != NULL);
         cJSON_AddStringToObject(item, "text", text_of(&step->text));
-        cJSON_AddItemToObject(item, "commands", tree_of_commands(text_of(&step->text)));
+        cJSON_AddItemToObject(item, "commands", backquoted_commands_json(text_of(&step->text)));
         cJSON_AddItemToArray(list, item);
     }
     return list;

@@ -1,8 +1,7 @@
-/* Builds the ladder: the recovery steps for a cluster in trouble, ordered from harmless to
- * destructive.
- *
- * `diagnose` and `explain` describe what they found, and this module chooses the steps. A step that
- * can lose data needs evidence, follows a step that checks it, and states what it loses. */
+/* Builds the list of recovery steps for a cluster in trouble, ordered from harmless to destructive
+ * like the rungs of a ladder. `diagnose` and `explain` supply their findings, and this module
+ * chooses the steps. A step that can lose data is listed only with evidence, comes after a step
+ * that checks that evidence, and says what is lost. */
 #ifndef SIM_ANALYSIS_REMEDY_LADDER_H
 #define SIM_ANALYSIS_REMEDY_LADDER_H
 
@@ -43,9 +42,10 @@ struct trouble {
     bool has_leader;
     enum reason reason; /* why members fail to reach each other, or why one exited */
     enum majority majority;
-    uint32_t voters;   /* the number of voters, or 0 if unknown */
-    uint32_t damaged;  /* voters that exited because of their data */
-    bool too_few_left; /* too few voters are up to elect a leader to copy data from */
+    uint32_t voters;  /* the number of voters, or 0 if unknown */
+    uint32_t damaged; /* voters that exited because of their data */
+    /* too few voters are up to elect a leader, which a replaced member needs to get the data */
+    bool too_few_left;
     /* The names and number of the voters that must come back. */
     const char *absent;
     uint32_t absent_count;
@@ -54,7 +54,7 @@ struct trouble {
     const char *erased;
     uint32_t erased_count;
     bool stays_away;    /* some voters may never come back */
-    const char *unsure; /* why there are no steps for a lost majority, or NULL */
+    const char *unsure; /* a sentence on why no steps for a lost majority are offered, or NULL */
 };
 void ladder_add_trouble(struct ladder *ladder, const struct trouble *trouble);
 
@@ -72,11 +72,11 @@ struct offline_partitions {
     const char *topic;
     uint32_t partition;
 };
-void ladder_add_partitions(struct ladder *ladder, const struct offline_partitions *offline);
+void add_partition_recovery_steps(struct ladder *ladder, const struct offline_partitions *offline);
 
-/* Appends a step that loses no data, and returns its text for the caller to fill. Add steps in the
- * order of their rungs. */
-struct text *ladder_add(struct ladder *ladder, enum rung rung, const char *what);
+/* Appends a step that loses no data, and returns its text for the caller to fill. Add steps in
+ * order of increasing risk (enum rung). */
+struct text *add_recovery_step(struct ladder *ladder, enum rung rung, const char *what);
 /* Returns the steps as a JSON array of {what, rung, destructive, text, commands}. The caller owns
  * it. */
 cJSON *tree_of_ladder(const struct ladder *ladder);
