@@ -16,8 +16,9 @@ bool baseline_exists(const char *scenario)
 
 /* ---- the saved scenario ---- */
 
-/* Keeps only the first `count` clients, and removes their timing and retry settings. How a client
- * waits and retries is a change to judge, and has_less_load compares when it sends. */
+/* Keeps only the first `count` clients, and removes their timing and retry settings. Those
+ * settings may differ from the baseline: timeouts and retries are changes to judge, and
+ * has_less_load checks the request rate separately. */
 static void drop_client_settings(cJSON *root, uint32_t count)
 {
     static const char *const keys[] = {"acks", "timeout", "give_up", "buffer",
@@ -35,19 +36,20 @@ static void drop_client_settings(cJSON *root, uint32_t count)
         }
 }
 
-static bool is_slower(const struct distribution *every, const struct distribution *saved)
+static bool sends_less_often(const struct distribution *every, const struct distribution *saved)
 {
     return distribution_median(every) > distribution_median(saved) ||
            distribution_high(every) > distribution_high(saved);
 }
 
-/* Fewer requests may hide a regression, so only a load that grows can be judged. */
+/* Returns true if a client now sends less often, or for a shorter time. Fewer requests may hide
+ * a regression, so such a scenario cannot be checked against the baseline. */
 static bool has_less_load(const struct scenario *saved, const struct scenario *now)
 {
     for (uint32_t i = 0; i < saved->client_count && i < now->client_count; i++) {
         const struct client_plan *old = &saved->clients[i], *own = &now->clients[i];
-        if (is_slower(&own->every, &old->every) || own->from_ns > old->from_ns ||
-            own->until_ns < old->until_ns || is_slower(&own->read.every, &old->read.every) ||
+        if (sends_less_often(&own->every, &old->every) || own->from_ns > old->from_ns ||
+            own->until_ns < old->until_ns || sends_less_often(&own->read.every, &old->read.every) ||
             own->read.from_ns > old->read.from_ns || own->read.until_ns < old->read.until_ns)
             return true;
     }
@@ -56,7 +58,8 @@ static bool has_less_load(const struct scenario *saved, const struct scenario *n
 
 /* Returns the first key of the workload or the faults that differs, or NULL. Runs that differ in
  * such a key cannot show whether the cluster became worse. */
-static const char *changed_experiment_key(const struct scenario *saved, const struct scenario *now)
+static const char *changed_workload_or_fault_key(const struct scenario *saved,
+                                                 const struct scenario *now)
 {
     static const char *const keys[] = {"duration", "clients", "timeline", "chaos", "until"};
     const char *differs = NULL;
@@ -82,7 +85,8 @@ static const char *changed_experiment_key(const struct scenario *saved, const st
 }
 
 /* Reads the scenario again without the keys that only control how harms are judged. */
-static bool drop_judging_keys(struct scenario *scenario, const char *file, struct error *error)
+static bool reread_without_verdict_keys(struct scenario *scenario, const char *file,
+                                        struct error *error)
 {
     struct json json;
     bool read = json_open(&json, "", scenario->text, strlen(scenario->text), error);
@@ -98,9 +102,10 @@ static bool drop_judging_keys(struct scenario *scenario, const char *file, struc
     return read;
 }
 
-/* Reads the saved scenario. raftsim 0.2.0 stored only its digest, so the text is known only if the
- * file has not changed since, whatever --set changes now. */
-static bool read_saved(struct baseline_check *check, struct error *error)
+/* Reads the scenario with which the baseline was saved. raftsim 0.2.0 stored only the scenario's
+ * digest, not its text. In that case the current file is read without --set, and must match the
+ * digest. */
+static bool read_saved_scenario(struct baseline_check *check, struct error *error)
 {
     const struct baseline *baseline = &check->baseline;
     const struct scenario *now = check->now;
@@ -108,7 +113,7 @@ static bool read_saved(struct baseline_check *check, struct error *error)
     bool same = baseline->plan == now->digest;
     if (!variant_read(&check->saved, file, same ? now->text : baseline->text, NULL, error) ||
         (!baseline->text && check->saved.digest != baseline->plan &&
-         !drop_judging_keys(&check->saved, file, error)))
+         !reread_without_verdict_keys(&check->saved, file, error)))
         return refuse(error,
                       "%s: cannot read the saved scenario; pass the --backend or --elector that it "
                       "was saved with, or save the baseline again",
@@ -116,7 +121,7 @@ static bool read_saved(struct baseline_check *check, struct error *error)
     if (check->saved.digest != baseline->plan)
         return refuse(error, "%s was saved for another version of %s; save the baseline again",
                       check->path, file);
-    const char *other = changed_experiment_key(&check->saved, now);
+    const char *other = changed_workload_or_fault_key(&check->saved, now);
     return !other ||
            refuse(
                error,
@@ -127,7 +132,7 @@ static bool read_saved(struct baseline_check *check, struct error *error)
 
 /* Returns the text without the keys that cannot affect a run, or NULL if it is not JSON. The caller
  * frees the result. */
-static char *without_inert_keys(const char *text)
+static char *without_cosmetic_keys(const char *text)
 {
     static const char *const keys[] = {"name",  "description", "measured",
                                        "sweep", STRICT_KEY,    OBJECTIVES_KEY};
@@ -143,14 +148,16 @@ static char *without_inert_keys(const char *text)
     return rest;
 }
 
-static void undo_inert_edits(struct baseline_check *check)
+/* Uses the saved scenario instead of the current one if they differ only in keys that cannot
+ * affect a run, such as "description". */
+static void ignore_cosmetic_edits(struct baseline_check *check)
 {
     const char *saved = check->baseline.text;
     if (!saved || strcmp(saved, check->now->text) == 0)
         return;
     struct error ignored;
-    char *old = without_inert_keys(saved);
-    char *own = without_inert_keys(check->now->text);
+    char *old = without_cosmetic_keys(saved);
+    char *own = without_cosmetic_keys(check->now->text);
     if (old && own && strcmp(old, own) == 0 &&
         variant_read(&check->unedited, check->now->file, saved, NULL, &ignored))
         check->now = &check->unedited;
@@ -169,11 +176,12 @@ bool baseline_check_open(struct baseline_check *check, struct error *error)
         return refuse(error, "--seeds or --runs must cover as many seeds as the baseline (%s)",
                       short_count(baseline->last - baseline->first + 1).text);
     check->given = check->now;
-    undo_inert_edits(check);
-    /* With the same text, only the build of a user's program differs, and the old one is gone. */
+    ignore_cosmetic_edits(check);
+    /* If the text is unchanged, only the build of the user's program can differ. The old build
+     * is gone, so the saved scenario cannot be run again. */
     bool same_text = baseline->text && strcmp(baseline->text, check->now->text) == 0;
     bool runs_saved = check->is_fresh || (baseline->plan != check->now->digest && !same_text);
-    if (runs_saved && !read_saved(check, error))
+    if (runs_saved && !read_saved_scenario(check, error))
         return false;
     check->runs = allocate(1, sizeof *check->runs);
     runs_open(check->runs, baseline->first, baseline->last);
@@ -213,7 +221,7 @@ static bool same_value(double a, double b)
     return a == b || (isnan(a) && isnan(b));
 }
 
-static bool same_values(const struct baseline_check *check, uint32_t side)
+static bool matches_saved_values(const struct baseline_check *check, uint32_t side)
 {
     const struct runs *runs = check->runs;
     for (uint32_t metric = 0; metric < check->baseline.kept_count; metric++)
@@ -229,7 +237,7 @@ static bool same_values(const struct baseline_check *check, uint32_t side)
     return true;
 }
 
-static bool same_harms(const struct runs *runs, uint32_t side)
+static bool matches_saved_harms(const struct runs *runs, uint32_t side)
 {
     const struct side *saved = &runs->sides[SAVED_VALUES];
     for (uint64_t job = 0; job <= runs->last - runs->first; job++) {
@@ -243,14 +251,15 @@ static bool same_harms(const struct runs *runs, uint32_t side)
     return true;
 }
 
-/* Returns true if the saved scenario still behaves as it did. Another version of raftsim may
- * measure or hash the same runs differently, so equal hashes or equal values suffice. The harms
- * must always match, because records can be lost without changing the hash. */
-static bool same_model(const struct baseline_check *check, uint32_t side)
+/* Returns true if the runs of `side` reproduce the baseline. Another version of raftsim may
+ * measure or hash the same runs differently, so either equal trace hashes or equal metric values
+ * suffice. The harms must always match, because Kafka records can be lost without changing the
+ * hash. */
+static bool reproduces_baseline(const struct baseline_check *check, uint32_t side)
 {
-    return same_harms(check->runs, side) &&
+    return matches_saved_harms(check->runs, side) &&
            (check->runs->sides[side].hash == check->baseline.trace_hash ||
-            same_values(check, side));
+            matches_saved_values(check, side));
 }
 
 /* Up to version 0.3.0, a baseline stored the name of a sample file instead of its samples. */
@@ -290,8 +299,9 @@ static const char *why_undecided(const struct baseline_check *check)
                : "cannot tell: a metric has no values to compare";
 }
 
-/* Both scenarios may have a harm under a new model, although the saved runs did not. */
-static void judge_saved_harms(struct baseline_check *check)
+/* Makes the verdict WORSE if the new runs have more harm than the saved values. Rerunning the
+ * saved scenario would miss that, because a changed simulator may give both scenarios the harm. */
+static void fail_if_more_harm_than_saved(struct baseline_check *check)
 {
     struct harm_comparison harms = harms_compare(check->runs, SAVED_VALUES, NOW, check->tolerance);
     if (harms.verdict == RATING_WORSE && check->change.harms.verdict != RATING_WORSE)
@@ -310,12 +320,14 @@ static enum verdict gate_verdict(const struct baseline_check *check, uint32_t be
                                            : check->change.harms.verdict == RATING_WORSE;
         return worse ? VERDICT_EXPECTATION : VERDICT_UNDECIDED;
     }
-    /* An unchanged scenario needs no evidence, even on fresh seeds. */
+    /* An unchanged scenario passes even if the comparison is inconclusive, as it may be on fresh
+     * seeds. */
     bool unchanged = check->baseline.plan == check->now->digest && !check->change.undecided;
     return unchanged && verdict == VERDICT_UNDECIDED ? VERDICT_PASS : verdict;
 }
 
-/* Judges objectives on the check's seeds, or as `test` does if those are too few. */
+/* Evaluates the objectives on the check's seeds. If they need more seeds than that, runs as many
+ * as `raftsim test` would. */
 static struct objective_answers evaluate_objectives(struct runs *runs, uint32_t side,
                                                     const struct scenario *scenario)
 {
@@ -375,13 +387,13 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
     uint32_t before = runs->side_count > SAVED_AGAIN ? SAVED_AGAIN : SAVED_VALUES;
     for (uint32_t side = NOW; side < runs->side_count; side++)
         baseline_round(check->runs, side);
-    bool same = same_model(check, before == SAVED_AGAIN ? SAVED_AGAIN : NOW);
+    bool same = reproduces_baseline(check, before == SAVED_AGAIN ? SAVED_AGAIN : NOW);
     check->same_runs = before == SAVED_AGAIN
                            ? runs_are_identical(runs, before, NOW)
                            : same && runs->sides[before].hash == runs->sides[NOW].hash;
     check->tolerance = tolerance;
-    /* If the scenario and its runs are unchanged, only this version's measurements can differ, so
-     * compare the runs with themselves. */
+    /* If the runs reproduce the baseline, compare them with themselves: any difference from the
+     * saved values could only come from how this version measures them. */
     judge_change(check, same && before == SAVED_VALUES ? NOW : before);
     if (check->verdict != VERDICT_PASS)
         return;
@@ -389,7 +401,7 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
                      strcmp(check->baseline.program, RAFTSIM_VERSION) == 0;
     check->model_changed = !same && !new_build;
     if (check->model_changed)
-        judge_saved_harms(check);
+        fail_if_more_harm_than_saved(check);
     else if (before == SAVED_AGAIN)
         adjust_for_objectives(check);
     check->verdict = gate_verdict(check, before);
@@ -397,7 +409,8 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
         check->why = why_undecided(check);
 }
 
-/* The saved scenario has reproduced its values, so new runs of it can take their place. */
+/* Runs both the saved and the current scenario on `seeds` seeds, and judges the change again.
+ * The saved scenario has reproduced the baseline, so its new runs can replace the saved values. */
 static void judge_on_more_seeds(struct baseline_check *check, uint64_t seeds)
 {
     struct runs *runs = allocate(1, sizeof *runs);

@@ -1,5 +1,5 @@
-/* Prints the findings of a baseline check. prints. One regression moves many metrics, so only the
- * criteria that decided are named. The JSON has all changes. */
+/* Prints the findings of a baseline check. One regression moves many metrics, so only the
+ * metrics that decided the verdict are named. The JSON output has all changes. */
 #include <inttypes.h>
 #include <math.h>
 
@@ -24,8 +24,8 @@ static void add_most_changed_phase(const struct comparison *c, struct text *text
                  mean_ms < 0 ? "shorter" : "longer");
 }
 
-/* Prints a criterion's change. The failover phases are also used to explain a client wait that
- * changed the same way. */
+/* Prints how one metric changed, and which failover phase changed most. A client wait has no
+ * phases, so it borrows those of a failover metric that changed the same way. */
 static void write_criterion(const struct change_verdict *verdict, const struct comparison *c,
                             const char *label, struct doc *doc)
 {
@@ -59,10 +59,12 @@ static void write_changes(const struct baseline_check *check, enum rating rating
         if (change->runs[1] || change->against[1])
             text_add(text, "; see seed %" PRIu64, change->seed);
     }
-    /* A check may pass without evidence if the scenario is unchanged or a harm is fixed. */
+    /* Do not print inconclusive metrics unless they left the check undecided. A check can pass
+     * despite them if the scenario is unchanged or a harm is fixed. */
     if (rating == RATING_SAME || (rating == RATING_UNSURE && check->verdict != VERDICT_UNDECIDED))
         return;
-    /* A producer that drops its records waits less, which is no gain. */
+    /* Do not report shorter waits as a gain if more Kafka records were dropped: a producer that
+     * gives up waits less. */
     if (rating == RATING_BETTER && harms->rows[HARM_records_dropped].rating == RATING_WORSE)
         return;
     if (verdict->deciding->verdict == rating)
@@ -110,7 +112,7 @@ void baseline_write_changes(const struct baseline_check *check, struct doc *doc)
     if (check->verdict == VERDICT_PASS && change->of_criteria == RATING_SAME)
         compare_unjudged_tail(change->deciding, doc_paragraph(doc, "    note", LABEL));
     if (change->rating != RATING_WORSE)
-        harms_gone_text(&change->harms, doc_paragraph(doc, "    note", LABEL));
+        harms_symptom_gone_text(&change->harms, doc_paragraph(doc, "    note", LABEL));
     write_missing_data_note(check, doc);
 }
 

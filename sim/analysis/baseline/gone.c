@@ -1,5 +1,6 @@
-/* Excuses the checks that describe a symptom which a change has removed. A baseline does not store
- * the result of each check, so the saved scenario runs again. */
+/* Lets a check pass if it expects a symptom, such as a slow failover, that the change has
+ * removed. The check must have passed before the change. A baseline does not store the result of
+ * each check, so the saved scenario is run again. */
 #include <stdlib.h>
 
 #include "sim/analysis/baseline/baseline.h"
@@ -55,7 +56,7 @@ void baseline_excuse_run(const struct baseline_check *check, struct run *run, ui
     verdict_find(run);
 }
 
-static void add_run(void *totals, const struct bytes *packed)
+static void add_run_to_totals(void *totals, const struct bytes *packed)
 {
     totals_add(totals, packed);
 }
@@ -69,7 +70,7 @@ void baseline_excuse_sweep(const struct baseline_check *check, const struct seed
     runs_open(runs, range->first, range->last);
     runs_add_side(runs, &check->saved);
     struct totals *totals = totals_new(&runs->sides[0].columns, range);
-    runs->sides[0].listener = (struct run_listener){add_run, totals};
+    runs->sides[0].listener = (struct run_listener){add_run_to_totals, totals};
     runs->with_results = true;
     runs_execute(runs, check->jobs, "seeds of the saved scenario");
 

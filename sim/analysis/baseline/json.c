@@ -19,8 +19,8 @@ void baseline_add_harms(cJSON *object, const struct harm_comparison *harms, bool
         cJSON_AddItemToArray(list, tree_of_harm_change(harms, ROW_MISSED));
 }
 
-/* Changes are written as fractions of the saved value. A change without a name belongs to a
- * rate. */
+/* Adds a significant change to the list, with its size as a fraction of the saved value.
+ * `change->name` is the statistic, such as "p99", or NULL for a rate. */
 static void add_change(cJSON *list, const char *metric, const struct change *change)
 {
     if (change->judged == RATING_SAME || change->judged == RATING_UNSURE)
@@ -55,7 +55,7 @@ static void add_statistics(cJSON *list, const struct comparison *c)
 }
 
 /* Adds the changes of a metric that explains a criterion but does not affect the verdict. */
-static void add_detail(cJSON *list, const struct comparison *whole, uint32_t metric)
+static void add_supporting_metric(cJSON *list, const struct comparison *whole, uint32_t metric)
 {
     struct comparison c;
     struct tolerance tolerance = {.share = whole->tolerance.share, .least_ms = .1};
@@ -77,15 +77,16 @@ static void add_changes(cJSON *list, const struct change_verdict *verdict)
     for (uint32_t i = 0; i < verdict->count; i++) {
         const struct comparison *c = &verdict->comparisons[i];
         add_statistics(list, c);
-        if (!c->tolerance.title || c->tolerance.without_churn) /* all but the Raft failover */
+        if (!c->tolerance.title ||
+            c->tolerance.without_churn) /* only Raft elections have details */
             continue;
         for (const struct rate *rate = c->rates; rate < c->rates + RATES; rate++) {
             struct change change = rate_change(rate->sides, rate->judged);
             add_change(list, rate->name, &change);
         }
         for (enum phase phase = 0; c->has_phases && phase < PHASE_COUNT; phase++)
-            add_detail(list, c, c->phases[phase]);
-        add_detail(list, c, c->outages);
+            add_supporting_metric(list, c, c->phases[phase]);
+        add_supporting_metric(list, c, c->outages);
     }
 }
 
