@@ -31,7 +31,8 @@ bool variant_read(struct scenario *variant, const char *file, const char *text,
     return ok;
 }
 
-/* Packets that step no node also take CPU time, and so do setting up and judging a run. */
+/* The cost includes TCP packets that reach no Raft node, and a fixed amount per node for setting
+ * up and judging the run, because both take CPU time. */
 uint64_t run_cost(const struct run *run)
 {
     enum { EVENTS_A_NODE = 50 };
@@ -48,7 +49,7 @@ struct batch_state {
     struct progress progress;
 };
 
-static void work(void *context, void *state, uint64_t job, struct bytes *result)
+static void run_job_in_worker(void *context, void *state, uint64_t job, struct bytes *result)
 {
     struct batch_state *batch_state = context;
     (void)state;
@@ -57,7 +58,7 @@ static void work(void *context, void *state, uint64_t job, struct bytes *result)
     batch_state->batch->work(batch_state->batch->context, batch_state->worlds, job, result);
 }
 
-static void take(void *context, uint64_t job, const struct bytes *result)
+static void deliver_result(void *context, uint64_t job, const struct bytes *result)
 {
     struct batch_state *batch_state = context;
     batch_state->enough =
@@ -72,10 +73,10 @@ static void deliver_in_order(void *context, uint64_t job, const struct bytes *re
     bytes_add(&batch_state->waiting[job], result->data, result->size);
     while (batch_state->done < batch_state->batch->count &&
            batch_state->waiting[batch_state->done].size)
-        take(batch_state, batch_state->done, &batch_state->waiting[batch_state->done]);
+        deliver_result(batch_state, batch_state->done, &batch_state->waiting[batch_state->done]);
 }
 
-static void lose(void *context, uint64_t job, const char *why)
+static void report_crashed_job(void *context, uint64_t job, const char *why)
 {
     struct batch_state *batch_state = context;
     bool may_lose_a_run = !batch_state->waiting;
@@ -84,7 +85,7 @@ static void lose(void *context, uint64_t job, const char *why)
     batch_state->done++;
 }
 
-static enum workers_stop tick(void *context)
+static enum workers_stop show_progress_and_poll(void *context)
 {
     struct batch_state *batch_state = context;
     const struct job_batch *batch = batch_state->batch;
@@ -100,10 +101,10 @@ static void run_forked(struct batch_state *batch_state)
     workers_run(&(struct workers){.count = batch_state->batch->workers,
                                   .jobs = batch_state->batch->count,
                                   .context = batch_state,
-                                  .work = work,
-                                  .take = batch_state->waiting ? deliver_in_order : take,
-                                  .lost = lose,
-                                  .tick = tick});
+                                  .work = run_job_in_worker,
+                                  .take = batch_state->waiting ? deliver_in_order : deliver_result,
+                                  .lost = report_crashed_job,
+                                  .tick = show_progress_and_poll});
 }
 
 void batch_run(const struct job_batch *batch)
@@ -121,9 +122,10 @@ void batch_run_in_order(const struct job_batch *batch)
     if (batch->workers != 1 && batch->count > 1)
         run_forked(&batch_state);
     else
-        for (uint64_t job = 0; job < batch->count && tick(&batch_state) == WORKERS_GO_ON; job++) {
-            work(&batch_state, NULL, job, &batch_state.waiting[job]);
-            take(&batch_state, job, &batch_state.waiting[job]);
+        for (uint64_t job = 0;
+             job < batch->count && show_progress_and_poll(&batch_state) == WORKERS_GO_ON; job++) {
+            run_job_in_worker(&batch_state, NULL, job, &batch_state.waiting[job]);
+            deliver_result(&batch_state, job, &batch_state.waiting[job]);
         }
     progress_end(&batch_state.progress);
     for (uint32_t i = 0; i < SIDES_MAX; i++)

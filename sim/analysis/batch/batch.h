@@ -21,13 +21,14 @@ struct job_batch {
     uint64_t count;   /* number of jobs; they are numbered from 0 */
     uint32_t workers; /* 0 means one per processor */
     void *context;
-    /* Runs one job in a worker and appends its result. `worlds` has SIDES_MAX slots that persist
-     * between jobs; the first is allocated, and the others are NULL until a job fills them. */
+    /* Runs one job in a worker and appends its result. `worlds` has SIDES_MAX reusable runs that
+     * persist between jobs. The first is allocated; the others are NULL until a job allocates
+     * them. */
     void (*work)(void *context, struct run **worlds, uint64_t job, struct bytes *result);
     /* Receives a job's result, whose bytes may be unaligned. Returns false to stop the batch. */
     bool (*take)(void *context, uint64_t job, const struct bytes *result);
-    /* These callbacks work as in struct workers. Only batch_run calls `lost`; `tick` may be
-     * NULL. */
+    /* `lost` is called when a job kills its worker, and only by batch_run. `tick` is called
+     * periodically and may stop the batch; it may be NULL. See struct workers. */
     void (*lost)(void *context, uint64_t job, const char *why);
     enum workers_stop (*tick)(void *context);
 };

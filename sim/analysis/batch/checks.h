@@ -6,7 +6,8 @@
 
 enum check_side { CHECK_NEUTRAL, CHECK_WORSE, CHECK_BETTER };
 
-/* Compares the value of a failed check with the values that would pass. */
+/* Returns whether a check failed because its value was worse or better than expected, or
+ * CHECK_NEUTRAL if neither applies. */
 enum check_side check_side(const struct expectation_result *failed);
 bool same_expectation(const struct expectation *one, const struct expectation *other);
 

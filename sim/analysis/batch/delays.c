@@ -9,7 +9,7 @@
 
 /* Ranges with a probability below 10^-15 are not oversampled. */
 #define MIN_RANGE_WIDTH (UINT64_MAX / 1000000000000000)
-/* TCP resends after at least this time, and then after twice the time that has passed. */
+/* TCP's first retransmission takes about this long. Later ones back off exponentially. */
 #define RESEND_NS (250 * NS_PER_MS)
 
 /* ---- timers ---- */
@@ -23,7 +23,7 @@ uint64_t answer_ns(const struct scenario *scenario)
     return longest + distribution_median(&scenario->fsync);
 }
 
-static bool syncs_hold_heartbeats(const struct scenario *scenario)
+static bool can_syncs_block_heartbeats(const struct scenario *scenario)
 {
     for (uint32_t id = 0; (id = raft_set_next(&scenario->members.voters, id));)
         if (sync_blocks_of(scenario, &scenario->nodes[id].host) != SYNC_BLOCKS_WRITES)
@@ -35,7 +35,8 @@ static bool syncs_hold_heartbeats(const struct scenario *scenario)
 static uint64_t snapshot_delay_ns(const struct scenario *scenario)
 {
     uint64_t most_ns = 0;
-    for (uint32_t id = 1; syncs_hold_heartbeats(scenario) && id <= scenario->node_count; id++) {
+    for (uint32_t id = 1; can_syncs_block_heartbeats(scenario) && id <= scenario->node_count;
+         id++) {
         const struct snapshot_options *own = &scenario->nodes[id].host.snapshot;
         most_ns = max_u64(most_ns, min_u64(own->sync_ns, max_u64(own->make_ns, own->restore_ns)));
     }
@@ -44,7 +45,7 @@ static uint64_t snapshot_delay_ns(const struct scenario *scenario)
 
 /* Returns the time to send a few of the largest commands to all other voters over the slowest
  * link. */
-static uint64_t queueing_ns(const struct scenario *scenario)
+static uint64_t large_command_queueing_ns(const struct scenario *scenario)
 {
     enum { IN_A_ROW = 4 };
     uint64_t least = UINT64_MAX;
@@ -58,8 +59,8 @@ static uint64_t queueing_ns(const struct scenario *scenario)
     return (uint64_t)fmin(bits * NS_PER_S / ((double)least + 1), (double)NS_MAX);
 }
 
-/* Returns the total delay that overlapping faults add to a message or step. If a fault's own delay
- * is long, one instance is left out, because it is sampled. */
+/* Returns the total delay that overlapping faults add to a message or step. One instance of a
+ * fault with a long delay is left out, because sampling covers that instance. */
 static uint64_t overlapping_delay_ns(const struct scenario *quiet, uint64_t slack_ns)
 {
     double sum = 0;
@@ -71,7 +72,9 @@ static uint64_t overlapping_delay_ns(const struct scenario *quiet, uint64_t slac
     return (uint64_t)fmin(sum, (double)NS_MAX);
 }
 
-/* Short runs never contain this delay, so subtract it from the slack as if it were always there. */
+/* Accounts for a delay that is too rare for short runs to contain, by subtracting it from the
+ * timeout's slack as if it were always there. If it takes over 3/4 of the slack, `what` is reported
+ * as a cause that sampling cannot find instead. */
 static void subtract_from_slack(struct delays *delays, uint64_t ns, const char *what)
 {
     delays->assumes |= ns > delays->margins.slack_ns / 4;
@@ -81,8 +84,8 @@ static void subtract_from_slack(struct delays *delays, uint64_t ns, const char *
         delays->margins.slack_ns -= ns;
 }
 
-static void add_timer(struct margins *margins, uint64_t least_ns, uint64_t longest_ns,
-                      uint64_t heartbeat_ns)
+static void include_timer_in_margins(struct margins *margins, uint64_t least_ns,
+                                     uint64_t longest_ns, uint64_t heartbeat_ns)
 {
     margins->least_ns = min_u64(margins->least_ns, least_ns);
     margins->longest_ns = max_u64(margins->longest_ns, longest_ns);
@@ -90,7 +93,8 @@ static void add_timer(struct margins *margins, uint64_t least_ns, uint64_t longe
     margins->heartbeat_ns = max_u64(margins->heartbeat_ns, heartbeat_ns);
 }
 
-static void find_margins(struct delays *delays, const struct scenario *quiet, bool of_elector)
+static void find_timeout_margins(struct delays *delays, const struct scenario *quiet,
+                                 bool of_elector)
 {
     struct margins *margins = &delays->margins;
     *margins =
@@ -101,23 +105,24 @@ static void find_margins(struct delays *delays, const struct scenario *quiet, bo
         const struct raft_options *own = &quiet->nodes[id].options;
         uint64_t unit_ns = timer_unit_ns(own), beat_ns = own->heartbeat * unit_ns;
         uint64_t longest_ns = max_u64(own->election_max, own->candidate_max) * unit_ns;
-        add_timer(margins, timer_least_ns(own, own->election_min), longest_ns, beat_ns);
+        include_timer_in_margins(margins, timer_least_ns(own, own->election_min), longest_ns,
+                                 beat_ns);
         margins->spare_link &= refuses_pre_votes(own);
         if (own->check_quorum && own->quorum_timeout)
-            add_timer(margins, own->quorum_timeout * unit_ns, own->quorum_timeout * unit_ns,
-                      beat_ns);
+            include_timer_in_margins(margins, own->quorum_timeout * unit_ns,
+                                     own->quorum_timeout * unit_ns, beat_ns);
     }
     const struct elector_options *elector = &quiet->elector_options;
     if (of_elector)
-        add_timer(margins, elector->timeout_ns, elector->timeout_ns + elector->check_ns,
-                  elector->heartbeat_ns);
+        include_timer_in_margins(margins, elector->timeout_ns,
+                                 elector->timeout_ns + elector->check_ns, elector->heartbeat_ns);
     margins->answer_ns = answer_ns(quiet);
     margins->slack_ns -= min_u64(margins->slack_ns, margins->answer_ns);
     if (!margins->slack_ns)
         delays->obstacle = "a heartbeat interval and a round trip use up the whole timeout";
     subtract_from_slack(delays, overlapping_delay_ns(quiet, margins->slack_ns),
                         "chaos faults can overlap and add up to the timeout");
-    subtract_from_slack(delays, queueing_ns(quiet),
+    subtract_from_slack(delays, large_command_queueing_ns(quiet),
                         "heartbeats can wait too long behind large commands");
     subtract_from_slack(delays, snapshot_delay_ns(quiet),
                         "a sync during a snapshot can outlast the timeout");
@@ -127,8 +132,8 @@ static void find_margins(struct delays *delays, const struct scenario *quiet, bo
 
 /* Returns the first random value in `within` that gives a delay of at least `ns`, or the end of the
  * range. Delays must ascend within the range. */
-static uint64_t first_draw(const struct distribution *distribution, struct delay_range within,
-                           uint64_t ns)
+static uint64_t first_draw_with_delay(const struct distribution *distribution,
+                                      struct delay_range within, uint64_t ns)
 {
     uint64_t low = within.from, high = within.from + within.width;
     while (low < high) {
@@ -141,8 +146,9 @@ static uint64_t first_draw(const struct distribution *distribution, struct delay
     return low;
 }
 
-/* All truncated delays give the same run, so only their mean length matters. Each length is capped
- * at a month. */
+/* Adds up the probability and the lengths of the delays that are too long to simulate in full.
+ * They all give the same run, so only their mean length matters. Each length is capped at a
+ * month. */
 static void add_truncated_lengths(struct delay_source *source, struct delay_range cut)
 {
     for (uint64_t left = cut.width; left > 0;) {
@@ -155,8 +161,8 @@ static void add_truncated_lengths(struct delay_source *source, struct delay_rang
 }
 
 /* Splits the long delays into ranges by length. Returns the longest delay that is not too rare. */
-static uint64_t add_ranges(struct delays *delays, struct delay_source *source,
-                           const struct distribution *part, struct delay_range within)
+static uint64_t add_long_delay_ranges(struct delays *delays, struct delay_source *source,
+                                      const struct distribution *part, struct delay_range within)
 {
     uint64_t longest_ns = 0;
     if (part->kind == DISTRIBUTION_MIXTURE) {
@@ -164,18 +170,21 @@ static uint64_t add_ranges(struct delays *delays, struct delay_source *source,
             uint64_t before = i ? chance_high(part->upto[i - 1], within.width) : 0;
             struct delay_range own = {within.from + before,
                                       chance_high(part->upto[i], within.width) - before};
-            longest_ns = max_u64(longest_ns, add_ranges(delays, source, &part->parts[i], own));
+            longest_ns =
+                max_u64(longest_ns, add_long_delay_ranges(delays, source, &part->parts[i], own));
         }
         return longest_ns;
     }
     uint64_t cut_ns = DELAY_TIMEOUTS_MAX * delays->margins.longest_ns;
     uint64_t excess_ns = source->long_ns - source->usual_ns, end = within.from + within.width;
-    for (uint64_t from = first_draw(source->distribution, within, source->long_ns); from < end;) {
-        uint64_t cut = first_draw(source->distribution, within, cut_ns + 1);
+    for (uint64_t from = first_draw_with_delay(source->distribution, within, source->long_ns);
+         from < end;) {
+        uint64_t cut = first_draw_with_delay(source->distribution, within, cut_ns + 1);
         excess_ns += excess_ns / 2 + 1;
-        uint64_t to = from >= cut ? end
-                                  : min_u64(cut, first_draw(source->distribution, within,
-                                                            source->usual_ns + excess_ns));
+        uint64_t to = from >= cut
+                          ? end
+                          : min_u64(cut, first_draw_with_delay(source->distribution, within,
+                                                               source->usual_ns + excess_ns));
         if (from >= cut)
             add_truncated_lengths(source, (struct delay_range){from, end - from});
         if (to - from >= MIN_RANGE_WIDTH) {
@@ -199,24 +208,26 @@ static void append_source(struct delays *delays, struct delay_source source)
     delays->sources[delays->source_count++] = source;
 }
 
-/* A delay is long if it exceeds the usual one by a quarter of the slack. A distribution that never
- * reaches half of the slack is not added. */
-static void add_source(struct delays *delays, struct delay_source source, uint64_t slack_ns)
+/* Adds a distribution as a source of long delays, unless its delays never exceed the usual one
+ * by half of the slack. A delay counts as long if it exceeds the usual one by a quarter of the
+ * slack. */
+static void add_source_if_long(struct delays *delays, struct delay_source source, uint64_t slack_ns)
 {
     source.usual_ns = source.item ? 0 : distribution_median(source.distribution);
     source.long_ns = source.usual_ns + slack_ns / 4 + 1;
     source.first_range = delays->range_count;
-    uint64_t longest_ns =
-        add_ranges(delays, &source, source.distribution, (struct delay_range){0, UINT64_MAX});
+    uint64_t longest_ns = add_long_delay_ranges(delays, &source, source.distribution,
+                                                (struct delay_range){0, UINT64_MAX});
     if (source.role == DELAY_LENGTH || longest_ns > source.usual_ns + slack_ns / 2)
         append_source(delays, source);
     else
         delays->range_count = source.first_range;
 }
 
-/* Adds the interval between a chaos item's faults as a source. Its one range is computed during the
- * run, and holds the intervals that make two faults overlap. */
-static void add_gap(struct delays *delays, struct item *item)
+/* Adds the interval between a chaos entry's faults as a source, so that sampling can make two
+ * faults overlap. The range of intervals that overlap is only known during the run, so it starts
+ * empty. */
+static void add_fault_interval_source(struct delays *delays, struct item *item)
 {
     delays->ranges = make_room(delays->ranges, &delays->range_room, delays->range_count + 1,
                                sizeof *delays->ranges);
@@ -225,8 +236,9 @@ static void add_gap(struct delays *delays, struct item *item)
                                                 .first_range = delays->range_count++});
 }
 
-/* Is the item harmless unless a long chain of its faults overlaps, and is such a chain unlikely?
- * Slow steps may queue up, so they are never negligible. */
+/* Returns true if a recurring fault need not be sampled: only a long chain of overlapping
+ * instances could cause an election, and such a chain is unlikely. Slow steps may queue up, so they
+ * are never negligible. */
 static bool is_negligible(const struct delays *delays, const struct scenario *quiet,
                           const struct item *item)
 {
@@ -248,8 +260,10 @@ static bool is_constant(const struct distribution *distribution)
     return distribution_share_above(distribution, distribution_min(distribution)) == 0;
 }
 
-/* A constant time per step is not sampled, because item_silence_ns covers it. */
-static void add_item(struct delays *delays, const struct scenario *quiet, struct item *item)
+/* Adds a fault's delays, and for a recurring fault its interval and duration, as sources to
+ * sample. A constant time per step is skipped, because item_silence_ns covers it. */
+static void add_sources_of_fault(struct delays *delays, const struct scenario *quiet,
+                                 struct item *item)
 {
     uint64_t slack_ns = delays->margins.slack_ns;
     uint32_t sources = delays->source_count;
@@ -260,7 +274,7 @@ static void add_item(struct delays *delays, const struct scenario *quiet, struct
         if (field->kind == FIELD_PROBABILITY)
             by_chance |= *(uint64_t *)param > 0 && *(uint64_t *)param < UINT64_MAX;
         if (field->kind == FIELD_DISTRIBUTION && !(item->action->on_step && is_constant(param)))
-            add_source(
+            add_source_if_long(
                 delays,
                 (struct delay_source){DELAY_PER_EVENT, param, item, .silence_max_ns = NS_MAX},
                 slack_ns);
@@ -273,12 +287,13 @@ static void add_item(struct delays *delays, const struct scenario *quiet, struct
         delays->obstacle = "some chaos faults never end";
     if (!item->chaos || (sources == delays->source_count && is_negligible(delays, quiet, item)))
         return;
-    add_gap(delays, item);
-    add_source(delays, (struct delay_source){DELAY_LENGTH, &item->length, .item = item}, slack_ns);
+    add_fault_interval_source(delays, item);
+    add_source_if_long(delays, (struct delay_source){DELAY_LENGTH, &item->length, .item = item},
+                       slack_ns);
 }
 
 /* Returns the largest factor by which any item multiplies the step time, rounded up. */
-static uint64_t step_factor(const struct scenario *quiet)
+static uint64_t largest_step_factor(const struct scenario *quiet)
 {
     uint64_t most = 1;
     for (uint32_t i = 0; i < quiet->item_count; i++)
@@ -310,30 +325,33 @@ static void find_unsampled_causes(struct delays *delays, const struct scenario *
 void delays_find(struct delays *delays, struct scenario *quiet, bool of_elector)
 {
     *delays = (struct delays){0};
-    find_margins(delays, quiet, of_elector);
+    find_timeout_margins(delays, quiet, of_elector);
     if (delays->obstacle)
         return;
     find_unsampled_causes(delays, quiet, of_elector);
     uint64_t slack_ns = delays->margins.slack_ns;
     for (uint32_t i = 0; i < quiet->class_count; i++) {
-        /* The next heartbeat overtakes a late one. KRaft's followers wait for their fetch. */
+        /* On an unordered link the next heartbeat overtakes a late one, which limits the
+         * silence. That does not apply to KRaft, whose followers wait for the reply to their
+         * fetch. */
         bool overtaken = !quiet->classes[i].fifo && !quiet->tcp && !scenario_is_kraft(quiet);
-        add_source(delays,
-                   (struct delay_source){.distribution = &quiet->classes[i].latency,
-                                         .of_link = true,
-                                         .silence_max_ns =
-                                             overtaken ? delays->margins.heartbeat_ns : NS_MAX},
-                   slack_ns);
+        add_source_if_long(delays,
+                           (struct delay_source){
+                               .distribution = &quiet->classes[i].latency,
+                               .of_link = true,
+                               .silence_max_ns = overtaken ? delays->margins.heartbeat_ns : NS_MAX},
+                           slack_ns);
     }
-    add_source(delays,
-               (struct delay_source){.distribution = &quiet->fsync,
-                                     .silence_max_ns = syncs_hold_heartbeats(quiet) ? NS_MAX : 0},
-               slack_ns);
-    add_source(delays,
-               (struct delay_source){.distribution = &quiet->step_time, .silence_max_ns = NS_MAX},
-               slack_ns / step_factor(quiet));
+    add_source_if_long(
+        delays,
+        (struct delay_source){.distribution = &quiet->fsync,
+                              .silence_max_ns = can_syncs_block_heartbeats(quiet) ? NS_MAX : 0},
+        slack_ns);
+    add_source_if_long(
+        delays, (struct delay_source){.distribution = &quiet->step_time, .silence_max_ns = NS_MAX},
+        slack_ns / largest_step_factor(quiet));
     for (uint32_t i = 0; i < quiet->item_count; i++)
-        add_item(delays, quiet, &quiet->items[i]);
+        add_sources_of_fault(delays, quiet, &quiet->items[i]);
 }
 
 void delays_close(struct delays *delays)
@@ -358,8 +376,8 @@ uint64_t item_silence_ns(const struct delays *delays, const struct scenario *qui
     return 0; /* any delay from this fault is sampled as a separate source */
 }
 
-static void link_text(const struct scenario *quiet, const struct distribution *latency,
-                      struct text *text)
+static void describe_slow_link(const struct scenario *quiet, const struct distribution *latency,
+                               struct text *text)
 {
     uint32_t stride = quiet->node_count + 1;
     text_add(text, "slow messages");
@@ -383,5 +401,5 @@ void delay_source_text(const struct scenario *quiet, const struct delay_source *
     else if (source->distribution == &quiet->step_time)
         text_add(text, "slow processing");
     else
-        link_text(quiet, source->distribution, text);
+        describe_slow_link(quiet, source->distribution, text);
 }

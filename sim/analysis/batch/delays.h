@@ -7,15 +7,16 @@
 #include "sim/base/text.h"
 #include "sim/scenario/scenario.h"
 
-/* In multiples of the longest election timeout: a stall is steady after 3 and truncated at 4.
- * Elections in between are extrapolated to its full length. */
+/* Both limits are multiples of the longest election timeout. A long stall is simulated only up
+ * to DELAY_TIMEOUTS_MAX. The election rate after STEADY_TIMEOUTS is taken as steady, and
+ * extrapolated to the stall's full length. */
 enum { STEADY_TIMEOUTS = 3, DELAY_TIMEOUTS_MAX = 4 };
 
 /* The timers that a delay must outlast to cause an election, combined over all voters. */
 struct margins {
     uint64_t least_ns, longest_ns, heartbeat_ns, answer_ns;
-    /* The time left of least_ns after subtracting a heartbeat interval, a typical reply time and
-     * the delays that short runs never contain. Delays that add up to less cause no election. */
+    /* The delay that the shortest timeout can absorb without an election. It is least_ns minus a
+     * heartbeat interval, a typical reply time and the delays that short runs never contain. */
     uint64_t slack_ns;
     bool spare_link; /* a single silent link cannot cause an election */
 };
@@ -38,8 +39,8 @@ struct delay_source {
     uint64_t usual_ns, long_ns;        /* delays of long_ns or more count as long */
     uint64_t silence_max_ns;           /* the longest time that one delay can hold up heartbeats */
     bool of_link;
-    /* The probability of the delays that are truncated, and their probability-weighted total
-     * length. */
+    /* For delays too long to simulate in full: their total probability, and the sum of their
+     * lengths weighted by probability. */
     double cut_share, cut_ns;
     uint32_t first_range, range_count;
 };
@@ -51,14 +52,15 @@ struct delays {
     uint32_t source_count, range_count;
     size_t source_room, range_room;
     const char *obstacle; /* why the delays cannot be sampled, or NULL */
-    /* A delay that is assumed, not simulated, uses over a quarter of the slack. */
+    /* True if a delay that is calculated rather than simulated takes over a quarter of
+     * slack_ns. */
     bool assumes;
     bool long_steps;    /* a fault makes steps take over half of the slack */
     const char *unseen; /* a cause of elections that sampling cannot find, or NULL */
 };
 
-/* Finds the sources of long delays in `quiet`. With `of_elector`, the timeout of partition leaders
- * counts too. */
+/* Finds the sources of long delays in the crash-free scenario `quiet`. With `of_elector`, the
+ * timeout that deposes partition leaders counts too. */
 void delays_find(struct delays *delays, struct scenario *quiet, bool of_elector);
 void delays_close(struct delays *delays);
 /* Returns how long a fault that lasts `length_ns` can stop messages from reaching a node. */

@@ -22,10 +22,10 @@ void deposals_add(struct deposals *deposals, uint32_t before, uint32_t after)
     deposals->fewer += after < before;
 }
 
-/* Different timers elect different leaders, so a fault on a named node hits the leader in different
- * seeds, and elect other leaders, so a fault of a named node hits the leader in other seeds, and
- * pairs differ in both directions by chance. If many pairs improved, only a significant excess of
- * worse ones forbids the change; otherwise one worse pair does. */
+/* Different timers elect different leaders, so a fault on a named node hits the leader in
+ * different seeds. Pairs of runs can therefore differ in both directions by chance. If many pairs
+ * improved, reject the change only for a significant excess of worse pairs. Otherwise one worse
+ * pair is enough. */
 bool deposals_forbid(const struct deposals *deposals)
 {
     enum { MANY_PAIRS = 10 };

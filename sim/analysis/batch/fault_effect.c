@@ -89,7 +89,7 @@ bool item_never_ends(const struct scenario *scenario, const struct item *item)
     return true;
 }
 
-static bool reaches(const struct cluster_state *cluster, uint32_t from, uint32_t to)
+static bool is_link_open(const struct cluster_state *cluster, uint32_t from, uint32_t to)
 {
     return from == to || !cluster->cuts[from * cluster->stride + to];
 }
@@ -100,8 +100,8 @@ bool ends_partly_connected(const struct scenario *scenario)
     bool partly = false;
     for (uint32_t a = 1; a <= scenario->node_count; a++)
         for (uint32_t b = 1; b <= scenario->node_count; b++)
-            for (uint32_t c = 1; c <= scenario->node_count && reaches(run->cluster, a, b); c++)
-                partly |= reaches(run->cluster, a, c) != reaches(run->cluster, b, c);
+            for (uint32_t c = 1; c <= scenario->node_count && is_link_open(run->cluster, a, b); c++)
+                partly |= is_link_open(run->cluster, a, c) != is_link_open(run->cluster, b, c);
     run_free(run);
     return partly;
 }

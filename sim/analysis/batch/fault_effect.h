@@ -5,14 +5,15 @@
 
 #include "sim/scenario/scenario.h"
 
-/* Works like action_does, except that a partition or 100 % packet loss counts only as
- * CUTS_LINKS. */
+/* Returns true if the fault has any of the given effects. A partition or 100 % packet loss
+ * counts only as CUTS_LINKS. */
 bool item_does(const struct item *item, uint64_t effects);
 /* Returns the p99 of the time that the fault adds to a step or a message. */
 uint64_t item_added_ns(const struct scenario *scenario, const struct item *item);
 /* Returns the factor by which the fault multiplies the time of a step, rounded up. */
 uint64_t item_step_factor(const struct item *item);
-/* Is the item a timeline fault that never ends, either by its duration or by a heal? */
+/* Returns true for a timeline fault that is still active when the run ends: it neither expires
+ * nor is healed. */
 bool item_never_ends(const struct scenario *scenario, const struct item *item);
 /* Does a run end with cut links that do not split the nodes into separate groups? */
 bool ends_partly_connected(const struct scenario *scenario);

@@ -9,8 +9,9 @@
 
 /* The number of points at which the latency and the timeout distributions are evaluated. */
 enum { ARRIVALS = 4, TIMEOUTS = 32 };
-/* Over TCP the calculation is rough: at losses of 1 to 3 %, runs show about as many elections as it
- * predicts, and at higher losses fewer. This safety factor keeps it an upper bound. */
+/* A safety factor that keeps the calculated election rate an upper bound over TCP, where the
+ * formula is rough. At 1 to 3 % loss, runs show about as many elections as the formula predicts; at
+ * higher loss they show fewer. */
 enum { TCP_MARGIN = 4 };
 #define HEAVY_LOSS 0.25
 #define LOSS_MAX 0.75 /* the formula counts from heartbeats that arrive, so it fails if few do */
@@ -25,8 +26,9 @@ static double latency_tail_probability(const struct heartbeat_path *path, double
     return ns < 0 ? 1 : probability_number(distribution_share_above(path->latency, (uint64_t)ns));
 }
 
-/* Given a heartbeat that arrived with latency `first_ns`, returns the probability that no later one
- * arrives within `length_ns` of it. On an ordered link, all wait for the first that is not lost. */
+/* Given a heartbeat that arrived with latency `first_ns`, returns the probability that no later
+ * heartbeat arrives within `length_ns` of it. On an ordered link, a late heartbeat also delays all
+ * that follow it. */
 static double silence_probability(const struct heartbeat_path *path, double heartbeat_ns,
                                   double first_ns, double length_ns)
 {
@@ -81,8 +83,9 @@ double timeouts_per_day(const struct heartbeat_path *path, const struct raft_opt
     double heartbeat_ns = (double)timers->heartbeat * unit_ns;
     double from_ns = (double)timer_least_ns(timers, timers->election_min);
     double step_ns = ((double)timers->election_max * unit_ns - from_ns) / TIMEOUTS;
-    /* The shortest timeouts may expire after one lost heartbeat fewer, and so cause most elections.
-     * The first step is therefore divided again, and each part counts with its shortest timeout. */
+    /* Average over the range of election timeouts. The shortest timeouts may need one lost
+     * heartbeat fewer to expire, and so cause most elections. The first step of the range is
+     * therefore subdivided, and each part is evaluated at its lower end. */
     for (int i = 0; i < TIMEOUTS; i++)
         sum +=
             long_gap_probability(path, heartbeat_ns, from_ns + i * step_ns / TIMEOUTS) / TIMEOUTS;
@@ -143,11 +146,11 @@ static uint64_t p99_latency_ns(const struct link_class *link)
     return distribution_sample(&link->latency, UINT64_MAX / 100 * 99);
 }
 
-/* TCP's retransmission timeout is a slow round trip plus a margin. The acknowledgement of the next
- * heartbeat reveals a loss sooner, unless heartbeats are calls that each wait for the previous
- * one. */
-static void set_resends(const struct calculation *calc, const struct link_class *link,
-                        const struct link_class *back, struct heartbeat_path *path)
+/* Sets how soon TCP resends a lost heartbeat. The retransmission timeout is a slow round trip
+ * plus a margin. The acknowledgement of the next heartbeat reveals a loss sooner, unless each
+ * heartbeat is a call that waits for the previous one. */
+static void set_retransmission_times(const struct calculation *calc, const struct link_class *link,
+                                     const struct link_class *back, struct heartbeat_path *path)
 {
     const struct connections *all = &calc->scenario->connections;
     bool calls = all->channels[all->channel_of[RAFT_MSG_HEARTBEAT]].mode == CHANNEL_CALLS;
@@ -189,7 +192,7 @@ static const struct link_rates *link_rates_for(const struct calculation *calc, u
                               4;
     bool in_time = path.ordered && path.unanswered == 0;
     if (calc->scenario->tcp)
-        set_resends(calc, link, back, &path);
+        set_retransmission_times(calc, link, back, &path);
     one->back = back;
     one->timeouts = in_time ? 0 : timeouts_per_day(&path, timers);
     one->willing =
@@ -205,7 +208,7 @@ bool refuses_pre_votes(const struct raft_options *options)
 }
 
 /* Returns the elections per day caused by lost messages between this leader and its followers. */
-static double elections_per_day(const struct calculation *calc, uint32_t leader)
+static double loss_elections_per_day(const struct calculation *calc, uint32_t leader)
 {
     const struct raft_options *timers = calc->timers;
     const struct raft_set *voters = &calc->scenario->members.voters;
@@ -223,7 +226,8 @@ static double elections_per_day(const struct calculation *calc, uint32_t leader)
      * to grant it. */
     if (refuses_pre_votes(timers) && count > 2)
         timeouts *= binomial_tail(count / 2, count - 2, willing);
-    /* A leader with a separate quorum timeout notices any stall that outlasts it. */
+    /* Over TCP, a separate quorum timeout catches any stall that outlasts it, so count one
+     * quorum check per heartbeat. */
     uint64_t period =
         calc->scenario->tcp && timers->quorum_timeout ? timers->heartbeat : timers->election_base;
     double checks_a_day = (double)DAY_NS / ((double)period * (double)timer_unit_ns(timers));
@@ -232,14 +236,14 @@ static double elections_per_day(const struct calculation *calc, uint32_t leader)
     return timeouts;
 }
 
-static double item_loss(const struct item *item)
+static double fault_loss_probability(const struct item *item)
 {
     return probability_number(item->action->link_effect(item->params).loss);
 }
 
 bool loss_is_heavy(const struct item *item)
 {
-    return item_does(item, EFFECT(LOSES_PACKETS)) && item_loss(item) >= HEAVY_LOSS;
+    return item_does(item, EFFECT(LOSES_PACKETS)) && fault_loss_probability(item) >= HEAVY_LOSS;
 }
 
 static double added_loss(const struct scenario *scenario, const struct raft_options *timers)
@@ -252,7 +256,7 @@ static double added_loss(const struct scenario *scenario, const struct raft_opti
         if (item_does(item, EFFECT(LOSES_PACKETS)) &&
             (item->chaos ? !(loss_is_heavy(item) && is_short)
                          : item_is_permanent_slowdown(scenario, item)))
-            arrives *= pow(1 - item_loss(item), item_max_overlaps(item));
+            arrives *= pow(1 - fault_loss_probability(item), item_max_overlaps(item));
     }
     return 1 - arrives;
 }
@@ -265,12 +269,12 @@ double loss_bound_per_day(const struct scenario *scenario, const struct raft_opt
     double most = 0;
     calc.link_rates = allocate(scenario->class_count, sizeof *calc.link_rates);
     for (uint32_t leader = 0; (leader = raft_set_next(&scenario->members.voters, leader));)
-        most = fmax(most, elections_per_day(&calc, leader));
+        most = fmax(most, loss_elections_per_day(&calc, leader));
     free(calc.link_rates);
     return scenario->tcp ? TCP_MARGIN * most : most;
 }
 
-double loss_bound_of_voters(const struct scenario *scenario)
+double worst_loss_bound_per_day(const struct scenario *scenario)
 {
     const struct raft_set *voters = &scenario->members.voters;
     uint64_t heartbeat_ns = 0;

@@ -24,11 +24,12 @@ double timeouts_per_day(const struct heartbeat_path *path, const struct raft_opt
  * miss heartbeats, or with check-quorum it may miss their replies. If voters that have a leader
  * refuse pre-votes, half of them must miss its heartbeats at the same time. */
 double loss_bound_per_day(const struct scenario *scenario, const struct raft_options *timers);
-/* Returns the highest loss_bound_per_day over the timers of all voters. */
-double loss_bound_of_voters(const struct scenario *scenario);
-/* Returns true if the item loses so many packets that it is treated as an outage, like a pause,
- * unless it can outlast the timeout. For lighter loss, the bound assumes that all links always have
- * it. */
+/* Returns an upper bound on the elections per day that packet loss causes, using the timers of
+ * the most vulnerable voter. */
+double worst_loss_bound_per_day(const struct scenario *scenario);
+/* Returns true if the fault drops at least a quarter of the packets. Such a fault is modelled as
+ * a total silence, like a pause, unless it can outlast the timeout. Lighter loss is modelled as
+ * permanent loss on all links. */
 bool loss_is_heavy(const struct item *item);
 
 /* Returns true if a voter that has a leader refuses pre-votes, so that one bad link cannot depose

@@ -16,13 +16,13 @@ enum { PLAIN_RUNS = 8, PLAIN_EVENTS = 25000 };
 enum { MIN_HITS = 10 };
 /* With this many counted elections, the count is more informative than a bound. */
 enum { MIN_COUNTED_HITS = 4 };
-/* The number of tilted runs in the first round, and the minimum for concluding that a rate is
- * low. */
+/* The number of importance-sampled runs in the first round, and the minimum number needed to
+ * conclude that a rate is low. */
 enum { FIRST_RUNS = 48, MIN_TILTED_RUNS = 250 };
 /* Estimates with consecutive seeds use run seeds that are this far apart. */
 #define SEED_STRIDE (UINT64_C(1) << 32)
 
-static uint32_t wanted_hits(const struct needless_request *request)
+static uint32_t required_election_count(const struct needless_request *request)
 {
     return (uint32_t)max_u64(request->hits, MIN_HITS);
 }
@@ -39,17 +39,18 @@ struct plain {
     struct plain_run runs[PLAIN_RUNS];
 };
 
-static void run_plain(void *context, struct run **worlds, uint64_t job, struct bytes *result)
+static void execute_unbiased_run(void *context, struct run **worlds, uint64_t job,
+                                 struct bytes *result)
 {
     const struct plain *plain = context;
     struct plain_run one = {0};
-    one.elections =
-        tilt_count_plain(plain->tilt, worlds[0], plain->seed + job, PLAIN_EVENTS, &one.ns);
+    one.elections = tilt_count_unbiased_elections(plain->tilt, worlds[0], plain->seed + job,
+                                                  PLAIN_EVENTS, &one.ns);
     one.events = run_cost(worlds[0]);
     bytes_add(result, &one, sizeof one);
 }
 
-static bool receive_plain_run(void *context, uint64_t job, const struct bytes *result)
+static bool receive_unbiased_run(void *context, uint64_t job, const struct bytes *result)
 {
     struct plain *plain = context;
     memcpy(&plain->runs[job], result->data, sizeof plain->runs[job]);
@@ -64,12 +65,13 @@ static void count_crashed_run(void *context, uint64_t job, const char *why)
 }
 
 /* Executes the ordinary runs from `first` up to `end`, and adds their counts to `needless`. */
-static void add_plain_runs(const struct needless_request *request, struct tilt *tilt,
-                           uint64_t first, uint64_t end, struct needless *needless)
+static void add_unbiased_runs(const struct needless_request *request, struct tilt *tilt,
+                              uint64_t first, uint64_t end, struct needless *needless)
 {
     struct plain plain = {.tilt = tilt, .seed = request->seed * SEED_STRIDE + first};
     batch_run(&(struct job_batch){"runs without a crash", end - first, request->jobs, &plain,
-                                  run_plain, receive_plain_run, .lost = count_crashed_run});
+                                  execute_unbiased_run, receive_unbiased_run,
+                                  .lost = count_crashed_run});
     for (size_t i = 0; i < end - first; i++) {
         run_hits_add(&needless->seen, plain.runs[i].elections, 1);
         needless->days += (double)plain.runs[i].ns / (double)DAY_NS;
@@ -78,21 +80,24 @@ static void add_plain_runs(const struct needless_request *request, struct tilt *
     needless->lost += plain.lost;
 }
 
-/* A run lasts many timeouts, so a long timeout makes it expensive. If the bound for packet loss
- * already exceeds the limit, more runs only narrow the interval, and the budget limits them. */
-static void count_in_plain_runs(const struct needless_request *request, struct tilt *tilt,
-                                struct needless *needless)
+/* Counts elections in up to PLAIN_RUNS unbiased runs. Each lasts many timeouts, so a long
+ * timeout makes it expensive. If the bound for packet loss already exceeds the limit, more runs
+ * only narrow the interval, so they are done only as far as the budget allows. */
+static void count_in_unbiased_runs(const struct needless_request *request, struct tilt *tilt,
+                                   struct needless *needless)
 {
     uint64_t done = needless->loss_bound > request->limit ? 1 : PLAIN_RUNS, runs = PLAIN_RUNS;
     uint64_t events = max_u64(request->events, (uint64_t)2 * PLAIN_RUNS * PLAIN_EVENTS);
-    add_plain_runs(request, tilt, 0, done, needless);
+    add_unbiased_runs(request, tilt, 0, done, needless);
     if (needless->days > 0)
         runs = min_u64(runs, events / max_u64(needless->events, 1));
     if (runs > done)
-        add_plain_runs(request, tilt, done, runs, needless);
+        add_unbiased_runs(request, tilt, done, runs, needless);
 }
 
-/* Sampling cannot find chains of lost packets, so they are counted if the budget can show one. */
+/* Counts the elections that consecutive lost packets cause, which importance sampling cannot
+ * find, by adding unbiased runs. Does nothing if the budget is too small to expect one such
+ * election. */
 static void count_loss_elections(const struct needless_request *request, struct tilt *tilt,
                                  struct needless *needless)
 {
@@ -103,10 +108,10 @@ static void count_loss_elections(const struct needless_request *request, struct 
          needless->seen.hits < MIN_HITS && needless->events < request->events && !needless->lost &&
          !interrupt_signal();
          first += PLAIN_RUNS)
-        add_plain_runs(request, tilt, first, first + PLAIN_RUNS, needless);
+        add_unbiased_runs(request, tilt, first, first + PLAIN_RUNS, needless);
 }
 
-static struct confidence plain_bounds(const struct needless *needless)
+static struct confidence counted_rate_interval(const struct needless *needless)
 {
     struct confidence count = hits_interval_by_run(&needless->seen);
     return needless->days > 0
@@ -114,14 +119,14 @@ static struct confidence plain_bounds(const struct needless *needless)
                : (struct confidence){0, INFINITY};
 }
 
-/* ---- tilted runs ---- */
+/* ---- importance-sampled runs ---- */
 
 /* Returns true if sampling can stop. `left` is the remaining budget, as a multiple of the events
  * spent so far. */
 static bool can_stop_sampling(const struct needless_request *request,
                               const struct sampled_rate *found, double limit, double left)
 {
-    uint32_t hits = wanted_hits(request);
+    uint32_t hits = required_election_count(request);
     if (found->bounds.high <= limit)
         return found->hits >= hits || found->bounds.high <= limit / 10 || found->hits == 0;
     if (found->bounds.low > limit)
@@ -150,7 +155,7 @@ static struct sampled_rate sample_until_settled(const struct needless_request *r
                 found.obstacle = "the runs are too long for this budget";
             break;
         }
-        sampler_round(sampler, min_u64(runs, (uint64_t)(left * all->runs)));
+        sampler_run_round(sampler, min_u64(runs, (uint64_t)(left * all->runs)));
         found = sampler_rate(sampler);
     }
     if (found.obstacle)
@@ -158,7 +163,8 @@ static struct sampled_rate sample_until_settled(const struct needless_request *r
     return found;
 }
 
-static void replay(const struct needless_replay *wanted, const struct sampler *sampler)
+static void replay_example_election(const struct needless_replay *wanted,
+                                    const struct sampler *sampler)
 {
     struct text text = {0};
     const struct tilted_result *incident =
@@ -176,8 +182,9 @@ static void replay(const struct needless_replay *wanted, const struct sampler *s
     text_close(&text);
 }
 
-static struct sampled_rate run_tilted(const struct needless_request *request, struct tilt *tilt,
-                                      const struct scenario *quiet, struct needless *needless)
+static struct sampled_rate estimate_by_sampling(const struct needless_request *request,
+                                                struct tilt *tilt, const struct scenario *quiet,
+                                                struct needless *needless)
 {
     const struct delays *delays = tilt_delays(tilt);
     if (delays->obstacle)
@@ -190,14 +197,14 @@ static struct sampled_rate run_tilted(const struct needless_request *request, st
     needless->tilted_runs = (uint64_t)sampler.all.runs;
     needless->events += (uint64_t)sampler.all.events;
     needless->lost += sampler.lost;
-    if (sampler_cause(&sampler)) {
+    if (sampler_main_election_cause(&sampler)) {
         struct text cause = {0};
-        delay_source_text(quiet, sampler_cause(&sampler), &cause);
+        delay_source_text(quiet, sampler_main_election_cause(&sampler), &cause);
         snprintf(needless->cause, sizeof needless->cause, "%s", text_of(&cause));
         text_close(&cause);
     }
     if (request->replay && sampler.example.weight > 0)
-        replay(request->replay, &sampler);
+        replay_example_election(request->replay, &sampler);
     sampler_close(&sampler);
     return found;
 }
@@ -217,7 +224,7 @@ static const char *why_unknown(const struct sampled_rate *found)
 static void combine_estimates(struct needless *needless, const struct sampled_rate *found,
                               double limit)
 {
-    const struct confidence plain = plain_bounds(needless);
+    const struct confidence plain = counted_rate_interval(needless);
     uint64_t counted = needless->seen.hits;
     double high = found->bounds.high + needless->loss_bound;
     /* Ordinary runs include every cause of elections, so their count overrules the other
@@ -248,13 +255,15 @@ static void combine_estimates(struct needless *needless, const struct sampled_ra
                                      : why_unknown(found);
 }
 
-static bool has_rare_cause(struct scenario *quiet, double limit)
+/* Returns true if a long delay or packet loss could cause needless elections in this
+ * scenario. */
+static bool can_have_rare_elections(struct scenario *quiet, double limit)
 {
     struct tilt *tilt = tilt_new(quiet, false);
     const struct delays *delays = tilt_delays(tilt);
     bool found = delays->source_count || delays->obstacle || delays->unseen;
     tilt_free(tilt);
-    return found || loss_bound_of_voters(quiet) > limit;
+    return found || worst_loss_bound_per_day(quiet) > limit;
 }
 
 bool needless_may_differ(const struct scenario *was, const struct scenario *is)
@@ -265,8 +274,8 @@ bool needless_may_differ(const struct scenario *was, const struct scenario *is)
         return false;
     bool read = quiet_read(was, &plan, &before);
     read = quiet_read(is, &plan, &after) && read;
-    bool differs =
-        read && strcmp(before.text, after.text) != 0 && has_rare_cause(&after, needless_limit(is));
+    bool differs = read && strcmp(before.text, after.text) != 0 &&
+                   can_have_rare_elections(&after, needless_limit(is));
     scenario_close(&before);
     scenario_close(&after);
     return differs;
@@ -283,19 +292,19 @@ struct needless needless_estimate(const struct needless_request *request)
         scenario_close(&quiet);
         return needless;
     }
-    needless.loss_bound = loss_bound_of_voters(&quiet);
+    needless.loss_bound = worst_loss_bound_per_day(&quiet);
     needless.obstacle = NULL;
-    const struct item *left_out = quiet_omitted_fault(request->scenario);
+    const struct item *left_out = fault_omitted_from_estimate(request->scenario);
     needless.left_out = left_out ? left_out->action->name : NULL;
     struct tilt *tilt = tilt_new(&quiet, request->of_elector);
-    count_in_plain_runs(request, tilt, &needless);
+    count_in_unbiased_runs(request, tilt, &needless);
     if (request->counts_longer)
         count_loss_elections(request, tilt, &needless);
     struct sampled_rate found = {.bounds.high = INFINITY};
     if (needless.days == 0)
         found.obstacle = "no leader is ever elected";
-    else if (needless.seen.hits < wanted_hits(request) || request->replay)
-        found = run_tilted(request, tilt, &quiet, &needless);
+    else if (needless.seen.hits < required_election_count(request) || request->replay)
+        found = estimate_by_sampling(request, tilt, &quiet, &needless);
     if (!found.obstacle && (tilt_delays(tilt)->unseen || isinf(needless.loss_bound)))
         found = (struct sampled_rate){
             .bounds = {found.bounds.low, INFINITY},

@@ -11,7 +11,8 @@
 /* The default limit: one needless election per month. `tune --spurious` changes it. */
 #define NEEDLESS_PER_DAY (1.0 / DAYS_A_MONTH)
 
-/* An estimate may exceed its budget up to this many events to reach the minimum number of runs. */
+/* The usual budget of an estimate, in simulated events. A smaller budget is raised to this until
+ * the minimum number of runs is done. */
 enum { NEEDLESS_EVENTS = 10000000 };
 
 /* The methods by which a rate can be obtained, as X(id, name). */
@@ -62,8 +63,9 @@ struct needless_request {
 };
 
 struct needless needless_estimate(const struct needless_request *request);
-/* Returns true if the inputs of the estimate differ, and `is` has a delay or a loss that can
- * outlast its timeouts. This check is much cheaper than an estimate. */
+/* Returns true if `was` and `is` may have different rates of needless elections: they differ
+ * even without their crashes, and `is` has a delay or a loss that can outlast its timeouts. This
+ * test is much cheaper than an estimate. */
 bool needless_may_differ(const struct scenario *was, const struct scenario *is);
 
 static inline bool needless_is_measured(const struct needless *needless)
@@ -71,7 +73,8 @@ static inline bool needless_is_measured(const struct needless *needless)
     return needless->method >= NEEDLESS_COUNTED;
 }
 
-/* TOO_MANY includes a rate whose interval or bound for loss reaches above the limit. */
+/* A rate also counts as TOO_MANY if only its upper bound is above the limit, unless the rate is
+ * unknown. */
 enum needless_verdict { NEEDLESS_FEW_ENOUGH, NEEDLESS_TOO_MANY, NEEDLESS_CANNOT_TELL };
 
 static inline enum needless_verdict needless_verdict(const struct needless *needless, double limit)
@@ -106,7 +109,8 @@ const char *needless_method_name(enum needless_method method);
 struct short_text per_month(double a_day);
 /* Appends the monthly rate, such as "4.7 [3.1, 6.8]", "at most 0.3" or "unknown". */
 void needless_rate_text(const struct needless *needless, struct text *text);
-/* Appends the rest of a sentence that begins like "A timeout of 1 s ". */
+/* Appends a phrase such as "causes at most 0.3 needless elections per month." The caller writes
+ * the subject, such as "A timeout of 1 s ". */
 void needless_text(const struct needless *needless, bool with_cause, struct text *text);
 
 #endif

@@ -9,7 +9,7 @@
 /* Returns the reason why no estimate can show that this scenario's rate is low, or NULL. */
 static const char *why_unprovable(const struct scenario *scenario)
 {
-    if (quiet_omitted_fault(scenario))
+    if (fault_omitted_from_estimate(scenario))
         return "the estimate leaves out a recurring or lasting fault";
     return delays_are_placeholders(scenario) ? "the scenario's delays were not measured" : NULL;
 }

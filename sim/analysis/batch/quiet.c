@@ -22,7 +22,7 @@ static void set_member(cJSON *object, const char *name, cJSON *value)
 
 /* Removes the "from" and "until" times of a recurring item or client. The "from" of a link names a
  * node, and stays even if the name looks like a duration, such as "1d". */
-static void drop_times(const struct scenario *scenario, cJSON *object)
+static void remove_start_and_end_times(const struct scenario *scenario, cJSON *object)
 {
     static const char *const names[] = {"from", "until"};
     uint64_t ns;
@@ -34,10 +34,10 @@ static void drop_times(const struct scenario *scenario, cJSON *object)
     }
     for (cJSON *child = object->child; child; child = child->next)
         if (cJSON_IsObject(child))
-            drop_times(scenario, child);
+            remove_start_and_end_times(scenario, child);
 }
 
-/* ---- items ---- */
+/* ---- faults ---- */
 
 bool item_is_permanent_slowdown(const struct scenario *scenario, const struct item *item)
 {
@@ -52,7 +52,8 @@ static bool is_recurring_slowdown(const struct item *item)
            !item_does(item, EFFECT(CUTS_LINKS));
 }
 
-/* A cut that nearly always lasts longer is an outage, which needs an election. */
+/* A link cut that nearly always lasts longer than this is an outage, so the election that it
+ * causes is not needless. */
 #define SHORT_CUT_NS (10 * NS_PER_S)
 
 bool item_is_everyday(const struct scenario *scenario, const struct item *item)
@@ -64,7 +65,7 @@ bool item_is_everyday(const struct scenario *scenario, const struct item *item)
     return is_recurring_slowdown(item) || item_does(item, EFFECT(FLAPS_LINKS));
 }
 
-const struct item *quiet_omitted_fault(const struct scenario *scenario)
+const struct item *fault_omitted_from_estimate(const struct scenario *scenario)
 {
     uint64_t deposes = EFFECTS_ON_SOME_LINKS | EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT) |
                        EFFECT(SILENCES_BROKER);
@@ -96,28 +97,28 @@ uint32_t item_max_overlaps(const struct item *item)
     return count;
 }
 
-static const char *kind_of(const struct item *item)
+static const char *fault_kind_name(const struct item *item)
 {
     return item_does(item, EFFECT(CUTS_LINKS)) ? "cut" : item->action->name;
 }
 
-static bool are_alike(const struct item *a, const struct item *b)
+static bool have_same_kind_and_timing(const struct item *a, const struct item *b)
 {
-    return strcmp(kind_of(a), kind_of(b)) == 0 &&
+    return strcmp(fault_kind_name(a), fault_kind_name(b)) == 0 &&
            distribution_median(&a->every) == distribution_median(&b->every) &&
            distribution_median(&a->length) == distribution_median(&b->length);
 }
 
-/* An item's id seeds its random draws, so give it one that depends on neither its position nor any
- * name. */
+/* Gives the fault an id that depends on neither its position nor any name. The id seeds the
+ * fault's random draws, so reordering or renaming then leaves the estimate unchanged. */
 static void assign_stable_id(const struct scenario *scenario, const struct item *item, cJSON *tree)
 {
     struct text id = {0};
     uint32_t before = 0;
     for (const struct item *other = scenario->items; other < item; other++)
-        before += are_alike(item, other);
-    text_add(&id, "%s %" PRIu64 " %" PRIu64 " %u", kind_of(item), distribution_median(&item->every),
-             distribution_median(&item->length), before);
+        before += have_same_kind_and_timing(item, other);
+    text_add(&id, "%s %" PRIu64 " %" PRIu64 " %u", fault_kind_name(item),
+             distribution_median(&item->every), distribution_median(&item->length), before);
     set_member(tree, "id", cJSON_CreateString(text_of(&id)));
     text_close(&id);
 }
@@ -138,7 +139,7 @@ static void keep_slowdowns(const struct scenario *scenario, bool standing, cJSON
             continue;
         }
         assign_stable_id(scenario, item, tree);
-        drop_times(scenario, tree);
+        remove_start_and_end_times(scenario, tree);
         if (item->chaos)
             continue;
         remove_member(tree, "at");
@@ -167,7 +168,9 @@ static bool disk_is_slow(const struct scenario *scenario)
            distribution_high(fsync) > 100 * NS_PER_MS;
 }
 
-static void keep_clients(const struct scenario *scenario, bool topics, cJSON *root)
+/* Makes the clients run all the time, and removes Kafka clients unless `topics` is set. Adds a
+ * writing client if the disk is slow and no client writes often. */
+static void adapt_clients(const struct scenario *scenario, bool topics, cJSON *root)
 {
     cJSON *clients = json_member(root, "clients");
     bool proposes = false;
@@ -178,7 +181,7 @@ static void keep_clients(const struct scenario *scenario, bool topics, cJSON *ro
         if (!topics && (json_member(client, "produce") || json_member(client, "consume")))
             cJSON_DeleteItemFromArray(clients, i);
         else
-            drop_times(scenario, client);
+            remove_start_and_end_times(scenario, client);
     }
     if (proposes || topics || scenario_is_kraft(scenario) || !disk_is_slow(scenario))
         return;
@@ -186,8 +189,9 @@ static void keep_clients(const struct scenario *scenario, bool topics, cJSON *ro
                          cJSON_Parse("{\"propose\": {\"every\": \"100ms\"}}"));
 }
 
-/* Partitions compete with Raft only on a voter that is a broker, for its bandwidth or its steps. */
-static bool topics_slow_voters(const struct scenario *scenario)
+/* Returns true if partition traffic can delay Raft. That needs a voter that is also a broker,
+ * and either limited bandwidth or steps that take time. */
+static bool partition_load_can_slow_voters(const struct scenario *scenario)
 {
     bool shared = false;
     for (uint32_t id = 0; (id = raft_set_next(&scenario->brokers, id));)
@@ -195,9 +199,9 @@ static bool topics_slow_voters(const struct scenario *scenario)
     return shared && (scenario->any_bandwidth || distribution_high(&scenario->step_time));
 }
 
-/* KRaft's observers only fetch. They matter if that costs the leader something, or if an item may
- * hit one of them instead of a voter. */
-static void stop_observers(struct scenario *quiet)
+/* Saves simulation time by not starting KRaft's observers, which only fetch. They are kept if
+ * their fetches cost the leader anything, or if a fault may hit an observer instead of a voter. */
+static void skip_irrelevant_observers(struct scenario *quiet)
 {
     if (!scenario_is_kraft(quiet) || quiet->elector || quiet->any_bandwidth ||
         quiet->client_count || distribution_high(&quiet->step_time))
@@ -212,7 +216,7 @@ static void stop_observers(struct scenario *quiet)
 
 /* ---- the scenario ---- */
 
-uint64_t quiet_started_ns(const struct scenario *scenario)
+uint64_t last_node_start_ns(const struct scenario *scenario)
 {
     uint64_t latest_ns = 0;
     for (uint32_t id = 1; id <= scenario->node_count; id++)
@@ -220,8 +224,9 @@ uint64_t quiet_started_ns(const struct scenario *scenario)
     return latest_ns;
 }
 
-static bool build_quiet_scenario(const struct scenario *scenario, const struct quiet_plan *plan,
-                                 bool topics, struct scenario *quiet)
+static bool build_crash_free_scenario(const struct scenario *scenario,
+                                      const struct quiet_plan *plan, bool topics,
+                                      struct scenario *quiet)
 {
     static const char *const parts[] = {"until", "windows",  "expect",
                                         "sweep", STRICT_KEY, OBJECTIVES_KEY};
@@ -236,10 +241,10 @@ static bool build_quiet_scenario(const struct scenario *scenario, const struct q
         remove_member(json.root, "elector");
     }
     keep_slowdowns(scenario, plan->standing, json.root);
-    keep_clients(scenario, topics, json.root);
+    adapt_clients(scenario, topics, json.root);
     set_member(
         json.root, "duration",
-        cJSON_CreateString(duration_write(quiet_started_ns(scenario) + plan->duration_ns).text));
+        cJSON_CreateString(duration_write(last_node_start_ns(scenario) + plan->duration_ns).text));
     char *text = json_text(json.root);
     ok = variant_read(quiet, scenario->file, text, &plan->changes, &error);
     free(text);
@@ -250,13 +255,13 @@ static bool build_quiet_scenario(const struct scenario *scenario, const struct q
 bool quiet_read(const struct scenario *scenario, const struct quiet_plan *plan,
                 struct scenario *quiet)
 {
-    bool topics = scenario->elector && (plan->topics || topics_slow_voters(scenario));
-    bool ok = build_quiet_scenario(scenario, plan, topics, quiet);
+    bool topics = scenario->elector && (plan->topics || partition_load_can_slow_voters(scenario));
+    bool ok = build_crash_free_scenario(scenario, plan, topics, quiet);
     if (!ok && scenario->elector && !topics) { /* a fault or a node option needs the topics */
         scenario_close(quiet);
-        ok = build_quiet_scenario(scenario, plan, true, quiet);
+        ok = build_crash_free_scenario(scenario, plan, true, quiet);
     }
     if (ok)
-        stop_observers(quiet);
+        skip_irrelevant_observers(quiet);
     return ok;
 }

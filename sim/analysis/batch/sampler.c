@@ -6,13 +6,15 @@
 
 #include "sim/analysis/batch/batch.h"
 
-/* A round has the same jobs on any number of workers, so its sums are the same. */
+/* The number of jobs per round is fixed, so that the result does not depend on the number of
+ * workers. */
 enum { ROUND_JOBS = 8 };
-/* The initial number of long delays to add in each stage: per window in the first stage, and per
- * election timeout during an incident. */
+/* How many long delays the sampler injects at first, for each of the TILT_STAGES. The first
+ * value is per window in which an incident may begin; the others are per election timeout during an
+ * incident. */
 static const double first_delays[TILT_STAGES] = {1.5, 0.7, 0.5};
-/* Caps on the probability of biasing a draw, and on the two learning rates. They bound the weights.
- */
+/* Upper limits on the probability of biasing a draw and on the two learning rates. They keep any
+ * one run from getting an extreme weight. */
 #define CHANCE_MAX 0.8
 #define ELECTION_LEARNING_RATE 0.6
 #define NEAR_MISS_LEARNING_RATE 0.25
@@ -24,14 +26,15 @@ struct job_head {
     uint64_t largest_seed;
 };
 
-/* Offsets into a job's array of sums. It holds the incidents' `draws` and `taken` weighted by
- * elections, then the same weighted by `danger`, then the elections per source. */
+/* Offsets into a job's array of sums, which has three parts. `by_elections` has the runs'
+ * `draws` and `taken` counts, weighted by their elections. `by_danger` has the same counts,
+ * weighted by near misses. `causes` has the elections per delay source. */
 struct layout {
     size_t draw_count, range_count;
     size_t by_elections, by_danger, causes, count;
 };
 
-static struct layout layout_of(const struct tilt *tilt)
+static struct layout layout_of_sums(const struct tilt *tilt)
 {
     const struct delays *delays = tilt_delays(tilt);
     size_t draws = (size_t)TILT_STAGES * delays->source_count;
@@ -63,11 +66,12 @@ struct round {
     double *weighted; /* [ROUND_JOBS * layout.count] */
 };
 
-/* The first round is unbiased. It counts the draws of each source, and the runs that had any. */
-static void add_draws(const struct sampler *sampler, const struct tilted_result *incident,
-                      double *sums)
+/* Adds how often this run drew from each delay source, and whether it drew from it at all. Only
+ * the first round, which is unbiased, calls this. */
+static void count_unbiased_draws(const struct sampler *sampler,
+                                 const struct tilted_result *incident, double *sums)
 {
-    const struct layout at = layout_of(sampler->tilt);
+    const struct layout at = layout_of_sums(sampler->tilt);
     uint32_t count = tilt_delays(sampler->tilt)->source_count;
     for (uint32_t id = 0; id < count; id++) {
         double draws = incident->draws[id] > 0 ? incident->draws[id] : incident->draws[count + id];
@@ -76,8 +80,8 @@ static void add_draws(const struct sampler *sampler, const struct tilted_result 
     }
 }
 
-static void add_weighted(const struct layout *at, const struct tilted_result *incident,
-                         double weight, double *sums)
+static void add_weighted_draws(const struct layout *at, const struct tilted_result *incident,
+                               double weight, double *sums)
 {
     for (size_t i = 0; i < at->draw_count; i++)
         sums[i] += weight * incident->draws[i];
@@ -88,10 +92,10 @@ static void add_weighted(const struct layout *at, const struct tilted_result *in
 static void add_incident(const struct sampler *sampler, const struct tilted_result *incident,
                          double *sums)
 {
-    const struct layout at = layout_of(sampler->tilt);
+    const struct layout at = layout_of_sums(sampler->tilt);
     const struct long_delay *longest = incident->delays;
-    add_weighted(&at, incident, incident->elections, sums + at.by_elections);
-    add_weighted(&at, incident, incident->danger, sums + at.by_danger);
+    add_weighted_draws(&at, incident, incident->elections, sums + at.by_elections);
+    add_weighted_draws(&at, incident, incident->danger, sums + at.by_danger);
     for (uint32_t i = 1; i < incident->delay_count; i++)
         if (incident->delays[i].length_ns > longest->length_ns)
             longest = &incident->delays[i];
@@ -102,7 +106,7 @@ static void run_job(void *context, struct run **worlds, uint64_t job, struct byt
 {
     const struct round *round = context;
     const struct sampler *sampler = round->sampler;
-    size_t count = layout_of(sampler->tilt).count;
+    size_t count = layout_of_sums(sampler->tilt).count;
     double *weighted = allocate(count, sizeof *weighted);
     struct job_head head = {0};
     for (uint64_t i = 0; i < round->job_runs && head.sums.cut_short == 0; i++) {
@@ -115,7 +119,7 @@ static void run_job(void *context, struct run **worlds, uint64_t job, struct byt
                                  one->danger * one->danger, one->extra_time, one->least_elections,
                                  one->least_elections * one->least_elections});
         if (!sampler->rounds)
-            add_draws(sampler, one, weighted);
+            count_unbiased_draws(sampler, one, weighted);
         else if (one->elections > 0 || one->danger > 0)
             add_incident(sampler, one, weighted);
         if (one->elections > head.largest) {
@@ -131,7 +135,7 @@ static void run_job(void *context, struct run **worlds, uint64_t job, struct byt
 static bool receive_result(void *context, uint64_t job, const struct bytes *result)
 {
     struct round *round = context;
-    size_t count = layout_of(round->sampler->tilt).count;
+    size_t count = layout_of_sums(round->sampler->tilt).count;
     memcpy(&round->heads[job], result->data, sizeof round->heads[job]);
     memcpy(round->weighted + job * count, (const char *)result->data + sizeof round->heads[job],
            count * sizeof(double));
@@ -148,7 +152,7 @@ static void count_crashed_job(void *context, uint64_t job, const char *why)
 
 static void run_round(struct sampler *sampler, uint64_t runs)
 {
-    const struct layout at = layout_of(sampler->tilt);
+    const struct layout at = layout_of_sums(sampler->tilt);
     struct round round = {sampler, (runs + ROUND_JOBS - 1) / ROUND_JOBS,
                           .weighted = allocate(ROUND_JOBS * at.count, sizeof(double))};
     batch_run(&(struct job_batch){"batches of runs with long delays", ROUND_JOBS, sampler->jobs,
@@ -174,7 +178,7 @@ static void run_round(struct sampler *sampler, uint64_t runs)
     sampler->rounds++;
 }
 
-/* ---- chances ---- */
+/* ---- sampling probabilities ---- */
 
 static void cap_probabilities(double *chances, uint32_t count)
 {
@@ -185,12 +189,12 @@ static void cap_probabilities(double *chances, uint32_t count)
         chances[i] *= CHANCE_MAX / total;
 }
 
-/* Divides the added delays equally among the per-event sources, and then among each source's
- * ranges. */
+/* Sets the first sampling probabilities. The long delays to inject are divided equally among the
+ * sources that are drawn per event, and then among each source's ranges of lengths. */
 static void set_initial_probabilities(struct sampler *sampler)
 {
     const struct delays *delays = tilt_delays(sampler->tilt);
-    const struct layout at = layout_of(sampler->tilt);
+    const struct layout at = layout_of_sums(sampler->tilt);
     double drawn = 0;
     for (uint32_t id = 0; id < delays->source_count; id++)
         drawn += delays->sources[id].role == DELAY_PER_EVENT;
@@ -214,14 +218,15 @@ static double effective_sample_size(double sum, double squares)
     return sum > 0 ? sum * sum / squares : 0;
 }
 
-/* Moves each range's probability towards its weighted share of the draws, which is the optimum. The
- * step is smaller if `hits` is small. */
+/* Does one cross-entropy update: moves each delay range's sampling probability towards its
+ * weighted share of the draws, which is the optimum. The step is smaller if few runs (`hits`)
+ * support it. */
 static void shift_probabilities(struct sampler *sampler, const double *sums, double hits,
                                 double share)
 {
     enum { HITS_HALF_TRUSTED = 4 };
     const struct delays *delays = tilt_delays(sampler->tilt);
-    const double *taken = sums + layout_of(sampler->tilt).draw_count;
+    const double *taken = sums + layout_of_sums(sampler->tilt).draw_count;
     double trust = share * hits / (hits + HITS_HALF_TRUSTED);
     for (size_t stage = 0; stage < TILT_STAGES; stage++)
         for (uint32_t id = 0; id < delays->source_count; id++) {
@@ -235,7 +240,7 @@ static void shift_probabilities(struct sampler *sampler, const double *sums, dou
 
 static void update_probabilities(struct sampler *sampler)
 {
-    const struct layout at = layout_of(sampler->tilt);
+    const struct layout at = layout_of_sums(sampler->tilt);
     const struct tilt_sums *all = &sampler->all;
     const struct delays *delays = tilt_delays(sampler->tilt);
     memcpy(sampler->chances, sampler->first_chances, at.range_count * sizeof(double));
@@ -255,7 +260,7 @@ static void update_probabilities(struct sampler *sampler)
 
 void sampler_open(struct sampler *sampler, struct tilt *tilt, uint64_t seed, uint32_t jobs)
 {
-    const struct layout at = layout_of(tilt);
+    const struct layout at = layout_of_sums(tilt);
     size_t count = at.range_count;
     *sampler = (struct sampler){.tilt = tilt,
                                 .seed = seed,
@@ -278,7 +283,7 @@ void sampler_close(struct sampler *sampler)
     free(sampler->example.chances);
 }
 
-void sampler_round(struct sampler *sampler, uint64_t runs)
+void sampler_run_round(struct sampler *sampler, uint64_t runs)
 {
     update_probabilities(sampler);
     run_round(sampler, runs);
@@ -295,9 +300,9 @@ static struct confidence gamma_interval(double sum, double squares)
                                count_interval((uint64_t)hits - 1).high * sum / hits};
 }
 
-/* The upper bound allows for one more election (Fay and Feuer 1997), with the weight of a run whose
- * delays were long enough to cause one. Heavily weighted runs that happened to have no election
- * therefore cannot hide a high rate. */
+/* Estimates the election rate from the last two rounds. The upper bound allows for one more
+ * election (Fay and Feuer 1997), with the weight of a near miss. Heavily weighted runs that
+ * happened to have no election therefore cannot hide a high rate. */
 struct sampled_rate sampler_rate(const struct sampler *sampler)
 {
     struct tilt_sums sums = sampler->last[0];
@@ -317,17 +322,18 @@ struct sampled_rate sampler_rate(const struct sampler *sampler)
     found.hits = effective_sample_size(sums.sum, sums.squares);
     found.bounds.low = gamma_interval(sums.least, sums.least_squares).low / windows;
     found.bounds.high = gamma_interval(sums.sum + more, sums.squares + more * more).high / windows;
-    /* The assumed delay could turn near misses into elections. */
+    /* Part of the delay was calculated rather than simulated, and could turn near misses into
+     * elections. Add them to the upper bound. */
     if (tilt_delays(sampler->tilt)->assumes)
         found.bounds.high += sums.danger / windows;
     found.unseen = count_interval(0).high * more / windows;
     return found;
 }
 
-const struct delay_source *sampler_cause(const struct sampler *sampler)
+const struct delay_source *sampler_main_election_cause(const struct sampler *sampler)
 {
     const struct delays *delays = tilt_delays(sampler->tilt);
-    const double *sums = sampler->learned + layout_of(sampler->tilt).causes;
+    const double *sums = sampler->learned + layout_of_sums(sampler->tilt).causes;
     uint32_t most = 0;
     for (uint32_t id = 1; id < delays->source_count; id++)
         most = sums[id] > sums[most] ? id : most;

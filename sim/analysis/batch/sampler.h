@@ -7,8 +7,8 @@
 #include "sim/analysis/batch/tilt.h"
 #include "sim/base/statistics.h"
 
-/* Totals of struct tilted_result over many runs. `sum` and `squares` add up the weighted elections
- * and their squares. */
+/* Totals over many importance-sampled runs; see struct tilted_result. `sum` and `squares` add up
+ * the weighted elections and their squares. */
 struct tilt_sums {
     double runs, events, cut_short, found_busy;
     double sum, squares;
@@ -47,14 +47,15 @@ struct sampled_rate {
     const char *obstacle; /* why even the bounds are invalid, or NULL */
 };
 
-/* Initialises the sampler, with a few runs that count how often each source is drawn. */
+/* Initialises the sampler. This executes a few unbiased runs to count how often each kind of
+ * delay is drawn. */
 void sampler_open(struct sampler *sampler, struct tilt *tilt, uint64_t seed, uint32_t jobs);
 void sampler_close(struct sampler *sampler);
 /* Updates the sampling probabilities and executes a round of about `runs` runs. */
-void sampler_round(struct sampler *sampler, uint64_t runs);
+void sampler_run_round(struct sampler *sampler, uint64_t runs);
 struct sampled_rate sampler_rate(const struct sampler *sampler);
 /* Returns the source of the longest delay before most elections, or NULL if there was no
  * election. */
-const struct delay_source *sampler_cause(const struct sampler *sampler);
+const struct delay_source *sampler_main_election_cause(const struct sampler *sampler);
 
 #endif

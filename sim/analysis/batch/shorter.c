@@ -12,11 +12,11 @@
 #include "sim/observe/run/run.h"
 #include "sim/scenario/preset.h"
 
-/* ---- placeholders ---- */
+/* ---- delays that were not measured ---- */
 
 /* Returns true if the scenario has the jitter and disk times that `raftsim new` writes when it has
  * no metrics. */
-static bool has_starter_delays(const struct scenario *scenario)
+static bool has_template_delays(const struct scenario *scenario)
 {
     const struct distribution *latency = &scenario->classes[0].latency, *fsync = &scenario->fsync;
     uint64_t sigma = 0, loss = 0;
@@ -41,7 +41,7 @@ static bool states_latency(const struct scenario *scenario)
 
 bool delays_are_placeholders(const struct scenario *scenario)
 {
-    return scenario->invented_delays || has_starter_delays(scenario) || !states_latency(scenario);
+    return scenario->invented_delays || has_template_delays(scenario) || !states_latency(scenario);
 }
 
 void placeholders_text(const struct scenario *scenario, struct text *text)
@@ -70,7 +70,7 @@ static uint64_t tolerated_delay_ns(const struct reduced_timeout *reduced)
     return reduced->timeout_ns - min_u64(reduced->heartbeat_ns, reduced->timeout_ns / 2);
 }
 
-static void keep_shortest(struct reduced_timeout *shortest, struct reduced_timeout reduced)
+static void keep_tighter_reduction(struct reduced_timeout *shortest, struct reduced_timeout reduced)
 {
     uint64_t ns = tolerated_delay_ns(&reduced), least_ns = tolerated_delay_ns(shortest);
     if (reduced.timeout_ns && reduced.timeout_ns < reduced.was_ns &&
@@ -93,25 +93,26 @@ static struct reduced_timeout shortest_reduced_timeout(const struct scenario *wa
             {to->candidate_min, from->candidate_min, from->candidate_max},
             {to->quorum_timeout, from->quorum_timeout, from->quorum_timeout}};
         for (size_t i = 0; i < countof(timers); i++)
-            keep_shortest(&reduced, (struct reduced_timeout){
-                                        .timeout_ns = timers[i][0] * timer_unit_ns(to),
-                                        .was_ns = timers[i][1] * timer_unit_ns(from),
-                                        .was_longest_ns = timers[i][2] * timer_unit_ns(from),
-                                        .was_heartbeat_ns = from->heartbeat * timer_unit_ns(from),
-                                        .heartbeat_ns = to->heartbeat * timer_unit_ns(to)});
+            keep_tighter_reduction(
+                &reduced,
+                (struct reduced_timeout){.timeout_ns = timers[i][0] * timer_unit_ns(to),
+                                         .was_ns = timers[i][1] * timer_unit_ns(from),
+                                         .was_longest_ns = timers[i][2] * timer_unit_ns(from),
+                                         .was_heartbeat_ns = from->heartbeat * timer_unit_ns(from),
+                                         .heartbeat_ns = to->heartbeat * timer_unit_ns(to)});
     }
     if (was->elector && was->elector == is->elector)
-        keep_shortest(&reduced, (struct reduced_timeout){
-                                    .timeout_ns = is->elector_options.timeout_ns,
-                                    .was_ns = was->elector_options.timeout_ns,
-                                    .was_longest_ns = was->elector_options.timeout_ns,
-                                    .was_heartbeat_ns = was->elector_options.heartbeat_ns,
-                                    .of_elector = true,
-                                    .heartbeat_ns = is->elector_options.heartbeat_ns});
+        keep_tighter_reduction(&reduced, (struct reduced_timeout){
+                                             .timeout_ns = is->elector_options.timeout_ns,
+                                             .was_ns = was->elector_options.timeout_ns,
+                                             .was_longest_ns = was->elector_options.timeout_ns,
+                                             .was_heartbeat_ns = was->elector_options.heartbeat_ns,
+                                             .of_elector = true,
+                                             .heartbeat_ns = is->elector_options.heartbeat_ns});
     return reduced;
 }
 
-static bool shortens_elector(const struct scenario *was, const struct scenario *is)
+static bool shortens_elector_timeout(const struct scenario *was, const struct scenario *is)
 {
     return is->elector && is->elector_options.timeout_ns < was->elector_options.timeout_ns;
 }
@@ -121,7 +122,7 @@ bool shortens_timeouts(const struct scenario *was, const struct scenario *is)
     return shortest_reduced_timeout(was, is).timeout_ns > 0;
 }
 
-/* ---- the system's floor ---- */
+/* ---- the system's recommended minimum ---- */
 
 bool timeout_is_below_floor(const struct scenario *scenario, uint64_t timeout_ns, struct text *why)
 {
@@ -150,7 +151,8 @@ bool timeout_is_below_floor(const struct scenario *scenario, uint64_t timeout_ns
 
 /* ---- faults of the timeline ---- */
 
-/* Silences longer than the current timeouts are ignored, because they need an election anyway. */
+/* Returns true if a fault delays heartbeats for longer than the shortened timeout tolerates.
+ * Delays that outlast even the old timeout are ignored, because they cause an election anyway. */
 static bool fault_outlasts_timeout(const struct scenario *was,
                                    const struct reduced_timeout *reduced, struct text *why)
 {
@@ -169,13 +171,15 @@ static bool fault_outlasts_timeout(const struct scenario *was,
 
 /* ---- needless elections ---- */
 
-/* The seed is fixed, so that all commands get the same answer. */
-static struct needless estimate_needless(const struct scenario *scenario, bool of_elector)
+/* Estimates the rate of needless elections with a fixed seed, so that all commands get the same
+ * answer. */
+static struct needless estimate_needless_rate(const struct scenario *scenario, bool of_elector)
 {
     return needless_estimate(&(struct needless_request){
         scenario, of_elector, needless_limit(scenario), .events = NEEDLESS_EVENTS, .seed = 1});
 }
 
+/* Appends the timeout's rate of needless elections to `why`, if given. Always returns true. */
 static bool explain_rejection(uint64_t timeout_ns, const struct needless *needless,
                               struct text *why)
 {
@@ -186,14 +190,14 @@ static bool explain_rejection(uint64_t timeout_ns, const struct needless *needle
     return true;
 }
 
-static const struct raft_options *voter_timers(const struct scenario *scenario)
+static const struct raft_options *first_voter_timers(const struct scenario *scenario)
 {
     return &scenario->nodes[raft_set_next(&scenario->members.voters, 0)].options;
 }
 
 static uint64_t voter_timeout_ns(const struct scenario *scenario)
 {
-    const struct raft_options *timers = voter_timers(scenario);
+    const struct raft_options *timers = first_voter_timers(scenario);
     return timers->election_base * timer_unit_ns(timers);
 }
 
@@ -206,8 +210,8 @@ uint64_t tolerated_pause_ns(const struct scenario *scenario, const struct raft_o
 
 bool tightens_timers(const struct scenario *was, const struct scenario *is)
 {
-    return shortens_timeouts(was, is) ||
-           tolerated_pause_ns(is, voter_timers(is)) < tolerated_pause_ns(is, voter_timers(was));
+    return shortens_timeouts(was, is) || tolerated_pause_ns(is, first_voter_timers(is)) <
+                                             tolerated_pause_ns(is, first_voter_timers(was));
 }
 
 bool timers_are_too_tight(const struct scenario *scenario, const struct scenario *relaxed,
@@ -215,13 +219,13 @@ bool timers_are_too_tight(const struct scenario *scenario, const struct scenario
 {
     if (timeout_is_below_floor(scenario, voter_timeout_ns(scenario), why))
         return true;
-    const struct needless found = estimate_needless(scenario, false);
+    const struct needless found = estimate_needless_rate(scenario, false);
     enum needless_verdict verdict = needless_verdict(&found, needless_limit(scenario));
     if (verdict == NEEDLESS_TOO_MANY ||
         (verdict == NEEDLESS_CANNOT_TELL && relaxed != scenario && timeouts_suffice(relaxed)))
         return explain_rejection(voter_timeout_ns(scenario), &found, why);
-    uint64_t relaxed_ns = tolerated_pause_ns(relaxed, voter_timers(relaxed));
-    if (tolerated_pause_ns(scenario, voter_timers(scenario)) >= USUAL_PAUSE_NS ||
+    uint64_t relaxed_ns = tolerated_pause_ns(relaxed, first_voter_timers(relaxed));
+    if (tolerated_pause_ns(scenario, first_voter_timers(scenario)) >= USUAL_PAUSE_NS ||
         relaxed_ns < USUAL_PAUSE_NS || relaxed_ns >= 2 * USUAL_PAUSE_NS)
         return false;
     text_add(why, "A pause of %s can depose the leader.", short_duration(USUAL_PAUSE_NS).text);
@@ -242,15 +246,18 @@ static struct needless estimate_precisely(const struct scenario *scenario, bool 
                                    .events = NEEDLESS_EVENTS, .seed = 1, .counts_longer = true});
 }
 
-static bool is_higher(const struct needless *less, const struct needless *more, double limit)
+static bool is_significantly_higher(const struct needless *less, const struct needless *more,
+                                    double limit)
 {
     return more->bounds.low > limit && more->bounds.low > less->bounds.high;
 }
 
-/* Could a more precise estimate show that `more` is higher, although the intervals overlap? */
-static bool needs_precision(const struct needless *less, const struct needless *more, double limit)
+/* Returns true if a more precise estimate might show that the rate `more` exceeds the rate
+ * `less`, which the current intervals do not show. */
+static bool needs_more_precision(const struct needless *less, const struct needless *more,
+                                 double limit)
 {
-    if (is_higher(less, more, limit))
+    if (is_significantly_higher(less, more, limit))
         return false;
     if (more->loss_bound > limit && more->loss_bound > 2 * less->loss_bound)
         return true;
@@ -258,7 +265,7 @@ static bool needs_precision(const struct needless *less, const struct needless *
            more->bounds.high > 1.25 * less->bounds.high;
 }
 
-static bool may_rise(const struct scenario *was, const struct scenario *is)
+static bool may_raise_needless_rate(const struct scenario *was, const struct scenario *is)
 {
     return !delays_are_placeholders(is) &&
            (tightens_timers(was, is) || needless_may_differ(was, is));
@@ -267,34 +274,37 @@ static bool may_rise(const struct scenario *was, const struct scenario *is)
 enum needless_trend needless_compare(const struct scenario *was, const struct scenario *is,
                                      bool seeks_fall, struct needless rates[2])
 {
-    bool rise = may_rise(was, is), fall = seeks_fall && may_rise(is, was);
+    bool rise = may_raise_needless_rate(was, is),
+         fall = seeks_fall && may_raise_needless_rate(is, was);
     if (!rise && !fall)
         return NEEDLESS_STEADY;
-    bool of_elector = shortens_elector(was, is) || (fall && shortens_elector(is, was));
+    bool of_elector =
+        shortens_elector_timeout(was, is) || (fall && shortens_elector_timeout(is, was));
     const struct scenario *const plans[2] = {was, is};
     const double limits[2] = {needless_limit(was), needless_limit(is)};
-    rates[rise] = estimate_needless(plans[rise], of_elector);
+    rates[rise] = estimate_needless_rate(plans[rise], of_elector);
     if (rise != fall && rates[rise].bounds.high <= limits[rise])
         return NEEDLESS_STEADY;
-    rates[!rise] = estimate_needless(plans[!rise], of_elector);
-    if ((rise && needs_precision(&rates[0], &rates[1], limits[1])) ||
-        (fall && needs_precision(&rates[1], &rates[0], limits[0])))
+    rates[!rise] = estimate_needless_rate(plans[!rise], of_elector);
+    if ((rise && needs_more_precision(&rates[0], &rates[1], limits[1])) ||
+        (fall && needs_more_precision(&rates[1], &rates[0], limits[0])))
         for (size_t side = 0; side < 2; side++)
             if (rates[side].bounds.high > limits[side])
                 rates[side] = estimate_precisely(plans[side], of_elector);
-    if (rise && is_higher(&rates[0], &rates[1], limits[1]))
+    if (rise && is_significantly_higher(&rates[0], &rates[1], limits[1]))
         return NEEDLESS_RISE;
     if (rise && rates[0].bounds.high <= limits[1] && rates[1].loss_bound > limits[1] &&
         !delays_are_placeholders(was))
         return NEEDLESS_MAY_RISE;
-    return fall && is_higher(&rates[1], &rates[0], limits[0]) ? NEEDLESS_FALL : NEEDLESS_STEADY;
+    return fall && is_significantly_higher(&rates[1], &rates[0], limits[0]) ? NEEDLESS_FALL
+                                                                            : NEEDLESS_STEADY;
 }
 
 bool timeouts_suffice(const struct scenario *scenario)
 {
     if (timeout_is_below_floor(scenario, voter_timeout_ns(scenario), NULL))
         return false;
-    const struct needless found = estimate_needless(scenario, false);
+    const struct needless found = estimate_needless_rate(scenario, false);
     return (needless_is_measured(&found) ? found.rate : found.bounds.high) <=
            needless_limit(scenario);
 }
@@ -321,7 +331,7 @@ static bool variant_with_timers(struct scenario *variant, const struct scenario 
 bool variant_with_timers_of(struct scenario *variant, const struct scenario *scenario,
                             const struct scenario *source)
 {
-    return variant_with_timers(variant, scenario, voter_timers(source));
+    return variant_with_timers(variant, scenario, first_voter_timers(source));
 }
 
 /* A timeout is excessive if one that is this many times shorter would suffice. */
@@ -331,7 +341,7 @@ bool timeouts_are_excessive(const struct scenario *was, const struct scenario *i
 {
     if (voter_timeout_ns(is) / EXCESS_FACTOR <= voter_timeout_ns(was))
         return false;
-    struct raft_options timers = *voter_timers(is);
+    struct raft_options timers = *first_voter_timers(is);
     uint64_t *times[] = {&timers.tick_ns,       &timers.heartbeat,     &timers.election_base,
                          &timers.election_min,  &timers.election_max,  &timers.candidate_min,
                          &timers.candidate_max, &timers.quorum_timeout};
@@ -345,15 +355,15 @@ bool timeouts_are_excessive(const struct scenario *was, const struct scenario *i
 
 bool needless_exceeds_limit(const struct scenario *scenario, struct text *why)
 {
-    const struct needless found = estimate_needless(scenario, false);
+    const struct needless found = estimate_needless_rate(scenario, false);
     return found.bounds.low > needless_limit(scenario) &&
            explain_rejection(voter_timeout_ns(scenario), &found, why);
 }
 
 /* ---- a long run ---- */
 
-/* A pilot run measures how many events a simulated second takes. The two compared runs last PILOTS
- * times as long, unless that exceeds LONG_EVENTS. */
+/* A pilot run of PILOT_EVENTS events measures how much time they simulate. The two compared runs
+ * simulate PILOTS times as much, but stop at LONG_EVENTS events. */
 enum { PILOT_EVENTS = 30000, PILOTS = 10, LONG_EVENTS = 400000, LONG_SEED = 1 };
 
 struct day {
@@ -362,8 +372,8 @@ struct day {
     double amounts[HARM_COUNT];
 };
 
-static struct day run_quiet_scenario(const struct scenario *scenario, const struct quiet_plan *plan,
-                                     uint64_t events)
+static struct day run_without_crashes(const struct scenario *scenario,
+                                      const struct quiet_plan *plan, uint64_t events)
 {
     struct scenario quiet;
     struct day day = {0};
@@ -381,8 +391,8 @@ static struct day run_quiet_scenario(const struct scenario *scenario, const stru
     return day;
 }
 
-/* Returns the most serious new harm, or HARM_COUNT. The threshold of a HARM_EXCESS depends on the
- * timeouts, so such a harm counts as new only if its amount has also grown. */
+/* Returns the most serious harm that only `after` has, or HARM_COUNT. A shorter timeout also
+ * lowers the threshold of a HARM_EXCESS, so such a harm counts only if its amount has grown too. */
 static enum harm_id added_harm(const struct day *before, const struct day *after)
 {
     for (uint32_t left = after->harms & ~before->harms; left; left &= left - 1) {
@@ -393,18 +403,19 @@ static enum harm_id added_harm(const struct day *before, const struct day *after
     return HARM_COUNT;
 }
 
-static bool fails_long_run(const struct scenario *was, const struct scenario *is, struct text *why)
+static bool long_run_shows_new_harm(const struct scenario *was, const struct scenario *is,
+                                    struct text *why)
 {
     struct quiet_plan plan = {
-        .duration_ns = DAY_NS, .standing = true, .topics = shortens_elector(was, is)};
-    uint64_t pilot_ns = run_quiet_scenario(is, &plan, PILOT_EVENTS).simulated_ns;
+        .duration_ns = DAY_NS, .standing = true, .topics = shortens_elector_timeout(was, is)};
+    uint64_t pilot_ns = run_without_crashes(is, &plan, PILOT_EVENTS).simulated_ns;
     if (pilot_ns < plan.duration_ns / PILOTS)
         plan.duration_ns = round_down(pilot_ns * PILOTS + 1, 2);
-    const struct day after = run_quiet_scenario(is, &plan, LONG_EVENTS);
+    const struct day after = run_without_crashes(is, &plan, LONG_EVENTS);
     if (!after.harms)
         return false;
     plan.duration_ns = min_u64(plan.duration_ns, after.simulated_ns + 1);
-    const struct day before = run_quiet_scenario(was, &plan, LONG_EVENTS);
+    const struct day before = run_without_crashes(was, &plan, LONG_EVENTS);
     enum harm_id harm = added_harm(&before, &after);
     if (harm != HARM_COUNT && why)
         text_add(why, "With a timeout of %s, a crash-free run of %s showed a new harm: %s.",
@@ -434,7 +445,7 @@ bool shorter_is_ruled_out(const struct scenario *was, const struct scenario *is,
         return false;
     if (shorter_is_forbidden(was, is, why))
         return true;
-    const struct needless found = estimate_needless(is, shortens_elector(was, is));
+    const struct needless found = estimate_needless_rate(is, shortens_elector_timeout(was, is));
     return found.bounds.high > needless_limit(is) &&
            explain_rejection(shortest_reduced_timeout(was, is).timeout_ns, &found, why);
 }
@@ -442,5 +453,5 @@ bool shorter_is_ruled_out(const struct scenario *was, const struct scenario *is,
 bool shorter_is_vetoed(const struct scenario *was, const struct scenario *is, struct text *why)
 {
     return shorter_is_ruled_out(was, is, why) ||
-           (shortens_timeouts(was, is) && fails_long_run(was, is, why));
+           (shortens_timeouts(was, is) && long_run_shows_new_harm(was, is, why));
 }

@@ -20,9 +20,12 @@ bool shortens_timeouts(const struct scenario *was, const struct scenario *is);
  * which may be NULL. The result does not depend on the user's seed. */
 bool shorter_is_vetoed(const struct scenario *was, const struct scenario *is, struct text *why);
 
-/* Works like shorter_is_vetoed, but skips the long run that looks for new harms. */
+/* Returns true if `is` shortens a timeout and that fails the quick checks below or may cause too
+ * many needless elections. Unlike shorter_is_vetoed, it does no long run to look for new harms. */
 bool shorter_is_ruled_out(const struct scenario *was, const struct scenario *is, struct text *why);
-/* Works like shorter_is_ruled_out, but also skips the estimate of needless elections. */
+/* Runs only the quick checks. Returns true if `is` shortens a timeout although the delays were
+ * not measured, or shortens it below the system's recommended minimum or below a silence that a
+ * fault causes. */
 bool shorter_is_forbidden(const struct scenario *was, const struct scenario *is, struct text *why);
 
 /* Any host may pause for this long, for example for a garbage collection. */
@@ -30,20 +33,22 @@ bool shorter_is_forbidden(const struct scenario *was, const struct scenario *is,
 /* Returns how long a leader can pause before a follower times out, assuming that its next message
  * is slow. Returns 0 if there is no margin. */
 uint64_t tolerated_pause_ns(const struct scenario *scenario, const struct raft_options *timers);
-/* Does a leader have less time under the new timers, by a shorter timeout or fewer heartbeats? */
+/* Returns true if `is` tolerates a shorter leader pause than `was`, through a shorter timeout or
+ * less frequent heartbeats. */
 bool tightens_timers(const struct scenario *was, const struct scenario *is);
-/* Are the scenario's timeouts too short by the default rules of `tune`? Not surviving
- * USUAL_PAUSE_NS, or an unknown rate of needless elections, counts only if the `relaxed` timers fix
- * the problem. `why` gets a sentence. */
+/* Returns true if the scenario's timeouts are too short by the default rules of `tune`, and
+ * appends the reason to `why`. Two problems count only if the longer timers of `relaxed` fix them:
+ * losing the leader to a pause of USUAL_PAUSE_NS, and an unknown rate of needless elections. */
 bool timers_are_too_tight(const struct scenario *scenario, const struct scenario *relaxed,
                           struct text *why);
-/* Works like timers_are_too_tight when there are no relaxed timers to compare with. */
+/* Returns true if the election timeout is below the system's recommended minimum or causes too
+ * many needless elections. Appends the reason to `why`. */
 bool timeouts_are_too_short(const struct scenario *scenario, struct text *why);
 /* Returns true if the rate of needless elections is significantly above needless_limit. */
 bool needless_exceeds_limit(const struct scenario *scenario, struct text *why);
-/* Does the change significantly raise the rate of needless elections above needless_limit, or lower
- * a rate that was above it? If so, `rates` gets both estimates. A rate that rests on placeholder
- * delays is never too high. */
+/* How a change moves the rate of needless elections: significantly up to above the limit, or
+ * significantly down from above it. A rate based on unmeasured delays never counts as too high.
+ * needless_compare stores both estimates in `rates` unless the trend is STEADY. */
 enum needless_trend {
     NEEDLESS_STEADY,
     NEEDLESS_RISE,
@@ -59,7 +64,8 @@ bool variant_with_timers_of(struct scenario *variant, const struct scenario *sce
 bool timeouts_suffice(const struct scenario *scenario);
 /* Does the change make the election timeouts far longer than necessary? */
 bool timeouts_are_excessive(const struct scenario *was, const struct scenario *is);
-/* Is this election timeout shorter than the scenario's system asks for on its links? */
+/* Returns true if the election timeout is below the minimum number of round trips that the
+ * simulated system recommends. */
 bool timeout_is_below_floor(const struct scenario *scenario, uint64_t timeout_ns, struct text *why);
 
 #endif

@@ -7,7 +7,7 @@
 #include "sim/cluster/faults.h"
 #include "sim/cluster/stream.h"
 
-/* No further seed starts after SEARCH_EVENTS. */
+/* The search tries up to SEARCH_SEEDS seeds, but starts no more after SEARCH_EVENTS events. */
 enum { SEARCH_SEEDS = 32, SEARCH_EVENTS = 300000, RUN_EVENTS_MAX = 5000000 };
 
 struct last_message {
@@ -17,7 +17,7 @@ struct last_message {
 
 struct search {
     struct silence_query query;
-    bool *watched;             /* per scenario item: whether its fault counts */
+    bool *watched;             /* per scenario fault: whether it counts */
     struct last_message *last; /* last message on each link, at [from * stride + to] */
     uint64_t usual_ns;         /* usual gap; up to two heartbeat intervals in some systems */
     uint64_t longest_ns;
@@ -39,8 +39,8 @@ static const struct item *fault_during(const struct search *search,
     return NULL;
 }
 
-static bool resets_timer(const struct search *search, const struct cluster_state *cluster,
-                         const struct record *record)
+static bool is_keepalive_message(const struct search *search, const struct cluster_state *cluster,
+                                 const struct record *record)
 {
     if (search->query.of_brokers)
         return record->message == RAFT_MSG_BROKER_HEARTBEAT;
@@ -50,10 +50,11 @@ static bool resets_timer(const struct search *search, const struct cluster_state
            raft_set_has(&cluster->members.voters, record->peer);
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void track_message_gap(void *state, const struct cluster_state *cluster,
+                              const struct record *record)
 {
     struct search *search = state;
-    if (!resets_timer(search, cluster, record))
+    if (!is_keepalive_message(search, cluster, record))
         return;
     struct last_message *last = &search->last[record->peer * cluster->stride + record->node];
     const struct last_message before = *last;
@@ -73,16 +74,17 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     }
 }
 
-static void subscribe(void *context, const struct cluster_state *cluster)
+static void subscribe_to_deliveries(void *context, const struct cluster_state *cluster)
 {
     struct search *search = context;
     free(search->last);
     search->last = allocate((size_t)cluster->stride * cluster->stride, sizeof *search->last);
     cluster_subscribe(cluster, KINDS(RECORD_DELIVERED),
-                      (struct subscription){.observe = observe, .state = search});
+                      (struct subscription){.observe = track_message_gap, .state = search});
 }
 
-static struct fault_silence search_runs(const struct scenario *scenario, struct search *search)
+static struct fault_silence search_runs_for_silence(const struct scenario *scenario,
+                                                    struct search *search)
 {
     struct fault_silence found = {0};
     struct run *run = run_new();
@@ -91,7 +93,7 @@ static struct fault_silence search_runs(const struct scenario *scenario, struct 
         run_execute(run, scenario, seed,
                     &(struct run_options){.event_limit = RUN_EVENTS_MAX,
                                           .stops_at_duration = true,
-                                          .subscribe = subscribe,
+                                          .subscribe = subscribe_to_deliveries,
                                           .context = search});
         events += run_cost(run);
         if (search->longest_ns > search->usual_ns + search->query.above_ns)
@@ -114,7 +116,7 @@ struct fault_silence silence_find(const struct scenario *scenario, struct silenc
         any |= search.watched[i];
     }
     const struct fault_silence found =
-        any ? search_runs(scenario, &search) : (struct fault_silence){0};
+        any ? search_runs_for_silence(scenario, &search) : (struct fault_silence){0};
     free(search.watched);
     free(search.last);
     return found;

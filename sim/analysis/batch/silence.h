@@ -15,8 +15,8 @@ struct fault_silence {
     uint64_t delay_ns;       /* excess over the usual gap between two messages */
 };
 
-/* Searches runs with fixed seeds for a silence in the query's range. runs of fixed seeds. Faults
- * that the estimate of needless elections covers are ignored. */
+/* Searches runs with fixed seeds for a gap between messages whose length is in the query's
+ * range. Faults that the estimate of needless elections covers are ignored. */
 struct fault_silence silence_find(const struct scenario *scenario, struct silence_query query);
 
 #endif

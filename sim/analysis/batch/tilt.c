@@ -10,8 +10,9 @@
 
 #define TWO_TO_64 18446744073709551616.0
 #define RUN_EVENTS_MAX 2000000
-/* In multiples of the longest election timeout: when a chaos fault is forced to occur, and how long
- * a run waits for its first leader or for the end of an incident. */
+/* Both are multiples of the longest election timeout. A chaos fault that begins an incident is
+ * forced to occur after about FAULT_TIMEOUTS. A run waits at most WAIT_TIMEOUTS for its first
+ * leader, or for the end of an incident. */
 enum { FAULT_TIMEOUTS = 3, WAIT_TIMEOUTS = 30 };
 /* The warm-up from the first leader to the first biased draw, in heartbeat intervals. */
 enum { WARM_BEATS = 3 };
@@ -42,10 +43,11 @@ struct tilted_run {
     uint64_t began_ns;                   /* when the incident began; 0 until then */
     bool over;
     double weight;
-    /* If the first delay was truncated to DELAY_TIMEOUTS_MAX, each election in its steady part
-     * stands for this many elections in the full delay. */
+    /* Extrapolation factor for a first delay that was cut off at DELAY_TIMEOUTS_MAX. Each
+     * election between STEADY_TIMEOUTS and the cut stands for this many elections in the full
+     * delay. */
     double stretch;
-    bool steady; /* a later delay may cause an election in the steady part */
+    bool steady; /* a later delay may cause an election that `stretch` applies to */
     uint64_t elections, counted_ns;
 };
 
@@ -62,7 +64,7 @@ struct tilt {
     struct tilted_result incident;
 };
 
-static double uniform(struct tilted_run *now)
+static double draw_uniform(struct tilted_run *now)
 {
     return (double)(chance_draw(now->key, now->rolls++) >> 11) / (double)(UINT64_C(1) << 53);
 }
@@ -93,10 +95,10 @@ static bool may_begin_incident(const struct tilt *tilt, uint32_t source)
 
 /* ---- draws ---- */
 
-/* Returns the factor, at most 1, for the probability of biasing a draw. A long stall has more
- * draws, so each gets a lower probability. In a truncated stall, draws whose election would fall
- * into the steady part are favoured. */
-static double probability_scale(const struct tilt *tilt)
+/* Returns a factor, at most 1, that scales the probability of biasing a draw. A long stall
+ * contains more draws, so each gets a lower probability. In a stall that was cut off, draws are
+ * favoured if their election would fall into the part that is extrapolated. */
+static double bias_probability_scale(const struct tilt *tilt)
 {
     const struct tilted_run *now = &tilt->now;
     const struct margins *margins = &tilt->delays.margins;
@@ -109,8 +111,8 @@ static double probability_scale(const struct tilt *tilt)
     return fmin(1, scale * (steady ? 2.5 : 0.25));
 }
 
-/* Moves the draw into one of the ranges with that range's probability, and updates the run's
- * weight. */
+/* Replaces the random value `bits`, with the sampling probability of each range, by a value in
+ * that range. Corrects the run's weight for this bias, and returns the value to use. */
 static uint64_t bias_draw(struct tilt *tilt, uint32_t id, const struct delay_range *ranges,
                           uint64_t bits)
 {
@@ -118,8 +120,8 @@ static uint64_t bias_draw(struct tilt *tilt, uint32_t id, const struct delay_ran
     const struct delay_source *source = &tilt->delays.sources[id];
     uint32_t stage = (uint32_t)min_u64(tilt->incident.delay_count, TILT_STAGES - 1);
     size_t first = (size_t)stage * tilt->delays.range_count + source->first_range;
-    double scale = stage && source->role == DELAY_PER_EVENT ? probability_scale(tilt) : 1;
-    double left = uniform(now), density = 1;
+    double scale = stage && source->role == DELAY_PER_EVENT ? bias_probability_scale(tilt) : 1;
+    double left = draw_uniform(now), density = 1;
     for (uint32_t i = 0; i < source->range_count; i++) {
         double chance = now->chances[first + i] * scale;
         if (left >= 0 && left < chance)
@@ -174,7 +176,8 @@ static uint64_t begin_delay(struct tilt *tilt, uint32_t id, uint64_t length_ns)
             tilt->incident.delays[tilt->incident.delay_count++] =
                 (struct long_delay){id, at_ns, cut_ns};
     }
-    /* Connections and queues need some time to recover. */
+    /* Keep the incident open for a while after the delay, so that connections and queues can
+     * recover. */
     uint64_t until_ns = at_ns + max_u64(cut_ns, silence_ns) +
                         min_u64(cut_ns, margins->least_ns) / 2 + margins->heartbeat_ns;
     if (until_ns > now->busy_ns && !now->over) {
@@ -193,15 +196,17 @@ static uint64_t draw_delay(struct tilt *tilt, uint32_t id, uint64_t bits)
     return ns >= source->long_ns || source->role == DELAY_LENGTH ? begin_delay(tilt, id, ns) : ns;
 }
 
-/* The world draws a gap at time 0, and when a fault begins, before it draws that fault's length. */
-static uint64_t draw_gap(struct tilt *tilt, uint32_t id, uint64_t bits)
+/* Draws the time until the next chaos fault. The simulator asks for it at time 0 and whenever a
+ * fault begins, before it asks for that fault's length. The length is therefore drawn here too, so
+ * that the gap can be biased towards an overlap. */
+static uint64_t draw_fault_interval(struct tilt *tilt, uint32_t id, uint64_t bits)
 {
     struct tilted_run *now = &tilt->now;
     const struct distribution *every = distribution_unhooked(tilt->delays.sources[id].distribution);
     if (now->cluster->now_ns == 0) /* the run begins anywhere between two faults */
         return id == now->starter
                    ? now->from_ns
-                   : (uint64_t)(uniform(now) * (double)distribution_sample(every, bits));
+                   : (uint64_t)(draw_uniform(now) * (double)distribution_sample(every, bits));
     tilt->hooks[id + 1].length_ns = draw_delay(tilt, id + 1, chance_draw(now->key, now->rolls++));
     if (is_in_incident(now) && should_bias_draw(tilt, id)) {
         uint64_t late = distribution_share_above(
@@ -213,7 +218,7 @@ static uint64_t draw_gap(struct tilt *tilt, uint32_t id, uint64_t bits)
     return distribution_sample(every, bits);
 }
 
-static uint64_t draw(struct distribution_hook *self, uint64_t bits)
+static uint64_t draw_through_hook(struct distribution_hook *self, uint64_t bits)
 {
     const struct hook *hook = (const struct hook *)self;
     const struct delay_source *source = &hook->tilt->delays.sources[hook->source];
@@ -221,7 +226,8 @@ static uint64_t draw(struct distribution_hook *self, uint64_t bits)
         return distribution_sample(distribution_unhooked(source->distribution), bits);
     if (source->role == DELAY_LENGTH)
         return hook->length_ns;
-    return (source->role == DELAY_GAP ? draw_gap : draw_delay)(hook->tilt, hook->source, bits);
+    return (source->role == DELAY_GAP ? draw_fault_interval : draw_delay)(hook->tilt, hook->source,
+                                                                          bits);
 }
 
 /* ---- elections ---- */
@@ -240,8 +246,8 @@ static void count_election(struct tilt *tilt)
     tilt->incident.elections += now->weight * (steady ? now->stretch : 1);
 }
 
-/* Tracks chains of overlapping faults. Only faults that took effect count, and their lengths add up
- * only if they overlap. */
+/* Extends the current chain of overlapping faults with a fault that has just begun, or starts a
+ * new chain. The longest chain shows how close the run came to an election. */
 static void track_fault_chain(struct tilt *tilt, const struct deed *deed)
 {
     struct tilted_run *now = &tilt->now;
@@ -256,7 +262,8 @@ static void track_fault_chain(struct tilt *tilt, const struct deed *deed)
     now->chain_ns = max_u64(now->chain_ns, now->chain_to_ns - now->chain_from_ns);
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void track_elections_and_faults(void *state, const struct cluster_state *cluster,
+                                       const struct record *record)
 {
     struct tilt *tilt = state;
     struct tilted_run *now = &tilt->now;
@@ -278,12 +285,12 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     } else if (now->served_ns == NS_MAX) {
         now->served_ns = cluster->now_ns;
         if (now->starter == tilt->delays.source_count)
-            now->from_ns = max_u64(cluster->now_ns, quiet_started_ns(tilt->quiet)) +
+            now->from_ns = max_u64(cluster->now_ns, last_node_start_ns(tilt->quiet)) +
                            WARM_BEATS * margins->heartbeat_ns;
     }
 }
 
-static void subscribe(void *context, const struct cluster_state *cluster)
+static void subscribe_to_elections(void *context, const struct cluster_state *cluster)
 {
     struct tilt *tilt = context;
     tilt->now.cluster = cluster;
@@ -291,14 +298,14 @@ static void subscribe(void *context, const struct cluster_state *cluster)
                       KINDS(RECORD_ACTION_BEGIN, RECORD_BECAME_LEADER, RECORD_PARTITION_LEFT,
                             RECORD_SERVING, RECORD_BECAME_PRECANDIDATE, RECORD_BECAME_CANDIDATE,
                             RECORD_STEPPED_DOWN),
-                      (struct subscription){.observe = observe, .state = tilt});
+                      (struct subscription){.observe = track_elections_and_faults, .state = tilt});
     if (tilt->observers)
         tilt->observers->subscribe(tilt->observers->context, cluster);
 }
 
 /* ---- runs ---- */
 
-static double mean_ns(const struct distribution *distribution)
+static double distribution_mean_ns(const struct distribution *distribution)
 {
     enum { POINTS = 256 };
     double sum = 0;
@@ -307,8 +314,9 @@ static double mean_ns(const struct distribution *distribution)
     return sum / POINTS + 1;
 }
 
-/* Resets the state and sets the initial weight. An incident that a chaos fault begins occurs once
- * per mean fault interval; any other incident is sought within one window. */
+/* Resets the state and sets the run's initial weight, which converts its elections to a daily
+ * rate. A run that begins with a chaos fault represents the mean interval between such faults. Any
+ * other run represents one window. */
 static void begin_run(struct tilt *tilt, const double *chances, uint64_t seed)
 {
     const struct delays *delays = &tilt->delays;
@@ -328,10 +336,11 @@ static void begin_run(struct tilt *tilt, const double *chances, uint64_t seed)
     double period_ns = (double)tilt->window_ns;
     now->starter = tilt->starters[seed % tilt->starter_count];
     if (now->starter < delays->source_count) {
-        period_ns = mean_ns(distribution_unhooked(delays->sources[now->starter].distribution));
+        period_ns =
+            distribution_mean_ns(distribution_unhooked(delays->sources[now->starter].distribution));
         now->from_ns =
-            quiet_started_ns(tilt->quiet) +
-            (uint64_t)((FAULT_TIMEOUTS + uniform(now)) * (double)delays->margins.longest_ns);
+            last_node_start_ns(tilt->quiet) +
+            (uint64_t)((FAULT_TIMEOUTS + draw_uniform(now)) * (double)delays->margins.longest_ns);
     }
     now->weight = tilt->starter_count * (double)DAY_NS / period_ns;
 }
@@ -341,7 +350,7 @@ static void prepare_run(struct tilt *tilt, struct run *run, uint64_t seed, uint6
     run_prepare(run, tilt->quiet, seed,
                 &(struct run_options){.event_limit = events,
                                       .stops_at_duration = true,
-                                      .subscribe = subscribe,
+                                      .subscribe = subscribe_to_elections,
                                       .context = tilt});
 }
 
@@ -352,7 +361,7 @@ static bool run_incident(struct tilt *tilt, struct run *run)
     const struct margins *margins = &tilt->delays.margins;
     const uint64_t *ns = &run->cluster->now_ns, wait_ns = WAIT_TIMEOUTS * margins->longest_ns;
     while (now->from_ns == NS_MAX)
-        if (*ns > quiet_started_ns(tilt->quiet) + wait_ns ||
+        if (*ns > last_node_start_ns(tilt->quiet) + wait_ns ||
             !run_until(run, *ns + margins->heartbeat_ns))
             return false;
     if (!run_until(run, now->from_ns - 1))
@@ -396,36 +405,38 @@ const struct tilted_result *tilt_replay(struct tilt *tilt, struct run *run, cons
     tilt->quiet->duration_ns = tilt_run(tilt, run, chances, seed)->end_ns;
     tilt->observers = options;
     begin_run(tilt, chances, seed);
-    run_execute(
-        run, tilt->quiet, seed,
-        &(struct run_options){.stops_at_duration = true, .subscribe = subscribe, .context = tilt});
+    run_execute(run, tilt->quiet, seed,
+                &(struct run_options){.stops_at_duration = true,
+                                      .subscribe = subscribe_to_elections,
+                                      .context = tilt});
     tilt->observers = NULL;
     return &tilt->incident;
 }
 
-uint64_t tilt_count_plain(struct tilt *tilt, struct run *run, uint64_t seed, uint64_t events,
-                          uint64_t *ns)
+uint64_t tilt_count_unbiased_elections(struct tilt *tilt, struct run *run, uint64_t seed,
+                                       uint64_t events, uint64_t *ns)
 {
     begin_run(tilt, NULL, seed);
     prepare_run(tilt, run, seed, events + RUN_EVENTS_MAX / 8);
     if (run_events(run, events))
         run_until(run, max_u64(run->cluster->now_ns,
-                               quiet_started_ns(tilt->quiet) +
+                               last_node_start_ns(tilt->quiet) +
                                    PLAIN_TIMEOUTS * tilt->delays.margins.longest_ns));
     *ns = run->cluster->now_ns - min_u64(run->cluster->now_ns, tilt->now.served_ns);
     run_finish(run);
     return tilt->now.elections;
 }
 
-/* ---- the tilt ---- */
+/* ---- setup ---- */
 
-/* Returns a window length that covers every phase of the timers and one write of the slowest
- * client. */
+/* Returns the length of the window in which an incident may begin. It covers a whole election
+ * timeout and one write of the slowest client. */
 static uint64_t window_ns(const struct scenario *quiet, const struct margins *margins)
 {
     uint64_t ns = margins->least_ns;
     for (uint32_t i = 0; i < quiet->client_count; i++)
-        ns = max_u64(ns, min_u64((uint64_t)mean_ns(&quiet->clients[i].every), QUIET_WRITE_GAP_NS));
+        ns = max_u64(ns, min_u64((uint64_t)distribution_mean_ns(&quiet->clients[i].every),
+                                 QUIET_WRITE_GAP_NS));
     return ns;
 }
 
@@ -444,7 +455,7 @@ struct tilt *tilt_new(struct scenario *quiet, bool of_elector)
     bool drawn = false;
     for (uint32_t id = 0; id < delays->source_count; id++) {
         const struct delay_source *source = &delays->sources[id];
-        tilt->hooks[id] = (struct hook){{draw}, tilt, .source = id};
+        tilt->hooks[id] = (struct hook){{draw_through_hook}, tilt, .source = id};
         distribution_add_hook(source->distribution, &tilt->hooks[id].hook);
         if (source->role == DELAY_GAP)
             tilt->starters[tilt->starter_count++] = id;

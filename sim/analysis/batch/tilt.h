@@ -1,8 +1,8 @@
-/* Simulates short "tilted" runs of a quiet scenario, in which long delays are drawn more often than
- * in reality (importance sampling). A long delay in a calm cluster begins an incident, which lasts
- * until no long delay is in effect and no election is under way. A tilted run simulates one
- * incident. Its weight is the exact likelihood ratio of its draws, so the mean weighted number of
- * elections is the true rate. The sampling probabilities (`chances`) affect only the variance. */
+/* Simulates short "tilted" runs of a crash-free scenario, in which long delays are drawn more
+ * often than in reality (importance sampling). Each run simulates one incident. An incident begins
+ * with a long delay in a calm cluster, and lasts until no long delay or election is under way. A
+ * run's weight is the exact likelihood ratio of its draws, so the mean weighted number of elections
+ * is the true rate. The sampling probabilities (`chances`) affect only the variance. */
 #ifndef SIM_ANALYSIS_BATCH_TILT_H
 #define SIM_ANALYSIS_BATCH_TILT_H
 
@@ -22,14 +22,16 @@ struct long_delay {
 
 /* The result of one tilted run. Rates are per day. */
 struct tilted_result {
-    /* Upper and lower estimates of the weighted elections. The lower one omits the rest of a
-     * truncated stall; the upper one ignores that a new leader may not use the stalled link. */
+    /* Upper and lower estimates of the weighted number of elections. They differ if a stall was
+     * too long to simulate in full. The lower estimate omits the rest of the stall. The upper one
+     * extrapolates, although a new leader may not use the stalled link. */
     double elections, least_elections;
     double danger;   /* the run's weight if its delays use up most of the slack, else 0 */
     bool found_busy; /* the cluster was not calm when the incident could first begin */
     bool cut_short;  /* the run found no leader, broke a rule or reached its limit of events */
-    /* How much more time than one window the run represents, weighted and in windows. An incident
-     * adds its own length and subtracts the rest of the window. */
+    /* Corrects the time that the run represents, which is normally one window (the period in
+     * which an incident may begin). An incident adds its own length and removes the rest of the
+     * window. The value is weighted, and measured in windows. */
     double extra_time;
     uint64_t end_ns;
     uint32_t delay_count;
@@ -41,13 +43,14 @@ struct tilted_result {
 
 struct tilt;
 
-/* Hooks the distributions of `quiet`, so do not run it after tilt_free. Only tilt_run and
- * tilt_replay bias the draws. With `of_elector`, elections of partition leaders count too. */
+/* Creates an importance sampler and installs hooks in the delay distributions of `quiet`, so do
+ * not run that scenario after tilt_free. Only tilt_run and tilt_replay bias the draws. With
+ * `of_elector`, elections of partition leaders count too. */
 struct tilt *tilt_new(struct scenario *quiet, bool of_elector);
 void tilt_free(struct tilt *tilt);
 const struct delays *tilt_delays(const struct tilt *tilt);
-/* Returns the length of the window in shortest election timeouts, which is the ratio of a source's
- * draws in a calm cluster to its draws in an incident. */
+/* Returns the window in which an incident may begin, divided by the shortest election timeout. A
+ * delay is drawn about that many times more often in the window than during an incident. */
 double tilt_window_ratio(const struct tilt *tilt);
 
 /* Simulates one incident. `chances` has TILT_STAGES * range_count probabilities of moving a draw
@@ -61,7 +64,7 @@ const struct tilted_result *tilt_replay(struct tilt *tilt, struct run *run, cons
 
 /* Executes an unbiased run of about `events` events and at least ten timeouts. Returns the number
  * of needless elections, and stores the time since the first leader in `ns`. */
-uint64_t tilt_count_plain(struct tilt *tilt, struct run *run, uint64_t seed, uint64_t events,
-                          uint64_t *ns);
+uint64_t tilt_count_unbiased_elections(struct tilt *tilt, struct run *run, uint64_t seed,
+                                       uint64_t events, uint64_t *ns);
 
 #endif
