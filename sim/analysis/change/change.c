@@ -7,7 +7,7 @@
 #include "sim/observe/measure/service.h"
 #include "sim/show/light.h"
 
-static uint32_t first_listed(const struct criteria *criteria)
+static uint32_t first_printed_criterion(const struct criteria *criteria)
 {
     for (uint32_t place = 1; place <= CRITERIA_LISTED_MAX; place++)
         for (uint32_t i = 0; i < criteria->count; i++)
@@ -38,14 +38,15 @@ static void judge_criteria(struct change_verdict *verdict, const struct criteria
     }
     struct ranked ranked = ranking_decide(moves, (int)criteria->count);
     verdict->of_criteria = ranked.rating;
-    verdict->deciding = ranked.deciding == NO_MOVE ? &verdict->comparisons[first_listed(criteria)]
-                                                   : &verdict->comparisons[ranked.deciding];
+    verdict->deciding = ranked.deciding == NO_MOVE
+                            ? &verdict->comparisons[first_printed_criterion(criteria)]
+                            : &verdict->comparisons[ranked.deciding];
     verdict->against = ranked.against == NO_MOVE ? NULL : &verdict->comparisons[ranked.against];
 }
 
-/* Returns the harms that has significantly less of. Passing more checks, or firing more faults, is
- * no gain that could make up for a loss. */
-static uint32_t lessened_harms(const struct harm_comparison *harms)
+/* Returns the bit set of the harms that B has significantly less of. Passing more checks, or
+ * firing more faults, is not counted, because it cannot make up for a regression. */
+static uint32_t reduced_harms(const struct harm_comparison *harms)
 {
     uint32_t lessened = 0;
     for (enum harm_id id = 0; harms->verdict != RATING_UNSURE && id < HARM_COUNT; id++)
@@ -55,7 +56,7 @@ static uint32_t lessened_harms(const struct harm_comparison *harms)
 }
 
 /* Returns true if B has one of the `lessened` harms in at most half as many runs as A. */
-static bool any_is_fixed(const struct harm_comparison *harms, uint32_t lessened)
+static bool is_any_harm_fixed(const struct harm_comparison *harms, uint32_t lessened)
 {
     for (; lessened; lessened &= lessened - 1) {
         const struct harm_change *row = &harms->rows[harms_first_in_table(lessened)];
@@ -65,8 +66,8 @@ static bool any_is_fixed(const struct harm_comparison *harms, uint32_t lessened)
     return false;
 }
 
-/* Returns the harms that only A has, in however few runs. They may be fixed, just as a harm that
- * only B has may be new. HARM_EXCESS is left out, because it occurs now and then in any cluster. */
+/* Returns the bit set of the harms that occur under A, however rarely, and never under B.
+ * HARM_EXCESS is left out, because it occurs now and then in any cluster. */
 static uint32_t vanished_harms(const struct harm_comparison *harms)
 {
     uint32_t vanished = 0;
@@ -77,14 +78,14 @@ static uint32_t vanished_harms(const struct harm_comparison *harms)
     return vanished;
 }
 
-/* A fixed harm outweighs longer times, and a reduced harm makes them MIXED. outweighs longer times;
- * less of one makes them MIXED. Nothing outweighs broken safety, more runs that end without a
- * leader, or a metric that the user named. */
+/* Combines the verdicts on harms and on times. A slower B is BETTER if it fixes a harm, and
+ * MIXED if it only reduces one. Neither applies if B breaks safety or ends more runs without a
+ * leader, or if a metric that the user named decided. */
 static void adjust_for_harms(struct change_verdict *verdict)
 {
     const struct comparison *deciding = verdict->deciding;
     const struct harm_comparison *harms = &verdict->harms;
-    uint32_t lessened = lessened_harms(harms);
+    uint32_t lessened = reduced_harms(harms);
     verdict->rating = rating_worst(harms->verdict, verdict->of_criteria);
     if (harms->verdict == RATING_WORSE && lessened) {
         uint32_t added = harms_leading_row(harms);
@@ -99,7 +100,7 @@ static void adjust_for_harms(struct change_verdict *verdict)
         deciding->rates[RATE_BROKEN].sides[1].hits > 0 ||
         deciding->rates[RATE_UNENDED].sure == RATING_WORSE)
         return;
-    if (any_is_fixed(harms, lessened)) {
+    if (is_any_harm_fixed(harms, lessened)) {
         verdict->rating = RATING_BETTER;
     } else if (verdict->rating == RATING_WORSE) {
         verdict->avoided = lessened ? lessened : vanished_harms(harms);
@@ -107,8 +108,9 @@ static void adjust_for_harms(struct change_verdict *verdict)
     }
 }
 
-/* Weaker acknowledgements risk data, so no gain makes them better. Without acknowledgements a
- * producer never waits, so its shorter waits are no gain at all. */
+/* Revises the verdict if B acknowledges writes with fewer or more replicas. Weaker
+ * acknowledgements risk data, so B is then at best MIXED. A producer with acks=0 never waits, so
+ * its shorter waits do not count as a gain. */
 static void adjust_for_acks(struct change_verdict *verdict)
 {
     static const char *const words[] = {
@@ -153,8 +155,9 @@ static struct change_verdict judge_without_veto(const struct runs *runs,
     return verdict;
 }
 
-struct change_verdict change_judge_part(const struct runs *runs, const struct criteria *criteria,
-                                        uint32_t before, uint32_t after, double tolerance)
+struct change_verdict change_judge_one_fault(const struct runs *runs,
+                                             const struct criteria *criteria, uint32_t before,
+                                             uint32_t after, double tolerance)
 {
     const struct scenario *first = runs->sides[before].plan;
     struct change_verdict verdict = judge_without_veto(runs, criteria, before, after, tolerance);
@@ -171,7 +174,8 @@ struct change_verdict change_judge_part(const struct runs *runs, const struct cr
 struct change_verdict change_judge(const struct runs *runs, const struct criteria *criteria,
                                    uint32_t before, uint32_t after, double tolerance)
 {
-    struct change_verdict verdict = change_judge_part(runs, criteria, before, after, tolerance);
+    struct change_verdict verdict =
+        change_judge_one_fault(runs, criteria, before, after, tolerance);
     if (runs->sides[before].plan && before != after)
         verdict.unexercised = unexercised_find(runs, before, after);
     if (verdict.unexercised.count)
@@ -189,7 +193,7 @@ struct change_trial *change_try(const struct scenario *const plans[2], uint64_t 
     runs_add_side(runs, plans[0]);
     if (plans[1] != plans[0])
         runs_add_side(runs, plans[1]);
-    criteria_add_usual(&criteria, runs);
+    criteria_add_defaults(&criteria, runs);
     runs_execute(runs, jobs, "seeds with and without a change");
     criteria_find_listed(&criteria, runs);
     runs->sides[0].lacks = 1U << ROW_MISSED;
@@ -197,8 +201,9 @@ struct change_trial *change_try(const struct scenario *const plans[2], uint64_t 
     return trial;
 }
 
-struct change_verdict change_between(const struct runs *runs, const struct criteria *criteria,
-                                     uint32_t before, uint32_t after, double tolerance)
+struct change_verdict change_judge_combinations(const struct runs *runs,
+                                                const struct criteria *criteria, uint32_t before,
+                                                uint32_t after, double tolerance)
 {
     struct change_verdict verdict = {.harms = harms_compare(runs, before, after, tolerance)};
     judge_criteria(&verdict, criteria, tolerance);
@@ -233,10 +238,11 @@ enum verdict change_gate(const struct change_verdict *verdict)
 {
     if (change_is_unsafe_and_slower(verdict))
         return VERDICT_UNDECIDED;
-    return veto_gate(verdict, gate_verdict_for(verdict->rating));
+    return veto_adjust_gate_verdict(verdict, gate_verdict_for(verdict->rating));
 }
 
-/* The estimated number of seeds is enough only about half of the time, so the gate doubles it. */
+/* Asks for twice the estimated number of seeds, because the estimate suffices only about half of
+ * the time. */
 uint64_t change_seeds_to_settle(const struct change_verdict *verdict)
 {
     enum { TIMES_MAX = 10, SEEDS_MAX = 10000 };

@@ -7,13 +7,13 @@
 #include "sim/analysis/change/exercise.h"
 #include "sim/analysis/change/harms.h"
 
-/* A reason that outranks both the verdict of the harms and the criteria. */
+/* A reason that overrides the verdict from comparing harms and metrics. */
 enum change_reason {
     REASON_NONE,
     REASON_TRADED_HARMS, /* B avoids a harm, but has a less serious one or fails a check */
     REASON_OBJECTIVE,    /* only one side meets an objective */
     REASON_NEEDLESS,     /* only one side has too many needless elections */
-    REASON_COPIES        /* one side's records count as written with fewer copies */
+    REASON_COPIES        /* one side acknowledges writes with fewer replicas */
 };
 
 struct change_verdict {
@@ -25,11 +25,12 @@ struct change_verdict {
     enum rating of_criteria;        /* the verdict of the criteria alone, ignoring harms */
     struct comparison *comparisons; /* one for each criterion */
     uint32_t count;
-    /* The criterion that decided `of_criteria`. If nothing changed, it is the first listed one. */
+    /* The metric that decided `of_criteria`. If no metric changed, it is the first one
+     * printed. */
     const struct comparison *deciding;
     const struct comparison *against; /* a criterion that moved the other way, or NULL */
-    /* These two fields explain why slower times are judged MIXED: the harms that the slower side
-     * avoids, or the reason why the faster side's timeouts are too short. */
+    /* Why a slower side is rated MIXED rather than WORSE. `avoided` is the bit set of the harms
+     * that it avoids. `too_short` explains why the faster side's timeouts are too short. */
     uint32_t avoided;
     struct text too_short;
     bool undecided; /* all of B's runs are undecided, or significantly more than A's */
@@ -37,15 +38,17 @@ struct change_verdict {
     struct text veto; /* the objection to B's shorter timeout (batch/shorter.h), or empty */
 };
 
-/* Compares two sides of finished runs. Side `before` may consist of saved values. `tolerance` is a
- * fraction. */
+/* Compares the finished runs of scenario `after` with those of `before`, which may be values
+ * saved in a baseline. `tolerance` is a fraction. */
 struct change_verdict change_judge(const struct runs *runs, const struct criteria *criteria,
                                    uint32_t before, uint32_t after, double tolerance);
-/* Works like change_judge for one of several faults, but leaves the search for unexercised settings
- * to the caller. */
-struct change_verdict change_judge_part(const struct runs *runs, const struct criteria *criteria,
-                                        uint32_t before, uint32_t after, double tolerance);
-/* Revises a verdict by both sides' objectives, which rank next after safety and lost data. */
+/* Compares two scenarios under one of several faults. Unlike change_judge, it leaves it to the
+ * caller to find changed settings that no run exercised. */
+struct change_verdict change_judge_one_fault(const struct runs *runs,
+                                             const struct criteria *criteria, uint32_t before,
+                                             uint32_t after, double tolerance);
+/* Revises a verdict if an objective is met by only one of the two scenarios. Only safety and
+ * data loss matter more than objectives. */
 void change_weigh_objectives(struct change_verdict *verdict, const struct objective_answers *before,
                              const struct objective_answers *after);
 /* Appends the setting that copies this scenario's objectives to another scenario. The scenario must
@@ -57,17 +60,18 @@ enum verdict change_gate(const struct change_verdict *verdict);
 /* Returns the number of seeds with which an undecided gate should retry, or 0 if no affordable
  * number would help. */
 uint64_t change_seeds_to_settle(const struct change_verdict *verdict);
-/* Returns true if runs broke safety and B is also slower. Such runs end early, so shorter times
- * prove nothing, but longer times must not pass. */
+/* Returns true if runs broke safety and B is also slower. A run that breaks safety ends early,
+ * so a faster B would prove nothing, but a slower B must not pass. */
 bool change_is_unsafe_and_slower(const struct change_verdict *verdict);
 /* Returns true if a passing change still has a harm, a veto, or a regression that a gain
  * outweighs. */
 bool change_has_caveat(const struct change_verdict *verdict);
 void change_close(struct change_verdict *verdict);
 
-/* A comparison of plans[1] with its original, plans[0], that tests a piece of advice as `compare`
- * would. It ignores the veto, unexercised settings, and the scenario's checks, which may describe
- * the very failure being fixed. The scenarios must outlive the trial. */
+/* A trial of a suggested change: compares the changed scenario, plans[1], with the original,
+ * plans[0], as `compare` would. It ignores the veto on shorter timeouts and settings that no run
+ * exercised. It also ignores the scenario's checks, which may expect the very failure being fixed.
+ * The scenarios must outlive the trial. */
 struct change_trial {
     struct runs runs;
     struct change_verdict verdict;
@@ -76,24 +80,26 @@ struct change_trial *change_try(const struct scenario *const plans[2], uint64_t 
                                 uint64_t seeds, uint32_t jobs, double tolerance);
 void change_trial_free(struct change_trial *trial);
 
-/* Compares two rows of a study like change_judge, but without the veto and without the search for
- * settings that no run exercised. */
-struct change_verdict change_between(const struct runs *runs, const struct criteria *criteria,
-                                     uint32_t before, uint32_t after, double tolerance);
+/* Compares two combinations of a parameter study by their harms and metrics. It skips the veto
+ * on shorter timeouts and the search for settings that no run exercised. */
+struct change_verdict change_judge_combinations(const struct runs *runs,
+                                                const struct criteria *criteria, uint32_t before,
+                                                uint32_t after, double tolerance);
 
 /* ---- veto.c: what needless elections mean for the verdict ---- */
 
 /* Makes the verdict MIXED if the faster side's timeouts are too short. */
 void veto_check_faster_side(struct change_verdict *verdict, const struct scenario *const plans[2]);
-/* Fills in `verdict->veto`. A rate of needless elections that rises above the limit makes the
- * verdict WORSE, and the reverse change is BETTER. */
+/* Stores any objection to B's shorter timeout in `verdict->veto`. Also makes the verdict WORSE
+ * if needless elections rise above the limit, or BETTER if they fall from above it. */
 void veto_judge(struct change_verdict *verdict, const struct scenario *before,
                 const struct scenario *after);
 /* Returns the headline for a faster B whose shorter timeout is vetoed. */
 const char *veto_headline(const struct change_verdict *verdict);
-/* Returns the gate's verdict, given the verdict `otherwise` that it would have without a veto. A
- * mere warning passes, and so does a necessary increase of the timeout. */
-enum verdict veto_gate(const struct change_verdict *verdict, enum verdict otherwise);
+/* Returns VERDICT_PASS if too short timeouts are the only objection: B is faster but gets a
+ * warning, or B is slower because A's timeout had to be raised. Returns `otherwise` in all other
+ * cases. */
+enum verdict veto_adjust_gate_verdict(const struct change_verdict *verdict, enum verdict otherwise);
 
 /* ---- words.c ---- */
 

@@ -14,14 +14,15 @@ static bool has_same_load(const struct client_plan *first, const struct client_p
            memcmp(&first->near, &second->near, sizeof first->near) == 0;
 }
 
-static int similarity(const struct scenario *one, const struct client_plan *first,
-                      const struct scenario *other, const struct client_plan *second)
+static int client_similarity(const struct scenario *one, const struct client_plan *first,
+                             const struct scenario *other, const struct client_plan *second)
 {
     if ((client_uses_topic(first) || client_uses_topic(second)) && first->kind != second->kind)
         return -1;
     bool same_topic = !client_uses_topic(first) || strcmp(one->topic_names[first->topic],
                                                           other->topic_names[second->topic]) == 0;
-    /* Equal acks alone must not pair two producers, because they may have swapped them. */
+    /* Count equal acks only together with an equal load, because the change may have swapped the
+     * acks of two producers. */
     return SAME_TOPIC * same_topic + (has_same_load(first, second)
                                           ? SAME_LOAD + SAME_ACKS * (first->acks == second->acks)
                                           : 0);
@@ -37,7 +38,7 @@ uint32_t *clients_pair(const struct scenario *one, const struct scenario *other)
         for (uint32_t i = 0; i < one->client_count; i++)
             for (uint32_t j = 0; j < other->client_count && partners[i] == NO_PARTNER; j++)
                 if (!taken[j] &&
-                    similarity(one, &one->clients[i], other, &other->clients[j]) == wanted) {
+                    client_similarity(one, &one->clients[i], other, &other->clients[j]) == wanted) {
                     partners[i] = j;
                     taken[j] = true;
                 }

@@ -16,7 +16,7 @@ _Static_assert(countof(table) < CRITERIA_MAX, "the table and a named metric fit"
 
 #define COLD_START "startup.total_ms"
 
-/* ---- the usual episodes ---- */
+/* ---- the most common cause of failover ---- */
 
 struct usual_episodes usual_episodes_find(const struct scenario *scenario, uint64_t seed)
 {
@@ -101,11 +101,13 @@ bool sums_are_comparable(const char *metric, const struct scenario *before,
             before->node_count >= after->node_count);
 }
 
-/* A client that waits for replies on both sides must be judged, whatever the others do. */
+/* Returns true if the clients of both scenarios are alike enough to compare this metric. One
+ * client that waits for acknowledgements in both is enough, even if others switch to acks=0. */
 static bool clients_are_comparable(const struct criterion *row, const struct scenario *one,
                                    const struct scenario *other)
 {
-    /* A consumer waits longer than its producer, so adding the first one is no regression. */
+    /* Do not compare if only one scenario has consumers: a consumer always waits longer than its
+     * producer, which would look like a regression. */
     if (row->counts_consumers && !one->consumer_count != !other->consumer_count)
         return false;
     bool same_waits = any_sends_without_acks(one) == any_sends_without_acks(other);
@@ -124,7 +126,7 @@ static bool clients_are_comparable(const struct criterion *row, const struct sce
     return (same_waits || !row->needs_acks) && (same_partitions || !row->needs_same_partitions);
 }
 
-static bool is_comparable(const struct criterion *row, const struct runs *runs)
+static bool is_criterion_comparable(const struct criterion *row, const struct runs *runs)
 {
     const struct side *last = &runs->sides[runs->side_count - 1];
     for (const struct side *side = runs->sides; side < last; side++)
@@ -134,8 +136,9 @@ static bool is_comparable(const struct criterion *row, const struct runs *runs)
     return true;
 }
 
-/* Appends the row's metric name, narrowed to the usual cause: "partition.convergence_ms" may become
- * "partition[crash].convergence_ms". Appends nothing if the row does not apply. */
+/* Appends the criterion's metric name, narrowed to the most common cause of failover:
+ * "partition.convergence_ms" may become "partition[crash].convergence_ms". Appends nothing if the
+ * criterion does not apply. */
 static void add_metric_name(const struct criterion *row, const struct usual_episodes *usual,
                             struct text *name)
 {
@@ -151,7 +154,8 @@ static void add_metric_name(const struct criterion *row, const struct usual_epis
     text_add(name, "%.*s%s", (int)(strrchr(total, '.') - total), total, strrchr(row->metric, '.'));
 }
 
-/* Requests the row's metric and stores its index. Returns false if the row does not apply. */
+/* Asks the runs to measure the criterion's metric, and stores its index. Returns false if the
+ * criterion does not apply. */
 static bool request_metric(const struct criterion *row, struct runs *runs,
                            const struct usual_episodes *usual, uint32_t *metric)
 {
@@ -175,11 +179,11 @@ void criteria_add_table(struct criteria *criteria, struct runs *runs,
             if (row->listed == place)
                 request_metric(row, runs, usual, &metric);
     for (const struct criterion *row = table; row < end; row++)
-        if (request_metric(row, runs, usual, &metric) && is_comparable(row, runs))
+        if (request_metric(row, runs, usual, &metric) && is_criterion_comparable(row, runs))
             add_criterion(criteria, row, metric);
 }
 
-void criteria_add_usual(struct criteria *criteria, struct runs *runs)
+void criteria_add_defaults(struct criteria *criteria, struct runs *runs)
 {
     struct usual_episodes usual = usual_episodes_find(runs->sides[0].plan, runs->first);
     criteria_add_table(criteria, runs, &usual);
@@ -215,9 +219,10 @@ static double shortest_timeout_ms(const struct runs *runs)
     return value_ms(shortest_ns).number;
 }
 
-/* Returns the smallest change in cold-start time that matters. It is infinite if the scenario has
- * other results to list. Otherwise it is a tenth of the election timeout, which tolerates a round
- * of pre-votes but still detects a longer timeout. */
+/* Returns the smallest change in cold-start time that matters. If the scenario has other
+ * results, such as failovers, cold starts are ignored and the value is infinite. Otherwise it is a
+ * tenth of the election timeout, which tolerates a round of pre-votes but still detects a longer
+ * timeout. */
 static double cold_start_threshold_ms(const struct criteria *criteria, const struct runs *runs)
 {
     const struct chosen_criterion *start = &criteria->items[criteria->count - 1];
@@ -267,7 +272,8 @@ struct tolerance criteria_tolerance(const struct criteria *criteria,
     bool of_controller = row->episodes == EPISODES_OF_FAILOVER && row->with_churn &&
                          scenario->elector && scenario->elector->controller;
     tolerance.title = of_controller ? "controller failover" : row->title;
-    /* Clients do not notice a few milliseconds, unless the cluster is tuned for such times. */
+    /* Ignore outages that differ by under 10 ms, or by under 1 % of the election timeout if that
+     * is less. */
     tolerance.least_outage_ms = fmin(10, shortest_timeout_ms(runs) / 100);
     tolerance.least_ms = fmax(row->least_ms, tolerance.least_outage_ms);
     if (is_sum_over_partitions(row->metric))

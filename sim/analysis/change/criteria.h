@@ -14,16 +14,17 @@ enum episode_set { EPISODES_NONE, EPISODES_OF_PARTITIONS, EPISODES_OF_FAILOVER, 
 
 struct criterion {
     const char *metric, *title;
-    const char *results[2]; /* JSON paths of the printed results that it judges */
+    const char *results[2]; /* JSON paths of the results that this criterion covers */
     double least_ms;        /* smaller changes are ignored */
     bool of_topics;
     bool counts_consumers;
     bool needs_acks;            /* a producer with acks=0 does not wait, so it cannot be compared */
-    bool needs_same_partitions; /* the metric depends on how often each partition gets a record */
-    enum episode_set episodes;  /* only episodes with the most common cause count */
+    bool needs_same_partitions; /* the metric depends on each partition's write rate */
+    enum episode_set episodes;  /* only outages with the most common cause count */
     bool with_churn;            /* its comparison also judges term churn */
-    /* The criterion's position among the tables of `compare`, from 1. It gets a table if any run
-     * exceeds usual_ms. With 0, it is printed only if it affects the verdict. */
+    /* The position of this criterion's table in the output of `compare`, from 1. The table is
+     * printed if any run exceeds usual_ms. With position 0, it is printed only if it affects the
+     * verdict. */
     uint32_t listed;
     double usual_ms;
 };
@@ -38,8 +39,8 @@ struct criteria {
     bool ignores_start_times; /* only the time after a fault is judged */
 };
 
-/* The names of the total-time metrics for the most common cause of episodes in a scenario's first
- * runs. */
+/* The names of the metrics that measure a scenario's typical failover. They select the most
+ * common cause of leader loss in its first few runs. */
 struct usual_episodes {
     struct text raft;       /* such as "failover[crash].total_ms" or "startup.total_ms" */
     struct text partitions; /* such as "partition[crash].total_ms"; empty if no leader changed */
@@ -47,29 +48,31 @@ struct usual_episodes {
 struct usual_episodes usual_episodes_find(const struct scenario *scenario, uint64_t seed);
 void usual_episodes_close(struct usual_episodes *usual);
 
-/* These functions request one named metric, or all rows of criteria.def that apply. Call them after
- * adding all sides and before the runs. */
+/* criteria_add_named adds one metric to compare by; criteria_add_table adds all default metrics
+ * (criteria.def) that apply. Call them after adding all scenarios and before the runs. */
 void criteria_add_named(struct criteria *criteria, struct runs *runs, const char *metric);
 void criteria_add_table(struct criteria *criteria, struct runs *runs,
                         const struct usual_episodes *usual);
-/* Calls criteria_add_table with the usual episodes of the first side. */
-void criteria_add_usual(struct criteria *criteria, struct runs *runs);
-/* Decides which criteria get a table, and marks their metrics as compared. Call it after the
- * runs. */
+/* Adds the default metrics, restricted to the most common cause of leader loss in scenario A. */
+void criteria_add_defaults(struct criteria *criteria, struct runs *runs);
+/* Decides which metrics `compare` prints a table for, and marks them as compared. Call it after
+ * the runs. */
 void criteria_find_listed(struct criteria *criteria, struct runs *runs);
 /* Returns the tolerance for one criterion. `share` is the user's tolerance as a fraction. */
 struct tolerance criteria_tolerance(const struct criteria *criteria,
                                     const struct chosen_criterion *chosen, const struct runs *runs,
                                     double share);
-/* A client can miss up to one interval at each end of an outage, so denser requests see more of
- * the same failover. Returns how much longer B's waits may be for that reason. */
+/* Returns how much longer B's client waits may be just because its clients send more often. A
+ * client can miss up to one request interval at each end of an outage, so frequent requests see
+ * more of the same failover. */
 double criteria_sampling_error_ms(const struct criteria *criteria, const struct runs *runs,
                                   const uint32_t sides[2]);
 /* Returns false for a sum over partitions if their number differs, or if nodes were added. Added
  * nodes change the placement, so a fault may happen to hit more partitions. */
 bool sums_are_comparable(const char *metric, const struct scenario *before,
                          const struct scenario *after);
-/* Returns the smallest change that matters in a row's metric, if its usual value is `usual_ms`. */
+/* Returns the smallest change that matters in a metric of criteria.def whose usual value is
+ * `usual_ms`. */
 double criterion_least_ms(const char *metric, double usual_ms, double share);
 
 #endif

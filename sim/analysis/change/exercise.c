@@ -37,7 +37,8 @@ static bool compare_fingerprint(void *context, uint64_t job, const struct bytes 
     return !trial->differs;
 }
 
-/* Stops at the first seed that differs, so checking a setting that has an effect is cheap. */
+/* Returns true if undoing a setting changes any run. It stops at the first seed that differs, so
+ * it is cheap for a setting that has an effect. */
 static bool any_run_differs(const struct runs *runs, uint32_t side, const struct scenario *undone)
 {
     struct trial trial = {runs, &runs->sides[side], undone, false};
@@ -47,10 +48,10 @@ static bool any_run_differs(const struct runs *runs, uint32_t side, const struct
     return trial.differs || interrupt_signal();
 }
 
-/* ---- what a setting's row asks for ---- */
+/* ---- events that a setting needs to take effect ---- */
 
-/* Returns true if the metrics in `signs` show that the required event never happened. Metrics that
- * the runs do not measure cannot show that. */
+/* Returns true if the event that a setting applies to never happened. `signs` lists the metrics
+ * that count this event. Returns false if the runs measure none of them. */
 static bool lacks_evidence(const struct runs *runs, const struct side *side, const char *signs)
 {
     bool measured = false;
@@ -82,8 +83,8 @@ static char *change_identity(const struct scenario *changed,
     return text.data;
 }
 
-static bool is_listed(const struct paths *exercised, const struct scenario *changed,
-                      const struct key_difference *difference)
+static bool is_known_exercised(const struct paths *exercised, const struct scenario *changed,
+                               const struct key_difference *difference)
 {
     char *identity = change_identity(changed, difference);
     bool listed = paths_have(exercised, identity);
@@ -95,7 +96,7 @@ bool exercised_elsewhere(const struct runs *runs, uint32_t after,
                          const struct differences *unexercised)
 {
     for (size_t i = 0; i < unexercised->count && !interrupt_signal(); i++)
-        if (is_listed(runs->exercised, runs->sides[after].plan, &unexercised->items[i]))
+        if (is_known_exercised(runs->exercised, runs->sides[after].plan, &unexercised->items[i]))
             return true;
     return false;
 }
@@ -104,10 +105,11 @@ bool exercised_elsewhere(const struct runs *runs, uint32_t after,
 
 struct key_effect {
     bool only_respelled, lacks_evidence, exercised;
-    const char *setting; /* see difference_system_setting */
+    const char *setting; /* the etcd or Kafka setting behind the key, or NULL */
 };
 
-/* Adds the key to `exercised` if these runs exercise it. */
+/* Tests whether one changed key affects the runs, by undoing it and running again. If it does,
+ * the key is added to `exercised`. */
 static struct key_effect test_changed_key(const struct runs *runs, uint32_t before, uint32_t after,
                                           const struct key_difference *difference,
                                           struct paths *exercised)
@@ -134,9 +136,11 @@ static struct key_effect test_changed_key(const struct runs *runs, uint32_t befo
     return effect;
 }
 
-/* A system's setting may drive several keys, and exercising one of them covers the rest. An
- * election timeout still requires a failover, although it affects every startup. */
-static bool is_covered(const struct key_effect *effects, size_t count, const struct key_effect *key)
+/* Returns true if a changed key needs no warning. One etcd or Kafka setting may set several
+ * keys, and exercising one of them covers the others. The exception is a key whose event never
+ * happened: an election timeout needs a failover, although it affects every startup. */
+static bool is_key_covered(const struct key_effect *effects, size_t count,
+                           const struct key_effect *key)
 {
     for (size_t i = 0; i < count && key->setting && !key->lacks_evidence; i++)
         if (effects[i].exercised && effects[i].setting == key->setting)
@@ -144,8 +148,8 @@ static bool is_covered(const struct key_effect *effects, size_t count, const str
     return key->only_respelled || key->exercised;
 }
 
-static struct differences find_in_cluster(const struct runs *runs, uint32_t before, uint32_t after,
-                                          struct paths *exercised)
+static struct differences find_unexercised_keys(const struct runs *runs, uint32_t before,
+                                                uint32_t after, struct paths *exercised)
 {
     const struct scenario *first = runs->sides[before].plan;
     const struct scenario *second = runs->sides[after].plan;
@@ -156,10 +160,10 @@ static struct differences find_in_cluster(const struct runs *runs, uint32_t befo
     for (size_t i = 0; i < all.count; i++)
         effects[i] = test_changed_key(runs, before, after, &all.items[i], exercised);
     for (size_t i = 0; i < all.count; i++)
-        effects[i].exercised = is_listed(exercised, second, &all.items[i]);
+        effects[i].exercised = is_known_exercised(exercised, second, &all.items[i]);
     size_t kept = 0;
     for (size_t i = 0; i < all.count; i++)
-        if (is_covered(effects, all.count, &effects[i]))
+        if (is_key_covered(effects, all.count, &effects[i]))
             difference_close(&all.items[i]);
         else
             all.items[kept++] = all.items[i];
@@ -170,8 +174,9 @@ static struct differences find_in_cluster(const struct runs *runs, uint32_t befo
 
 /* ---- producers that give up sooner ---- */
 
-/* A producer that outlasts a broker's failover drops no records, so its give_up needs no test.
- * Twice the time to detect the failure leaves room for the election and a retry. */
+/* Returns true if a producer's give_up became so short that it may drop records during a broker
+ * failover. Twice the time to detect the failure counts as safe, because it leaves room for the
+ * election and a retry. */
 static bool gives_up_too_soon(const struct scenario *first, const struct scenario *second,
                               uint32_t client)
 {
@@ -181,9 +186,10 @@ static bool gives_up_too_soon(const struct scenario *first, const struct scenari
            plan->give_up_ns / 2 < second->elector_options.timeout_ns;
 }
 
-/* A wait exercises give_up if it reaches that limit, or is about as long as a failover. */
-static void add_producers(const struct runs *runs, uint32_t before, uint32_t after,
-                          struct paths *exercised, struct differences *found)
+/* Adds to `found` each risky give_up that no run exercised. It counts as exercised if some
+ * client waited that long, or about as long as a failover takes. */
+static void add_unexercised_give_ups(const struct runs *runs, uint32_t before, uint32_t after,
+                                     struct paths *exercised, struct differences *found)
 {
     static const struct exercise broker_loss = {"a crash of a broker that leads a partition", NULL};
     static const struct field give_up = {.name = "give_up", .exercise = &broker_loss};
@@ -235,8 +241,8 @@ struct differences unexercised_find(const struct runs *runs, uint32_t before, ui
     if (runs->done <= runs->last - runs->first)
         return (struct differences){0};
     struct paths own = {0}, *exercised = runs->exercised ? runs->exercised : &own;
-    struct differences found = find_in_cluster(runs, before, after, exercised);
-    add_producers(runs, before, after, exercised, &found);
+    struct differences found = find_unexercised_keys(runs, before, after, exercised);
+    add_unexercised_give_ups(runs, before, after, exercised, &found);
     unexercised_add_unsimulated(&found, runs->sides[before].plan->deployed_shape,
                                 runs->sides[after].plan->deployed_shape, SHAPE_ANY_DIFFERENCE);
     paths_close(&own);
@@ -251,7 +257,8 @@ static const char *required_fault(const struct key_difference *difference)
     return field && field->exercise ? field->exercise->fault : "different faults";
 }
 
-static void add_unsimulated(const struct key_difference *item, bool is_first, struct text *text)
+static void describe_unsimulated(const struct key_difference *item, bool is_first,
+                                 struct text *text)
 {
     text_add(text, "%s files differ in settings that were not simulated: %s.",
              is_first ? "the" : " The", item->path);
@@ -271,7 +278,7 @@ void unexercised_by_faults_text(const struct differences *unexercised, struct te
     }
     text_add(text, "%s", simulated ? "." : "");
     if (simulated < unexercised->count)
-        add_unsimulated(&items[simulated], !simulated, text);
+        describe_unsimulated(&items[simulated], !simulated, text);
 }
 
 void unexercised_text(const struct differences *unexercised, struct text *text)
@@ -279,7 +286,7 @@ void unexercised_text(const struct differences *unexercised, struct text *text)
     const struct key_difference *items = unexercised->items;
     for (size_t i = 0; i < unexercised->count; i++) {
         if (items[i].field == &unsimulated) {
-            add_unsimulated(&items[i], i == 0, text);
+            describe_unsimulated(&items[i], i == 0, text);
             continue;
         }
         bool continues = i > 0 && required_fault(&items[i - 1]) == required_fault(&items[i]);

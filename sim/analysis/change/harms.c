@@ -10,9 +10,9 @@
 #include "sim/show/json/tree.h"
 #include "sim/show/light.h"
 
-/* Significance levels of the sign test. With the same seeds, 10 seeds against B and none against A
- * make B worse, and 7 make the result UNSURE. With different seeds on each side, all rows together
- * give a false positive in at most 1 of 100,000 comparisons. */
+/* Significance levels of the sign test. With the same seeds for A and B, B is WORSE if it loses
+ * on 10 seeds and wins on none, and UNSURE if it loses on 7. With different seeds, the level gives
+ * at most 1 false positive in 100,000 comparisons, over all harms together. */
 #define TAIL_SAME_SEEDS 1e-3
 #define TAIL_DOUBT 1e-2
 #define TAIL_OTHER_SEEDS (1e-5 / (HARM_ROWS + 1))
@@ -30,20 +30,20 @@ struct pair {
     bool stopped_early[2]; /* undecided and ended before its duration */
     double tolerance;
     bool same_timeouts;
-    bool stops_waiting; /* only B sends without acknowledgements, so its waits are no gain */
+    bool stops_waiting; /* only B uses acks=0, so its shorter waits are no gain */
     /* For each check of B, the bit of the same check in A's `missed`, or 0 if A lacks it. */
     uint64_t partners[MISSED_BITS];
     uint32_t *clients; /* for each client of A, its partner in B */
 };
 
-static bool exceeds(float amount, float other, double tolerance)
+static bool exceeds_by_fraction(float amount, float other, double tolerance)
 {
     return (double)amount > (double)other + tolerance * fabs((double)other);
 }
 
-/* Returns the worse side, or NEITHER, if only side `has` has the harm. The threshold of a
- * HARM_EXCESS or HARM_STATE depends on each side's timeouts, so a side is worse only if its amount
- * is also larger. A side whose longer timeout hides a larger amount is the worse one. */
+/* Returns which run is worse (0 for A, 1 for B, or NEITHER) when only run `has` has the harm.
+ * Whether a HARM_EXCESS or HARM_STATE is reported depends on the timeouts, so the measured amounts
+ * decide. For a HARM_EXCESS, the other run is worse if its longer timeout hides a larger amount. */
 static int worse_side_if_one_harmed(const struct pair *pair, enum harm_id id, int has)
 {
     enum harm_kind kind = harm_at(id)->kind;
@@ -53,17 +53,18 @@ static int worse_side_if_one_harmed(const struct pair *pair, enum harm_id id, in
         return has;
     if (kind == HARM_STATE)
         return own->extent > other->extent ? has : NEITHER;
-    if (exceeds(own->metric, other->metric, pair->tolerance) ||
-        exceeds(own->extent, other->extent, pair->tolerance))
+    if (exceeds_by_fraction(own->metric, other->metric, pair->tolerance) ||
+        exceeds_by_fraction(own->extent, other->extent, pair->tolerance))
         return has;
-    return exceeds(other->metric, own->metric, pair->tolerance) ||
-                   exceeds(other->extent, own->extent, pair->tolerance)
+    return exceeds_by_fraction(other->metric, own->metric, pair->tolerance) ||
+                   exceeds_by_fraction(other->extent, own->extent, pair->tolerance)
                ? !has
                : NEITHER;
 }
 
-/* Returns the worse side, or NEITHER, if both have the harm. The amount of a HARM_EXCESS depends on
- * the timeouts, so it is compared only if they are equal. */
+/* Returns which run is worse (0 for A, 1 for B, or NEITHER) when both have the harm. The amount
+ * of a HARM_EXCESS depends on the timeouts, so it is compared only if A and B have the same
+ * timeouts. */
 static int worse_side_if_both_harmed(const struct pair *pair, enum harm_id id)
 {
     float first = pair->accounts[0]->amounts[id].metric;
@@ -72,12 +73,13 @@ static int worse_side_if_both_harmed(const struct pair *pair, enum harm_id id)
     if (!pair->scenarios[0] || (by_timeouts && !pair->same_timeouts) ||
         !sums_are_comparable(harm_at(id)->metric, pair->scenarios[0], pair->scenarios[1]))
         return NEITHER;
-    if (exceeds(second, first, pair->tolerance))
+    if (exceeds_by_fraction(second, first, pair->tolerance))
         return 1;
-    return exceeds(first, second, pair->tolerance) ? 0 : NEITHER;
+    return exceeds_by_fraction(first, second, pair->tolerance) ? 0 : NEITHER;
 }
 
-/* A shared check counts against a side if only that side's value is worse than allowed. */
+/* Returns which run did worse on the checks that both scenarios have: 0 for A, 1 for B, or
+ * NEITHER. A failed check counts only if its value is too bad in that run alone. */
 static int worse_side_in_checks(const struct pair *pair)
 {
     const struct run_account *first = pair->accounts[0];
@@ -96,7 +98,7 @@ static int worse_side_in_checks(const struct pair *pair)
     return alone[0] == alone[1] ? NEITHER : alone[1];
 }
 
-static void count_row(struct harm_change *row, const bool has[2], int worse, uint64_t seed)
+static void tally_harm(struct harm_change *row, const bool has[2], int worse, uint64_t seed)
 {
     if ((worse == 1 && !row->against[1]) || (has[1] && !row->runs[1] && !row->against[1]))
         row->seed = seed;
@@ -118,8 +120,10 @@ static bool has_weaker_producer(const struct pair *pair, int side)
     return own->ack_risk > other->ack_risk;
 }
 
-/* Stronger acknowledgements for one producer do not protect the records of another. */
-static void count_acks(struct harm_comparison *comparison, const struct pair *pair, uint64_t seed)
+/* Counts whether A or B has weaker acknowledgements on this seed. Producers are compared one by
+ * one, because stronger acknowledgements for one do not protect the records of another. */
+static void tally_ack_strength(struct harm_comparison *comparison, const struct pair *pair,
+                               uint64_t seed)
 {
     bool has[2];
     int worse = NEITHER;
@@ -131,20 +135,20 @@ static void count_acks(struct harm_comparison *comparison, const struct pair *pa
         if (has_weaker_producer(pair, side))
             worse = side;
     }
-    count_row(&comparison->acks, has, worse, seed);
+    tally_harm(&comparison->acks, has, worse, seed);
 }
 
-/* A serious harm can prevent a lesser one: a cluster that broke safety has stopped, for example. So
- * a lesser harm does not count against the side that avoids the more serious one, or at least half
- * of it. */
-static void count_seed(struct harm_comparison *comparison, const struct pair *pair, uint32_t known,
+/* Adds one seed's runs of A and B to the counts for each harm. A serious harm can hide a lesser
+ * one: a cluster that broke safety has stopped, for example. So a lesser harm does not count
+ * against the run that avoids the serious harm, or has less than half as much of it. */
+static void tally_seed(struct harm_comparison *comparison, const struct pair *pair, uint32_t known,
                        uint64_t seed)
 {
     const struct run_account *first = pair->accounts[0];
     const struct run_account *second = pair->accounts[1];
     bool excused[NEITHER + 1] = {false};
     int undecided = pair->undecided[0] == pair->undecided[1] ? NEITHER : pair->undecided[1];
-    count_row(&comparison->undecided, pair->undecided, undecided, seed);
+    tally_harm(&comparison->undecided, pair->undecided, undecided, seed);
     comparison->outweighed |= first->outweighed | second->outweighed;
     for (uint32_t left = (first->harms | second->harms) & known; left;) {
         enum harm_id id = harms_pop_most_serious(&left, first->outweighed | second->outweighed);
@@ -154,7 +158,8 @@ static void count_seed(struct harm_comparison *comparison, const struct pair *pa
         if (worse == 0 && pair->stops_waiting &&
             (id == HARM_client_outage || id == HARM_clients_unserved))
             worse = NEITHER;
-        /* A producer that gives up waits less, which is no excuse for its dropped records. */
+        /* Dropped records count even if the run avoids a long wait, because giving up is what
+         * shortens the wait. Only broken safety excuses them. */
         if (excused[worse] &&
             (id != HARM_records_dropped || harms_have(first->harms | second->harms, HARM_safety)))
             worse = NEITHER;
@@ -163,19 +168,19 @@ static void count_seed(struct harm_comparison *comparison, const struct pair *pa
             worse = NEITHER;
         }
         if (worse != NEITHER && has[worse] &&
-            (!has[!worse] || exceeds(pair->accounts[worse]->amounts[id].metric,
-                                     pair->accounts[!worse]->amounts[id].metric, 1)))
+            (!has[!worse] || exceeds_by_fraction(pair->accounts[worse]->amounts[id].metric,
+                                                 pair->accounts[!worse]->amounts[id].metric, 1)))
             excused[!worse] = true;
-        count_row(&comparison->rows[id], has, worse, seed);
+        tally_harm(&comparison->rows[id], has, worse, seed);
         comparison->rows[id].unexpected += harms_have(second->harms & ~second->expected, id);
     }
     comparison->harms[0] |= first->harms & known;
     comparison->harms[1] |= second->harms & known;
     if (!(known >> ROW_MISSED & 1))
         return;
-    count_row(&comparison->rows[ROW_MISSED],
-              (const bool[2]){first->missed != first->gone, second->missed != second->gone},
-              worse_side_in_checks(pair), seed);
+    tally_harm(&comparison->rows[ROW_MISSED],
+               (const bool[2]){first->missed != first->gone, second->missed != second->gone},
+               worse_side_in_checks(pair), seed);
     uint64_t gone = 0;
     for (uint64_t left = pair->undecided[1] ? 0 : second->gone; left; left &= left - 1)
         if (pair->partners[__builtin_ctzll(left)] & ~first->gone)
@@ -186,7 +191,7 @@ static void count_seed(struct harm_comparison *comparison, const struct pair *pa
 
 /* ---- all seeds ---- */
 
-static void match_expectations(struct pair *pair)
+static void pair_identical_checks(struct pair *pair)
 {
     const struct expectations *first = &pair->scenarios[0]->expect;
     const struct expectations *second = &pair->scenarios[1]->expect;
@@ -221,10 +226,10 @@ static bool stopped_early(const struct side *side, uint64_t job)
            (!side->plan->duration_given || facts->simulated_ns < side->plan->duration_ns);
 }
 
-/* The verdict is UNSURE if it would be bad when the seeds that could not be compared count against
- * B. */
-static enum rating verdict_with_unseen_seeds(const struct harm_change *change, uint32_t row,
-                                             bool same_seeds)
+/* Rates one harm, allowing for the seeds on which A stopped too early to compare. If counting
+ * those seeds against B would make B look worse, the rating is at best UNSURE. */
+static enum rating rate_allowing_for_early_stops(const struct harm_change *change, uint32_t row,
+                                                 bool same_seeds)
 {
     struct harm_change at_worst = *change;
     at_worst.against[1] += change->unseen;
@@ -247,7 +252,7 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
         pair.same_timeouts = longest_timeout_ns(first->plan) == longest_timeout_ns(second->plan);
         pair.stops_waiting =
             any_sends_without_acks(second->plan) && !any_sends_without_acks(first->plan);
-        match_expectations(&pair);
+        pair_identical_checks(&pair);
         pair.clients = clients_pair(first->plan, second->plan);
     }
     for (uint64_t job = 0; job <= runs->last - runs->first; job++) {
@@ -259,15 +264,15 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
         pair.undecided[1] = second->facts[job].verdict == VERDICT_UNDECIDED;
         pair.stopped_early[0] = stopped_early(first, job);
         pair.stopped_early[1] = stopped_early(second, job);
-        count_seed(&comparison, &pair, ~first->lacks, runs->first + second->shift + job);
+        tally_seed(&comparison, &pair, ~first->lacks, runs->first + second->shift + job);
         if (first->plan)
-            count_acks(&comparison, &pair, runs->first + second->shift + job);
+            tally_ack_strength(&comparison, &pair, runs->first + second->shift + job);
         comparison.seeds++;
     }
     free(pair.clients);
     for (uint32_t row = 0; row < HARM_ROWS; row++) {
         struct harm_change *change = &comparison.rows[row];
-        change->rating = verdict_with_unseen_seeds(change, row, first->shift == second->shift);
+        change->rating = rate_allowing_for_early_stops(change, row, first->shift == second->shift);
         comparison.verdict = rating_worst(comparison.verdict, change->rating);
     }
     comparison.acks.rating =
@@ -336,7 +341,8 @@ uint32_t harms_leading_row(const struct harm_comparison *comparison)
 }
 
 /* Appends the names of a set of B's checks in parentheses, such as " (produce.lost)". */
-static void add_checks(const struct harm_comparison *comparison, uint64_t checks, struct text *text)
+static void add_check_names(const struct harm_comparison *comparison, uint64_t checks,
+                            struct text *text)
 {
     const struct scenario *scenario = comparison->runs->sides[comparison->sides[1]].plan;
     for (const char *gap = " ("; checks; checks &= checks - 1, gap = ", ") {
@@ -346,7 +352,7 @@ static void add_checks(const struct harm_comparison *comparison, uint64_t checks
     text_add(text, ")");
 }
 
-/* Adds the checks that B fails in the run that is shown. */
+/* Appends the names of the checks that B fails on the example seed. */
 static void add_failed_checks(const struct harm_comparison *comparison, struct text *text)
 {
     const struct side *side = &comparison->runs->sides[comparison->sides[1]];
@@ -355,15 +361,15 @@ static void add_failed_checks(const struct harm_comparison *comparison, struct t
         return;
     uint64_t job = change->seed - side->shift - comparison->runs->first;
     const struct run_account *account = &side->facts[job].account;
-    add_checks(comparison, account->missed & ~account->gone, text);
+    add_check_names(comparison, account->missed & ~account->gone, text);
 }
 
-void harms_gone_text(const struct harm_comparison *comparison, struct text *text)
+void harms_symptom_gone_text(const struct harm_comparison *comparison, struct text *text)
 {
     if (!comparison->gone)
         return;
     text_add(text, "%sThe symptom that the scenario checks for", text->count ? " " : "");
-    add_checks(comparison, comparison->gone & -comparison->gone, text);
+    add_check_names(comparison, comparison->gone & -comparison->gone, text);
     text_add(text, " is gone in %s.", runs_subject(comparison->gone_runs, comparison->seeds).text);
 }
 

@@ -11,7 +11,7 @@ _Static_assert(HARM_ROWS < 32, "a set of rows is one word");
 
 struct harm_change {
     uint64_t runs[2];    /* runs of A and of B with this harm */
-    uint64_t against[2]; /* seeds in which that side is the worse one */
+    uint64_t against[2]; /* seeds in which A, or B, is the worse one */
     uint64_t unseen;     /* seeds in which B is worse, but A stopped too early to compare with */
     uint64_t unexpected; /* runs of B with this harm that its scenario does not expect */
     /* An example seed: the first in which B is worse, or else the first in which B has the harm. */
@@ -24,21 +24,23 @@ struct harm_comparison {
     uint32_t sides[2];
     uint64_t seeds;
     struct harm_change rows[HARM_ROWS];
-    /* Runs that stopped early or tested nothing, and so may hide any harm. The result is UNSURE if
-     * B has significantly more of them, and otherwise SAME. It does not affect `verdict`. */
+    /* Runs that stopped early or tested nothing, and so may hide any harm. Their rating is
+     * UNSURE if B has significantly more of them, and otherwise SAME. They do not affect
+     * `verdict`. */
     struct harm_change undecided;
     /* Runs with weaker acknowledgements than on the other side. They do not affect `verdict`. */
     struct harm_change acks;
     uint32_t ack_risk[2]; /* the highest enum ack_risk of each side */
     uint32_t harms[2];    /* bit sets of the harms in any run of A and of B */
-    uint32_t outweighed;  /* harms_outweighed, combined over all runs of both sides */
+    uint32_t outweighed;  /* bit set of harms that a long outage outranks in some run */
     /* The checks that only B fails because their symptom is gone, and the number of such runs. */
     uint64_t gone, gone_runs;
     enum rating verdict; /* the worst of the rows; BETTER only if none is worse or unsure */
 };
 
-/* Compares the harms of two sides. `tolerance` is the fraction by which the amount of a harm may
- * grow. It never excuses a new harm, unless that is only an excess of something normal. */
+/* Compares the harms of two scenarios seed by seed. `tolerance` is the fraction by which the
+ * amount of a harm may grow. It does not apply to a new harm, except to one that is only too much
+ * of something normal (HARM_EXCESS). */
 struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, uint32_t after,
                                      double tolerance);
 
@@ -46,27 +48,30 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
  * runs for significance, so one run with a new harm is enough. A harm that already occurs at random
  * may become slightly more frequent. */
 bool harm_is_added(const struct harm_change *change, enum harm_id id, uint64_t seeds);
-/* Returns the bit set of the harms for which harm_is_added is true. */
+/* Returns the bit set of the harms that the change adds, even if not significantly. */
 uint32_t harms_added(const struct harm_comparison *comparison);
 
-/* Returns the row's identifier, such as "data-lost" or "expectations". */
+/* Returns the identifier of a harm, such as "data-lost", or "expectations" for ROW_MISSED. */
 const char *harm_row_name(uint32_t row);
-/* Returns the row's title, such as "acknowledged data lost" or "checks failed". */
+/* Returns the title of a harm, such as "acknowledged data lost", or "checks failed" for
+ * ROW_MISSED. */
 const char *harm_row_title(uint32_t row);
 /* Does B have a harm, or miss an expectation, in any run? */
 bool harms_remain(const struct harm_comparison *comparison);
-/* Returns the row at position `place` (from 0) when rows are ordered most serious first. */
+/* Returns the index in `rows` of the harm ranked `place` by seriousness; 0 is the most
+ * serious. */
 uint32_t harms_row_at(const struct harm_comparison *comparison, uint32_t place);
-/* Returns the row to name in a headline: the most serious one whose result equals the verdict, or
- * B's most serious harm if the verdict is SAME. Returns HARM_ROWS if there is none. */
+/* Returns the index in `rows` of the harm to name in a headline, or HARM_ROWS if there is none.
+ * It is the most serious harm whose rating equals the verdict. If the verdict is SAME, it is B's
+ * most serious harm. */
 uint32_t harms_leading_row(const struct harm_comparison *comparison);
 /* Appends a clause such as "16 of 200 runs lost acknowledged data, compared with none under A". In
  * this example, `before` is "under A". */
 void harm_change_text(const struct harm_comparison *comparison, uint32_t row, const char *before,
                       struct text *text);
 /* Adds a sentence if B misses a check only because its symptom is gone. */
-void harms_gone_text(const struct harm_comparison *comparison, struct text *text);
-/* Returns one row as JSON. The caller owns the result. */
+void harms_symptom_gone_text(const struct harm_comparison *comparison, struct text *text);
+/* Returns the comparison of one harm as JSON. The caller owns the result. */
 struct cJSON *tree_of_harm_change(const struct harm_comparison *comparison, uint32_t row);
 
 #endif

@@ -34,7 +34,7 @@ static bool describe_flipped_objective(const struct objective_answers *before,
     return false;
 }
 
-static bool meets_all(const struct objective_answers *answers)
+static bool meets_all_objectives(const struct objective_answers *answers)
 {
     for (uint32_t i = 0; i < answers->count; i++)
         if (answers->items[i].state != OBJECTIVE_MET)
@@ -49,7 +49,8 @@ static enum rating data_safety_verdict(const struct harm_comparison *harms)
         harms->rows[HARM_records_dropped].rating);
 }
 
-/* A newly met objective excuses longer times, but not a new harm or a worse --metric. */
+/* Returns the verdict for a B that newly meets an objective. That outweighs longer times, but
+ * not a new harm or a regression in a metric given with --metric. */
 static enum rating verdict_if_objective_gained(const struct change_verdict *verdict)
 {
     const struct comparison *deciding = verdict->deciding;
@@ -77,7 +78,7 @@ void change_weigh_objectives(struct change_verdict *verdict, const struct object
         rating = RATING_MIXED;
     else if (lost && verdict->rating != RATING_WORSE)
         rating = RATING_WORSE;
-    else if (gained && meets_all(after) && verdict->reason != REASON_NEEDLESS)
+    else if (gained && meets_all_objectives(after) && verdict->reason != REASON_NEEDLESS)
         rating = verdict_if_objective_gained(verdict);
     if (rating != RATING_UNSURE) {
         verdict->rating = rating;

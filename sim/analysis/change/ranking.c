@@ -8,9 +8,10 @@ static bool has_changed(const struct criterion_change *move)
            move->rating == RATING_MIXED;
 }
 
-/* Returns the index of the deciding criterion. One that cannot be outweighed comes first, and then
- * the first that changed. A gain in a named metric has no comparable size, so it comes last. If
- * nothing changed, the worst verdict decides. */
+/* Returns the index of the criterion that decides the verdict. Broken safety or a regression in
+ * a metric that the user named always decides. Otherwise the first criterion that changed decides;
+ * a gain in a user's metric is considered last, because its size is not comparable. If nothing
+ * changed, the worst rating decides. */
 static int find_deciding_criterion(const struct criterion_change *moves, int count)
 {
     int found = NO_MOVE;

@@ -20,9 +20,10 @@ struct ranked {
     int against;  /* index of the largest opposite change, or NO_MOVE */
 };
 
-/* The first criterion that changed decides. A later one that changed the other way is reported in
- * `against`, and makes the verdict MIXED if its change is at least a quarter as large. The verdict
- * is UNSURE if an undecided criterion seems to have changed more in the other direction. */
+/* Combines the verdicts of several metrics, ordered by importance. The first metric that changed
+ * decides. A later metric that changed the other way is reported in `against`, and makes the
+ * verdict MIXED if its change is at least a quarter as large. The verdict is UNSURE if an
+ * inconclusive metric seems to have changed more in the other direction. */
 struct ranked ranking_decide(const struct criterion_change *moves, int count);
 
 #endif

@@ -4,11 +4,12 @@
 #include "sim/analysis/batch/shorter.h"
 #include "sim/analysis/change/change.h"
 
-/* A timeout that is too short for the scenario's own delays speeds up failover, but causes needless
- * elections that are too rare to show in these runs. */
+/* Makes the verdict MIXED if the faster scenario owes its speed to a timeout that is too short
+ * for its own delays. Such a timeout causes needless elections, which are too rare to show in these
+ * runs. */
 void veto_check_faster_side(struct change_verdict *verdict, const struct scenario *const plans[2])
 {
-    bool faster = verdict->rating == RATING_BETTER; /* the index of the faster side */
+    bool faster = verdict->rating == RATING_BETTER; /* 1 if B is faster, 0 if A is */
     if ((verdict->rating != RATING_BETTER && verdict->rating != RATING_WORSE) ||
         verdict->harms.verdict == verdict->rating || !verdict->deciding->tolerance.title ||
         isinf(faster ? verdict->deciding->gain : verdict->deciding->loss))
@@ -18,9 +19,9 @@ void veto_check_faster_side(struct change_verdict *verdict, const struct scenari
         verdict->rating = RATING_MIXED;
 }
 
-static void decide_by_rates(struct change_verdict *verdict, enum rating rating,
-                            const struct needless *before, const struct needless *after,
-                            double limit)
+static void set_verdict_from_needless_rates(struct change_verdict *verdict, enum rating rating,
+                                            const struct needless *before,
+                                            const struct needless *after, double limit)
 {
     struct text *words = &verdict->reason_words;
     verdict->rating = rating;
@@ -41,9 +42,11 @@ static void decide_by_rates(struct change_verdict *verdict, enum rating rating,
         text_add(words, ", mostly due to %s", after->cause);
 }
 
-/* Fewer needless elections excuse only the slower failover of a longer timeout. */
-static bool has_other_cost(const struct change_verdict *verdict, const struct scenario *before,
-                           const struct scenario *after)
+/* Returns true if B has a drawback other than the slower failover that comes with a longer
+ * timeout. Fewer needless elections cannot make up for such a drawback. */
+static bool has_cost_beyond_longer_timeout(const struct change_verdict *verdict,
+                                           const struct scenario *before,
+                                           const struct scenario *after)
 {
     const struct comparison *deciding = verdict->deciding;
     return verdict->reason || verdict->harms.verdict != RATING_SAME || !deciding->tolerance.title ||
@@ -51,8 +54,8 @@ static bool has_other_cost(const struct change_verdict *verdict, const struct sc
            (verdict->rating != RATING_SAME && !tightens_timers(after, before));
 }
 
-/* Returns true if B's longer timeout is excessive, or if B is still slower when A gets B's
- * timers. */
+/* Returns true if B's timeout is far longer than necessary, or if B is slower even than A with
+ * B's timers. */
 static bool is_slower_than_needed(const struct change_verdict *verdict,
                                   const struct scenario *before, const struct scenario *after)
 {
@@ -81,11 +84,13 @@ static void adjust_for_needless_elections(struct change_verdict *verdict,
     if (verdict->rating == RATING_WORSE)
         return;
     struct needless rates[2];
-    bool may_gain = verdict->rating != RATING_BETTER && !has_other_cost(verdict, before, after);
+    bool may_gain =
+        verdict->rating != RATING_BETTER && !has_cost_beyond_longer_timeout(verdict, before, after);
     enum needless_trend trend = needless_compare(before, after, may_gain, rates);
     if (trend == NEEDLESS_RISE || trend == NEEDLESS_MAY_RISE) {
-        decide_by_rates(verdict, trend == NEEDLESS_RISE ? RATING_WORSE : RATING_UNSURE, &rates[0],
-                        &rates[1], needless_limit(after));
+        set_verdict_from_needless_rates(verdict,
+                                        trend == NEEDLESS_RISE ? RATING_WORSE : RATING_UNSURE,
+                                        &rates[0], &rates[1], needless_limit(after));
         return;
     }
     bool gains =
@@ -93,7 +98,8 @@ static void adjust_for_needless_elections(struct change_verdict *verdict,
     if (!gains || is_slower_than_needed(verdict, before, after))
         return;
     if (trend == NEEDLESS_FALL) {
-        decide_by_rates(verdict, RATING_BETTER, &rates[0], &rates[1], needless_limit(after));
+        set_verdict_from_needless_rates(verdict, RATING_BETTER, &rates[0], &rates[1],
+                                        needless_limit(after));
     } else {
         verdict->reason = REASON_NEEDLESS;
         text_add(&verdict->reason_words, "the old timers leave too little margin. %.*s",
@@ -119,7 +125,7 @@ const char *veto_headline(const struct change_verdict *verdict)
     return only_untested ? "FASTER ON ASSUMED DELAYS" : VETOED_HEADLINE;
 }
 
-enum verdict veto_gate(const struct change_verdict *verdict, enum verdict otherwise)
+enum verdict veto_adjust_gate_verdict(const struct change_verdict *verdict, enum verdict otherwise)
 {
     bool accepted = verdict->reason ? verdict->reason == REASON_NEEDLESS
                                     : verdict->of_criteria == RATING_BETTER;
