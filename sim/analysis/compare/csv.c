@@ -1,4 +1,4 @@
-/* Writes a comparison as CSV, with one row per run. The sides of one seed are adjacent. */
+/* Writes a comparison as CSV, with one row per run. Runs with the same seed are adjacent. */
 #include "sim/base/csv.h"
 
 #include <math.h>
@@ -12,19 +12,19 @@ void compare_csv_ask(struct runs *runs)
         runs_ask(runs, metrics[i]);
 }
 
-static bool is_episode_metric(const struct asked_metric *metric)
+static bool is_per_outage_metric(const struct asked_metric *metric)
 {
     return metric->ref.metric->kind != METRIC_RUN;
 }
 
-/* A run may have several episodes, so the CSV has one column with their count, followed by the
- * maximum of each episode metric. */
+/* Returns true if a ".count" column must precede this metric. A run may have several outages, so
+ * the CSV gives their number once, followed by the maximum of each per-outage metric. */
 static bool needs_count_column(const struct asked_metric *metric)
 {
-    return is_episode_metric(metric) && metric->column == 0;
+    return is_per_outage_metric(metric) && metric->column == 0;
 }
 
-static bool is_unlisted_criterion(const struct compare_report *report, uint32_t metric)
+static bool is_criterion_without_table(const struct compare_report *report, uint32_t metric)
 {
     for (uint32_t i = 0; i < report->criteria.count; i++) {
         const struct chosen_criterion *chosen = &report->criteria.items[i];
@@ -39,7 +39,7 @@ static void order_metrics(const struct compare_report *report, uint32_t *order)
 {
     for (int late = 0; late < 2; late++)
         for (uint32_t metric = 0; metric < report->runs->metric_count; metric++)
-            if (is_unlisted_criterion(report, metric) == late)
+            if (is_criterion_without_table(report, metric) == late)
                 *order++ = metric;
 }
 
@@ -58,7 +58,7 @@ static void write_header(const struct compare_report *report, const uint32_t *or
         if (needs_count_column(metric))
             csv_text(csv, text_of(&name));
         text_clear(&name);
-        text_add(&name, "%s%s", metric->name, is_episode_metric(metric) ? ".max" : "");
+        text_add(&name, "%s%s", metric->name, is_per_outage_metric(metric) ? ".max" : "");
         csv_text(csv, text_of(&name));
     }
     for (uint32_t i = 0; i < report->axis_count; i++)

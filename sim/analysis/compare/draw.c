@@ -34,7 +34,8 @@ const struct comparison *compare_charted(const struct compare_report *report)
     return c->samples[0].count + c->samples[1].count ? c : report_comparison(report, 1, 0);
 }
 
-/* Appends the side's name and what distinguishes it: its own settings, its file, or "unchanged". */
+/* Appends a legend label such as "B: ...", followed by what distinguishes that scenario: its own
+ * settings, its file, or "unchanged". */
 void add_side_name(const struct compare_report *report, uint32_t side, struct text *text)
 {
     const struct variant *variant = &report->variants[side];
@@ -52,12 +53,12 @@ void add_side_name(const struct compare_report *report, uint32_t side, struct te
     text_close(&words);
 }
 
-static void draw_tails(const struct compare_report *report, struct diagram *diagram)
+static void add_tail_curves(const struct compare_report *report, struct diagram *diagram)
 {
     const struct comparison *c = compare_charted(report);
     tail_axis(&diagram->y);
     bool time = c->runs->metrics[c->metric].ref.metric->unit == UNIT_MS;
-    diagram->x = (struct axis){.label = figure_metric_name(c), .time = time};
+    diagram->x = (struct axis){.label = chart_metric_name(c), .time = time};
     for (uint32_t side = 0; side < 2; side++) {
         struct drawn_samples samples = samples_to_draw(&c->samples[side]);
         struct text name = {0};
@@ -72,7 +73,7 @@ static void draw_tails(const struct compare_report *report, struct diagram *diag
 }
 
 /* Marks the p99 of A and of B, from left to right, or their p50 if there are too few samples. */
-static void add_marks(const struct comparison *c, struct diagram *diagram)
+static void add_percentile_marks(const struct comparison *c, struct diagram *diagram)
 {
     bool tail =
         c->samples[0].count >= RESULT_P99_SAMPLES && c->samples[1].count >= RESULT_P99_SAMPLES;
@@ -92,10 +93,10 @@ static void add_marks(const struct comparison *c, struct diagram *diagram)
     }
 }
 
-static void draw_curves(const struct compare_report *report, struct diagram *diagram)
+static void add_percentile_curves(const struct compare_report *report, struct diagram *diagram)
 {
     const struct comparison *c = compare_charted(report);
-    diagram->x = (struct axis){.label = figure_metric_name(c),
+    diagram->x = (struct axis){.label = chart_metric_name(c),
                                .time = c->runs->metrics[c->metric].ref.metric->unit == UNIT_MS};
     diagram->y = (struct axis){.label = "percentile (%)", .to = 100};
     for (uint32_t side = 0; side < 2; side++) {
@@ -110,7 +111,7 @@ static void draw_curves(const struct compare_report *report, struct diagram *dia
         free(samples.items);
     }
     if (diagram->count)
-        add_marks(c, diagram);
+        add_percentile_marks(c, diagram);
 }
 
 static struct diagram open_diagram(const struct compare_report *report, const char *what)
@@ -124,19 +125,19 @@ static struct diagram open_diagram(const struct compare_report *report, const ch
 }
 
 /* Draws and frees the diagram. An empty diagram produces no files. */
-static enum drawn close_diagram(struct diagram *diagram, const char *folder, const char *name,
-                                struct error *error)
+static enum drawn draw_and_close_diagram(struct diagram *diagram, const char *folder,
+                                         const char *name, struct error *error)
 {
     enum drawn drawn = diagram->count ? diagram_draw(diagram, folder, name, error) : DRAWN;
     diagram_close(diagram);
     return drawn;
 }
 
-static enum drawn draw_bars(const struct compare_report *report, const char *folder,
-                            const char *name, struct error *error)
+static enum drawn draw_headline_bars(const struct compare_report *report, const char *folder,
+                                     const char *name, struct error *error)
 {
     enum { LANE_PIXELS = 46 };
-    struct pair_figure figure = figure_of_headline(report);
+    struct pair_figure figure = value_pair_of_headline(report);
     if (figure.kind != FIGURE_OF_AMOUNT)
         return DRAWN;
     struct diagram diagram = open_diagram(report, figure.title);
@@ -152,7 +153,7 @@ static enum drawn draw_bars(const struct compare_report *report, const char *fol
     }
     diagram.x.to = diagram.x.to > 0 ? diagram.x.to * 1.06 : 1;
     text_add(&words, "%s" BARS_SUFFIX, name);
-    enum drawn drawn = close_diagram(&diagram, folder, text_of(&words), error);
+    enum drawn drawn = draw_and_close_diagram(&diagram, folder, text_of(&words), error);
     text_close(&words);
     return drawn;
 }
@@ -164,13 +165,14 @@ enum drawn compare_draw(const struct compare_report *report, const char *folder,
     struct diagram quantiles = open_diagram(report, "tail");
     struct text curves_name = {0};
     text_add(&curves_name, "%s" CURVES_SUFFIX, name);
-    draw_curves(report, &curves);
-    draw_tails(report, &quantiles);
+    add_percentile_curves(report, &curves);
+    add_tail_curves(report, &quantiles);
     if (!quantiles.count)
         fprintf(stderr, "note: no run has a value for %s, so there is nothing to draw\n",
                 report->runs->metrics[compare_charted(report)->metric].name);
-    enum drawn first = close_diagram(&curves, folder, text_of(&curves_name), error);
-    enum drawn second = close_diagram(&quantiles, folder, name, error);
+    enum drawn first = draw_and_close_diagram(&curves, folder, text_of(&curves_name), error);
+    enum drawn second = draw_and_close_diagram(&quantiles, folder, name, error);
     text_close(&curves_name);
-    return (enum drawn)max_u64(max_u64(first, second), draw_bars(report, folder, name, error));
+    return (enum drawn)max_u64(max_u64(first, second),
+                               draw_headline_bars(report, folder, name, error));
 }

@@ -1,5 +1,5 @@
-/* Reports the runs that failed on either side, independently of the comparison. Every output format
- * begins with them. */
+/* Reports the runs that failed under A or B, whatever the comparison shows. Every output format
+ * begins with these failures. */
 #include <inttypes.h>
 
 #include "sim/analysis/compare/report.h"
@@ -20,10 +20,10 @@ struct side_failure side_failure(const struct runs *runs, uint32_t side, enum ve
 }
 
 /* Appends a sentence such as "SAFETY BROKEN under A in 3 of 20 runs (RULE), and under B in 20
- * (RULE)". Returns the side to investigate, preferring the first after A, or UINT32_MAX if no run
- * has this verdict. */
-static uint32_t add_failed_sides(const struct compare_report *report, enum verdict verdict,
-                                 const char *words, struct text *text)
+ * (RULE)". Returns the index of the first failing scenario other than A, or 0 if only A fails, or
+ * UINT32_MAX if no run has this verdict. */
+static uint32_t describe_failed_scenarios(const struct compare_report *report, enum verdict verdict,
+                                          const char *words, struct text *text)
 {
     const struct runs *runs = report->runs;
     uint32_t shown = UINT32_MAX;
@@ -58,7 +58,7 @@ void compare_failures(const struct compare_report *report, struct doc *doc)
     const struct runs *runs = report->runs;
     for (size_t i = 0; i < countof(kinds); i++) {
         struct text words = {0};
-        uint32_t side = add_failed_sides(report, kinds[i].verdict, kinds[i].words, &words);
+        uint32_t side = describe_failed_scenarios(report, kinds[i].verdict, kinds[i].words, &words);
         if (side != UINT32_MAX) {
             text_add(doc_paragraph(doc, "", 0), "%s.%s", text_of(&words), kinds[i].meaning);
             if (kinds[i].verdict == VERDICT_SAFETY)

@@ -13,8 +13,8 @@ enum { SECOND_TRY_FACTOR = 4 };
 
 /* ---- the scenarios ---- */
 
-static bool read_pair(struct compare_report *report, const struct compared_fault *fault,
-                      const struct starter *const clusters[2], struct error *error)
+static bool build_scenario_pair(struct compare_report *report, const struct compared_fault *fault,
+                                const struct starter *const clusters[2], struct error *error)
 {
     bool ok = true;
     report->judged = report->is_gate = report->is_part = true;
@@ -24,7 +24,7 @@ static bool read_pair(struct compare_report *report, const struct compared_fault
     for (int side = 0; ok && side < 2; side++) {
         struct variant *variant = &report->variants[side];
         struct text text = {0};
-        variant->file = "-"; /* Commands get the scenario from `new`, through a pipe. */
+        variant->file = "-"; /* Printed commands read the scenario from `raftsim new` by a pipe. */
         variant->settings.items = variant->items;
         ok = starter_write(&text, clusters[side], &fault->row, STARTER_TO_TEST, error) &&
              variant_read(&variant->scenario, fault->row.name, text_of(&text), NULL, error);
@@ -33,9 +33,11 @@ static bool read_pair(struct compare_report *report, const struct compared_fault
     return ok;
 }
 
-/* Replaces A by a cluster that has B's shape and A's other settings. */
-static bool read_on_same_shape(struct compare_report *report, const struct fault_comparison *all,
-                               const struct compared_fault *fault, struct error *error)
+/* Builds the two scenarios for a fault, but gives A the nodes, zones and replicas of B, so that
+ * only the other settings differ. */
+static bool build_pair_with_same_topology(struct compare_report *report,
+                                          const struct fault_comparison *all,
+                                          const struct compared_fault *fault, struct error *error)
 {
     struct starter reshaped = *all->clusters[1];
     reshaped.setup = all->clusters[0]->setup;
@@ -44,14 +46,14 @@ static bool read_on_same_shape(struct compare_report *report, const struct fault
     struct starter b = *all->clusters[1];
     reshaped.other = &b;
     b.other = &reshaped;
-    return read_pair(report, fault, (const struct starter *[]){&reshaped, &b}, error);
+    return build_scenario_pair(report, fault, (const struct starter *[]){&reshaped, &b}, error);
 }
 
 static bool find_changed_settings(struct fault_comparison *all, struct error *error)
 {
     struct compare_report report = {0};
     must(!all->faults[0].row.why_not); /* Any cluster can have the first fault, a crash. */
-    bool ok = read_on_same_shape(&report, all, all->faults, error);
+    bool ok = build_pair_with_same_topology(&report, all, all->faults, error);
     if (ok)
         edits_text(&report.variants[0].scenario, &report.variants[1].scenario,
                    &(struct settings){0}, &all->edits);
@@ -78,17 +80,18 @@ bool fault_comparison_read(struct fault_comparison *all, struct error *error)
         fault->report.program = all->program;
         if (!fault->row.why_not)
             fault->row.why_not = why_not_applicable(all->clusters[0], rows[i].name);
-        if (!fault->row.why_not && !read_pair(&fault->report, fault, all->clusters, error))
+        if (!fault->row.why_not &&
+            !build_scenario_pair(&fault->report, fault, all->clusters, error))
             return false;
     }
     return find_changed_settings(all, error) &&
            (!all->seeds_given || runs_can_hold(all->request.first, all->request.last, error));
 }
 
-/* ---- the shapes ---- */
+/* ---- cluster size and redundancy ---- */
 
 /* Appends a warning if B tolerates fewer simultaneous failures than A. Each standard fault hits
- * only one node or zone, so no row would show that. */
+ * only one node or zone, so no comparison would show that. */
 static void add_fault_tolerance_warning(const struct starter *a, const struct starter *b,
                                         struct text *text)
 {
@@ -130,14 +133,17 @@ static bool has_more_redundancy(const struct starter *a, const struct starter *b
            (b->min_isr == a->min_isr || b->min_isr < b->replicas);
 }
 
-/* ---- one row ---- */
+/* ---- one fault ---- */
 
 static uint64_t default_seed_count(const struct fault_comparison *all)
 {
     return starter_table_seeds(all->clusters[0]);
 }
 
-static bool is_noise(const struct fault_comparison *all, const struct change_verdict *change)
+/* Returns true if the comparison is inconclusive only because times vary widely: it ran at least
+ * the default number of seeds, and no metric is significantly worse. */
+static bool is_unsure_from_variance(const struct fault_comparison *all,
+                                    const struct change_verdict *change)
 {
     for (uint32_t i = 0; i < change->count; i++)
         if (rating_rank(change->comparisons[i].verdict) < rating_rank(RATING_UNSURE))
@@ -146,7 +152,8 @@ static bool is_noise(const struct fault_comparison *all, const struct change_ver
            change->harms.verdict != RATING_UNSURE && change->harms.seeds >= default_seed_count(all);
 }
 
-/* More seeds could prove a loss only where a mean has already risen by a noticeable amount. */
+/* Returns true if an inconclusive metric's mean has risen noticeably or is unknown. Only then
+ * could more seeds prove a regression. */
 static bool seems_slower(const struct change_verdict *change)
 {
     for (const struct comparison *c = change->comparisons; c < change->comparisons + change->count;
@@ -159,8 +166,9 @@ static bool seems_slower(const struct change_verdict *change)
     return false;
 }
 
-/* Among a dozen rows, one is often significant by chance. A row that does not pass is therefore
- * judged again on other seeds. A rare harm might not recur there, so it keeps its seeds. */
+/* Repeats a comparison that did not pass, on more and fresh seeds: among a dozen faults, one
+ * often looks significant by chance. If a rare harm or a missed limit is in question, the original
+ * seeds are kept, because it might not recur on others. */
 static void confirm_with_more_seeds(const struct fault_comparison *all,
                                     struct compare_report *report,
                                     struct comparison_request request)
@@ -169,7 +177,8 @@ static void confirm_with_more_seeds(const struct fault_comparison *all,
     if (all->seeds_given || all->gate < VERDICT_UNDECIDED || interrupt_signal() ||
         report->runs->lost || change_gate(change) == VERDICT_PASS ||
         change->harms.verdict == RATING_WORSE || change->reason ||
-        compare_is_unsafe(report->runs) || (is_noise(all, change) && !seems_slower(change)))
+        compare_is_unsafe(report->runs) ||
+        (is_unsure_from_variance(all, change) && !seems_slower(change)))
         return;
     uint64_t count = max_u64(request.last, SECOND_TRY_FACTOR * default_seed_count(all));
     if (change->harms.verdict != RATING_UNSURE && !*report->variants[1].missed.name)
@@ -193,24 +202,25 @@ static bool may_be_replication_cost(const struct change_verdict *change)
     return !change->undecided && change->harms.acks.rating != RATING_WORSE;
 }
 
-static bool passes_on_same_shape(const struct fault_comparison *all,
-                                 const struct compared_fault *fault,
-                                 const struct comparison_request *request)
+static bool passes_with_same_topology(const struct fault_comparison *all,
+                                      const struct compared_fault *fault,
+                                      const struct comparison_request *request)
 {
     struct compare_report report = {0};
     struct error ignored;
-    bool passes = read_on_same_shape(&report, all, fault, &ignored);
+    bool passes = build_pair_with_same_topology(&report, all, fault, &ignored);
     const struct variant *a = &report.variants[0], *b = &report.variants[1];
     if (passes && a->scenario.digest != b->scenario.digest) {
         sides_compare(&report, request);
         confirm_with_more_seeds(all, &report, *request);
-        passes = change_gate(&b->change) == VERDICT_PASS || is_noise(all, &b->change);
+        passes =
+            change_gate(&b->change) == VERDICT_PASS || is_unsure_from_variance(all, &b->change);
     }
     sides_close(&report);
     return passes;
 }
 
-static void run_fault(const struct fault_comparison *all, struct compared_fault *fault)
+static void compare_under_fault(const struct fault_comparison *all, struct compared_fault *fault)
 {
     const struct variant *b = &fault->report.variants[1];
     struct comparison_request request = all->request;
@@ -221,11 +231,11 @@ static void run_fault(const struct fault_comparison *all, struct compared_fault 
     sides_compare(&fault->report, &request);
     if (change_gate(&b->change) != VERDICT_PASS &&
         has_more_redundancy(all->clusters[0], all->clusters[1]) &&
-        may_be_replication_cost(&b->change) && passes_on_same_shape(all, fault, &request))
+        may_be_replication_cost(&b->change) && passes_with_same_topology(all, fault, &request))
         fault->excuse = EXCUSE_GROWTH;
     else
         confirm_with_more_seeds(all, &fault->report, request);
-    if (is_noise(all, &b->change))
+    if (is_unsure_from_variance(all, &b->change))
         fault->excuse = EXCUSE_NOISE;
     fault->rating = fault->excuse ? RATING_SAME : b->change.rating;
     fault->gate = fault->excuse ? VERDICT_PASS : change_gate(&b->change);
@@ -233,11 +243,12 @@ static void run_fault(const struct fault_comparison *all, struct compared_fault 
         fault->gate = VERDICT_SAFETY;
 }
 
-/* ---- all rows ---- */
+/* ---- all faults ---- */
 
-/* A higher min ISR that leaves a spare replica acts only after a second failure, and then protects
- * data. A change that adds copies must not be stopped for it. */
-static void drop_min_isr(struct differences *found)
+/* Removes min.insync.replicas from the unexercised settings, so that it does not block a change
+ * that adds redundancy. A higher value that leaves a spare replica acts only after a second
+ * failure, and then protects data. */
+static void remove_min_isr_difference(struct differences *found)
 {
     size_t kept = 0;
     for (size_t i = 0; i < found->count; i++)
@@ -248,7 +259,8 @@ static void drop_min_isr(struct differences *found)
     found->count = kept;
 }
 
-/* Each row adds to `exercised`, so the shortest list holds the settings that no row exercised. */
+/* Finds the changed settings that no fault exercised. `exercised` accumulates across the faults,
+ * so the shortest list of unexercised settings is the answer. */
 static void find_unexercised(struct fault_comparison *all)
 {
     struct paths exercised = {0};
@@ -260,7 +272,7 @@ static void find_unexercised(struct fault_comparison *all)
         struct differences found = unexercised_find(runs, 0, 1);
         runs->exercised = NULL;
         if (has_more_redundancy(all->clusters[0], all->clusters[1]))
-            drop_min_isr(&found);
+            remove_min_isr_difference(&found);
         bool fewer = !all->unexercised.count || found.count < all->unexercised.count;
         differences_close(fewer ? &all->unexercised : &found);
         if (fewer)
@@ -273,9 +285,9 @@ static void find_unexercised(struct fault_comparison *all)
                                 SHAPE_RISKS_ONLY);
 }
 
-/* Within a row, a fixed harm outweighs any delay. Across rows it outweighs only a small one, such
- * as the extra round trip of pre-vote. */
-static void excuse_cost_of_fix(struct fault_comparison *all)
+/* If B fixes a harm under one fault, accepts a small slowdown under the other faults, such as
+ * the extra round trip of pre-vote. */
+static void accept_small_cost_of_fix(struct fault_comparison *all)
 {
     struct compared_fault *end = all->faults + all->count;
     bool fixes = false;
@@ -288,8 +300,8 @@ static void excuse_cost_of_fix(struct fault_comparison *all)
             report->variants[1].change.reason || report->variants[1].change.undecided)
             continue;
         struct change_verdict lenient =
-            change_between(report->runs, &report->criteria, 0, 1, TOLERANCE_FOR_FIX);
-        if (change_gate(&lenient) == VERDICT_PASS || is_noise(all, &lenient)) {
+            change_judge_combinations(report->runs, &report->criteria, 0, 1, TOLERANCE_FOR_FIX);
+        if (change_gate(&lenient) == VERDICT_PASS || is_unsure_from_variance(all, &lenient)) {
             fault->excuse = EXCUSE_FIX;
             fault->rating = RATING_SAME;
             fault->gate = VERDICT_PASS;
@@ -350,12 +362,12 @@ void fault_comparison_run(struct fault_comparison *all)
         struct compared_fault *fault = &all->faults[i];
         if (fault->row.why_not)
             continue;
-        run_fault(all, fault);
+        compare_under_fault(all, fault);
         all->crashed |= fault->report.runs->lost > 0;
         all->gate = fault->gate < all->gate ? fault->gate : all->gate;
     }
     if (!all->tolerance_given)
-        excuse_cost_of_fix(all);
+        accept_small_cost_of_fix(all);
     combine_verdicts(all);
 }
 

@@ -7,17 +7,17 @@
 #include "sim/analysis/starter/starter.h"
 #include "sim/config/lookup/shape.h"
 
-/* Why a row passes although its own comparison does not. */
+/* Why B passes under a fault although the comparison for that fault does not. */
 enum fault_excuse {
     EXCUSE_NONE,
     EXCUSE_NOISE, /* times vary too much to prove them equal, but none is significantly worse */
-    EXCUSE_FIX,   /* B is a little slower here, but fixes a harm in another row */
+    EXCUSE_FIX,   /* B is a little slower, but fixes a harm under another fault */
     EXCUSE_GROWTH /* A's settings would do no better on B's larger cluster */
 };
 
 struct compared_fault {
     struct starter_row row;
-    struct compare_report report; /* `runs` is NULL if the row was not run */
+    struct compare_report report; /* `runs` is NULL if the fault was not run */
     enum fault_excuse excuse;
     enum rating rating;
     enum verdict gate;
@@ -36,7 +36,7 @@ struct fault_comparison {
     struct text edits;              /* a line for each changed setting, apart from the shape */
     struct differences unexercised; /* changes that no fault tested */
     struct text lost_reserve;       /* a warning if B tolerates fewer failures than A, else empty */
-    /* The row that the headline is about, or NULL if there is none. */
+    /* The fault that the headline is about, or NULL if there is none. */
     const struct compared_fault *leading;
     enum rating rating;
     enum verdict gate;
@@ -53,7 +53,7 @@ void fault_comparison_close(struct fault_comparison *all);
 
 /* Prints text or Markdown. */
 void fault_comparison_print(const struct fault_comparison *all, struct doc *doc);
-/* The caller owns the tree. */
+/* Returns the comparison as JSON. The caller owns the result. */
 struct cJSON *fault_comparison_tree(const struct fault_comparison *all);
 
 #endif

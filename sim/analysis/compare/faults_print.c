@@ -7,7 +7,7 @@
 #include "sim/show/comment.h"
 #include "sim/show/json/tree.h"
 
-/* ---- one row ---- */
+/* ---- one fault ---- */
 
 static const char *result_label(const struct compared_fault *fault)
 {
@@ -34,20 +34,21 @@ static enum light fault_light(const struct compared_fault *fault)
                         change_has_caveat(&fault->report.variants[1].change));
 }
 
-/* A row without a finding shows the first criterion, the clients' wait, which every fault has. */
-static struct pair_figure figure_of_fault(const struct compared_fault *fault)
+/* Returns the values of A and B to show for a fault. If nothing changed, they are the clients'
+ * wait, which every fault has. */
+static struct pair_figure value_pair_of_fault(const struct compared_fault *fault)
 {
     const struct change_verdict *change = &fault->report.variants[1].change;
     const char *result = result_label(fault);
     if (strcmp(result, "weakness") == 0)
-        return figure_of_harm(&change->harms,
-                              harms_most_serious(change->harms.harms[0] & change->harms.harms[1],
-                                                 change->harms.outweighed));
+        return value_pair_of_harm(
+            &change->harms, harms_most_serious(change->harms.harms[0] & change->harms.harms[1],
+                                               change->harms.outweighed));
     if (strcmp(result, "same") == 0 || strcmp(result, "similar") == 0)
-        return figure_of_comparison(change->comparisons);
+        return value_pair_of_comparison(change->comparisons);
     if (fault->excuse && change->harms.verdict != RATING_WORSE)
-        return figure_of_comparison(change->deciding);
-    return figure_of_headline(&fault->report);
+        return value_pair_of_comparison(change->deciding);
+    return value_pair_of_headline(&fault->report);
 }
 
 static uint64_t seed_to_explain(const struct compared_fault *fault)
@@ -72,13 +73,13 @@ static void add_explain_command(const struct fault_comparison *all,
     starter_add_command(text, all->program, all->clusters[1], &fault->row);
     text_add(text, " | ");
     add_seed_command(&fault->report, 1, seed_to_explain(fault), text);
-    if (!all->clusters[1]->objectives) /* The limits that `new` suggests could excuse the harm. */
+    if (!all->clusters[1]->objectives) /* The objectives that `new` suggests could hide the harm. */
         text_add(text, " --set objectives=null");
 }
 
 /* ---- the verdict ---- */
 
-static size_t count_results(const struct fault_comparison *all, const char *result)
+static size_t count_faults_with_result(const struct fault_comparison *all, const char *result)
 {
     size_t count = 0;
     for (size_t i = 0; i < all->count; i++)
@@ -94,7 +95,7 @@ static enum light overall_light(const struct fault_comparison *all)
     return light_of(all->gate == VERDICT_PASS, caveat);
 }
 
-static void add_not_judged(const struct fault_comparison *all, struct text *text)
+static void describe_untested_changes(const struct fault_comparison *all, struct text *text)
 {
     if (!all->unexercised.count && !all->lost_reserve.count)
         return;
@@ -131,14 +132,14 @@ static bool clusters_are_identical(const struct fault_comparison *all)
 
 static void add_headline(const struct fault_comparison *all, struct text *text)
 {
-    size_t tested = all->count - count_results(all, "not tested");
+    size_t tested = all->count - count_faults_with_result(all, "not tested");
     if (!all->complete)
         text_add(text, "INCOMPLETE: raftsim %s.", all->crashed ? "crashed" : "was interrupted");
     else if (all->leading)
         add_fault_headline(all->leading, text);
     else if (all->gate != VERDICT_PASS)
-        add_not_judged(all, text);
-    else if (count_results(all, "cost"))
+        describe_untested_changes(all, text);
+    else if (count_faults_with_result(all, "cost"))
         text_add(text, "PASSED: B is no worse in %zu faults, apart from the cost of more copies.",
                  tested);
     else
@@ -149,7 +150,7 @@ static void add_headline(const struct fault_comparison *all, struct text *text)
 /* ---- the two clusters ---- */
 
 /* Adds a line for each simulated difference. */
-static void add_changes(const struct fault_comparison *all, struct text *lines)
+static void list_cluster_differences(const struct fault_comparison *all, struct text *lines)
 {
     struct starter_fact a[STARTER_PROPERTIES], b[STARTER_PROPERTIES];
     starter_facts(all->clusters[0], a);
@@ -167,7 +168,7 @@ static void add_changes(const struct fault_comparison *all, struct text *lines)
 static void print_changes(const struct fault_comparison *all, struct doc *doc)
 {
     struct text lines = {0};
-    add_changes(all, &lines);
+    list_cluster_differences(all, &lines);
     struct text *text = doc_paragraph(doc, "\n", 0);
     text_add(text, "A is ");
     text_escape(text, all->files[0]);
@@ -182,7 +183,7 @@ static void print_changes(const struct fault_comparison *all, struct doc *doc)
     text_close(&lines);
 }
 
-static void print_assumed(const struct fault_comparison *all, struct doc *doc)
+static void print_assumed_settings(const struct fault_comparison *all, struct doc *doc)
 {
     struct starter_fact facts[STARTER_PROPERTIES];
     struct text *text = doc_paragraph(doc, "Assumed", 9);
@@ -210,8 +211,8 @@ static void print_table(const struct fault_comparison *all, struct doc *doc)
          fault++) {
         if (!fault->report.runs)
             continue;
-        struct pair_figure figure = figure_of_fault(fault);
-        figure_to_percentages(&figure);
+        struct pair_figure figure = value_pair_of_fault(fault);
+        value_pair_to_percentages(&figure);
         size_t room = MEASURE_COLUMNS - min_u64(text_width(figure.texts[0].text), 20);
         doc_row(doc, fault->row.title);
         doc_cell(doc, result_label(fault));
@@ -232,7 +233,7 @@ static void print_legend(const struct fault_comparison *all, struct doc *doc)
         {"similar", "no significant change, but the times vary widely"}};
     doc_print(doc, "\n");
     for (size_t i = 0; i < countof(meanings); i++)
-        if (count_results(all, meanings[i][0]))
+        if (count_faults_with_result(all, meanings[i][0]))
             text_add(doc_paragraph(doc, "", 0), "%s: %s.", meanings[i][0], meanings[i][1]);
     struct text *text = doc_paragraph(doc, "", 0);
     for (size_t i = 0; i < all->count; i++) {
@@ -275,11 +276,11 @@ void fault_comparison_print(const struct fault_comparison *all, struct doc *doc)
     }
     text_close(&headline);
     if (all->leading)
-        add_not_judged(all, doc_paragraph(doc, "", 0));
+        describe_untested_changes(all, doc_paragraph(doc, "", 0));
     if (all->faults[0].report.runs)
         compare_warnings(&all->faults[0].report, doc_paragraph(doc, "", 0));
     print_changes(all, doc);
-    print_assumed(all, doc);
+    print_assumed_settings(all, doc);
     print_table(all, doc);
     print_legend(all, doc);
     if (all->leading && all->gate != VERDICT_PASS)
@@ -295,7 +296,7 @@ void fault_comparison_print(const struct fault_comparison *all, struct doc *doc)
 
 /* ---- JSON ---- */
 
-static cJSON *tree_of_fault(const struct fault_comparison *all, const struct compared_fault *fault)
+static cJSON *fault_to_json(const struct fault_comparison *all, const struct compared_fault *fault)
 {
     cJSON *object = cJSON_CreateObject();
     cJSON_AddStringToObject(object, "fault", fault->row.name);
@@ -325,7 +326,7 @@ cJSON *fault_comparison_tree(const struct fault_comparison *all)
     cJSON_AddStringToObject(object, "headline", text_of(&text));
     cJSON_AddBoolToObject(object, "complete", all->complete);
     text_clear(&text);
-    add_changes(all, &text);
+    list_cluster_differences(all, &text);
     cJSON *changes = cJSON_AddArrayToObject(object, "changes");
     for (char *line = text.data; *line; line += strlen(line) + 1) {
         line[strcspn(line, "\n")] = '\0';
@@ -336,6 +337,6 @@ cJSON *fault_comparison_tree(const struct fault_comparison *all)
     tree_add_text(object, "lost_reserve", all->lost_reserve.data);
     cJSON *faults = cJSON_AddArrayToObject(object, "faults");
     for (size_t i = 0; i < all->count; i++)
-        cJSON_AddItemToArray(faults, tree_of_fault(all, &all->faults[i]));
+        cJSON_AddItemToArray(faults, fault_to_json(all, &all->faults[i]));
     return object;
 }

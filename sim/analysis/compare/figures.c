@@ -6,7 +6,7 @@
 
 #include "sim/analysis/compare/limit_charts.h"
 
-static void set_count(struct pair_figure *figure, int side, uint64_t count, uint64_t all)
+static void set_count_of_total(struct pair_figure *figure, int side, uint64_t count, uint64_t all)
 {
     figure->values[side] = (struct value){.known = true, .number = (double)count};
     figure->totals[side] = all;
@@ -14,7 +14,7 @@ static void set_count(struct pair_figure *figure, int side, uint64_t count, uint
              short_count(count).text, short_count(all).text);
 }
 
-struct pair_figure figure_of_harm(const struct harm_comparison *harms, uint32_t row)
+struct pair_figure value_pair_of_harm(const struct harm_comparison *harms, uint32_t row)
 {
     struct pair_figure figure = {FIGURE_OF_AMOUNT, .unit = "runs",
                                  .result = rating_name(harms->rows[row].rating)};
@@ -23,22 +23,23 @@ struct pair_figure figure_of_harm(const struct harm_comparison *harms, uint32_t 
         figure.result = change->against[0] + change->against[1] ? "not significant" : "not counted";
     snprintf(figure.title, sizeof figure.title, "%s (runs)", harm_row_title(row));
     for (int side = 0; side < 2; side++)
-        set_count(&figure, side, change->runs[side], harms->seeds);
+        set_count_of_total(&figure, side, change->runs[side], harms->seeds);
     return figure;
 }
 
-struct pair_figure figure_of_acks(const struct harm_comparison *harms)
+struct pair_figure value_pair_of_acks(const struct harm_comparison *harms)
 {
     struct pair_figure figure = {FIGURE_OF_AMOUNT, "weaker acknowledgements (runs)", "runs",
                                  .result = rating_name(harms->acks.rating)};
     for (int side = 0; side < 2; side++)
-        set_count(&figure, side, harms->acks.against[side], harms->seeds);
+        set_count_of_total(&figure, side, harms->acks.against[side], harms->seeds);
     return figure;
 }
 
-/* A rate that has only a bound gets no bar. The intervals are left out, because the headline shows
+/* Returns A's and B's needless elections per month. A rate that has only a bound is marked
+ * unknown, so that it gets no bar. Confidence intervals are left out, because the headline shows
  * them. */
-static struct pair_figure figure_of_needless(const struct change_verdict *change)
+static struct pair_figure value_pair_of_needless_rates(const struct change_verdict *change)
 {
     struct pair_figure figure = {FIGURE_OF_AMOUNT, "needless elections per month", "elections",
                                  .result = rating_name(change->rating)};
@@ -56,17 +57,18 @@ static struct pair_figure figure_of_needless(const struct change_verdict *change
     return figure;
 }
 
-static struct pair_figure figure_of_rate(const struct rate *rate)
+static struct pair_figure value_pair_of_rate(const struct rate *rate)
 {
     struct pair_figure figure = {FIGURE_OF_AMOUNT, .unit = rate->of,
                                  .result = rating_name(rate->sure)};
     snprintf(figure.title, sizeof figure.title, "%s (%s)", rate_title(rate->name), rate->of);
     for (int side = 0; side < 2; side++)
-        set_count(&figure, side, rate->sides[side].hits, rate->sides[side].count);
+        set_count_of_total(&figure, side, rate->sides[side].hits, rate->sides[side].count);
     return figure;
 }
 
-static struct pair_figure figure_of_change(const struct comparison *c, const struct change *change)
+static struct pair_figure value_pair_of_statistic(const struct comparison *c,
+                                                  const struct change *change)
 {
     const struct metric *metric =
         c->runs->metrics[c->by_outages ? c->outages : c->metric].ref.metric;
@@ -88,29 +90,29 @@ static struct pair_figure figure_of_change(const struct comparison *c, const str
     return figure;
 }
 
-struct pair_figure figure_of_comparison(const struct comparison *c)
+struct pair_figure value_pair_of_comparison(const struct comparison *c)
 {
     static const int statistics[] = {CHANGE_P99, CHANGE_P999, CHANGE_P90, CHANGE_P50, CHANGE_MEAN};
     static const int rates[] = {RATE_RISING, RATE_DISRUPTED, RATE_TERMS};
     if (c->rates[RATE_BROKEN].sides[1].hits)
-        return figure_of_rate(&c->rates[RATE_BROKEN]);
+        return value_pair_of_rate(&c->rates[RATE_BROKEN]);
     if (c->by_outages)
-        return figure_of_change(c, &c->outage);
+        return value_pair_of_statistic(c, &c->outage);
     if (c->rates[RATE_UNENDED].sure != RATING_SAME)
-        return figure_of_rate(&c->rates[RATE_UNENDED]);
+        return value_pair_of_rate(&c->rates[RATE_UNENDED]);
     bool has_moved = c->verdict != RATING_SAME && c->verdict != RATING_UNSURE;
     for (size_t i = 0; has_moved && i < countof(statistics); i++)
         if (c->changes[statistics[i]].judged != RATING_SAME)
-            return figure_of_change(c, &c->changes[statistics[i]]);
+            return value_pair_of_statistic(c, &c->changes[statistics[i]]);
     for (size_t i = 0; has_moved && i < countof(rates); i++)
         if (c->rates[rates[i]].judged != RATING_SAME)
-            return figure_of_rate(&c->rates[rates[i]]);
-    return figure_of_change(c, c->seeds_needed && !c->unsettled_outages ? &c->unsettled
-                                                                        : &c->changes[CHANGE_P50]);
+            return value_pair_of_rate(&c->rates[rates[i]]);
+    return value_pair_of_statistic(
+        c, c->seeds_needed && !c->unsettled_outages ? &c->unsettled : &c->changes[CHANGE_P50]);
 }
 
-static struct pair_figure figure_of_objective(const struct compare_report *report,
-                                              const struct objective_answer *answer)
+static struct pair_figure value_pair_of_objective(const struct compare_report *report,
+                                                  const struct objective_answer *answer)
 {
     const struct objective_answer *before =
         find_matching_objective(&report->variants[0].objectives, answer);
@@ -125,7 +127,7 @@ static struct pair_figure figure_of_objective(const struct compare_report *repor
     return figure;
 }
 
-void figure_to_percentages(struct pair_figure *figure)
+void value_pair_to_percentages(struct pair_figure *figure)
 {
     for (int side = 0; side < 2; side++) {
         if (!figure->totals[side])
@@ -138,19 +140,20 @@ void figure_to_percentages(struct pair_figure *figure)
     }
 }
 
-void figure_capitalise(struct pair_figure *figure)
+void value_pair_capitalise_title(struct pair_figure *figure)
 {
     if (!strpbrk(figure->title, "._"))
         figure->title[0] = (char)toupper((unsigned char)figure->title[0]);
 }
 
-const char *figure_metric_name(const struct comparison *c)
+const char *chart_metric_name(const struct comparison *c)
 {
     bool is_key = plain_name(c) == c->runs->metrics[c->metric].name;
     return is_key && c->tolerance.title ? c->tolerance.title : plain_name(c);
 }
 
-/* A missed limit comes first, unless the change itself has a more serious verdict. */
+/* A missed objective or check opens the headline, unless the comparison itself has a more
+ * serious verdict. */
 bool compare_missed_limit_comes_first(const struct compare_report *report)
 {
     const struct variant *variant = &report->variants[1];
@@ -158,30 +161,30 @@ bool compare_missed_limit_comes_first(const struct compare_report *report)
            objectives_verdict(&variant->objectives, VERDICT_PASS) <= change_gate(&variant->change);
 }
 
-struct pair_figure figure_of_headline(const struct compare_report *report)
+struct pair_figure value_pair_of_headline(const struct compare_report *report)
 {
     const struct change_verdict *change = &report->variants[1].change;
     const struct objective_answer *answer = objectives_deciding(&report->variants[1].objectives);
     if (answer && compare_missed_limit_comes_first(report))
-        return figure_of_objective(report, answer);
+        return value_pair_of_objective(report, answer);
     const struct objective_answers *answers = &report->variants[1].objectives;
     for (uint32_t i = 0; change->reason == REASON_OBJECTIVE && i < answers->count; i++) {
         answer = find_matching_objective(&report->variants[0].objectives, &answers->items[i]);
         if (answer && answer->state != OBJECTIVE_UNDECIDED &&
             answer->state != answers->items[i].state)
-            return figure_of_objective(report, &answers->items[i]);
+            return value_pair_of_objective(report, &answers->items[i]);
     }
     if (change->reason == REASON_TRADED_HARMS)
-        return figure_of_harm(&change->harms, harms_first_in_table(change->avoided));
+        return value_pair_of_harm(&change->harms, harms_first_in_table(change->avoided));
     if (change->reason == REASON_COPIES)
-        return figure_of_acks(&change->harms);
+        return value_pair_of_acks(&change->harms);
     if (change->reason == REASON_NEEDLESS && !change->too_short.count)
-        return figure_of_needless(change);
+        return value_pair_of_needless_rates(change);
     struct compare_findings findings = findings_in_order(report);
     struct compare_finding first = findings.items[0];
     uint32_t row = harms_leading_row(&change->harms);
     free(findings.items);
     if (first.kind == FOUND_HARMS && row != HARM_ROWS)
-        return figure_of_harm(&change->harms, row);
-    return figure_of_comparison(first.comparison ? first.comparison : change->deciding);
+        return value_pair_of_harm(&change->harms, row);
+    return value_pair_of_comparison(first.comparison ? first.comparison : change->deciding);
 }

@@ -17,19 +17,20 @@ struct pair_figure {
     uint32_t objective; /* index into B's objectives, for FIGURE_OF_OBJECTIVE */
 };
 
-struct pair_figure figure_of_harm(const struct harm_comparison *harms, uint32_t row);
-struct pair_figure figure_of_acks(const struct harm_comparison *harms);
-/* Returns the statistic or rate that the sentence about this comparison names first. */
-struct pair_figure figure_of_comparison(const struct comparison *c);
-/* Returns the objective, harm or criterion that the headline begins with. */
-struct pair_figure figure_of_headline(const struct compare_report *report);
+struct pair_figure value_pair_of_harm(const struct harm_comparison *harms, uint32_t row);
+struct pair_figure value_pair_of_acks(const struct harm_comparison *harms);
+/* Returns A's and B's values of the statistic or rate that best shows how this metric
+ * changed. */
+struct pair_figure value_pair_of_comparison(const struct comparison *c);
+/* Returns A's and B's values of the objective, harm or metric that the headline names first. */
+struct pair_figure value_pair_of_headline(const struct compare_report *report);
 
 /* Rewrites counts such as "3 of 20" as percentages such as "15 %". */
-void figure_to_percentages(struct pair_figure *figure);
+void value_pair_to_percentages(struct pair_figure *figure);
 /* Capitalises the title, unless the title is a metric's key. */
-void figure_capitalise(struct pair_figure *figure);
+void value_pair_capitalise_title(struct pair_figure *figure);
 /* Returns the name of the metric for use in charts. */
-const char *figure_metric_name(const struct comparison *c);
+const char *chart_metric_name(const struct comparison *c);
 /* Returns true if an objective or check that B misses would come first in the headline. */
 bool compare_missed_limit_comes_first(const struct compare_report *report);
 

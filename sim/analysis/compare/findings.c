@@ -36,8 +36,8 @@ enum light compare_light(const struct compare_report *report)
     return light_of(passed, harmed);
 }
 
-/* Returns the verdict by which a metric is sorted, so that it never precedes the deciding metric or
- * a harm that outweighs it. */
+/* Returns the rating by which a metric is sorted among the findings. It keeps the metric from
+ * being listed before the deciding metric, or before a harm that outweighs it. */
 static enum rating metric_sort_verdict(const struct change_verdict *change,
                                        const struct comparison *c)
 {
@@ -115,7 +115,7 @@ void compare_judge(struct compare_report *report, double tolerance)
     const struct criteria *criteria = &report->criteria;
     for (uint32_t side = 1; side < report->runs->side_count; side++) {
         struct variant *variant = &report->variants[side];
-        variant->change = (report->is_part ? change_judge_part : change_judge)(
+        variant->change = (report->is_part ? change_judge_one_fault : change_judge)(
             report->runs, criteria, 0, side, tolerance);
         change_weigh_objectives(&variant->change, &report->variants[0].objectives,
                                 &variant->objectives);
@@ -198,7 +198,7 @@ static void add_why_unsure(const struct harm_change *change, struct text *text)
         text_add(text, ". This could be chance, so run more seeds");
 }
 
-static void add_harms(const struct variant *variant, struct text *text)
+static void describe_harms(const struct variant *variant, struct text *text)
 {
     const struct harm_comparison *harms = &variant->change.harms;
     uint32_t row = harms_leading_row(harms);
@@ -230,7 +230,8 @@ static void add_harms(const struct variant *variant, struct text *text)
     text_add(text, ".");
 }
 
-/* Mentions the times that got longer in a change that is BETTER overall. */
+/* Appends a "However, ..." sentence about a time that got longer although B is better
+ * overall. */
 static void add_outweighed_regression(const struct change_verdict *change, struct text *text)
 {
     const struct comparison *loss =
@@ -253,9 +254,9 @@ void finding_sentence(const struct compare_report *report, const struct compare_
             add_failed_checks(report, finding->side, text);
         if (finding->comparison == variant->change.deciding &&
             variant->change.rating != RATING_WORSE)
-            harms_gone_text(&variant->change.harms, text);
+            harms_symptom_gone_text(&variant->change.harms, text);
     } else if (finding->kind == FOUND_HARMS) {
-        add_harms(variant, text);
+        describe_harms(variant, text);
         add_outweighed_regression(&variant->change, text);
     } else {
         text_add(text, "NOT JUDGED: ");

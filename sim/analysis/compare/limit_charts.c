@@ -18,7 +18,7 @@ const struct objective_answer *find_matching_objective(const struct objective_an
     return NULL;
 }
 
-/* A longer name gets a line of its own. */
+/* A setting's name that is wider than this gets a line of its own in the chart. */
 enum { NAME_COLUMNS = 16 };
 
 void bar_add(struct diagram *diagram, double top, struct value value, enum colour colour,
@@ -32,8 +32,8 @@ void bar_add(struct diagram *diagram, double top, struct value value, enum colou
     series_words(diagram_add(diagram, SERIES_WORDS, BLACK, NULL), (double[]){0, top - .26}, words);
 }
 
-static void add_lane(struct diagram *diagram, const struct objective_answer *answer,
-                     const char *name, double top)
+static void add_setting_bar(struct diagram *diagram, const struct objective_answer *answer,
+                            const char *name, double top)
 {
     static const enum colour colours[] = {
         [OBJECTIVE_MET] = GREEN, [OBJECTIVE_UNDECIDED] = ORANGE, [OBJECTIVE_MISSED] = VERMILION};
@@ -67,8 +67,8 @@ static struct diagram build_objective_chart(const struct judged_settings *settin
         const struct objective_answer *answer =
             find_matching_objective(settings->answers[i], wanted);
         if (answer)
-            add_lane(&diagram, answer, settings->names[i].text,
-                     (settings->count - i - 1) * lane + 1);
+            add_setting_bar(&diagram, answer, settings->names[i].text,
+                            (settings->count - i - 1) * lane + 1);
     }
     diagram.x.to = diagram.x.to > 0 ? diagram.x.to * 1.06 : 1;
     diagram_mark(&diagram, (double[]){limit->number, diagram.y.to}, BLACK, "limit");

@@ -1,4 +1,4 @@
-/* Writes a comparison as Markdown for a code review: the verdict, the figures and a seed to
+/* Writes a comparison as Markdown for a code review: the verdict, the main values and a seed to
  * investigate. */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -10,7 +10,8 @@
 #include "sim/scenario/edits.h"
 #include "sim/show/comment.h"
 
-static void add_side(const struct compare_report *report, uint32_t side, struct text *text)
+static void add_scenario_bullet(const struct compare_report *report, uint32_t side,
+                                struct text *text)
 {
     const struct variant *variant = &report->variants[side];
     text_add(text, "- **%s**: ", side_name(report, side).text);
@@ -45,21 +46,22 @@ static void add_comparison(const struct compare_report *report, const struct com
     text_close(&words);
 }
 
-static void add_bold(const char *words, struct doc *doc)
+static void add_bold_line(const char *words, struct doc *doc)
 {
     doc_print(doc, "\n**");
     markdown_cell(doc_text(doc), words);
     doc_print(doc, "**\n");
 }
 
-/* With `is_headline`, the finding's sentence is omitted because it is already at the top. */
+/* Adds one finding with its table. With `is_headline`, its sentence is omitted because it is
+ * already at the top. */
 static void add_finding(const struct compare_report *report, const struct compare_finding *finding,
                         bool is_headline, struct doc *doc)
 {
     struct text words = {0};
     finding_sentence(report, finding, &words);
     if (!is_headline)
-        add_bold(text_of(&words), doc);
+        add_bold_line(text_of(&words), doc);
     text_clear(&words);
     if (finding->kind == FOUND_METRIC &&
         (finding->comparison->verdict != RATING_SAME || compare_has_changed(finding->comparison)))
@@ -99,7 +101,7 @@ static void add_changes_and_objectives(const struct compare_report *report, stru
 
 /* Adds a row unless its title is already in `titles`, because several criteria may report the same
  * rate. */
-static void add_row(struct pair_figure figure, struct text *titles, struct doc *doc)
+static void add_row_once(struct pair_figure figure, struct text *titles, struct doc *doc)
 {
     char line[sizeof figure.title + 2];
     snprintf(line, sizeof line, "\n%s\n", figure.title);
@@ -112,33 +114,34 @@ static void add_row(struct pair_figure figure, struct text *titles, struct doc *
     doc_cell(doc, figure.result);
 }
 
-/* Adds a table of the headline's figure, all harms, and the criteria that changed. */
-static void add_table(const struct compare_report *report, struct doc *doc)
+/* Adds a table of A's and B's values for the headline's result, all harms, and the metrics that
+ * changed. */
+static void add_summary_table(const struct compare_report *report, struct doc *doc)
 {
     static const struct doc_column columns[] = {
         {.title = "result"}, {.title = "A"}, {.title = "B"}, {.title = "change"}, {0}};
     const struct change_verdict *change = &report->variants[1].change;
-    struct pair_figure lead = figure_of_headline(report);
+    struct pair_figure lead = value_pair_of_headline(report);
     struct text titles = {0};
     doc_table(doc, columns);
     if (lead.kind != FIGURE_OF_OBJECTIVE)
-        add_row(lead, &titles, doc);
+        add_row_once(lead, &titles, doc);
     if (change->harms.acks.rating != RATING_SAME)
-        add_row(figure_of_acks(&change->harms), &titles, doc);
+        add_row_once(value_pair_of_acks(&change->harms), &titles, doc);
     for (uint32_t place = 0; place < HARM_ROWS; place++) {
         uint32_t row = harms_row_at(&change->harms, place);
         if (change->harms.rows[row].runs[0] || change->harms.rows[row].runs[1])
-            add_row(figure_of_harm(&change->harms, row), &titles, doc);
+            add_row_once(value_pair_of_harm(&change->harms, row), &titles, doc);
     }
-    add_row(figure_of_comparison(change->deciding), &titles, doc);
+    add_row_once(value_pair_of_comparison(change->deciding), &titles, doc);
     for (uint32_t i = 0; i < report->metric_count; i++)
         if (report_comparison(report, 1, i)->verdict != RATING_SAME)
-            add_row(figure_of_comparison(report_comparison(report, 1, i)), &titles, doc);
+            add_row_once(value_pair_of_comparison(report_comparison(report, 1, i)), &titles, doc);
     text_close(&titles);
 }
 
-/* Failed checks and unexercised or unused settings must stay outside the collapsed "Details"
- * section. */
+/* Adds the warnings that must stay visible outside the collapsed "Details" section: failed
+ * checks, and settings that were not exercised or not used. */
 static void add_warnings(const struct compare_report *report, const char *headline, struct doc *doc)
 {
     const struct variant *b = &report->variants[1];
@@ -166,17 +169,17 @@ void compare_markdown(const struct compare_report *report, FILE *out)
     doc_print(&doc, "\n");
     compare_failures(report, &doc);
     compare_headline(report, &headline);
-    add_bold(text_of(&headline), &doc);
+    add_bold_line(text_of(&headline), &doc);
     compare_notes(report, &doc);
     add_changes_and_objectives(report, &doc);
-    add_table(report, &doc);
+    add_summary_table(report, &doc);
     add_warnings(report, text_of(&headline), &doc);
     text_close(&headline);
     comment_fold(&doc, "Details");
     compare_results(report, &doc);
     doc_print(&doc, "\n");
     for (uint32_t side = 0; side < runs->side_count; side++)
-        add_side(report, side, doc_text(&doc));
+        add_scenario_bullet(report, side, doc_text(&doc));
     doc_print(&doc, "\nBoth sides ran %s of %s, with the same random draws.\n",
               short_count(runs->done).text,
               short_counted(runs->last - runs->first + 1, "seed").text);

@@ -10,7 +10,7 @@
 
 /* A range without a step is divided into about this many steps. */
 enum { USUAL_STEPS = 8 };
-/* Rounding must not lose a range's last value. */
+/* A relative tolerance, so that floating-point error does not drop a range's last value. */
 #define ROUNDING_MARGIN 1e-9
 
 struct amount amount_read(const char *text, size_t size)
@@ -91,7 +91,8 @@ static bool parse_range(const char *text, struct range *range)
     range->to = read_range_part(to, (size_t)(step - to), range);
     if (range->to.unit == AMOUNT_PERCENT) {
         *range->suffix = '%';
-        /* "10..30%" begins at 10 %, but the start of "0.1..30%" could be a fraction. */
+        /* Read "10..30%" as starting at 10 %. Do not guess for "0.1..30%", where 0.1 could be a
+         * fraction. */
         if (range->from.unit == AMOUNT_PLAIN && range->from.number >= 1 && range->to.number <= 100)
             range->from.unit = AMOUNT_PERCENT;
     }
@@ -135,7 +136,8 @@ static const char *range_error(const struct range *range)
     return NULL;
 }
 
-static bool add_number(struct parameter *parameter, struct amount amount, const char *suffix)
+static bool add_amount_as_value(struct parameter *parameter, struct amount amount,
+                                const char *suffix)
 {
     struct text value = {0};
     if (amount.unit == AMOUNT_TIME)
@@ -147,7 +149,8 @@ static bool add_number(struct parameter *parameter, struct amount amount, const 
     return added;
 }
 
-/* Without a step, the values between the ends are multiples of the default step. */
+/* Adds all values of a range to the parameter. If the range has no step, the values between its
+ * ends are multiples of the default step. */
 static bool add_range(struct parameter *parameter, const struct range *range)
 {
     double from = range->from.number;
@@ -157,17 +160,17 @@ static bool add_range(struct parameter *parameter, const struct range *range)
     struct amount next = {range->to.unit, from};
     for (int i = 1;
          next.number <= to * (range->has_step ? 1 + ROUNDING_MARGIN : 1 - ROUNDING_MARGIN); i++) {
-        if (!add_number(parameter, next, range->suffix))
+        if (!add_amount_as_value(parameter, next, range->suffix))
             return false;
         next.number = range->multiplies ? next.number * step : base + i * step;
     }
-    return range->has_step || add_number(parameter, range->to, range->suffix);
+    return range->has_step || add_amount_as_value(parameter, range->to, range->suffix);
 }
 
 /* ---- lists ---- */
 
 /* Returns the length of the text up to the first comma outside brackets and quotes. */
-static size_t value_size(const char *text)
+static size_t list_item_length(const char *text)
 {
     int depth = 0;
     bool quoted = false;
@@ -183,7 +186,8 @@ static size_t value_size(const char *text)
 
 /* Rejects a mix of percentages and plain numbers: in "0,0.5,1%" the second value would mean 50
  * %. */
-static bool check_percent(const struct parameter *parameter, const char *text, struct error *error)
+static bool reject_mixed_percentages(const struct parameter *parameter, const char *text,
+                                     struct error *error)
 {
     const char *plain = NULL;
     bool has_percent = false;
@@ -211,7 +215,7 @@ bool parameter_read(struct parameter *parameter, const char *text, struct error 
     do {
         struct text item = {0};
         struct range range;
-        text_bytes(&item, value, value_size(value));
+        text_bytes(&item, value, list_item_length(value));
         size_t size = item.count;
         bool is_range = parse_range(text_of(&item), &range);
         text_close(&item);
@@ -225,5 +229,5 @@ bool parameter_read(struct parameter *parameter, const char *text, struct error 
                           text, SIDES_MAX - 1);
         value += size;
     } while (*value++ == ',');
-    return check_percent(parameter, text, error);
+    return reject_mixed_percentages(parameter, text, error);
 }

@@ -7,7 +7,7 @@
 #include "sim/base/paths.h"
 #include "sim/scenario/settings.h"
 
-static void add_key_name(const char *key, size_t size, struct text *text)
+static void add_readable_key(const char *key, size_t size, struct text *text)
 {
     static const char *const names[][2] = {
         {"cluster", ""},       {"raft", ""},        {"pre_vote", "pre-vote"}, {"for", "duration"},
@@ -23,10 +23,10 @@ static void add_key_name(const char *key, size_t size, struct text *text)
         text_add(text, "%c", key[i] == '_' ? ' ' : key[i]);
 }
 
-/* Appends the action's name if the path begins with an item such as "timeline[0]". Returns the rest
- * of the path. */
-static const char *add_item_name(const char *path, const struct scenario *scenario,
-                                 struct text *text)
+/* Appends the fault's name if the path begins with an entry such as "timeline[0]". Returns the
+ * rest of the path. */
+static const char *add_fault_name(const char *path, const struct scenario *scenario,
+                                  struct text *text)
 {
     bool chaos = starts_with(path, "chaos[");
     char *end = NULL;
@@ -38,7 +38,7 @@ static const char *add_item_name(const char *path, const struct scenario *scenar
         at += !scenario->items[i].chaos;
     if (at >= scenario->item_count || *end != ']')
         return path;
-    if (!end[1] || strcmp(end, "].do") == 0) { /* The rows have different actions. */
+    if (!end[1] || strcmp(end, "].do") == 0) { /* The action itself is what varies. */
         text_add(text, scenario->item_count > 1 ? "fault %u" : "fault", (uint32_t)at + 1);
         return end + 1;
     }
@@ -57,7 +57,8 @@ static bool is_node_count(const struct parameter *parameter)
            amount_read(value, strlen(value)).unit == AMOUNT_PLAIN;
 }
 
-/* A system's own setting, such as request.timeout.ms, keeps the name that its users know. */
+/* Derives a readable title from the parameter's path. An etcd or Kafka setting, such as
+ * request.timeout.ms, keeps the name that its users know. */
 void parameter_set_title(struct parameter *parameter, const struct scenario *scenario)
 {
     const char *path = parameter->path;
@@ -67,11 +68,11 @@ void parameter_set_title(struct parameter *parameter, const struct scenario *sce
     } else if (strchr(path, '[') || starts_with(path, "cluster.") ||
                starts_with(path, "network.") || starts_with(path, "disk.") ||
                starts_with(path, "elector.")) {
-        for (path = add_item_name(path, scenario, &words); *path; path += *path != 0) {
+        for (path = add_fault_name(path, scenario, &words); *path; path += *path != 0) {
             size_t size = strcspn(path, ".[]");
             unsigned long position = strtoul(path, NULL, 10);
             if (path[size] != ']')
-                add_key_name(path, size, &words);
+                add_readable_key(path, size, &words);
             else if (position)
                 text_add(&words, " %lu", position + 1);
             path += size;

@@ -4,7 +4,7 @@
 #include "sim/analysis/compare/figures.h"
 #include "sim/base/paths.h"
 
-/* ---- A beside B: a row for each figure ---- */
+/* ---- one column each for A and B ---- */
 
 struct side_by_side {
     struct doc *doc;
@@ -39,15 +39,15 @@ static void add_times_cell(const struct result_times *times, struct doc *doc)
     add_time(times->longest, text);
 }
 
-static struct short_text per_run(const struct results *results, struct result_count count)
+static struct short_text mean_per_run_text(const struct results *results, struct result_count count)
 {
     double mean = (double)count.total / (double)results->runs;
     return mean > 0 && mean < .005 ? (struct short_text){"<0.01"}
                                    : short_number(mean, mean < 10 ? 2 : 1);
 }
 
-static const struct leader_results *leaders_of(const struct side_by_side *table, int side,
-                                               bool partitions)
+static const struct leader_results *leader_results_of(const struct side_by_side *table, int side,
+                                                      bool partitions)
 {
     return partitions ? &table->sides[side]->partitions : &table->sides[side]->raft;
 }
@@ -57,8 +57,8 @@ static bool has_topics(const struct side_by_side *table)
     return table->sides[0]->topics || table->sides[1]->topics;
 }
 
-/* Returns the label for the kind of leader that a row is about, which is needed if there are
- * topics. */
+/* Returns the label that distinguishes table rows about partition leaders from those about the
+ * Raft leader. */
 static const char *leader_kind_label(const struct side_by_side *table, bool partitions)
 {
     return partitions ? "partitions" : table->sides[0]->controller ? "controller" : "Raft";
@@ -66,8 +66,8 @@ static const char *leader_kind_label(const struct side_by_side *table, bool part
 
 static void add_convergence_rows(struct side_by_side *table, bool partitions)
 {
-    const struct leader_results *sides[2] = {leaders_of(table, 0, partitions),
-                                             leaders_of(table, 1, partitions)};
+    const struct leader_results *sides[2] = {leader_results_of(table, 0, partitions),
+                                             leader_results_of(table, 1, partitions)};
     bool both_cold = table->sides[0]->only_cold_starts && table->sides[1]->only_cold_starts;
     begin_row(table, has_topics(table) ? leader_kind_label(table, partitions)
                      : both_cold       ? "cold start"
@@ -108,14 +108,16 @@ static void add_churn_rows(struct side_by_side *table)
     begin_row(table, table->sides[0]->epochs ? "epochs per run" : "terms per run");
     for (int side = 0; side < 2; side++) {
         const struct results *results = table->sides[side];
-        text_add(doc_cell(table->doc, per_run(results, results->terms).text), " (%s failed)",
-                 per_run(results, results->failed_terms).text);
+        text_add(doc_cell(table->doc, mean_per_run_text(results, results->terms).text),
+                 " (%s failed)", mean_per_run_text(results, results->failed_terms).text);
     }
     begin_row(table, "leader changes/run");
     for (int side = 0; side < 2; side++)
-        text_add(doc_cell(table->doc, ""), "%s%s",
-                 per_run(table->sides[side], leaders_of(table, side, topics)->changes).text,
-                 topics ? " (partitions)" : "");
+        text_add(
+            doc_cell(table->doc, ""), "%s%s",
+            mean_per_run_text(table->sides[side], leader_results_of(table, side, topics)->changes)
+                .text,
+            topics ? " (partitions)" : "");
 }
 
 static const struct result_times *failover_times_for_cause(const struct leader_results *leaders,
@@ -130,8 +132,8 @@ static const struct result_times *failover_times_for_cause(const struct leader_r
 /* Adds a row for each cause of failover in A, and then for each cause that only B has. */
 static void add_failover_rows(struct side_by_side *table, bool partitions)
 {
-    const struct leader_results *sides[2] = {leaders_of(table, 0, partitions),
-                                             leaders_of(table, 1, partitions)};
+    const struct leader_results *sides[2] = {leader_results_of(table, 0, partitions),
+                                             leader_results_of(table, 1, partitions)};
     for (int owner = 0; owner < 2; owner++)
         for (uint32_t i = 0; i < sides[owner]->cause_count; i++) {
             const char *cause = sides[owner]->failover[i].words.text;
@@ -146,14 +148,14 @@ static void add_failover_rows(struct side_by_side *table, bool partitions)
         }
 }
 
-/* Adds a row for the headline's figure. An objective gets no row, because it has its own lines
- * above the table. */
+/* Adds a row for the result that the headline names. An objective gets no row, because it has
+ * its own lines above the table. */
 static void add_headline_row(const struct compare_report *report, struct doc *doc)
 {
-    struct pair_figure lead = figure_of_headline(report);
+    struct pair_figure lead = value_pair_of_headline(report);
     if (lead.kind == FIGURE_OF_OBJECTIVE || strcmp(lead.texts[0].text, lead.texts[1].text) == 0)
         return;
-    figure_capitalise(&lead);
+    value_pair_capitalise_title(&lead);
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
         if (starts_with(lead.title, result_name(kind)))
             return; /* the table has a row of this name */
@@ -198,9 +200,9 @@ static void print_side_by_side(const struct compare_report *report, struct doc *
         add_times_cell(&table.sides[side]->waits, doc);
 }
 
-/* ---- a narrow terminal: a row for each side ---- */
+/* ---- a narrow terminal: one row each for A and B ---- */
 
-static void print_row_per_side(const struct compare_report *report, struct doc *doc)
+static void print_row_per_scenario(const struct compare_report *report, struct doc *doc)
 {
     static const struct doc_column columns[] = {{"", .at = 3, .right = true},
                                                 {"Convergence p50", .at = 5},
@@ -221,7 +223,7 @@ void compare_results(const struct compare_report *report, struct doc *doc)
     if (!report->runs->done)
         return;
     if (doc_is_narrow(doc))
-        print_row_per_side(report, doc);
+        print_row_per_scenario(report, doc);
     else
         print_side_by_side(report, doc);
 }

@@ -1,4 +1,4 @@
-/* Builds and runs the sides of a comparison or a parameter study from the command-line
+/* Builds and runs the scenarios of a comparison or a parameter study from the command-line
  * arguments. */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -9,8 +9,8 @@
 #include "sim/scenario/settings.h"
 #include "sim/scenario/system_settings.h"
 
-/* Treats several --with files as one more parameter. If there is no other parameter, A is its first
- * value. */
+/* Treats several --with files as the values of one more parameter. If there is no other
+ * parameter, A's own file is the first value. */
 static bool add_files_parameter(struct compare_report *report, const struct sides_request *request)
 {
     struct parameter *files = &report->axes[report->axis_count++];
@@ -68,7 +68,7 @@ static void append_settings(struct variant *variant, const struct settings *sett
         variant->items[variant->settings.count++] = settings->items[i];
 }
 
-/* A file without objectives inherits them from A. */
+/* If a compared file has no objectives of its own, reads it again with those of A. */
 static bool inherit_objectives(struct variant *variant, const struct variant *first,
                                struct error *error)
 {
@@ -89,8 +89,9 @@ static bool inherit_objectives(struct variant *variant, const struct variant *fi
     return read;
 }
 
-static bool read_side(struct compare_report *report, const struct sides_request *request,
-                      uint32_t side, struct error *error)
+static bool read_compared_scenario(struct compare_report *report,
+                                   const struct sides_request *request, uint32_t side,
+                                   struct error *error)
 {
     struct variant *variant = &report->variants[side];
     const struct settings *deployed = request->deployed;
@@ -126,7 +127,7 @@ static bool is_time_setting(const char *preset, const char *path)
     return false;
 }
 
-static bool is_in_ms(const struct parameter *axis, const char *preset)
+static bool has_millisecond_values(const struct parameter *axis, const char *preset)
 {
     for (uint32_t i = 0; i < axis->count; i++) {
         const char *value = parameter_value(axis, i);
@@ -149,11 +150,12 @@ bool sides_read(struct compare_report *report, const struct sides_request *reque
 {
     report->variants = allocate(report->side_count, sizeof *report->variants);
     for (uint32_t side = 0; side < report->side_count; side++)
-        if (!read_side(report, request, side, error))
+        if (!read_compared_scenario(report, request, side, error))
             return false;
     for (uint32_t i = 0; i < report->axis_count; i++) {
         parameter_set_title(&report->axes[i], &report->variants[report->first_row].scenario);
-        report->axes[i].in_ms = is_in_ms(&report->axes[i], report->variants[0].scenario.preset);
+        report->axes[i].in_ms =
+            has_millisecond_values(&report->axes[i], report->variants[0].scenario.preset);
     }
     for (uint32_t side = 1; side < report->side_count; side++)
         if (report->variants[side].scenario.until_failover !=
@@ -195,7 +197,7 @@ void sides_execute(struct compare_report *report, uint32_t jobs)
         struct variant *variant = &report->variants[side];
         variant->objectives = runs_objectives(runs, side);
         for (uint32_t i = 0; report->is_gate && i < variant->objectives.count; i++)
-            /* A gate needs every objective decided. */
+            /* A gate must decide every objective, so none is left to a sweep. */
             variant->objectives.items[i].needs_sweep = false;
         variant->missed = missed_objective(&variant->objectives);
         if (!*variant->missed.name)
@@ -221,7 +223,7 @@ void sides_compare(struct compare_report *report, const struct comparison_reques
     for (uint32_t i = 0; i < request->metrics.count; i++)
         criteria_add_named(&report->criteria, runs, request->metrics.items[i]);
     if (!report->criteria.count)
-        criteria_add_usual(&report->criteria, runs);
+        criteria_add_defaults(&report->criteria, runs);
     if (request->for_csv)
         compare_csv_ask(runs);
     sides_execute(report, request->jobs);
@@ -260,7 +262,8 @@ struct short_text side_name(const struct compare_report *report, uint32_t side)
         text_add(&values, "%s", i ? " / " : "");
         parameter_label(&report->axes[i], report->variants[side].values[i], &values);
     }
-    /* Use bare values, because truncation could drop one. */
+    /* If the name is too long, omit the parameter names, because truncating it could drop a
+     * value. */
     if (text_width(text_of(&values)) > NAME_COLUMNS) {
         struct text plain = {0};
         for (uint32_t i = 0; i < report->axis_count; i++) {

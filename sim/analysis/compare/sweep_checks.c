@@ -40,7 +40,7 @@ static struct missed_limit first_failed_check(struct totals *totals)
     return missed;
 }
 
-static void add_run(void *totals, const struct bytes *packed)
+static void add_run_to_totals(void *totals, const struct bytes *packed)
 {
     totals_add(totals, packed);
 }
@@ -52,7 +52,8 @@ void sweep_checks_execute(struct runs *runs, uint32_t jobs, struct missed_limit 
     for (struct side *side = runs->sides; side < runs->sides + runs->side_count; side++) {
         if (!sweep_checks_exist(side->plan))
             continue;
-        side->listener = (struct run_listener){add_run, totals_new(&side->columns, &range)};
+        side->listener =
+            (struct run_listener){add_run_to_totals, totals_new(&side->columns, &range)};
         totals_leave_out_starts(side->listener.context);
     }
     runs_execute(runs, jobs, "seeds");

@@ -1,6 +1,6 @@
-/* Finds the checks in sweep.expect that a side fails because its value is too bad. A check that
- * requires a failure describes what the scenario demonstrates, so it does not count against a
- * better side. */
+/* Finds the checks in sweep.expect that a compared scenario fails because a value is worse than
+ * allowed. A check that expects a bad value only documents a symptom, so a scenario that does
+ * better is not reported. */
 #ifndef SIM_ANALYSIS_COMPARE_SWEEP_CHECKS_H
 #define SIM_ANALYSIS_COMPARE_SWEEP_CHECKS_H
 
@@ -11,10 +11,9 @@ struct missed_limit {
     char value[48];
 };
 
-/* Does sweep.expect have any check? */
 bool sweep_checks_exist(const struct scenario *scenario);
-/* Calls runs_execute, and fills `missed` with the first failed check of each side. The runs must
- * have `with_results` set. */
+/* Executes the runs, and fills `missed` with the first failed check of each scenario. The runs
+ * must have `with_results` set. */
 void sweep_checks_execute(struct runs *runs, uint32_t jobs, struct missed_limit *missed);
 /* Returns the first missed objective; its name is empty if there is none. */
 struct missed_limit missed_objective(const struct objective_answers *answers);

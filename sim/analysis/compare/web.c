@@ -24,7 +24,7 @@ static void add_headline_tile(struct pair_figure lead, struct doc *doc)
 {
     struct text note = {0};
     text_add(&note, "Result for B: %s.", lead.result);
-    figure_capitalise(&lead);
+    value_pair_capitalise_title(&lead);
     web_tile(doc, &(struct web_tile){lead.title,
                                      {{lead.texts[0].text, "A"}, {lead.texts[1].text, "B"}},
                                      text_of(&note)});
@@ -34,7 +34,7 @@ static void add_headline_tile(struct pair_figure lead, struct doc *doc)
 static void add_tiles(const struct compare_report *report, struct doc *doc)
 {
     doc_print(doc, "<div class=\"tiles\">\n");
-    add_headline_tile(figure_of_headline(report), doc);
+    add_headline_tile(value_pair_of_headline(report), doc);
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
         struct short_text figures[2], names[2];
         struct text note = {0}, captions[2] = {{0}, {0}};
@@ -59,8 +59,8 @@ static void add_tiles(const struct compare_report *report, struct doc *doc)
     doc_print(doc, "</div>\n");
 }
 
-static void add_bars(const struct pair_figure *lead, const char *folder, const char *name,
-                     struct doc *doc)
+static void add_headline_bar_chart(const struct pair_figure *lead, const char *folder,
+                                   const char *name, struct doc *doc)
 {
     struct text bars = {0};
     text_add(&bars, "%s" BARS_SUFFIX, name);
@@ -71,10 +71,10 @@ static void add_bars(const struct pair_figure *lead, const char *folder, const c
     text_close(&bars);
 }
 
-static void add_figures(const struct compare_report *report, const char *folder, const char *name,
-                        struct doc *doc)
+static void add_distribution_charts(const struct compare_report *report, const char *folder,
+                                    const char *name, struct doc *doc)
 {
-    const char *metric = figure_metric_name(compare_charted(report));
+    const char *metric = chart_metric_name(compare_charted(report));
     struct text curves = {0};
     text_add(&curves, "%s" CURVES_SUFFIX, name);
     doc_print(doc, "<div class=\"figures\">\n");
@@ -93,7 +93,7 @@ bool compare_draw_objectives(const struct compare_report *report, const char *fo
 {
     struct judged_settings settings = {.count = report->side_count};
     if (!report->axis_count)
-        settings.first = figure_of_headline(report).objective;
+        settings.first = value_pair_of_headline(report).objective;
     for (uint32_t side = 0; side < report->side_count; side++) {
         settings.names[side] = side_name(report, side);
         settings.answers[side] = &report->variants[side].objectives;
@@ -113,14 +113,14 @@ static bool write_page(const struct compare_report *report, const char *folder, 
     struct text path = {0}, sides = {0};
     add_verdict(report, &doc);
     add_tiles(report, &doc);
-    struct pair_figure lead = figure_of_headline(report);
+    struct pair_figure lead = value_pair_of_headline(report);
     if (lead.kind == FIGURE_OF_AMOUNT)
-        add_bars(&lead, folder, name, &doc);
+        add_headline_bar_chart(&lead, folder, name, &doc);
     if (lead.kind != FIGURE_OF_OBJECTIVE)
-        add_figures(report, folder, name, &doc);
+        add_distribution_charts(report, folder, name, &doc);
     bool drawn = compare_draw_objectives(report, folder, name, &doc, error);
     if (lead.kind == FIGURE_OF_OBJECTIVE)
-        add_figures(report, folder, name, &doc);
+        add_distribution_charts(report, folder, name, &doc);
     web_section(&doc, "results", "Convergence, term churn and failover");
     compare_results(report, &doc);
     web_section(&doc, "changes", "What changed");
