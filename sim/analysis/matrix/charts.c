@@ -1,5 +1,5 @@
-/* Draws the charts of a parameter study. Numeric parameters give line charts; otherwise each row
- * gets a horizontal lane. */
+/* Draws the charts of a parameter study. Numeric parameters give line charts; otherwise each
+ * combination gets its own horizontal strip (a lane). */
 #include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
@@ -28,14 +28,14 @@ static bool has_harm_or_failure(const struct canvas *canvas, uint32_t row)
     return canvas->matrix->table.rows[row].light != LIGHT_GREEN;
 }
 
-static struct text *next_note(struct canvas *canvas)
+static struct text *begin_chart_note(struct canvas *canvas)
 {
     text_add(&canvas->diagram.note, "%s", canvas->diagram.note.count ? "; " : "");
     return &canvas->diagram.note;
 }
 
-/* Draws the open diagram, and adds it to the page. An empty one leaves no files. */
-static void finish_chart(struct canvas *canvas, const char *suffix, const char *caption)
+/* Draws the current diagram and adds it to the page. An empty diagram produces no files. */
+static void draw_chart_into_page(struct canvas *canvas, const char *suffix, const char *caption)
 {
     struct diagram *diagram = &canvas->diagram;
     const struct runs *runs = canvas->report->runs;
@@ -45,7 +45,7 @@ static void finish_chart(struct canvas *canvas, const char *suffix, const char *
         text_file_name(&file, suffix);
     if (!matrix_is_complete(canvas->matrix))
         text_add(&diagram->title, " (INCOMPLETE)");
-    struct text *note = next_note(canvas);
+    struct text *note = begin_chart_note(canvas);
     if (compare_is_unsafe(runs))
         text_add(note, "%s; ", runs_unsafe_headline(runs));
     text_add(note, "%s, seeds %" PRIu64 "..%" PRIu64, canvas->report->variants[0].scenario.name,
@@ -119,13 +119,13 @@ static struct axis result_axis(struct canvas *canvas, const struct result_series
                               one->known && one->bounds.known ? one->bounds.high : (double)NAN);
         }
     if (bounded)
-        text_add(next_note(canvas), "%s are 95 %% confidence intervals%s",
+        text_add(begin_chart_note(canvas), "%s are 95 %% confidence intervals%s",
                  canvas->along == NO_AXIS ? "bars" : "bands",
                  unbounded ? ", given enough runs" : "");
     if (open)
-        text_add(next_note(canvas), "triangles are lower bounds");
+        text_add(begin_chart_note(canvas), "triangles are lower bounds");
     if (tails[0] && tails[1])
-        text_add(next_note(canvas), "p99 is missing where there are fewer than %d samples",
+        text_add(begin_chart_note(canvas), "p99 is missing where there are fewer than %d samples",
                  RESULT_P99_SAMPLES);
     text_add(&canvas->labels[1], "%s",
              result->source == JUDGED_BY_HARM       ? "runs"
@@ -135,8 +135,8 @@ static struct axis result_axis(struct canvas *canvas, const struct result_series
     return value_axis(text_of(&canvas->labels[1]), result->is_time, extent);
 }
 
-/* Returns the x axis. It is logarithmic if the values span a factor of 10, and most lie in the
- * lowest third. */
+/* Returns the x axis. It is logarithmic if the values span at least a factor of 10 and most of
+ * them lie in the lowest third of the range. */
 static struct axis parameter_axis(struct canvas *canvas)
 {
     enum { LOG_FROM = 10 };
@@ -167,18 +167,19 @@ static struct axis parameter_axis(struct canvas *canvas)
 
 /* ---- lines ---- */
 
-/* The rows that differ only in the parameter of the x axis, from left to right. */
+/* One line of a chart: the parameter combinations that differ only in the x-axis parameter, from
+ * left to right. */
 struct line {
     uint32_t rows[SIDES_MAX], count;
     struct text name; /* the values of the other parameters */
 };
 
-static double x_of(const struct canvas *canvas, uint32_t row)
+static double x_position_of_row(const struct canvas *canvas, uint32_t row)
 {
     return canvas->matrix->scales[canvas->along].at[row_index(canvas->report, row, canvas->along)];
 }
 
-static struct line line_from(const struct canvas *canvas, uint32_t first)
+static struct line line_starting_at_row(const struct canvas *canvas, uint32_t first)
 {
     const struct compare_report *report = canvas->report;
     struct line line = {.count = 0};
@@ -189,13 +190,16 @@ static struct line line_from(const struct canvas *canvas, uint32_t first)
             continue;
         text_add(&line.name, "%s", line.name.count ? ", " : "");
         struct text label = {0};
-        parameter_label(&report->axes[i], matrix_variant(canvas->matrix, first)->values[i], &label);
+        parameter_label(&report->axes[i], matrix_row_scenario(canvas->matrix, first)->values[i],
+                        &label);
         text_shortened(&line.name, text_of(&label), NAME_COLUMNS);
         text_close(&label);
     }
     for (uint32_t row = first; line.count < report->axes[canvas->along].count; row += stride) {
         uint32_t at = line.count++;
-        for (; at > 0 && x_of(canvas, line.rows[at - 1]) > x_of(canvas, row); at--)
+        for (; at > 0 &&
+               x_position_of_row(canvas, line.rows[at - 1]) > x_position_of_row(canvas, row);
+             at--)
             line.rows[at] = line.rows[at - 1];
         line.rows[at] = row;
     }
@@ -214,8 +218,8 @@ static struct point point_of(struct table_figure figure, double x)
 
 /* Draws a confidence band around adjacent points that all have intervals. A single point gets a
  * narrow bar. */
-static void add_band(struct diagram *diagram, const struct point *points, size_t count,
-                     enum colour colour)
+static void add_confidence_band(struct diagram *diagram, const struct point *points, size_t count,
+                                enum colour colour)
 {
     struct series *band = diagram_add(diagram, SERIES_AREA, colour, NULL);
     double half = diagram->x.log ? points->x / 30 : (diagram->x.to - diagram->x.from) / 100;
@@ -246,7 +250,7 @@ static void add_line(struct canvas *canvas, const struct line *line, struct stro
     size_t count = 0;
     for (uint32_t i = 0; i < line->count; i++) {
         struct table_figure figure = stroke.result->figures[line->rows[i]][stroke.figure];
-        struct point point = point_of(figure, x_of(canvas, line->rows[i]));
+        struct point point = point_of(figure, x_position_of_row(canvas, line->rows[i]));
         if (figure.at_least) {
             floors =
                 floors ? floors : diagram_add(&canvas->diagram, SERIES_FLOORS, stroke.colour, NULL);
@@ -259,7 +263,7 @@ static void add_line(struct canvas *canvas, const struct line *line, struct stro
         while (end < count && !isnan(points[end].low))
             end++;
         if (end > first)
-            add_band(&canvas->diagram, points + first, end - first, stroke.colour);
+            add_confidence_band(&canvas->diagram, points + first, end - first, stroke.colour);
     }
     struct series *series =
         count ? diagram_add(&canvas->diagram, SERIES_CURVE, stroke.colour, stroke.name) : NULL;
@@ -267,10 +271,10 @@ static void add_line(struct canvas *canvas, const struct line *line, struct stro
         series_row(series, (double[]){point->x, point->y, point->low, point->high}, 4);
 }
 
-/* Draws the statistics `first` to `last` as lines. With one parameter, both statistics share a
- * chart; with several, each has its own. */
-static void fill_lines(struct canvas *canvas, const struct result_series *result, int first,
-                       int last)
+/* Adds a line for each statistic from `first` to `last`, such as p50 and p99, and for each
+ * combination of the other parameters. Points with a harm or failure get a ring. */
+static void fill_line_chart(struct canvas *canvas, const struct result_series *result, int first,
+                            int last)
 {
     struct diagram *diagram = &canvas->diagram;
     uint32_t rows = (uint32_t)canvas->matrix->table.count;
@@ -281,7 +285,7 @@ static void fill_lines(struct canvas *canvas, const struct result_series *result
     for (uint32_t row = 0; row < rows; row++) {
         if (row_index(canvas->report, row, canvas->along) > 0)
             continue;
-        struct line line = line_from(canvas, row);
+        struct line line = line_starting_at_row(canvas, row);
         for (int figure = first; figure <= last; figure++)
             add_line(
                 canvas, &line,
@@ -293,14 +297,16 @@ static void fill_lines(struct canvas *canvas, const struct result_series *result
         if (!has_harm_or_failure(canvas, row) || !result->figures[row][first].known)
             continue;
         rings = rings ? rings : diagram_add(diagram, SERIES_RINGS, BLACK, HARM_KEY);
-        series_row(rings, (double[]){x_of(canvas, row), result->figures[row][first].value}, 2);
+        series_row(rings,
+                   (double[]){x_position_of_row(canvas, row), result->figures[row][first].value},
+                   2);
     }
 }
 
 /* ---- lanes ---- */
 
-/* Draws one statistic in all lanes: only the lower bounds if `at_least`, or else only the exact
- * values. */
+/* Draws one statistic, such as p50, for every parameter combination. With `at_least` it draws
+ * only the values that are lower bounds; otherwise only the exact values. */
 static void add_bars(struct canvas *canvas, const struct result_series *result, int figure,
                      bool at_least)
 {
@@ -323,7 +329,7 @@ static void add_bars(struct canvas *canvas, const struct result_series *result, 
     }
 }
 
-static void fill_lanes(struct canvas *canvas, const struct result_series *result)
+static void fill_lane_chart(struct canvas *canvas, const struct result_series *result)
 {
     enum { LANE_PIXELS = 46, TALL_LANE_PIXELS = 72, MARK_COLUMNS = 22 };
     struct diagram *diagram = &canvas->diagram;
@@ -362,8 +368,8 @@ static void fill_lanes(struct canvas *canvas, const struct result_series *result
     }
 }
 
-/* Returns the result whose files have no suffix. Scripts rely on these names, so they do not
- * follow the order of the page. */
+/* Returns the result whose chart files have no suffix in their name. Scripts rely on these
+ * names, so the choice is fixed and does not follow the order of the page. */
 static const struct result_series *result_without_suffix(const struct matrix *matrix)
 {
     static const enum quantity order[] = {QUANTITY_FAILOVER, QUANTITY_WAIT, QUANTITY_CONVERGENCE,
@@ -387,16 +393,16 @@ static void draw_result(struct canvas *canvas, const struct result_series *resul
     for (int figure = 0; figure < (apart ? TABLE_FIGURES : 1) && result->names[figure]; figure++) {
         set_title(canvas, result->title, apart ? result->names[figure] : "");
         if (has_lanes)
-            fill_lanes(canvas, result);
+            fill_lane_chart(canvas, result);
         else
-            fill_lines(canvas, result, figure, apart ? figure : FIGURE_TAIL);
+            fill_line_chart(canvas, result, figure, apart ? figure : FIGURE_TAIL);
         text_clear(&suffix);
         text_add(&suffix, "%s%s%s", is_main ? "" : key, figure && !is_main ? "-" : "",
                  figure ? result->names[figure] : "");
-        finish_chart(canvas, text_of(&suffix),
-                     result->source == JUDGED_BY_HARM || result->source == JUDGED_BY_OUTAGES
-                         ? "This result has no confidence intervals."
-                         : captions[has_lanes]);
+        draw_chart_into_page(canvas, text_of(&suffix),
+                             result->source == JUDGED_BY_HARM || result->source == JUDGED_BY_OUTAGES
+                                 ? "This result has no confidence intervals."
+                                 : captions[has_lanes]);
     }
     text_close(&suffix);
 }
@@ -405,7 +411,7 @@ static void draw_result(struct canvas *canvas, const struct result_series *resul
 
 /* Draws each row's distribution. If there are more rows than colours, it picks evenly spaced
  * rows. */
-static void draw_curves(struct canvas *canvas)
+static void draw_distributions(struct canvas *canvas)
 {
     const struct matrix *matrix = canvas->matrix;
     struct diagram *diagram = &canvas->diagram;
@@ -430,8 +436,8 @@ static void draw_curves(struct canvas *canvas)
         text_add(&diagram->note, "%u of %u rows", shown, rows);
     diagram->x = value_axis(what, true, extent);
     diagram->y = (struct axis){.label = "percentile (%)", .to = 100};
-    finish_chart(canvas, "curves",
-                 "A curve stops short of 100 % if some runs ended before recovery.");
+    draw_chart_into_page(canvas, "curves",
+                         "A curve stops short of 100 % if some runs ended before recovery.");
 }
 
 /* ---- a heat map of two parameters ---- */
@@ -468,7 +474,8 @@ static double heat_colour(double share)
     return colour;
 }
 
-static void add_cells(struct canvas *canvas, const struct result_series *result, uint32_t across)
+static void add_heat_map_cells(struct canvas *canvas, const struct result_series *result,
+                               uint32_t across)
 {
     struct diagram *diagram = &canvas->diagram;
     struct axis values = result_axis(canvas, result, FIGURE_TYPICAL, FIGURE_TYPICAL);
@@ -500,8 +507,8 @@ static void add_cells(struct canvas *canvas, const struct result_series *result,
     }
 }
 
-/* Draws the heat map. Columns are narrow, so they get the parameter with fewer values, or the
- * numeric one if only one is. */
+/* Draws a heat map over two parameters. Columns are narrow, so they get the parameter with fewer
+ * values. If only one parameter is numeric and has few enough values, it gets the columns. */
 static void draw_heat_map(struct canvas *canvas, const struct result_series *result)
 {
     enum { ROW_PIXELS = 30, TICK_ROOM = 16 };
@@ -522,8 +529,8 @@ static void draw_heat_map(struct canvas *canvas, const struct result_series *res
     diagram->x.label = table_key_title(&canvas->matrix->table, across);
     diagram->y.label = table_key_title(&canvas->matrix->table, !across);
     set_title(canvas, result->title, result->names[FIGURE_TYPICAL]);
-    add_cells(canvas, result, across);
-    finish_chart(canvas, "map", "Darker cells have higher values.");
+    add_heat_map_cells(canvas, result, across);
+    draw_chart_into_page(canvas, "map", "Darker cells have higher values.");
 }
 
 /* Returns the first numeric parameter that gives at most LINES_MAX lines, or NO_AXIS. */
@@ -544,8 +551,8 @@ enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const ch
                             page,   error,          DRAWN,  .along = choose_x_parameter(matrix)};
     bool missed = false;
     for (uint32_t row = 0; row < matrix->table.count; row++)
-        missed |=
-            objectives_find(&matrix_variant(matrix, row)->objectives, OBJECTIVE_MISSED) != NULL;
+        missed |= objectives_find(&matrix_row_scenario(matrix, row)->objectives,
+                                  OBJECTIVE_MISSED) != NULL;
     if (missed && !compare_draw_objectives(matrix->report, folder, name, page, error))
         return DRAWN_FAILED;
     doc_print(page, "<div class=\"figures\">\n");
@@ -558,7 +565,7 @@ enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const ch
         if (result != matrix->lead && (result->in_table || result->named))
             draw_result(&canvas, result);
     }
-    draw_curves(&canvas);
+    draw_distributions(&canvas);
     doc_print(page, "</div>\n");
     bool drawn = canvas.drawn != DRAWN_FAILED &&
                  (missed || compare_draw_objectives(matrix->report, folder, name, page, error));
@@ -567,7 +574,8 @@ enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const ch
 
 /* Declares every file name that a result's charts may get, because the result whose chart has no
  * suffix is known only after the runs. */
-static void declare_result(struct paths *names, const char *name, const char *key, const char *tail)
+static void declare_chart_file_names(struct paths *names, const char *name, const char *key,
+                                     const char *tail)
 {
     struct text suffix = {0};
     text_file_name(&suffix, key);
@@ -585,10 +593,10 @@ void matrix_declare_files(struct out_folder *folder, const char *name, const cha
     compare_declare_files(folder, name);
     web_declare_table(folder);
     draw_file_names(&folder->declared, "%s-map", name);
-    declare_result(&folder->declared, name, "headline", "p99");
+    declare_chart_file_names(&folder->declared, name, "headline", "p99");
     for (enum quantity quantity = 0; quantity < QUANTITIES; quantity++)
-        declare_result(&folder->declared, name, quantity_key(quantity),
-                       figure_name(quantity, FIGURE_TAIL));
+        declare_chart_file_names(&folder->declared, name, quantity_key(quantity),
+                                 figure_name(quantity, FIGURE_TAIL));
     for (uint32_t i = 0; i < metric_count; i++)
-        declare_result(&folder->declared, name, metrics[i], "p99");
+        declare_chart_file_names(&folder->declared, name, metrics[i], "p99");
 }

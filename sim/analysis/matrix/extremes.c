@@ -1,18 +1,19 @@
-/* Finds the best and the worst rows of a study, from the verdicts of sim/analysis/change. */
+/* Finds the best and the worst parameter combinations (rows) of a study, by comparing them in
+ * pairs. */
 #include "sim/analysis/matrix/matrix.h"
 
-/* If each row is worse than the other in some way, neither wins. */
-static bool beats(const struct matrix *matrix, uint32_t row, uint32_t other)
+/* Returns true if `row` is better than `other`. If each is worse in some way, neither wins. */
+static bool is_better_row(const struct matrix *matrix, uint32_t row, uint32_t other)
 {
-    enum rating there = matrix_change(matrix, other, row)->rating;
+    enum rating there = matrix_compare_rows(matrix, other, row)->rating;
     if (there == RATING_SAME || there == RATING_UNSURE || there == RATING_UNSAFE)
-        return matrix_change(matrix, row, other)->rating == RATING_WORSE;
+        return matrix_compare_rows(matrix, row, other)->rating == RATING_WORSE;
     return there == RATING_BETTER;
 }
 
-/* A failed check may only describe a symptom, so it is no obstacle by itself; the comparison of the
- * rows judges it. */
-enum row_obstacle matrix_obstacle(const struct matrix *matrix, uint32_t row)
+/* A failed check alone does not rule a row out, because the check may expect a symptom that the
+ * row has fixed. Comparing the rows decides that case. */
+enum row_obstacle matrix_why_not_recommended(const struct matrix *matrix, uint32_t row)
 {
     const struct row_outcome *outcome = &matrix->outcomes[row];
     if (outcome->broken.runs || outcome->verdict <= VERDICT_SAFETY)
@@ -22,57 +23,61 @@ enum row_obstacle matrix_obstacle(const struct matrix *matrix, uint32_t row)
     return outcome->misses ? OBSTACLE_LIMIT : outcome->vetoed ? OBSTACLE_VETO : OBSTACLE_NONE;
 }
 
-static bool outdoes(const struct matrix *matrix, uint32_t row, uint32_t other, bool as_worst)
+static bool is_more_extreme_row(const struct matrix *matrix, uint32_t row, uint32_t other,
+                                bool as_worst)
 {
-    return as_worst ? beats(matrix, other, row) : beats(matrix, row, other);
+    return as_worst ? is_better_row(matrix, other, row) : is_better_row(matrix, row, other);
 }
 
-/* Returns the rows that no other row in `rows` outdoes. Most lose to the winner of a first pass,
- * which saves comparing all pairs. */
+/* Returns the rows that no other row in `rows` beats, or with `as_worst` those that beat no
+ * other. A first pass finds a likely winner and drops the rows that lose to it, which saves
+ * comparing all pairs. */
 static uint64_t unbeaten_rows(const struct matrix *matrix, uint64_t rows, bool as_worst)
 {
     enum { ALL_PAIRS_MAX = 8 };
-    uint32_t winner = rows ? rows_first(rows) : 0;
+    uint32_t winner = rows ? first_row_in_set(rows) : 0;
     for (uint64_t left = rows; left; left &= left - 1)
-        if (outdoes(matrix, rows_first(left), winner, as_worst))
-            winner = rows_first(left);
+        if (is_more_extreme_row(matrix, first_row_in_set(left), winner, as_worst))
+            winner = first_row_in_set(left);
     for (uint64_t left = rows; left; left &= left - 1)
-        if (outdoes(matrix, winner, rows_first(left), as_worst))
-            rows &= ~row_bit(rows_first(left));
+        if (is_more_extreme_row(matrix, winner, first_row_in_set(left), as_worst))
+            rows &= ~row_bit(first_row_in_set(left));
     for (uint64_t left = rows_count(rows) <= ALL_PAIRS_MAX ? rows : 0; left; left &= left - 1)
         for (uint64_t others = rows; others; others &= others - 1)
-            if (outdoes(matrix, rows_first(others), rows_first(left), as_worst))
-                rows &= ~row_bit(rows_first(left));
+            if (is_more_extreme_row(matrix, first_row_in_set(others), first_row_in_set(left),
+                                    as_worst))
+                rows &= ~row_bit(first_row_in_set(left));
     return rows;
 }
 
 bool matrix_is_trade_off(const struct matrix *matrix, uint32_t row, uint32_t other)
 {
-    enum rating rating = matrix_change(matrix, row, other)->rating;
+    enum rating rating = matrix_compare_rows(matrix, row, other)->rating;
     return rating == RATING_MIXED || rating == RATING_WORSE;
 }
 
-/* Among rows that the runs cannot tell apart, those without any harm or failure are preferred. */
+/* Narrows equally good rows to those without any harm or failure, if there are any. */
 static uint64_t prefer_harmless_rows(const struct matrix *matrix, uint64_t rows)
 {
     uint64_t clean = 0;
     for (uint64_t left = rows; left; left &= left - 1)
-        if (matrix->table.rows[rows_first(left)].light == LIGHT_GREEN)
-            clean |= row_bit(rows_first(left));
+        if (matrix->table.rows[first_row_in_set(left)].light == LIGHT_GREEN)
+            clean |= row_bit(first_row_in_set(left));
     return clean ? clean : rows;
 }
 
-/* Removes the rows with this verdict against A: the best row must not be worse than A, and the
- * worst must not be better. */
-static uint64_t without_verdict(const struct matrix *matrix, uint64_t rows, enum rating rating)
+/* Removes the rows that have this rating when compared with A. The best row must not be worse
+ * than A, and the worst row must not be better. */
+static uint64_t without_rows_rated(const struct matrix *matrix, uint64_t rows, enum rating rating)
 {
     for (uint32_t row = 0; row < matrix->table.count; row++)
-        if (matrix_variant(matrix, row)->change.rating == rating)
+        if (matrix_row_scenario(matrix, row)->change.rating == rating)
             rows &= ~row_bit(row);
     return rows;
 }
 
-/* A row whose fault never fired, such as a loss of 0 %, is neither the best nor the worst. */
+/* Returns the rows in which the faults took effect. A row whose fault never fired, such as a
+ * loss of 0 %, can be neither the best nor the worst. */
 static uint64_t tested_rows(const struct matrix *matrix)
 {
     uint64_t rows = 0;
@@ -83,24 +88,25 @@ static uint64_t tested_rows(const struct matrix *matrix)
     return rows;
 }
 
-struct extremes matrix_extremes(const struct matrix *matrix)
+struct extremes matrix_find_best_and_worst(const struct matrix *matrix)
 {
     uint64_t with[OBSTACLES] = {0}, all = tested_rows(matrix);
     struct extremes extremes = {0};
     for (uint32_t row = 0; row < matrix->table.count; row++)
-        with[matrix_obstacle(matrix, row)] |= row_bit(row) & all;
+        with[matrix_why_not_recommended(matrix, row)] |= row_bit(row) & all;
     uint64_t best = unbeaten_rows(matrix, with[OBSTACLE_NONE], false);
     uint64_t worst =
         with[OBSTACLE_UNSAFE] ? with[OBSTACLE_UNSAFE] : unbeaten_rows(matrix, all, true);
     for (uint64_t left = best; left; left &= left - 1)
-        if (matrix_is_trade_off(matrix, rows_first(best), rows_first(left)))
+        if (matrix_is_trade_off(matrix, first_row_in_set(best), first_row_in_set(left)))
             extremes.traded = best;
     uint64_t measured = unbeaten_rows(matrix, with[OBSTACLE_NONE] | with[OBSTACLE_VETO], false);
     if (!(measured & best) && measured != all)
         extremes.measured = measured;
     if (!extremes.traded && measured != all)
-        extremes.best = without_verdict(matrix, prefer_harmless_rows(matrix, best), RATING_WORSE);
+        extremes.best =
+            without_rows_rated(matrix, prefer_harmless_rows(matrix, best), RATING_WORSE);
     if (best && !(worst & best))
-        extremes.worst = without_verdict(matrix, worst, RATING_BETTER);
+        extremes.worst = without_rows_rated(matrix, worst, RATING_BETTER);
     return extremes;
 }

@@ -1,4 +1,5 @@
-/* Writes the sentences about what each parameter changes, its thresholds, and the best rows. */
+/* Summarises a parameter study in sentences: each parameter's effect, the values at which the
+ * outcome changes, and the best combinations. */
 #include <ctype.h>
 #include <string.h>
 
@@ -8,12 +9,13 @@ enum { NAMED_MAX = 3 };
 
 /* ---- rows in words ---- */
 
-static const char *separator(uint64_t all, uint64_t left)
+static const char *list_separator(uint64_t all, uint64_t left)
 {
     return left == all ? "" : left & (left - 1) ? ", " : " or ";
 }
 
-static void add_value(const struct matrix *matrix, uint32_t axis, uint32_t place, struct text *text)
+static void add_value_by_rank(const struct matrix *matrix, uint32_t axis, uint32_t place,
+                              struct text *text)
 {
     uint32_t index = 0;
     while (matrix->scales[axis].places[index] != place)
@@ -22,8 +24,10 @@ static void add_value(const struct matrix *matrix, uint32_t axis, uint32_t place
     parameter_label(parameter, parameter_value(parameter, index), text);
 }
 
-/* A value needs its parameter's name, unless the text has already named the only parameter. */
-static bool needs_title(const struct matrix *matrix, uint32_t axis, const struct text *text)
+/* Returns true if a value must be preceded by its parameter's name. It need not be if its label
+ * includes the name, or if there is only one parameter and the text has named it. */
+static bool needs_parameter_name(const struct matrix *matrix, uint32_t axis,
+                                 const struct text *text)
 {
     const struct parameter *parameter = &matrix->report->axes[axis];
     return !parameter_labels_include_name(parameter) &&
@@ -32,28 +36,28 @@ static bool needs_title(const struct matrix *matrix, uint32_t axis, const struct
 
 /* Appends a set of values, such as "3 or 5", "up to 800ms" or "1s to 4s". `at` is the preposition
  * to put before them where one is needed. */
-static void add_values(const struct matrix *matrix, uint32_t axis, uint64_t places, const char *at,
-                       struct text *text)
+static void add_value_set(const struct matrix *matrix, uint32_t axis, uint64_t places,
+                          const char *at, struct text *text)
 {
-    uint32_t first = rows_first(places), count = rows_count(places), last = first + count - 1;
+    uint32_t first = first_row_in_set(places), count = rows_count(places), last = first + count - 1;
     bool is_range = matrix->scales[axis].numeric && places >> last == 1 && count > (*at ? 1 : 2);
-    if (needs_title(matrix, axis, text))
+    if (needs_parameter_name(matrix, axis, text))
         text_add(text, "%s%s ", at, text_of(&matrix->report->axes[axis].title));
     else if (!is_range || first > 0 || matrix->report->axis_count > 1)
         text_add(text, "%s", at);
     if (!is_range) {
         for (uint64_t left = places; left; left &= left - 1) {
-            text_add(text, "%s", separator(places, left));
-            add_value(matrix, axis, rows_first(left), text);
+            text_add(text, "%s", list_separator(places, left));
+            add_value_by_rank(matrix, axis, first_row_in_set(left), text);
         }
         return;
     }
     if (first == 0 && *at)
         text_add(text, "up");
     else
-        add_value(matrix, axis, first, text);
+        add_value_by_rank(matrix, axis, first, text);
     text_add(text, " to ");
-    add_value(matrix, axis, last, text);
+    add_value_by_rank(matrix, axis, last, text);
 }
 
 /* Appends `opening` and a description of the rows, leaving out parameters that make no difference.
@@ -67,19 +71,19 @@ static bool describe_rows(const struct matrix *matrix, uint64_t rows, const char
     uint32_t combinations = 1;
     for (uint32_t axis = 0; axis < report->axis_count; axis++) {
         for (uint64_t left = rows; left; left &= left - 1)
-            places[axis] |= row_bit(matrix_value_rank(matrix, rows_first(left), axis));
+            places[axis] |= row_bit(matrix_value_rank(matrix, first_row_in_set(left), axis));
         combinations *= rows_count(places[axis]);
     }
     bool is_grid = combinations == rows_count(rows);
-    if (!rows || rows == matrix_rows(matrix) || (!is_grid && rows_count(rows) > NAMED_MAX))
+    if (!rows || rows == matrix_all_rows_mask(matrix) || (!is_grid && rows_count(rows) > NAMED_MAX))
         return false;
     text_add(text, "%s%s", opening, is_grid ? "" : at);
     for (uint64_t left = rows; !is_grid && left; left &= left - 1)
-        text_add(text, "%s%s", separator(rows, left),
-                 matrix_row_name(matrix, rows_first(left)).text);
+        text_add(text, "%s%s", list_separator(rows, left),
+                 matrix_row_name(matrix, first_row_in_set(left)).text);
     for (uint32_t axis = 0; is_grid && axis < report->axis_count; axis++)
         if (rows_count(places[axis]) < report->axes[axis].count) {
-            add_values(matrix, axis, places[axis], at, text);
+            add_value_set(matrix, axis, places[axis], at, text);
             at = rows_count(places[axis]) > 1 ? ", each with " : " and ";
         }
     return true;
@@ -87,7 +91,7 @@ static bool describe_rows(const struct matrix *matrix, uint64_t rows, const char
 
 void matrix_describe_rows(const struct matrix *matrix, uint64_t rows, struct text *text)
 {
-    if (rows == matrix_rows(matrix))
+    if (rows == matrix_all_rows_mask(matrix))
         text_add(text, "in every row");
     else if (!describe_rows(matrix, rows, "", "with ", text))
         text_add(text, "in %u of %zu rows", rows_count(rows), matrix->table.count);
@@ -101,13 +105,13 @@ static void add_result_name(const struct result_series *result, struct text *tex
     text_add(text, "%c%s", result->named ? *title : toupper((unsigned char)*title), title + 1);
 }
 
-static struct short_text endpoint_text(const struct row_step *step, int end)
+static struct short_text step_value_text(const struct row_step *step, int end)
 {
     return figure_text(step->figures[end], step->result->is_time);
 }
 
 /* Appends a clause such as "client wait p50 rises from 17 s to 32 s". */
-static void add_step(const struct row_step *step, struct text *text)
+static void describe_change(const struct row_step *step, struct text *text)
 {
     const struct result_series *result = step->result;
     if (result->source == JUDGED_BY_HARM)
@@ -117,12 +121,13 @@ static void add_step(const struct row_step *step, struct text *text)
     else
         text_add(text, "%s %s", result->title, step->statistic);
     text_add(text, " %s from %s to %s", step_rises(step) ? "rises" : "falls",
-             endpoint_text(step, 0).text, endpoint_text(step, 1).text);
+             step_value_text(step, 0).text, step_value_text(step, 1).text);
 }
 
-/* Adds a value in a sentence that has named its parameter. */
-static void add_label(const struct matrix *matrix, uint32_t axis, const char *value,
-                      struct text *text)
+/* Appends a parameter value without the parameter's name, which the sentence has already
+ * given. */
+static void add_bare_value(const struct matrix *matrix, uint32_t axis, const char *value,
+                           struct text *text)
 {
     if (parameter_is_boolean(value))
         parameter_plain_value(value, text);
@@ -136,7 +141,7 @@ static void add_other_parameters(const struct matrix *matrix, uint32_t own, uint
 {
     uint64_t alike = 0;
     for (uint32_t row = 0; row < matrix->table.count; row++)
-        alike |= matrix_same_except_axis(matrix, row, own, axis) ? row_bit(row) : 0;
+        alike |= rows_differ_only_in_parameter(matrix, row, own, axis) ? row_bit(row) : 0;
     if (describe_rows(matrix, alike, " (with ", "", text))
         text_add(text, ")");
 }
@@ -147,71 +152,74 @@ static void add_step_endpoints(const struct matrix *matrix, const struct row_ste
                                uint32_t axis, int first, struct text *text)
 {
     for (int end = first; end < 2; end++) {
-        const char *value = matrix_variant(matrix, step->rows[end])->values[axis];
-        text_add(text, " %s %s ", end ? "to" : "from", endpoint_text(step, end).text);
+        const char *value = matrix_row_scenario(matrix, step->rows[end])->values[axis];
+        text_add(text, " %s %s ", end ? "to" : "from", step_value_text(step, end).text);
         text_add(text, parameter_is_boolean(value)    ? "when "
                        : matrix->scales[axis].numeric ? "at "
                                                       : "with ");
-        add_label(matrix, axis, value, text);
+        add_bare_value(matrix, axis, value, text);
     }
     if (!first)
         add_other_parameters(matrix, step->rows[0], axis, text);
 }
 
 /* Returns a result that changes in the opposite direction between the same rows, or NULL. */
-static const struct row_step *opposing_step(const struct matrix *matrix,
-                                            const struct row_step *step)
+static const struct row_step *opposing_change(const struct matrix *matrix,
+                                              const struct row_step *step)
 {
     if (!step || step->rating == RATING_DIFFERS)
         return NULL;
-    return matrix_step(matrix, step->rows[0], step->rows[1],
-                       step->rating == RATING_BETTER ? RATING_WORSE : RATING_BETTER);
+    return matrix_main_change(matrix, step->rows[0], step->rows[1],
+                              step->rating == RATING_BETTER ? RATING_WORSE : RATING_BETTER);
 }
 
-/* A row with the better figure may still have a harm, which the text must not hide. */
+/* Appends what else changes between the step's two rows: a much larger change, an opposite
+ * change, or a harm that the better row has. */
 static void add_side_effects(const struct matrix *matrix, const struct row_step *step,
                              uint32_t axis, struct text *text)
 {
     uint32_t better = step->rows[step->rating == RATING_BETTER];
-    const struct row_step *larger = matrix_larger_step(matrix, step);
+    const struct row_step *larger = matrix_much_larger_change(matrix, step);
     if (larger) {
         text_add(text, ", and ");
-        add_step(larger, text);
+        describe_change(larger, text);
     }
-    if (opposing_step(matrix, step)) {
+    if (opposing_change(matrix, step)) {
         text_add(text, ", but ");
-        add_step(opposing_step(matrix, step), text);
+        describe_change(opposing_change(matrix, step), text);
     } else if (matrix->outcomes[step->rows[0]].harms && matrix->outcomes[step->rows[1]].harms) {
         text_add(text, ", with harm in both rows");
     } else if (matrix->outcomes[better].harms) {
         text_add(text, ", but there is harm at ");
-        add_value(matrix, axis, matrix_value_rank(matrix, better, axis), text);
+        add_value_by_rank(matrix, axis, matrix_value_rank(matrix, better, axis), text);
     }
 }
 
-/* Counts of runs are easily mistaken for the parameter's values, so the two are kept apart. */
-static void add_harm_trend(const struct matrix *matrix, uint32_t axis, struct text *text)
+/* Appends a sentence on how a parameter changes the number of runs with a harm. The parameter's
+ * values come first, in their own clause, so that they are not mistaken for counts of runs. */
+static void describe_effect_on_harm(const struct matrix *matrix, uint32_t axis, struct text *text)
 {
     const struct row_step *step = matrix->trends[axis].step;
     text_add(text, "When %s changes", text_of(&matrix->report->axes[axis].title));
     for (int end = 0; end < 2; end++) {
-        const char *value = matrix_variant(matrix, step->rows[end])->values[axis];
+        const char *value = matrix_row_scenario(matrix, step->rows[end])->values[axis];
         text_add(text, end ? " to " : " from ");
-        add_label(matrix, axis, value, text);
+        add_bare_value(matrix, axis, value, text);
     }
     add_other_parameters(matrix, step->rows[0], axis, text);
     text_add(text, ", ");
-    add_step(step, text);
+    describe_change(step, text);
     add_side_effects(matrix, step, axis, text);
     text_add(text, ".");
 }
 
-static void add_trend(const struct matrix *matrix, uint32_t axis, struct text *text)
+static void describe_parameter_effect(const struct matrix *matrix, uint32_t axis, struct text *text)
 {
     const struct trend *trend = &matrix->trends[axis];
     const struct row_step *first = trend->step, *second = trend->reverse;
     bool numeric = matrix->scales[axis].numeric;
-    bool in_line = second && matrix_same_except_axis(matrix, first->rows[0], second->rows[0], axis);
+    bool in_line =
+        second && rows_differ_only_in_parameter(matrix, first->rows[0], second->rows[0], axis);
     if (!numeric && matrix->report->axes[axis].count > 2)
         second = NULL;
     if (second && matrix_value_rank(matrix, second->rows[1], axis) <
@@ -236,23 +244,24 @@ static void add_trend(const struct matrix *matrix, uint32_t axis, struct text *t
     text_add(text, ".");
 }
 
-static bool changes_no_run(const struct matrix *matrix, uint32_t axis)
+static bool leaves_all_runs_identical(const struct matrix *matrix, uint32_t axis)
 {
     const struct compare_report *report = matrix->report;
     for (uint32_t row = 0; row < matrix->table.count; row++)
         for (uint32_t other = 0; other < row; other++)
-            if (matrix_same_except_axis(matrix, row, other, axis) &&
+            if (rows_differ_only_in_parameter(matrix, row, other, axis) &&
                 !runs_are_identical(report->runs, report->first_row + row,
                                     report->first_row + other))
                 return false;
     return true;
 }
 
-static void add_no_trend(const struct matrix *matrix, uint32_t axis, struct text *text)
+static void describe_lack_of_effect(const struct matrix *matrix, uint32_t axis, struct text *text)
 {
     const char *title = text_of(&matrix->report->axes[axis].title);
     enum rating rating = matrix->trends[axis].rating;
-    if ((rating == RATING_SAME || rating == RATING_UNSURE) && changes_no_run(matrix, axis))
+    if ((rating == RATING_SAME || rating == RATING_UNSURE) &&
+        leaves_all_runs_identical(matrix, axis))
         text_add(text, "Every value of %s gives the same runs, so they may not test it.", title);
     else if (rating == RATING_UNSAFE)
         text_add(text, "The effect of %s is not judged, because runs failed.", title);
@@ -267,7 +276,7 @@ static void add_no_trend(const struct matrix *matrix, uint32_t axis, struct text
 }
 
 /* Appends the range of the main result, such as "Failover: p50 is between 1.2 s and 1.3 s." */
-static void add_range(const struct matrix *matrix, struct text *text)
+static void describe_result_range(const struct matrix *matrix, struct text *text)
 {
     const struct result_series *result = matrix->lead;
     struct row_step range = {.result = result};
@@ -281,20 +290,20 @@ static void add_range(const struct matrix *matrix, struct text *text)
     }
     add_result_name(result, text);
     text_add(text, ": %s is ", result->names[FIGURE_TYPICAL]);
-    if (strcmp(endpoint_text(&range, 0).text, endpoint_text(&range, 1).text) != 0)
-        text_add(text, "between %s and ", endpoint_text(&range, 0).text);
-    text_add(text, "%s%s.", endpoint_text(&range, 1).text,
+    if (strcmp(step_value_text(&range, 0).text, step_value_text(&range, 1).text) != 0)
+        text_add(text, "between %s and ", step_value_text(&range, 0).text);
+    text_add(text, "%s%s.", step_value_text(&range, 1).text,
              has_gaps ? " where it was measured" : "");
 }
 
-/* The table cannot show weaker acknowledgements, but they count in the ranking even without harm.
- */
-static void add_acknowledgements(const struct matrix *matrix, struct text *text)
+/* Names the rows with weaker acknowledgements than the best row. That lowers their rank even
+ * without harm, but the table does not show it. */
+static void describe_weaker_acks(const struct matrix *matrix, struct text *text)
 {
     uint64_t weaker = 0;
     for (uint32_t row = 0; matrix->extremes.best && row < matrix->table.count; row++)
         if (matrix->table.rows[row].of_partitions &&
-            matrix_change(matrix, matrix_best_row(matrix), row)->weaker_acks)
+            matrix_compare_rows(matrix, matrix_best_row(matrix), row)->weaker_acks)
             weaker |= row_bit(row);
     if (!(weaker & ~matrix->harmed))
         return;
@@ -303,7 +312,7 @@ static void add_acknowledgements(const struct matrix *matrix, struct text *text)
     text_add(text, ".");
 }
 
-static void add_trends(const struct matrix *matrix, struct text *text)
+static void describe_all_effects(const struct matrix *matrix, struct text *text)
 {
     size_t start = text->count;
     for (uint32_t i = 0; i < matrix->result_count; i++)
@@ -312,23 +321,24 @@ static void add_trends(const struct matrix *matrix, struct text *text)
                 matrix->trends[axis].step->result == &matrix->results[i]) {
                 text_add(text, "%s", text->count > start ? " " : "");
                 if (matrix->results[i].source == JUDGED_BY_HARM)
-                    add_harm_trend(matrix, axis, text);
+                    describe_effect_on_harm(matrix, axis, text);
                 else
-                    add_trend(matrix, axis, text);
+                    describe_parameter_effect(matrix, axis, text);
             }
     if (text->count == start)
-        add_range(matrix, text);
+        describe_result_range(matrix, text);
     for (uint32_t axis = 0; axis < matrix->report->axis_count; axis++)
         if (!matrix->trends[axis].step && matrix->report->axes[axis].count > 1 &&
             matrix->has_named == matrix->lead->named) {
             text_add(text, " ");
-            add_no_trend(matrix, axis, text);
+            describe_lack_of_effect(matrix, axis, text);
         }
 }
 
-/* ---- thresholds ---- */
+/* ---- parameter values at which the outcome changes ---- */
 
-/* A leader that pauses and resumes without an election has survived. */
+/* Returns true if any run of this row lost its leader. A leader that pauses and resumes without
+ * an election is not lost. */
 static bool loses_leader(const struct matrix *matrix, uint32_t row)
 {
     const struct runs *runs = matrix->report->runs;
@@ -340,9 +350,9 @@ static bool loses_leader(const struct matrix *matrix, uint32_t row)
            (side->results.raft.cause_count && side->results.raft.elections.most > 1);
 }
 
-/* States at which values the leader survives and the objectives are met. Only rows without harm are
- * reported as successes. */
-static void add_thresholds(const struct matrix *matrix, struct text *text)
+/* Appends the parameter values at which the leader survives, and those at which the objectives
+ * are met. Only rows without harm are reported as successes. */
+static void describe_safe_values(const struct matrix *matrix, struct text *text)
 {
     const struct compare_report *report = matrix->report;
     const char *at = report->axis_count == 1 && matrix->scales[0].numeric ? "at " : "with ";
@@ -350,11 +360,11 @@ static void add_thresholds(const struct matrix *matrix, struct text *text)
     uint64_t lost = 0, missed = 0;
     for (uint32_t row = 0; row < matrix->table.count; row++) {
         const struct results *results = &report->runs->sides[report->first_row + row].results;
-        const struct objective_answers *answers = &matrix_variant(matrix, row)->objectives;
+        const struct objective_answers *answers = &matrix_row_scenario(matrix, row)->objectives;
         bool loses = loses_leader(matrix, row);
         lost |= loses ? row_bit(row) : 0;
         missed |= objectives_find(answers, OBJECTIVE_MISSED) ? row_bit(row) : 0;
-        if (matrix_obstacle(matrix, row) >= OBSTACLE_UNFINISHED ||
+        if (matrix_why_not_recommended(matrix, row) >= OBSTACLE_UNFINISHED ||
             matrix->outcomes[row].harms & HARMS_OF_SCENARIO)
             continue;
         if (!loses && results->raft.elections.least > 0)
@@ -376,21 +386,22 @@ static void add_thresholds(const struct matrix *matrix, struct text *text)
 
 /* ---- the best and the worst ---- */
 
-/* Describes the gain and the loss between two rows, unless a parameter's sentence already did. */
-static void add_gain_and_loss(const struct matrix *matrix, uint32_t from, uint32_t to,
-                              struct text *text)
+/* Appends what gets better and what gets worse from one row to another, unless the sentence
+ * about a parameter's effect has already said so. */
+static void describe_gain_and_loss(const struct matrix *matrix, uint32_t from, uint32_t to,
+                                   struct text *text)
 {
     static const char *const obstacles[OBSTACLES] = {[OBSTACLE_LIMIT] = "a limit is missed",
                                                      [OBSTACLE_UNFINISHED] =
                                                          "runs end undecided or without a leader",
                                                      [OBSTACLE_UNSAFE] = "runs fail"};
-    const struct row_change *change = matrix_change(matrix, from, to);
-    const struct row_step *gain = matrix_step(matrix, from, to, RATING_BETTER);
-    const struct row_step *loss = matrix_step(matrix, from, to, RATING_WORSE);
-    const char *reason = obstacles[matrix_obstacle(matrix, to)];
+    const struct row_change *change = matrix_compare_rows(matrix, from, to);
+    const struct row_step *gain = matrix_main_change(matrix, from, to, RATING_BETTER);
+    const struct row_step *loss = matrix_main_change(matrix, from, to, RATING_WORSE);
+    const char *reason = obstacles[matrix_why_not_recommended(matrix, to)];
     for (uint32_t axis = 0; !reason && axis < matrix->report->axis_count; axis++) {
         const struct row_step *reported = matrix->trends[axis].step;
-        if (opposing_step(matrix, reported) && !matrix->trends[axis].reverse &&
+        if (opposing_change(matrix, reported) && !matrix->trends[axis].reverse &&
             (row_bit(reported->rows[0]) | row_bit(reported->rows[1])) ==
                 (row_bit(from) | row_bit(to)))
             return;
@@ -404,10 +415,10 @@ static void add_gain_and_loss(const struct matrix *matrix, uint32_t from, uint32
         return;
     text_add(text, " From %s to %s, ", matrix_row_name(matrix, from).text,
              matrix_row_name(matrix, to).text);
-    add_step(gain, text);
+    describe_change(gain, text);
     text_add(text, ", but %s", reason ? reason : "");
     if (!reason)
-        add_step(loss, text);
+        describe_change(loss, text);
     text_add(text, ".");
 }
 
@@ -415,13 +426,13 @@ static void add_gain_and_loss(const struct matrix *matrix, uint32_t from, uint32
 static uint32_t most_extreme_row(const struct matrix *matrix, uint64_t rows, bool worst)
 {
     const struct result_series *lead = matrix->lead;
-    uint32_t found = rows_first(rows);
+    uint32_t found = first_row_in_set(rows);
     for (; rows; rows &= rows - 1) {
-        struct table_figure one = lead->figures[rows_first(rows)][FIGURE_TYPICAL];
+        struct table_figure one = lead->figures[first_row_in_set(rows)][FIGURE_TYPICAL];
         double gap = one.value - lead->figures[found][FIGURE_TYPICAL].value;
         if (one.known && (worst || !one.at_least) &&
             ((lead->worse == WORSE_LOWER) != worst ? gap > 0 : gap < 0))
-            found = rows_first(rows);
+            found = first_row_in_set(rows);
     }
     return found;
 }
@@ -431,8 +442,8 @@ uint32_t matrix_best_row(const struct matrix *matrix)
     return matrix->extremes.best ? most_extreme_row(matrix, matrix->extremes.best, false) : 0;
 }
 
-static void add_ranked(const struct matrix *matrix, uint64_t rows, const char *opening,
-                       struct text *text)
+static void name_best_rows(const struct matrix *matrix, uint64_t rows, const char *opening,
+                           struct text *text)
 {
     if (describe_rows(matrix, rows, opening, "", text))
         text_add(text, "%s.", rows & matrix->harmed ? ", although harm occurs there too" : "");
@@ -449,43 +460,43 @@ static void warn_of_short_timeouts(const struct matrix *matrix, uint64_t rows, s
                  : "such a short timeout may depose");
 }
 
-static void add_best(const struct matrix *matrix, struct text *text)
+static void describe_best_rows(const struct matrix *matrix, struct text *text)
 {
     uint64_t rows = matrix->extremes.best, measured = matrix->extremes.measured, vetoed = 0;
     for (uint32_t row = 0; row < matrix->table.count; row++)
         vetoed |= matrix->outcomes[row].vetoed ? row_bit(row) : 0;
-    add_ranked(matrix, measured, " Measured best: ", text);
+    name_best_rows(matrix, measured, " Measured best: ", text);
     if (vetoed)
         warn_of_short_timeouts(matrix, vetoed, text);
-    if (!rows || (measured && (rows | vetoed) == matrix_rows(matrix)))
+    if (!rows || (measured && (rows | vetoed) == matrix_all_rows_mask(matrix)))
         return;
-    add_ranked(matrix, rows, measured ? " Best of the rest: " : " Best: ", text);
-    uint32_t rival = most_extreme_row(matrix, matrix_rows(matrix), false);
+    name_best_rows(matrix, rows, measured ? " Best of the rest: " : " Best: ", text);
+    uint32_t rival = most_extreme_row(matrix, matrix_all_rows_mask(matrix), false);
     if (!(row_bit(rival) & (rows | vetoed)))
-        add_gain_and_loss(matrix, matrix_best_row(matrix), rival, text);
+        describe_gain_and_loss(matrix, matrix_best_row(matrix), rival, text);
 }
 
-static void add_trade_off(const struct matrix *matrix, struct text *text)
+static void describe_trade_off(const struct matrix *matrix, struct text *text)
 {
     uint64_t rows = matrix->extremes.traded;
     uint32_t to = most_extreme_row(matrix, rows, false), from = to;
     for (uint64_t left = rows; left && from == to; left &= left - 1)
-        if (matrix_is_trade_off(matrix, rows_first(left), to))
-            from = rows_first(left);
+        if (matrix_is_trade_off(matrix, first_row_in_set(left), to))
+            from = first_row_in_set(left);
     text_add(text, " The choice");
     describe_rows(matrix, rows, " of ", "", text);
     text_add(text, " is a trade-off.");
-    add_gain_and_loss(matrix, from, to, text);
+    describe_gain_and_loss(matrix, from, to, text);
 }
 
-void matrix_findings(const struct matrix *matrix, struct text *text)
+void matrix_findings_text(const struct matrix *matrix, struct text *text)
 {
-    add_trends(matrix, text);
-    add_acknowledgements(matrix, text);
-    add_thresholds(matrix, text);
+    describe_all_effects(matrix, text);
+    describe_weaker_acks(matrix, text);
+    describe_safe_values(matrix, text);
     if (matrix->extremes.traded)
-        add_trade_off(matrix, text);
-    add_best(matrix, text);
+        describe_trade_off(matrix, text);
+    describe_best_rows(matrix, text);
     if (describe_rows(matrix, matrix->extremes.worst, " Worst: ", "", text))
         text_add(text, ".");
 }

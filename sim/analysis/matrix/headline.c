@@ -4,8 +4,9 @@
 #include "sim/analysis/matrix/matrix.h"
 #include "sim/show/light.h"
 
-/* Orders two rows by their parameter values, not by the order in which the values were given. */
-static bool precedes(const struct matrix *matrix, uint32_t first, uint32_t second)
+/* Returns true if row `first` has lower parameter values than `second`, whatever order the user
+ * gave the values in. */
+static bool has_lower_values(const struct matrix *matrix, uint32_t first, uint32_t second)
 {
     for (uint32_t axis = 0; axis < matrix->report->axis_count; axis++) {
         double one = matrix->scales[axis].at[row_index(matrix->report, first, axis)];
@@ -16,7 +17,7 @@ static bool precedes(const struct matrix *matrix, uint32_t first, uint32_t secon
     return first < second;
 }
 
-uint32_t matrix_first_harm(const struct matrix *matrix, enum harm_id *harm)
+uint32_t matrix_first_harmed_row(const struct matrix *matrix, enum harm_id *harm)
 {
     uint32_t common = HARMS_ALL;
     for (uint32_t row = 0; row < matrix->table.count; row++)
@@ -27,7 +28,7 @@ uint32_t matrix_first_harm(const struct matrix *matrix, enum harm_id *harm)
         for (uint32_t row = 0; row < none; row++) {
             const struct row_outcome *outcome = &matrix->outcomes[row];
             uint32_t harms = with_common ? outcome->harms : outcome->harms & ~common;
-            if (!harms || (first != none && precedes(matrix, first, row)))
+            if (!harms || (first != none && has_lower_values(matrix, first, row)))
                 continue;
             *harm = harms_most_serious(harms, outcome->outweighed);
             first = row;
@@ -37,7 +38,8 @@ uint32_t matrix_first_harm(const struct matrix *matrix, enum harm_id *harm)
 
 /* ---- in words ---- */
 
-static uint32_t count_rows(const struct matrix *matrix, enum verdict verdict, uint32_t *first)
+static uint32_t count_rows_with_verdict(const struct matrix *matrix, enum verdict verdict,
+                                        uint32_t *first)
 {
     uint32_t count = 0;
     for (uint32_t row = 0; row < matrix->table.count; row++)
@@ -46,11 +48,11 @@ static uint32_t count_rows(const struct matrix *matrix, enum verdict verdict, ui
     return count;
 }
 
-/* Mentions rows with undecided runs, because their figures omit whatever those runs did not
- * reach. */
-static void add_undecided(const struct matrix *matrix, struct text *text)
+/* Appends a sentence about rows with undecided runs, because their statistics omit whatever
+ * those runs did not reach. */
+static void describe_undecided_rows(const struct matrix *matrix, struct text *text)
 {
-    uint32_t first = 0, rows = count_rows(matrix, VERDICT_UNDECIDED, &first);
+    uint32_t first = 0, rows = count_rows_with_verdict(matrix, VERDICT_UNDECIDED, &first);
     if (!rows)
         return;
     text_add(text, "At %s, %s ended undecided", matrix_row_name(matrix, first).text,
@@ -62,7 +64,7 @@ static void add_undecided(const struct matrix *matrix, struct text *text)
 
 /* Reports the first row that broke safety, even if the scenario expects that, or else the first row
  * that elected no leader. */
-static void add_failure(const struct matrix *matrix, struct text *text)
+static void describe_first_failure(const struct matrix *matrix, struct text *text)
 {
     for (int of_safety = 1; of_safety >= 0; of_safety--)
         for (uint32_t row = 0; row < matrix->table.count; row++) {
@@ -79,8 +81,8 @@ static void add_failure(const struct matrix *matrix, struct text *text)
         }
 }
 
-/* Reports missed objectives, which open the headline, or else failed checks of sweep.expect, which
- * close it. */
+/* With `of_objectives`, appends how many rows miss an objective. Otherwise, appends the first
+ * failed check of sweep.expect. */
 static void add_missed_limits(const struct matrix *matrix, bool of_objectives, struct text *text)
 {
     uint32_t first = 0;
@@ -88,13 +90,13 @@ static void add_missed_limits(const struct matrix *matrix, bool of_objectives, s
     uint32_t undecided = 0;
     for (uint32_t row = 0; row < matrix->table.count; row++) {
         enum verdict own =
-            objectives_verdict(&matrix_variant(matrix, row)->objectives, VERDICT_PASS);
+            objectives_verdict(&matrix_row_scenario(matrix, row)->objectives, VERDICT_PASS);
         undecided += own == VERDICT_UNDECIDED;
         if (matrix->outcomes[row].misses && (own == VERDICT_EXPECTATION) == of_objectives &&
             rows++ == 0)
             first = row;
     }
-    const struct missed_limit *missed = &matrix_variant(matrix, first)->missed;
+    const struct missed_limit *missed = &matrix_row_scenario(matrix, first)->missed;
     const struct short_text all = short_counted(matrix->table.count, "row");
     if (of_objectives && rows)
         text_add(text, "OBJECTIVE MISSED: in %u of %s. ", rows, all.text);
@@ -114,7 +116,7 @@ static uint64_t max_runs_with_harm(const struct matrix *matrix, enum harm_id har
     return most;
 }
 
-static void add_harm(const struct matrix *matrix, enum harm_id harm, struct text *text)
+static void describe_harm(const struct matrix *matrix, enum harm_id harm, struct text *text)
 {
     const struct runs *runs = matrix->report->runs;
     uint64_t most = max_runs_with_harm(matrix, harm), rows = 0;
@@ -138,7 +140,7 @@ static void add_harm(const struct matrix *matrix, enum harm_id harm, struct text
 }
 
 /* Names all harmed rows, the most serious harm and the most frequent one. */
-static void add_harms(const struct matrix *matrix, struct text *text)
+static void describe_harms(const struct matrix *matrix, struct text *text)
 {
     uint32_t harms = 0, outweighed = 0;
     for (uint32_t row = 0; row < matrix->table.count; row++) {
@@ -157,10 +159,10 @@ static void add_harms(const struct matrix *matrix, struct text *text)
     text_add(text, "Harm ");
     matrix_describe_rows(matrix, matrix->harmed, text);
     text_add(text, ": ");
-    add_harm(matrix, serious, text);
+    describe_harm(matrix, serious, text);
     if (frequent != serious) {
         text_add(text, ", and ");
-        add_harm(matrix, frequent, text);
+        describe_harm(matrix, frequent, text);
     }
     text_add(text, ". ");
 }
@@ -168,7 +170,7 @@ static void add_harms(const struct matrix *matrix, struct text *text)
 static void add_failed_checks(const struct matrix *matrix, struct text *text)
 {
     const struct row_outcome *outcomes = matrix->outcomes;
-    uint32_t first = 0, rows = count_rows(matrix, VERDICT_EXPECTATION, &first);
+    uint32_t first = 0, rows = count_rows_with_verdict(matrix, VERDICT_EXPECTATION, &first);
     if (!rows)
         return;
     for (uint32_t row = first; row < matrix->table.count; row++)
@@ -184,7 +186,7 @@ static void add_failed_checks(const struct matrix *matrix, struct text *text)
              matrix->outcomes[first].beyond_symptoms
                  ? ""
                  : ", but only in runs where the symptom is gone");
-    text_escape(text, matrix_first_check(
+    text_escape(text, matrix_first_failed_check(
                           &matrix->outcomes[first],
                           &matrix->report->variants[matrix->report->first_row + first].scenario));
     text_add(text, ".");
@@ -200,13 +202,13 @@ void matrix_headline(const struct matrix *matrix, struct text *text)
         text_add(text, "raftsim crashed on seed %" PRIu64 ". ", runs->lost_seed);
     if (!matrix->result_count)
         return;
-    add_failure(matrix, text);
+    describe_first_failure(matrix, text);
     add_missed_limits(matrix, true, text);
-    add_undecided(matrix, text);
+    describe_undecided_rows(matrix, text);
     if (matrix->has_named && !matrix->results[0].named)
         text_add(text, "These runs have no value for --metric, so nothing was judged. ");
-    add_harms(matrix, text);
-    matrix_findings(matrix, text);
+    describe_harms(matrix, text);
+    matrix_findings_text(matrix, text);
     if (!matrix->harmed && matrix_verdict(matrix) == VERDICT_PASS)
         text_add(text, " No harm was found.");
     add_failed_checks(matrix, text);

@@ -8,7 +8,7 @@
 
 /* ---- how the runs ended ---- */
 
-static void count_run(struct side_failure *runs, uint64_t seed)
+static void count_and_keep_first_seed(struct side_failure *runs, uint64_t seed)
 {
     if (runs->runs++ == 0)
         runs->seed = seed;
@@ -28,23 +28,24 @@ static struct row_outcome outcome_of(const struct runs *runs, uint32_t side)
             outcome.missed = worse ? worse : facts->account.missed;
         }
         if (facts->verdict == outcome.verdict)
-            count_run(&outcome.failure, seed);
+            count_and_keep_first_seed(&outcome.failure, seed);
         outcome.beyond_symptoms |=
             facts->verdict == VERDICT_EXPECTATION &&
             (!facts->account.missed || facts->account.missed & ~facts->account.gone);
         if (facts->broken)
-            count_run(&outcome.broken, seed);
+            count_and_keep_first_seed(&outcome.broken, seed);
         uint32_t harms = facts->account.harms & ~harms_implied(facts->account.harms);
         outcome.harms |= harms;
         outcome.outweighed |= facts->account.outweighed;
         outcome.harmed += harms != 0;
         for (harms = facts->account.harms; harms; harms &= harms - 1)
-            count_run(&outcome.with_harm[harms_first_in_table(harms)], seed);
+            count_and_keep_first_seed(&outcome.with_harm[harms_first_in_table(harms)], seed);
     }
     return outcome;
 }
 
-const char *matrix_first_check(const struct row_outcome *outcome, const struct scenario *scenario)
+const char *matrix_first_failed_check(const struct row_outcome *outcome,
+                                      const struct scenario *scenario)
 {
     return outcome->missed ? scenario->expect.items[__builtin_ctzll(outcome->missed)].text
                            : "strict";
@@ -69,7 +70,7 @@ static void describe_outcome(struct table_row *row, const struct row_outcome *ou
                  short_counted(outcome->failure.runs, "run").text);
     if (outcome->verdict == VERDICT_EXPECTATION)
         text_add(&row->details, " (%s)",
-                 matrix_first_check(outcome, &report->variants[side].scenario));
+                 matrix_first_failed_check(outcome, &report->variants[side].scenario));
     for (uint32_t left = outcome->harms; left;) {
         enum harm_id id = harms_pop_most_serious(&left, outcome->outweighed);
         text_add(table_detail(row), "%s in %s", harm_at(id)->title,
@@ -84,9 +85,10 @@ static void describe_outcome(struct table_row *row, const struct row_outcome *ou
             &row->command);
 }
 
-/* A failed check of sweep.expect changes no exit status, so it only makes a row amber. */
-static void describe_limits(struct table_row *row, const struct row_outcome *outcome,
-                            const struct compare_report *report, uint32_t side)
+/* Adds missed objectives and failed checks of sweep.expect to a table row. A failed check does
+ * not change the exit status, so it makes the row amber rather than red. */
+static void describe_missed_limits(struct table_row *row, const struct row_outcome *outcome,
+                                   const struct compare_report *report, uint32_t side)
 {
     const struct variant *variant = &report->variants[side];
     const struct objective_answer *missed = objectives_find(&variant->objectives, OBJECTIVE_MISSED);
@@ -119,13 +121,14 @@ static const char *change_label(const struct change_verdict *change)
 
 /* ---- rows ---- */
 
-/* All rows show failovers of one cause, although another may be commoner in some of them. */
+/* The cause of failover, such as a crash, whose times the table shows. All rows use the same
+ * cause, even if another is more common in some of them. */
 struct chosen_cause {
     const struct result_cause *cause; /* main cause in the first row that has a failover, or NULL */
     bool of_partitions;
 };
 
-static struct chosen_cause choose_cause(const struct runs *runs)
+static struct chosen_cause choose_failover_cause(const struct runs *runs)
 {
     for (uint32_t side = 0; side < runs->side_count; side++) {
         const struct results *results = &runs->sides[side].results;
@@ -136,7 +139,8 @@ static struct chosen_cause choose_cause(const struct runs *runs)
     return (struct chosen_cause){NULL, false};
 }
 
-/* Other scenario files have other faults, so each shows its own main failover. */
+/* Returns this row's failovers with the wanted cause. If the rows are different scenario files,
+ * their faults differ, so each row uses its own main cause. */
 static struct chosen_cause failover_cause_for_row(const struct results *results,
                                                   struct chosen_cause wanted, bool of_files)
 {
@@ -168,7 +172,7 @@ static void add_row(struct matrix *matrix, uint32_t side, struct chosen_cause wa
     matrix->harmed |= outcome->harms ? row_bit(side - report->first_row) : 0;
     outcome->misses = *variant->missed.name != 0;
     describe_outcome(row, outcome, report, side);
-    describe_limits(row, outcome, report, side);
+    describe_missed_limits(row, outcome, report, side);
     outcome->vetoed = base ? shorter_is_ruled_out(base, &variant->scenario,
                                                   matrix->veto.count ? NULL : &matrix->veto)
                            : variant->change.veto.count > 0;
@@ -189,7 +193,7 @@ static void add_row(struct matrix *matrix, uint32_t side, struct chosen_cause wa
 
 /* ---- scales ---- */
 
-static struct scale scale_of(const struct parameter *axis)
+static struct scale parameter_scale(const struct parameter *axis)
 {
     struct scale scale = {.numeric = !axis->of_files,
                           .is_time = axis->in_ms,
@@ -213,7 +217,8 @@ static struct scale scale_of(const struct parameter *axis)
 
 /* ---- the whole study ---- */
 
-/* The criteria come from the first row that loses a leader, as the table's failovers do. */
+/* The default metrics are chosen for the first row that loses a leader, so that they match the
+ * failovers shown in the table. */
 void matrix_add_criteria(struct compare_report *report, const char *const *metrics, uint32_t count)
 {
     struct runs *runs = report->runs;
@@ -228,20 +233,20 @@ void matrix_add_criteria(struct compare_report *report, const char *const *metri
     }
 }
 
-/* Vetoes best rows whose timeout is too short, which even the scenario's own timeout may be. This
- * takes extra runs, so only the best rows are checked, and only if the timeout varies. Returns true
- * if a row was vetoed. */
+/* Marks the best rows as vetoed if their timeout is too short, even if it is the scenario's own
+ * timeout. The test takes extra runs, so it is done only for the best rows, and only if the timeout
+ * varies in the study. Returns true if a row was vetoed. */
 static bool veto_best_rows(struct matrix *matrix, uint64_t *checked)
 {
     bool vetoed = false;
     for (uint64_t left = matrix->extremes.best & ~*checked; left; left &= left - 1) {
-        uint32_t row = rows_first(left);
-        const struct scenario *own = &matrix_variant(matrix, row)->scenario;
+        uint32_t row = first_row_in_set(left);
+        const struct scenario *own = &matrix_row_scenario(matrix, row)->scenario;
         struct text why = {0};
         bool varies = false;
         for (uint32_t other = 0; other < matrix->table.count; other++)
             varies |= matrix->outcomes[other].vetoed ||
-                      shortens_timeouts(&matrix_variant(matrix, other)->scenario, own);
+                      shortens_timeouts(&matrix_row_scenario(matrix, other)->scenario, own);
         if (varies && timeouts_are_too_short(own, matrix->veto.count ? &why : &matrix->veto)) {
             vetoed = matrix->outcomes[row].vetoed = true;
             if (!matrix->report->judged)
@@ -272,14 +277,14 @@ static void judge_rows(struct matrix *matrix)
     if (!matrix->lead && matrix->result_count)
         matrix->lead = matrix->results;
     do
-        matrix->extremes = matrix_extremes(matrix);
+        matrix->extremes = matrix_find_best_and_worst(matrix);
     while (veto_best_rows(matrix, &checked));
 }
 
 struct matrix *matrix_new(const struct compare_report *report, const struct scenario *base)
 {
     struct matrix *matrix = allocate(1, sizeof *matrix);
-    struct chosen_cause cause = choose_cause(report->runs);
+    struct chosen_cause cause = choose_failover_cause(report->runs);
     must(report->axis_count > 0 && report->judged == !base);
     matrix->report = report;
     matrix->has_placeholders = delays_are_placeholders(base ? base : &report->variants[0].scenario);
@@ -291,7 +296,7 @@ struct matrix *matrix_new(const struct compare_report *report, const struct scen
         matrix->table.keys[i] = report->axes[i].path;
         text_add(&matrix->table.titles[i], "%s%s", text_of(&report->axes[i].title),
                  report->axes[i].in_ms && !ends_with(report->axes[i].path, ".ms") ? " (ms)" : "");
-        matrix->scales[i] = scale_of(&report->axes[i]);
+        matrix->scales[i] = parameter_scale(&report->axes[i]);
     }
     for (uint32_t side = report->first_row; side < report->side_count; side++)
         add_row(matrix, side, cause, base);
@@ -324,13 +329,13 @@ enum verdict matrix_verdict(const struct matrix *matrix)
     for (uint32_t row = 0; row < matrix->table.count; row++) {
         if (matrix->outcomes[row].verdict < worst)
             worst = matrix->outcomes[row].verdict;
-        worst = objectives_verdict(&matrix_variant(matrix, row)->objectives, worst);
+        worst = objectives_verdict(&matrix_row_scenario(matrix, row)->objectives, worst);
     }
     return worst;
 }
 
-/* A study is expected to find values that are worse than A, so these turn the light red only in a
- * gate. */
+/* Rows that are worse than A make the light red only if the study is used as a gate. Otherwise
+ * finding such rows is the study's purpose, and the light is amber. */
 enum light matrix_light(const struct matrix *matrix)
 {
     const struct compare_report *report = matrix->report;

@@ -6,7 +6,7 @@
 #include "sim/analysis/compare/report.h"
 #include "sim/show/table.h"
 
-/* How the runs of one row ended. */
+/* How the runs of one parameter combination (a row of the study's table) ended. */
 struct row_outcome {
     enum verdict verdict; /* the most serious verdict of any run */
     struct side_failure failure;
@@ -20,7 +20,7 @@ struct row_outcome {
     bool vetoed;          /* its timeout is too short to be advised */
 };
 
-/* The part of a change_verdict that decides whether a result differs between two rows. */
+/* Which comparison decides whether a result differs between two parameter combinations. */
 enum judged_by {
     JUDGED_BY_NOTHING,
     JUDGED_BY_CRITERION,
@@ -29,7 +29,7 @@ enum judged_by {
     JUDGED_BY_HARM
 };
 
-/* The values of one result, or of a metric that the user named, across all rows. */
+/* The values of one result, such as failover time, for all parameter combinations. */
 struct result_series {
     const char *key, *names[TABLE_FIGURES];
     char title[128];
@@ -50,7 +50,7 @@ struct scale {
 
 enum { RESULT_SERIES_MAX = QUANTITIES + CRITERIA_MAX + HARM_COUNT + 1 };
 
-/* A significant change in one statistic from one row to another. */
+/* A significant change in one statistic between two parameter combinations (rows). */
 struct row_step {
     const struct result_series *result; /* NULL if there is no such change */
     const char *statistic;
@@ -65,7 +65,7 @@ static inline bool step_rises(const struct row_step *step)
     return step->figures[1].value > step->figures[0].value;
 }
 
-/* The parts of a change_verdict that a study needs. */
+/* The comparison of two parameter combinations, reduced to what a study prints. */
 struct row_change {
     enum rating rating;
     bool weaker_acks, fails_checks;
@@ -79,13 +79,13 @@ struct trend {
     enum rating rating;             /* the worst verdict between two values */
 };
 
-/* A set of rows has one bit per row. */
+/* A set of rows (parameter combinations) is a bit mask with one bit per row. */
 _Static_assert(SIDES_MAX <= 64, "a set of rows is one word");
 static inline uint64_t row_bit(uint32_t row)
 {
     return UINT64_C(1) << row;
 }
-static inline uint32_t rows_first(uint64_t rows)
+static inline uint32_t first_row_in_set(uint64_t rows)
 {
     return (uint32_t)__builtin_ctzll(rows);
 }
@@ -96,8 +96,8 @@ static inline uint32_t rows_count(uint64_t rows)
 
 struct extremes {
     uint64_t best, worst;
-    uint64_t measured; /* rows that beat `best`, but whose timeout is too short */
-    uint64_t traded;   /* unbeaten rows that are trade-offs; `best` is then empty */
+    uint64_t measured; /* rows better than `best`, but with too short a timeout */
+    uint64_t traded;   /* top rows, if each has a drawback; `best` is then empty */
 };
 
 struct matrix {
@@ -110,7 +110,7 @@ struct matrix {
     uint32_t result_count;
     /* The result in the headline and the first chart; NULL if nothing ran. */
     const struct result_series *lead;
-    struct row_change **changes; /* cache of matrix_change, at [from * rows + to] */
+    struct row_change **changes; /* cache of matrix_compare_rows, at [from * rows + to] */
     struct trend trends[AXES_MAX];
     struct extremes extremes;
     uint64_t harmed;                 /* the rows with any harm */
@@ -118,25 +118,27 @@ struct matrix {
     bool of_cold_starts, of_partitions;
     bool has_named;        /* the user named a metric; it is in `results` only if it has values */
     bool has_placeholders; /* the original scenario's delays were not measured */
-    struct text veto;      /* the reason for the first vetoed row */
+    struct text veto;      /* why the first vetoed row's timeout is too short */
 };
 
-/* Requests the named metrics, or else the default criteria. Call it before the runs of a study that
- * has no side A. */
+/* Asks the runs to measure the given metrics, or the default metrics if there are none. Call it
+ * before the runs, unless the study compares its rows with a scenario A. */
 void matrix_add_criteria(struct compare_report *report, const char *const *metrics, uint32_t count);
-/* Builds the study from finished runs. `base` is the scenario without the parameters, or NULL if
- * side A is that scenario. */
+/* Builds the study from finished runs. `base` is the original scenario without the varied
+ * parameters, or NULL if that scenario was run as A. */
 struct matrix *matrix_new(const struct compare_report *report, const struct scenario *base);
 void matrix_free(struct matrix *matrix);
-/* Returns the name of a check that a row with the verdict EXPECTATION failed. */
-const char *matrix_first_check(const struct row_outcome *outcome, const struct scenario *scenario);
+/* Returns the name of the first check that a row failed. The row's verdict must be
+ * VERDICT_EXPECTATION. */
+const char *matrix_first_failed_check(const struct row_outcome *outcome,
+                                      const struct scenario *scenario);
 /* Did all seeds run? */
 bool matrix_is_complete(const struct matrix *matrix);
-static inline const struct variant *matrix_variant(const struct matrix *matrix, uint32_t row)
+static inline const struct variant *matrix_row_scenario(const struct matrix *matrix, uint32_t row)
 {
     return &matrix->report->variants[matrix->report->first_row + row];
 }
-static inline uint64_t matrix_rows(const struct matrix *matrix)
+static inline uint64_t matrix_all_rows_mask(const struct matrix *matrix)
 {
     return row_bit((uint32_t)matrix->table.count) - 1;
 }
@@ -158,21 +160,25 @@ void matrix_add_series(struct matrix *matrix);
 
 /* ---- steps.c ---- */
 
-const struct row_change *matrix_change(const struct matrix *matrix, uint32_t from, uint32_t to);
-/* Returns the most important result that gets better, or worse, between two rows; or NULL. */
-const struct row_step *matrix_step(const struct matrix *matrix, uint32_t from, uint32_t to,
-                                   enum rating rating);
-/* Returns a time that changes the same way between the step's rows, but by far more; or NULL. A
- * client's own timeout, for example, can hide a much slower failover. */
-const struct row_step *matrix_larger_step(const struct matrix *matrix, const struct row_step *step);
+const struct row_change *matrix_compare_rows(const struct matrix *matrix, uint32_t from,
+                                             uint32_t to);
+/* Returns the most important result whose change from row `from` to row `to` has this rating, or
+ * NULL. */
+const struct row_step *matrix_main_change(const struct matrix *matrix, uint32_t from, uint32_t to,
+                                          enum rating rating);
+/* Returns another duration that changes in the same direction between the same two rows, but by
+ * far more; or NULL. For example, a client's own timeout can cap its wait and hide a much slower
+ * failover. */
+const struct row_step *matrix_much_larger_change(const struct matrix *matrix,
+                                                 const struct row_step *step);
 /* Returns true if the two rows have the same value for every parameter except `axis`. */
-bool matrix_same_except_axis(const struct matrix *matrix, uint32_t first, uint32_t second,
-                             uint32_t axis);
+bool rows_differ_only_in_parameter(const struct matrix *matrix, uint32_t first, uint32_t second,
+                                   uint32_t axis);
 struct trend matrix_trend(const struct matrix *matrix, uint32_t axis);
 
 /* ---- extremes.c ---- */
 
-/* The reason why a row cannot be recommended, whatever its figures. */
+/* The reason why a parameter combination cannot be recommended, however good its times are. */
 enum row_obstacle {
     OBSTACLE_NONE,
     OBSTACLE_VETO,
@@ -181,10 +187,10 @@ enum row_obstacle {
     OBSTACLE_UNSAFE,
     OBSTACLES
 };
-enum row_obstacle matrix_obstacle(const struct matrix *matrix, uint32_t row);
-/* Is each of two unbeaten rows worse than the other in some way? */
+enum row_obstacle matrix_why_not_recommended(const struct matrix *matrix, uint32_t row);
+/* Returns true if each of two top-ranked rows is worse than the other in some way. */
 bool matrix_is_trade_off(const struct matrix *matrix, uint32_t row, uint32_t other);
-struct extremes matrix_extremes(const struct matrix *matrix);
+struct extremes matrix_find_best_and_worst(const struct matrix *matrix);
 
 /* ---- findings.c ---- */
 
@@ -193,13 +199,14 @@ uint32_t matrix_best_row(const struct matrix *matrix);
 /* Appends a phrase that names the rows, such as "with 3 nodes or 5 nodes", "in every row" or "in 4
  * of 9 rows". */
 void matrix_describe_rows(const struct matrix *matrix, uint64_t rows, struct text *text);
-void matrix_findings(const struct matrix *matrix, struct text *text);
+void matrix_findings_text(const struct matrix *matrix, struct text *text);
 
 /* ---- headline.c ---- */
 
-/* Returns the first row, in order of value, with a harm that not all rows have, or else the first
- * with any harm. Returns the number of rows if there is none. */
-uint32_t matrix_first_harm(const struct matrix *matrix, enum harm_id *harm);
+/* Returns the first row, in order of parameter values, with a harm that some other row avoids.
+ * Falls back to the first row with any harm, and then to the number of rows. Stores the harm in
+ * `harm`. */
+uint32_t matrix_first_harmed_row(const struct matrix *matrix, enum harm_id *harm);
 /* Appends the headline: failures, harms, trends, and the best and worst values. */
 void matrix_headline(const struct matrix *matrix, struct text *text);
 

@@ -14,18 +14,19 @@
 
 /* ---- the parts of all formats ---- */
 
-/* Returns the row's result for the same objective if its state equals that of `wanted`, or else
- * NULL. */
+/* Returns the row's result for the same objective as `wanted`, if both have the same state (met,
+ * missed or undecided). Returns NULL otherwise. */
 static const struct objective_answer *
 matching_objective_result(const struct matrix *matrix, uint32_t row,
                           const struct objective_answer *wanted)
 {
     const struct objective_answer *own =
-        find_matching_objective(&matrix_variant(matrix, row)->objectives, wanted);
+        find_matching_objective(&matrix_row_scenario(matrix, row)->objectives, wanted);
     return own && own->state == wanted->state ? own : NULL;
 }
 
-/* Prints one line for all rows with this objective result, unless an earlier row has printed it. */
+/* Prints one line that names all rows in which an objective has this state. Prints nothing if a
+ * row before `first` has already produced that line. */
 static void print_objective(const struct matrix *matrix, uint32_t first,
                             const struct objective_answer *answer, struct doc *doc)
 {
@@ -62,12 +63,12 @@ static void print_objectives(const struct matrix *matrix, struct doc *doc)
 {
     for (uint32_t i = 0; i < OBJECTIVES_MAX; i++)
         for (uint32_t row = 0; row < matrix->table.count; row++)
-            if (i < matrix_variant(matrix, row)->objectives.count)
-                print_objective(matrix, row, &matrix_variant(matrix, row)->objectives.items[i],
+            if (i < matrix_row_scenario(matrix, row)->objectives.count)
+                print_objective(matrix, row, &matrix_row_scenario(matrix, row)->objectives.items[i],
                                 doc);
 }
 
-static void print_comparison_with_a(const struct compare_report *report, struct doc *doc)
+static void print_comparison_with_original(const struct compare_report *report, struct doc *doc)
 {
     const struct results *results = &report->runs->sides[0].results;
     enum result_kind kind = results_main_failover(results) ? RESULT_FAILOVER : RESULT_CONVERGENCE;
@@ -92,11 +93,11 @@ static void print_comparison_with_a(const struct compare_report *report, struct 
 }
 
 /* Prints how the rows compare with A, and why the gate fails if it does. */
-static void print_gate(const struct compare_report *report, struct doc *doc)
+static void print_gate_result(const struct compare_report *report, struct doc *doc)
 {
     if (!report->judged)
         return;
-    print_comparison_with_a(report, doc);
+    print_comparison_with_original(report, doc);
     struct compare_findings findings = findings_in_order(report);
     const struct compare_finding *first = findings.items;
     if (report->is_gate && change_gate(&report->variants[first->side].change) != VERDICT_PASS) {
@@ -111,8 +112,8 @@ static void print_gate(const struct compare_report *report, struct doc *doc)
         compare_failures(report, doc);
 }
 
-static void print_series(const struct matrix *matrix, const struct result_series *result,
-                         struct doc *doc)
+static void print_result_per_row(const struct matrix *matrix, const struct result_series *result,
+                                 struct doc *doc)
 {
     int figures = 1;
     for (uint32_t row = 0; row < matrix->table.count; row++)
@@ -176,8 +177,8 @@ static void print_replay_command(const struct matrix *matrix, struct doc *doc)
     text_add(doc_command(doc, "", 2), "%s", text_of(command));
 }
 
-/* Prints a copy of the table with readable labels, because JSON and CSV need the original keys and
- * the word "vetoed". */
+/* Prints the table with readable parameter values, and "not advised" instead of "vetoed". It
+ * edits a copy, because JSON and CSV need the original text. */
 static void print_rows(const struct matrix *matrix, struct doc *doc)
 {
     struct results_table table = matrix->table;
@@ -190,7 +191,8 @@ static void print_rows(const struct matrix *matrix, struct doc *doc)
             table.rows[row].change = advice;
         for (uint32_t i = 0; i < table.key_count; i++) {
             table.rows[row].keys[i] = (struct text){0};
-            parameter_plain_value(matrix_variant(matrix, row)->values[i], &table.rows[row].keys[i]);
+            parameter_plain_value(matrix_row_scenario(matrix, row)->values[i],
+                                  &table.rows[row].keys[i]);
         }
     }
     table_print(&table, 0, table.count, doc);
@@ -207,7 +209,7 @@ static void print_table(const struct matrix *matrix, struct doc *doc)
         const struct result_series *result = &matrix->results[i];
         if (result->named ||
             (result == matrix->lead && !result->in_table && result->source != JUDGED_BY_HARM))
-            print_series(matrix, result, doc);
+            print_result_per_row(matrix, result, doc);
     }
     print_rows(matrix, doc);
     if (doc->format == DOC_TEXT)
@@ -215,7 +217,7 @@ static void print_table(const struct matrix *matrix, struct doc *doc)
     print_replay_command(matrix, doc);
 }
 
-static void print_method(const struct matrix *matrix, struct doc *doc)
+static void print_seeds_and_caveats(const struct matrix *matrix, struct doc *doc)
 {
     const struct compare_report *report = matrix->report;
     const struct runs *runs = report->runs;
@@ -248,7 +250,7 @@ void matrix_print(const struct matrix *matrix, struct doc *doc)
     matrix_headline(matrix, doc_paragraph(doc, "", 0));
     doc_paint(doc, light_paint(matrix_light(matrix)));
     print_objectives(matrix, doc);
-    print_gate(matrix->report, doc);
+    print_gate_result(matrix->report, doc);
     print_notes(matrix->report, doc);
     print_table(matrix, doc);
     bool folds = doc->format == DOC_MARKDOWN;
@@ -257,7 +259,7 @@ void matrix_print(const struct matrix *matrix, struct doc *doc)
         comment_fold(doc, "Details");
     }
     table_legend(&matrix->table, doc);
-    print_method(matrix, doc);
+    print_seeds_and_caveats(matrix, doc);
     if (folds)
         comment_fold_end(doc);
 }
@@ -274,11 +276,11 @@ void matrix_markdown(const struct matrix *matrix, FILE *out)
 
 /* ---- JSON ---- */
 
-static cJSON *tree_of_study_row(const struct matrix *matrix, uint32_t row)
+static cJSON *study_row_to_json(const struct matrix *matrix, uint32_t row)
 {
     const struct row_outcome *outcome = &matrix->outcomes[row];
     cJSON *object = tree_of_table_row(&matrix->table, &matrix->table.rows[row]);
-    objectives_add_json(object, &matrix_variant(matrix, row)->objectives);
+    objectives_add_json(object, &matrix_row_scenario(matrix, row)->objectives);
     cJSON *harms = cJSON_AddObjectToObject(object, "harm_runs");
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
         if (outcome->with_harm[id].runs)
@@ -302,7 +304,7 @@ cJSON *matrix_tree(const struct matrix *matrix)
     struct text headline = {0};
     uint64_t worst = matrix->extremes.worst;
     enum harm_id harm = HARM_COUNT;
-    uint32_t first_harm = matrix_first_harm(matrix, &harm);
+    uint32_t first_harm = matrix_first_harmed_row(matrix, &harm);
     matrix_headline(matrix, &headline);
     tree_add_text(object, "schema", "raftsim-study/1");
     tree_add_text(object, "headline", text_of(&headline));
@@ -310,20 +312,21 @@ cJSON *matrix_tree(const struct matrix *matrix)
     tree_add_text(object, "main_result", matrix->lead ? matrix->lead->key : "");
     tree_add_value(object, "best",
                    (struct value){matrix->extremes.best != 0, matrix_best_row(matrix)});
-    tree_add_value(object, "worst", (struct value){worst != 0, worst ? rows_first(worst) : 0});
+    tree_add_value(object, "worst",
+                   (struct value){worst != 0, worst ? first_row_in_set(worst) : 0});
     tree_add_value(object, "first_harm",
                    (struct value){first_harm < matrix->table.count, first_harm});
     cJSON *rows = cJSON_AddArrayToObject(object, "rows");
     for (uint32_t row = 0; row < matrix->table.count; row++)
-        cJSON_AddItemToArray(rows, tree_of_study_row(matrix, row));
+        cJSON_AddItemToArray(rows, study_row_to_json(matrix, row));
     text_close(&headline);
     return object;
 }
 
 /* ---- the page ---- */
 
-static void add_tile(const struct matrix *matrix, const struct row_step *step, uint32_t axis,
-                     struct doc *doc)
+static void add_largest_change_tile(const struct matrix *matrix, const struct row_step *step,
+                                    uint32_t axis, struct doc *doc)
 {
     struct short_text values[2];
     struct text note = {0}, rows[2] = {{0}};
@@ -351,7 +354,7 @@ static void add_tiles(const struct matrix *matrix, struct doc *doc)
         for (uint32_t axis = 0; axis < matrix->report->axis_count; axis++)
             if (matrix->trends[axis].step &&
                 matrix->trends[axis].step->result == &matrix->results[i])
-                add_tile(matrix, matrix->trends[axis].step, axis, doc);
+                add_largest_change_tile(matrix, matrix->trends[axis].step, axis, doc);
     doc_print(doc, "</div>\n");
 }
 
@@ -366,7 +369,7 @@ enum drawn matrix_web(const void *of, const char *folder, const char *name, stru
     web_sentence(&doc, matrix_light(matrix), text_of(&words));
     add_tiles(matrix, &doc);
     print_objectives(matrix, &doc);
-    print_gate(report, &doc);
+    print_gate_result(report, &doc);
     print_notes(report, &doc);
     enum drawn drawn = matrix_draw(matrix, folder, name, &doc, error);
     web_section(&doc, "results", "Results");
@@ -377,7 +380,7 @@ enum drawn matrix_web(const void *of, const char *folder, const char *name, stru
     struct text *cluster = doc_paragraph(&doc, "", 0);
     text_add(cluster, "%s%s: ", report->first_row ? "" : "At ", side_name(report, 0).text);
     settings_words(scenario, cluster);
-    print_method(matrix, &doc);
+    print_seeds_and_caveats(matrix, &doc);
     text_clear(&words);
     text_add(&words, "%s/index.html", folder);
     struct web_page page = {text_of(&words), "study", scenario->name, scenario->description};

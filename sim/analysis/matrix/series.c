@@ -4,7 +4,8 @@
 
 #include "sim/analysis/matrix/matrix.h"
 
-/* Initialises the next series. It is not counted until keep_if_known accepts it. */
+/* Initialises the next slot in matrix->results. The slot is kept only if the caller then
+ * increments result_count. */
 static struct result_series *begin_series(struct matrix *matrix, const char *title,
                                           enum judged_by source, uint32_t index)
 {
@@ -15,7 +16,7 @@ static struct result_series *begin_series(struct matrix *matrix, const char *tit
     return result;
 }
 
-static void keep_if_known(struct matrix *matrix)
+static void keep_series_if_any_value(struct matrix *matrix)
 {
     for (size_t row = 0; row < matrix->table.count; row++)
         if (matrix->results[matrix->result_count].figures[row][FIGURE_TYPICAL].known) {
@@ -25,8 +26,8 @@ static void keep_if_known(struct matrix *matrix)
 }
 
 /* Adds the series for a column of the table, unless it exists already. */
-static void add_quantity(struct matrix *matrix, enum quantity quantity, enum judged_by source,
-                         uint32_t index)
+static void add_column_series(struct matrix *matrix, enum quantity quantity, enum judged_by source,
+                              uint32_t index)
 {
     for (uint32_t i = 0; i < matrix->result_count; i++)
         if (matrix->results[i].key == quantity_key(quantity))
@@ -42,10 +43,11 @@ static void add_quantity(struct matrix *matrix, enum quantity quantity, enum jud
         for (size_t row = 0; row < matrix->table.count; row++)
             result->figures[row][figure] = matrix->table.rows[row].figures[quantity][figure];
     }
-    keep_if_known(matrix);
+    keep_series_if_any_value(matrix);
 }
 
-static struct table_figure percentile_figure(const struct drawn_samples *samples, uint64_t percent)
+static struct table_figure percentile_with_interval(const struct drawn_samples *samples,
+                                                    uint64_t percent)
 {
     uint64_t rank = quantile_rank(samples->all, percent, 100);
     if (!rank || rank > samples->count || (percent > 50 && samples->all < RESULT_P99_SAMPLES))
@@ -57,7 +59,8 @@ static struct table_figure percentile_figure(const struct drawn_samples *samples
                                      result_quantile_bounds(sorted, samples->independent, percent)};
 }
 
-static void fill_metric(struct matrix *matrix, struct result_series *result, uint32_t position)
+static void fill_series_from_metric(struct matrix *matrix, struct result_series *result,
+                                    uint32_t position)
 {
     const struct compare_report *report = matrix->report;
     const struct asked_metric *metric = &report->runs->metrics[position];
@@ -73,8 +76,8 @@ static void fill_metric(struct matrix *matrix, struct result_series *result, uin
         compare_pairs(&own, report->runs, position, side, side);
         struct drawn_samples samples = samples_to_draw(own.samples);
         if (!by_mean) {
-            figures[FIGURE_TYPICAL] = percentile_figure(&samples, 50);
-            figures[FIGURE_TAIL] = percentile_figure(&samples, 99);
+            figures[FIGURE_TYPICAL] = percentile_with_interval(&samples, 50);
+            figures[FIGURE_TAIL] = percentile_with_interval(&samples, 99);
         } else if (samples.count) {
             figures[FIGURE_TYPICAL] =
                 (struct table_figure){true, .value = sample_mean(own.samples)};
@@ -82,11 +85,12 @@ static void fill_metric(struct matrix *matrix, struct result_series *result, uin
         free(samples.items);
         compare_close(&own);
     }
-    keep_if_known(matrix);
+    keep_series_if_any_value(matrix);
 }
 
 /* Returns the column of the table that a criterion judges, or QUANTITIES. */
-static enum quantity column_of(const struct matrix *matrix, const struct criterion *row)
+static enum quantity table_column_of_criterion(const struct matrix *matrix,
+                                               const struct criterion *row)
 {
     const char *result = row && row->results[0] ? row->results[0] : "";
     const char *names[QUANTITIES] = {
@@ -101,37 +105,39 @@ static enum quantity column_of(const struct matrix *matrix, const struct criteri
     return quantity;
 }
 
-static void add_criterion(struct matrix *matrix, uint32_t index)
+static void add_criterion_series(struct matrix *matrix, uint32_t index)
 {
     const struct compare_report *report = matrix->report;
     const struct chosen_criterion *chosen = &report->criteria.items[index];
     const char *title = criteria_tolerance(&report->criteria, chosen, report->runs, 0).title;
-    if (column_of(matrix, chosen->row) < QUANTITIES) {
-        add_quantity(matrix, column_of(matrix, chosen->row), JUDGED_BY_CRITERION, index);
+    if (table_column_of_criterion(matrix, chosen->row) < QUANTITIES) {
+        add_column_series(matrix, table_column_of_criterion(matrix, chosen->row),
+                          JUDGED_BY_CRITERION, index);
         return;
     }
     struct result_series *result =
         begin_series(matrix, title ? title : report->runs->metrics[chosen->metric].name,
                      JUDGED_BY_CRITERION, index);
     result->named = !chosen->row;
-    fill_metric(matrix, result, chosen->metric);
+    fill_series_from_metric(matrix, result, chosen->metric);
 }
 
-/* The comparison of Raft's elections also judges the time in outages and term churn. */
+/* Adds the series for time without a leader and for term churn. Both are judged as part of
+ * criterion `index`, which compares Raft elections. */
 static void add_outages_and_churn(struct matrix *matrix, uint32_t index)
 {
     const struct runs *runs = matrix->report->runs;
     for (uint32_t i = 0; i < runs->metric_count; i++)
         if (strcmp(runs->metrics[i].name, "outage.total_ms") == 0)
-            fill_metric(matrix,
-                        begin_series(matrix, "time without a leader", JUDGED_BY_OUTAGES, index), i);
+            fill_series_from_metric(
+                matrix, begin_series(matrix, "time without a leader", JUDGED_BY_OUTAGES, index), i);
     if (!matrix->table.rows[0].of_partitions)
-        add_quantity(matrix, QUANTITY_CHURN, JUDGED_BY_CHURN, index);
+        add_column_series(matrix, QUANTITY_CHURN, JUDGED_BY_CHURN, index);
 }
 
-/* Failover times mean little if some rows have no failover, so in that case they rank after the
- * time without a leader. */
-static void add_criteria(struct matrix *matrix)
+/* Adds a series for each compared metric. If some rows have no failover, failover times mean
+ * little, so they come after the time without a leader. */
+static void add_all_criterion_series(struct matrix *matrix)
 {
     const struct criteria *criteria = &matrix->report->criteria;
     bool all_fail_over = true;
@@ -143,13 +149,13 @@ static void add_criteria(struct matrix *matrix)
             enum episode_set episodes = row ? row->episodes : EPISODES_NONE;
             if (late ==
                 (episodes == EPISODES_OF_START || (episodes != EPISODES_NONE && !all_fail_over)))
-                add_criterion(matrix, i);
+                add_criterion_series(matrix, i);
             if (!late && row && row->with_churn)
                 add_outages_and_churn(matrix, i);
         }
 }
 
-static void add_harms(struct matrix *matrix, bool events)
+static void add_harm_series(struct matrix *matrix, bool events)
 {
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         if (events != (harm_at(id)->kind == HARM_EVENT && !harms_have(HARMS_OF_SCENARIO, id)))
@@ -170,18 +176,19 @@ static void add_harms(struct matrix *matrix, bool events)
     }
 }
 
-/* Lost data and broken safety do not show in any time, so they come first. For the other harms,
- * times are more informative than a count of runs. */
+/* Adds all result series, most important first. Harms such as lost data or broken safety come
+ * before the times, in which they do not show. Other harms come last, because times say more about
+ * them than a count of runs. */
 void matrix_add_series(struct matrix *matrix)
 {
     static const enum quantity columns[] = {QUANTITY_WAIT, QUANTITY_FAILOVER, QUANTITY_CONVERGENCE,
                                             QUANTITY_CHURN};
     if (!matrix->has_named)
-        add_harms(matrix, true);
-    add_criteria(matrix);
+        add_harm_series(matrix, true);
+    add_all_criterion_series(matrix);
     if (matrix->has_named)
-        add_harms(matrix, true);
-    add_harms(matrix, false);
+        add_harm_series(matrix, true);
+    add_harm_series(matrix, false);
     for (size_t i = 0; i < countof(columns); i++)
-        add_quantity(matrix, columns[i], JUDGED_BY_NOTHING, 0);
+        add_column_series(matrix, columns[i], JUDGED_BY_NOTHING, 0);
 }

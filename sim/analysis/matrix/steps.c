@@ -1,5 +1,5 @@
-/* Compares pairs of rows with sim/analysis/change, and finds the result that each parameter
- * changes. */
+/* Compares pairs of parameter combinations (rows), and finds the most important result that each
+ * parameter changes. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,8 +8,9 @@
 
 /* ---- two rows ---- */
 
-/* Stores the step only if the printed figures differ, and in the direction of its verdict. */
-static void store_step_if_visible(struct row_step *steps, struct row_step step)
+/* Stores a change between two rows only if a reader can see it: the printed values must differ,
+ * in the direction that the rating claims. */
+static void store_change_if_visible(struct row_step *steps, struct row_step step)
 {
     const struct result_series *result = step.result;
     const struct table_figure *ends = step.figures;
@@ -23,28 +24,28 @@ static void store_step_if_visible(struct row_step *steps, struct row_step step)
         *steps = step;
 }
 
-static void store_figure_step(struct row_step *steps, struct row_step step, int figure,
-                              enum rating rating)
+static void store_table_value_change(struct row_step *steps, struct row_step step, int figure,
+                                     enum rating rating)
 {
     step.rating = rating;
     step.statistic = step.result->names[figure];
     for (int end = 0; end < 2; end++)
         step.figures[end] = step.result->figures[step.rows[end]][figure];
-    store_step_if_visible(&steps[figure], step);
+    store_change_if_visible(&steps[figure], step);
 }
 
-static void store_statistic_step(struct row_step *kept, struct row_step step,
-                                 const struct change *change)
+static void store_statistic_change(struct row_step *kept, struct row_step step,
+                                   const struct change *change)
 {
     step.rating = change->judged;
     step.statistic = change->name;
     step.figures[0] = (struct table_figure){change->a.known, .value = change->a.number};
     step.figures[1] = (struct table_figure){change->b.known, .value = change->b.number};
-    store_step_if_visible(kept, step);
+    store_change_if_visible(kept, step);
 }
 
-static void store_criterion_steps(struct row_step *steps, struct row_step step,
-                                  const struct comparison *c)
+static void store_criterion_changes(struct row_step *steps, struct row_step step,
+                                    const struct comparison *c)
 {
     const struct change *changes = c->changes;
     enum rating typical = changes[changes[CHANGE_P50].bounded ? CHANGE_P50 : CHANGE_SEED].judged;
@@ -52,37 +53,39 @@ static void store_criterion_steps(struct row_step *steps, struct row_step step,
                    step.result->figures[step.rows[1]][FIGURE_TYPICAL].at_least;
     if (c->verdict == RATING_UNSAFE || (c->by_outages && !is_open))
         return;
-    store_figure_step(steps, step, FIGURE_TYPICAL, is_open ? c->verdict : typical);
-    store_figure_step(steps, step, FIGURE_TAIL, changes[CHANGE_P99].judged);
-    store_statistic_step(&steps[STEP_P90], step, &changes[CHANGE_P90]);
-    store_statistic_step(&steps[STEP_MEAN], step, &changes[CHANGE_MEAN]);
+    store_table_value_change(steps, step, FIGURE_TYPICAL, is_open ? c->verdict : typical);
+    store_table_value_change(steps, step, FIGURE_TAIL, changes[CHANGE_P99].judged);
+    store_statistic_change(&steps[STEP_P90], step, &changes[CHANGE_P90]);
+    store_statistic_change(&steps[STEP_MEAN], step, &changes[CHANGE_MEAN]);
 }
 
-static void store_steps(struct row_step *steps, struct row_step step,
-                        const struct change_verdict *verdict)
+static void store_result_changes(struct row_step *steps, struct row_step step,
+                                 const struct change_verdict *verdict)
 {
     uint32_t at = step.result->index;
     switch (step.result->source) {
     case JUDGED_BY_CRITERION:
-        store_criterion_steps(steps, step, &verdict->comparisons[at]);
+        store_criterion_changes(steps, step, &verdict->comparisons[at]);
         break;
     case JUDGED_BY_OUTAGES:
-        store_figure_step(steps, step, FIGURE_TYPICAL, verdict->comparisons[at].outage.judged);
+        store_table_value_change(steps, step, FIGURE_TYPICAL,
+                                 verdict->comparisons[at].outage.judged);
         break;
     case JUDGED_BY_CHURN:
         for (int rate = RATE_TERMS; rate <= RATE_DISRUPTED; rate++)
-            store_figure_step(steps, step, FIGURE_TYPICAL,
-                              verdict->comparisons[at].rates[rate].judged);
+            store_table_value_change(steps, step, FIGURE_TYPICAL,
+                                     verdict->comparisons[at].rates[rate].judged);
         break;
     case JUDGED_BY_HARM:
-        store_figure_step(steps, step, FIGURE_TYPICAL, verdict->harms.rows[at].rating);
+        store_table_value_change(steps, step, FIGURE_TYPICAL, verdict->harms.rows[at].rating);
         break;
     case JUDGED_BY_NOTHING:
         break;
     }
 }
 
-const struct row_change *matrix_change(const struct matrix *matrix, uint32_t from, uint32_t to)
+const struct row_change *matrix_compare_rows(const struct matrix *matrix, uint32_t from,
+                                             uint32_t to)
 {
     const struct compare_report *report = matrix->report;
     struct row_change **kept = &matrix->changes[from * matrix->table.count + to];
@@ -92,25 +95,25 @@ const struct row_change *matrix_change(const struct matrix *matrix, uint32_t fro
         allocate(1, sizeof *change + matrix->result_count * sizeof *change->steps);
     if (from == to)
         return change;
-    struct change_verdict verdict = change_between(
+    struct change_verdict verdict = change_judge_combinations(
         report->runs, &report->criteria, report->first_row + from, report->first_row + to,
         report->judged ? report->variants[1].change.deciding->tolerance.share : 0);
-    change_weigh_objectives(&verdict, &matrix_variant(matrix, from)->objectives,
-                            &matrix_variant(matrix, to)->objectives);
+    change_weigh_objectives(&verdict, &matrix_row_scenario(matrix, from)->objectives,
+                            &matrix_row_scenario(matrix, to)->objectives);
     change->rating = verdict.rating;
     change->weaker_acks = verdict.harms.acks.rating == RATING_WORSE;
     change->fails_checks = verdict.harms.rows[ROW_MISSED].rating == RATING_WORSE;
     for (uint32_t i = 0; i < matrix->result_count; i++)
-        store_steps(change->steps[i], (struct row_step){&matrix->results[i], .rows = {from, to}},
-                    &verdict);
+        store_result_changes(change->steps[i],
+                             (struct row_step){&matrix->results[i], .rows = {from, to}}, &verdict);
     change_close(&verdict);
     return change;
 }
 
-const struct row_step *matrix_step(const struct matrix *matrix, uint32_t from, uint32_t to,
-                                   enum rating rating)
+const struct row_step *matrix_main_change(const struct matrix *matrix, uint32_t from, uint32_t to,
+                                          enum rating rating)
 {
-    const struct row_change *change = matrix_change(matrix, from, to);
+    const struct row_change *change = matrix_compare_rows(matrix, from, to);
     for (uint32_t i = 0; i < matrix->result_count; i++)
         for (const struct row_step *step = change->steps[i]; step < change->steps[i] + STEPS;
              step++)
@@ -121,8 +124,8 @@ const struct row_step *matrix_step(const struct matrix *matrix, uint32_t from, u
 
 /* ---- one parameter ---- */
 
-bool matrix_same_except_axis(const struct matrix *matrix, uint32_t first, uint32_t second,
-                             uint32_t axis)
+bool rows_differ_only_in_parameter(const struct matrix *matrix, uint32_t first, uint32_t second,
+                                   uint32_t axis)
 {
     const struct compare_report *report = matrix->report;
     for (uint32_t other = 0; other < report->axis_count; other++)
@@ -131,30 +134,33 @@ bool matrix_same_except_axis(const struct matrix *matrix, uint32_t first, uint32
     return true;
 }
 
-/* Comparing all pairs of numbers would take long, and would find more changes by chance. So each
- * value is compared with its neighbours and with both ends. */
-static bool is_compared(const struct matrix *matrix, uint32_t from, uint32_t to, uint32_t axis)
+/* Returns true if these two rows are compared to find a parameter's effect. A numeric value is
+ * compared only with its neighbours and with both ends of the range. Comparing all pairs would be
+ * slow, and would find more changes by chance. */
+static bool should_compare_rows(const struct matrix *matrix, uint32_t from, uint32_t to,
+                                uint32_t axis)
 {
     uint32_t low = matrix_value_rank(matrix, from, axis),
              high = matrix_value_rank(matrix, to, axis);
-    return low < high && matrix_same_except_axis(matrix, from, to, axis) &&
+    return low < high && rows_differ_only_in_parameter(matrix, from, to, axis) &&
            (low == 0 || high == low + 1 || high + 1 == matrix->report->axes[axis].count ||
             !matrix->scales[axis].numeric);
 }
 
-static double step_size(const struct row_step *step)
+static double absolute_change(const struct row_step *step)
 {
     return step ? fabs(step->figures[1].value - step->figures[0].value) : -1;
 }
 
-const struct row_step *matrix_larger_step(const struct matrix *matrix, const struct row_step *step)
+const struct row_step *matrix_much_larger_change(const struct matrix *matrix,
+                                                 const struct row_step *step)
 {
     enum { FAR_LARGER = 3 };
-    const struct row_change *change = matrix_change(matrix, step->rows[0], step->rows[1]);
+    const struct row_change *change = matrix_compare_rows(matrix, step->rows[0], step->rows[1]);
     for (uint32_t i = 0; step->result->is_time && i < matrix->result_count; i++) {
         const struct row_step *median = change->steps[i];
         if (median->result && median->result->is_time && median->rating == step->rating &&
-            step_size(median) > FAR_LARGER * step_size(step))
+            absolute_change(median) > FAR_LARGER * absolute_change(step))
             return median;
     }
     return NULL;
@@ -168,15 +174,15 @@ static struct trend trend_of_statistic(const struct matrix *matrix, uint32_t axi
     struct trend trend = {.rating = RATING_SAME};
     for (uint32_t from = 0; from < matrix->table.count; from++)
         for (uint32_t to = 0; to < matrix->table.count; to++) {
-            if (!is_compared(matrix, from, to, axis))
+            if (!should_compare_rows(matrix, from, to, axis))
                 continue;
-            const struct row_change *change = matrix_change(matrix, from, to);
+            const struct row_change *change = matrix_compare_rows(matrix, from, to);
             const struct row_step *step = &change->steps[result][statistic];
             trend.rating = rating_worst(trend.rating, change->rating);
-            if (step->result && step_size(step) > step_size(largest[step_rises(step)]))
+            if (step->result && absolute_change(step) > absolute_change(largest[step_rises(step)]))
                 largest[step_rises(step)] = step;
         }
-    bool rises = step_size(largest[1]) >= step_size(largest[0]);
+    bool rises = absolute_change(largest[1]) >= absolute_change(largest[0]);
     trend.step = largest[rises];
     trend.reverse = largest[!rises];
     return trend;
