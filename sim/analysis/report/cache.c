@@ -9,7 +9,7 @@
 
 /* Versions up to 0.5.0 wrote no manifest, so recognise their store by the hash of its runs in
  * index.html. */
-static bool belongs_to_page(const char *folder, const char *path)
+static bool is_store_named_in_page(const char *folder, const char *path)
 {
     char *page = file_text(path_join(folder, "index.html").text), stated[32];
     snprintf(stated, sizeof stated, "<code>%016" PRIx64, store_file_runs_hash(path));
@@ -21,10 +21,11 @@ static bool belongs_to_page(const char *folder, const char *path)
 /* The writer of a store. PROBABLY_BY_REPORT means that a sweep may also have written to it. */
 enum store_owner { OWNED_BY_USER, PROBABLY_BY_REPORT, OWNED_BY_REPORT };
 
-/* While the store is open, and therefore after a SIGKILL, the manifest holds the scenario's digest
- * instead of the file's hash. Reading the plan waits for any report that is still running, so the
- * manifest is read afterwards. */
-static enum store_owner owner_of(const char *folder, const char *path)
+/* Determines who wrote the store, from the folder's manifest. While a report has the store open,
+ * and so also after a SIGKILL, the manifest holds the scenario's digest instead of the file's hash.
+ * store_plan_read waits for any report that is still running, so it must come before reading the
+ * manifest. */
+static enum store_owner find_store_owner(const char *folder, const char *path)
 {
     struct store_plan plan;
     struct manifest listed = {0};
@@ -35,7 +36,8 @@ static enum store_owner owner_of(const char *folder, const char *path)
         if (manifest_has(&listed, RUN_CACHE_NAME, hash))
             owner = OWNED_BY_REPORT;
         else if (manifest_has(&listed, RUN_CACHE_NAME, strtoull(plan.kind, NULL, 16)) ||
-                 (!manifest_has_name(&listed, "index.html") && belongs_to_page(folder, path)))
+                 (!manifest_has_name(&listed, "index.html") &&
+                  is_store_named_in_page(folder, path)))
             owner = PROBABLY_BY_REPORT;
     }
     manifest_close(&listed);
@@ -43,15 +45,15 @@ static enum store_owner owner_of(const char *folder, const char *path)
     return owner;
 }
 
-/* A report that is killed at its start leaves an empty file. */
+/* An empty file counts as missing, because a report that is killed at its start leaves one. */
 static bool is_missing_or_empty(const char *path)
 {
     struct stat file;
     return stat(path, &file) != 0 || (S_ISREG(file.st_mode) && file.st_size == 0);
 }
 
-/* SQLite deletes any file with its journal's name, so detect files that are not journals. A real
- * journal begins with a magic number or has been zeroed. */
+/* Returns true if a file has the name of SQLite's journal but is not one; SQLite would delete
+ * it. A real journal begins with a magic number or has been zeroed. */
 static bool is_foreign_journal(const char *path)
 {
     char *bytes = S_ISREG(file_mode(path)) ? file_text(path) : NULL;
@@ -60,20 +62,20 @@ static bool is_foreign_journal(const char *path)
     return foreign;
 }
 
-static enum store_end refuse_file(const char *path, const char *reason, struct error *error)
+static enum store_end refuse_to_replace(const char *path, const char *reason, struct error *error)
 {
     refuse(error, "raftsim report: cannot replace %.300s, which %s; move it or use --store", path,
            reason);
     return STORE_REFUSED;
 }
 
-static bool record_digest(struct run_cache *cache, const struct columns *columns,
-                          struct error *error)
+static bool record_digest_in_manifest(struct run_cache *cache, const struct columns *columns,
+                                      struct error *error)
 {
     return out_folder_record(cache->folder, RUN_CACHE_NAME, columns->scenario->digest, error);
 }
 
-static bool move_aside(const char *folder, const char *path, struct error *error)
+static bool rename_old_store(const char *folder, const char *path, struct error *error)
 {
     struct short_text name;
     unsigned number = 1;
@@ -96,39 +98,41 @@ enum store_end run_cache_open(struct run_cache *cache, struct store **store,
     const struct joined_path path = path_join(folder, RUN_CACHE_NAME),
                              journal = path_join(folder, RUN_CACHE_NAME "-journal");
     if (out_folder_reserves(cache->folder, RUN_CACHE_NAME))
-        return refuse_file(path.text, "this command also uses", error);
+        return refuse_to_replace(path.text, "this command also uses", error);
     if (is_foreign_journal(journal.text))
-        return refuse_file(journal.text, "raftsim did not write", error);
+        return refuse_to_replace(journal.text, "raftsim did not write", error);
     if (!is_missing_or_empty(path.text) && !store_file_exists(path.text))
-        return refuse_file(path.text, "is not a raftsim results file", error);
-    enum store_owner owner = owner_of(folder, path.text);
+        return refuse_to_replace(path.text, "is not a raftsim results file", error);
+    enum store_owner owner = find_store_owner(folder, path.text);
     if (!is_missing_or_empty(path.text)) {
         enum store_end end = store_open(store, path.text, columns, settings, error);
         if (end == STORE_FAILED)
             return end;
         if (end == STORE_OPEN && !store_is_older(*store)) {
             cache->is_own = owner == OWNED_BY_REPORT;
-            return owner == OWNED_BY_USER || record_digest(cache, columns, error) ? end
-                                                                                  : STORE_FAILED;
+            return owner == OWNED_BY_USER || record_digest_in_manifest(cache, columns, error)
+                       ? end
+                       : STORE_FAILED;
         }
         if (owner == OWNED_BY_USER)
-            return refuse_file(path.text, "may hold data that another command stored", error);
+            return refuse_to_replace(path.text, "may hold data that another command stored", error);
         if (*store)
             store_close(*store, error);
         *store = NULL;
         *error = (struct error){""};
         if (owner == OWNED_BY_REPORT)
             remove(path.text);
-        else if (!move_aside(folder, path.text, error))
+        else if (!rename_old_store(folder, path.text, error))
             return STORE_FAILED;
     }
     cache->is_own = true;
-    return record_digest(cache, columns, error)
+    return record_digest_in_manifest(cache, columns, error)
                ? store_open(store, path.text, columns, settings, error)
                : STORE_FAILED;
 }
 
-/* If this fails, the digest stays in the manifest and still identifies the store. */
+/* Errors are ignored: the scenario's digest then stays in the manifest and still identifies the
+ * store. */
 void run_cache_close(struct run_cache *cache)
 {
     uint64_t hash;

@@ -14,8 +14,8 @@ struct run_cache {
     bool is_own;               /* only reports have written to the open store */
 };
 
-/* Works like store_open. If `sweep` created the store for the same scenario, runs are added to
- * it. */
+/* Opens or creates FOLDER/runs.db. If `sweep` created that store for the same scenario, the
+ * report adds its runs to it. */
 enum store_end run_cache_open(struct run_cache *cache, struct store **store,
                               const struct columns *columns, const struct settings *settings,
                               struct error *error);

@@ -10,7 +10,7 @@ enum { DOTS_MAX = 10000, COLUMNS = 160, ROWS = 70 };
 
 /* Returns the SQL expression for the y axis and sets its label. It is the measure by which the
  * sweep ranks its worst runs. */
-static const char *choose_measure(const struct sweep *sweep, const char **label)
+static const char *choose_y_axis_sql(const struct sweep *sweep, const char **label)
 {
     if (!sweep->worst_count) {
         *label = "time to the first leader";
@@ -31,20 +31,20 @@ static const char *choose_measure(const struct sweep *sweep, const char **label)
     return "coalesce(\"outage.longest_ms\", 0)";
 }
 
-static size_t cell_of(const struct axis *axis, double value, size_t cells)
+static size_t grid_cell_of(const struct axis *axis, double value, size_t cells)
 {
     double share = axis_share(axis, value);
     return share > 0 ? (size_t)fmin(share * (double)cells, (double)cells - 1) : 0;
 }
 
-static void thin_out(struct scatter *scatter)
+static void drop_overlapping_dots(struct scatter *scatter)
 {
     bool *taken = allocate((size_t)2 * COLUMNS * ROWS, sizeof *taken);
     size_t count = 0;
     for (size_t i = 0; i < scatter->count; i++) {
         struct dot dot = scatter->dots[i];
-        size_t cell = cell_of(&scatter->x, (double)dot.seed, COLUMNS) * ROWS +
-                      cell_of(&scatter->y, dot.ms, ROWS);
+        size_t cell = grid_cell_of(&scatter->x, (double)dot.seed, COLUMNS) * ROWS +
+                      grid_cell_of(&scatter->y, dot.ms, ROWS);
         bool *place = &taken[2 * cell + dot.failed];
         if (dot.kept || !*place)
             scatter->dots[count++] = dot;
@@ -66,8 +66,8 @@ static void fit_axes(struct scatter *scatter, const char *label)
     scatter->y = time_axis(label, least, sum / (double)scatter->count, most);
     double first = (double)scatter->dots[0].seed;
     double last = (double)scatter->dots[scatter->count - 1].seed;
-    /* The last summand keeps the axis ends distinct when seeds are too large for a double to
-     * distinguish. */
+    /* The term `last * 1e-9` keeps the two ends of the axis apart when the seeds are too large
+     * for a double to distinguish. */
     double margin = fmax((last - first) / 50, 0.5) + last * 1e-9;
     scatter->x = (struct axis){
         .label = "run (seed)", .whole = true, .from = first - margin, .to = last + margin};
@@ -77,7 +77,7 @@ struct scatter scatter_read(const struct study *study)
 {
     const struct source *own = &study->own;
     struct scatter scatter = {.count = 0};
-    const char *label, *measure = choose_measure(&study->sweep, &label);
+    const char *label, *measure = choose_y_axis_sql(&study->sweep, &label);
     sqlite3_stmt *row =
         store_prepare(own->store,
                       "SELECT seed, %s, verdict <> 'pass' FROM run WHERE seed BETWEEN %" PRIu64
@@ -95,6 +95,6 @@ struct scatter scatter_read(const struct study *study)
     if (scatter.count)
         fit_axes(&scatter, label);
     if (scatter.count > DOTS_MAX)
-        thin_out(&scatter);
+        drop_overlapping_dots(&scatter);
     return scatter;
 }

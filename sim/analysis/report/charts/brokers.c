@@ -6,7 +6,8 @@
 
 enum { NAME_COLUMNS = 5, LANES_MAX = 10 };
 
-static void add_lanes(const struct study *study, const struct led *led, struct diagram *diagram)
+static void add_broker_lanes(const struct study *study, const struct led *led,
+                             struct diagram *diagram)
 {
     struct series *boxes = diagram_add(diagram, SERIES_BOXES, SKY, "leads partitions");
     struct text counts = {0};
@@ -45,7 +46,7 @@ static void fill_diagram(const struct study *study, struct diagram *diagram)
         diagram->y = (struct axis){
             .label = "partitions led by each broker (count)", .lanes = true, .to = led.lane_count};
         chart_faults(study, diagram);
-        add_lanes(study, &led, diagram);
+        add_broker_lanes(study, &led, diagram);
     }
     led_close(&led);
 }

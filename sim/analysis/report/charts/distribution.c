@@ -32,7 +32,7 @@ static uint32_t find_extra_curves(const struct study *study, struct curve *other
     return count;
 }
 
-static void add_mark(struct diagram *diagram, const char *name, double ms, double percent)
+static void add_time_mark(struct diagram *diagram, const char *name, double ms, double percent)
 {
     struct text words = {0};
     if (isnan(ms))
@@ -42,13 +42,13 @@ static void add_mark(struct diagram *diagram, const char *name, double ms, doubl
     text_close(&words);
 }
 
-static void add_marks(struct diagram *diagram, const struct drawn_samples *samples)
+static void add_percentile_marks(struct diagram *diagram, const struct drawn_samples *samples)
 {
     if (samples->all > 1)
-        add_mark(diagram, "p50", sample_at(samples, 50), 50);
+        add_time_mark(diagram, "p50", sample_at(samples, 50), 50);
     if (samples->all >= RESULT_P99_SAMPLES)
-        add_mark(diagram, "p99", sample_at(samples, 99), 99);
-    add_mark(diagram, "longest", sample_at(samples, 100), 100);
+        add_time_mark(diagram, "p99", sample_at(samples, 99), 99);
+    add_time_mark(diagram, "longest", sample_at(samples, 100), 100);
 }
 
 static void add_curves(const struct study *study, const struct latency *latency,
@@ -89,7 +89,7 @@ static void fill_diagram(const struct study *study, struct diagram *diagram)
                  short_count(samples->all - samples->count).text);
     diagram->y = (struct axis){.label = "percentile (%)", .to = 103};
     add_curves(study, &latency, diagram);
-    add_marks(diagram, samples);
+    add_percentile_marks(diagram, samples);
     free(samples->items);
 }
 

@@ -6,8 +6,8 @@
 
 enum { BINS_MAX = 48 };
 
-/* Returns the lower edge of a bin. begins. Linear bins have a round width, and begin at a multiple
- * of it. */
+/* Returns the lower edge of a bin. Linear bins have a round width, and begin at a multiple of
+ * it. */
 static double bin_edge(const struct axis *axis, uint32_t bins, uint32_t bin)
 {
     if (axis->log)

@@ -6,7 +6,8 @@
 #include "sim/analysis/report/chart.h"
 #include "sim/show/objectives.h"
 
-/* Objectives on the same samples share a curve. */
+/* Returns the name of an objective's curve. Objectives on the same samples get the same name,
+ * and so share a curve. */
 static const char *curve_name(const struct expectation *objective)
 {
     return objective->window ? objective->text : objective->metric;
@@ -26,14 +27,14 @@ static double add_curve(const struct study *study, const struct objective_answer
     return longest;
 }
 
-static int by_limit(const void *a, const void *b)
+static int compare_by_limit(const void *a, const void *b)
 {
     const struct objective_answer *x = a, *y = b;
     return (x->limit->number > y->limit->number) - (x->limit->number < y->limit->number);
 }
 
-static void add_limit(const struct objective_answer *answer, enum colour colour,
-                      struct diagram *diagram)
+static void add_limit_mark(const struct objective_answer *answer, enum colour colour,
+                           struct diagram *diagram)
 {
     const char *statistic = answer->objective->statistic;
     uint64_t share = 1, of = 1;
@@ -53,7 +54,7 @@ static void fill_diagram(const struct study *study, struct diagram *diagram)
     const char *drawn[COLOURS];
     uint32_t count = 0;
     double most = 0;
-    stable_sort(answers.items, answers.count, sizeof *answers.items, by_limit);
+    stable_sort(answers.items, answers.count, sizeof *answers.items, compare_by_limit);
     for (uint32_t i = 0; i < answers.count && count < COLOURS; i++) {
         const struct objective_answer *answer = &answers.items[i];
         uint32_t at = 0;
@@ -67,7 +68,7 @@ static void fill_diagram(const struct study *study, struct diagram *diagram)
         drawn[at] = curve_name(answer->objective);
         count += at == count;
         most = fmax(most, fmax(longest, answer->limit->number));
-        add_limit(answer, (enum colour)at, diagram);
+        add_limit_mark(answer, (enum colour)at, diagram);
     }
     text_add(&diagram->title, "Objectives: times and their limits");
     chart_note(study, diagram);

@@ -9,9 +9,10 @@
  * machines. */
 enum { RUNS_MAX = 40, EVENTS_MAX = 2000000, GRAINS = 300 };
 
-/* Plots one run's terms. If several begin too close together to see, only the last is plotted. */
-static void add_run(struct diagram *diagram, struct series *series, const struct run *run,
-                    const struct strip *strip)
+/* Plots one run's term over time. If several terms begin too close together to see, only the
+ * last is plotted. */
+static void plot_terms_of_run(struct diagram *diagram, struct series *series, const struct run *run,
+                              const struct strip *strip)
 {
     const struct term_change *terms;
     size_t count = strip_terms(strip, &terms);
@@ -28,7 +29,7 @@ static void add_run(struct diagram *diagram, struct series *series, const struct
     diagram->y.to = fmax(diagram->y.to, last * 1.05);
 }
 
-static uint32_t add_first_runs(const struct study *study, struct diagram *diagram)
+static uint32_t rerun_and_plot_first_seeds(const struct study *study, struct diagram *diagram)
 {
     const struct source *own = &study->own;
     struct run *run = run_new();
@@ -43,8 +44,9 @@ static uint32_t add_first_runs(const struct study *study, struct diagram *diagra
          events += run->events) {
         run_execute(run, &own->scenario, (uint64_t)sqlite3_column_int64(row, 0),
                     &(struct run_options){.subscribe = strip_open, .context = strip});
-        add_run(diagram, diagram_add(diagram, SERIES_TRACE, BLUE, count++ ? NULL : "one run"), run,
-                strip);
+        plot_terms_of_run(diagram,
+                          diagram_add(diagram, SERIES_TRACE, BLUE, count++ ? NULL : "one run"), run,
+                          strip);
     }
     sqlite3_finalize(row);
     strip_free(strip);
@@ -60,10 +62,10 @@ static void fill_diagram(const struct study *study, struct diagram *diagram)
     diagram->y = (struct axis){.label = epochs ? "highest epoch (number)" : "highest term (number)",
                                .whole = true,
                                .to = 2.1};
-    uint32_t count = add_first_runs(study, diagram);
+    uint32_t count = rerun_and_plot_first_seeds(study, diagram);
     text_add(&name, "%s, seed %" PRIu64, study->worst_name, study->worst->seed);
-    add_run(diagram, diagram_add(diagram, SERIES_STEPS, VERMILION, text_of(&name)), study->worst,
-            study->strip);
+    plot_terms_of_run(diagram, diagram_add(diagram, SERIES_STEPS, VERMILION, text_of(&name)),
+                      study->worst, study->strip);
     chart_faults(study, diagram);
     text_add(&diagram->title, "%s over time", epochs ? "Epoch" : "Term");
     chart_note(study, diagram);
