@@ -18,7 +18,7 @@ struct example {
     char *page; /* the rendered example run, or NULL if no run had an election */
 };
 
-static void subscribe(void *context, const struct cluster_state *cluster)
+static void subscribe_example_observers(void *context, const struct cluster_state *cluster)
 {
     struct example *example = context;
     strip_open(example->strip, cluster);
@@ -97,7 +97,9 @@ struct needless tune_current(const struct tune_report *report, bool json, FILE *
 {
     struct example example = {run_new(), strip_new(), evidence_new(), .report = report};
     const struct needless_replay replay = {
-        example.run, {.subscribe = subscribe, .context = &example}, render_example_run};
+        example.run,
+        {.subscribe = subscribe_example_observers, .context = &example},
+        render_example_run};
     struct needless_request request = tune_request(report->tune);
     request.replay = &replay;
     struct needless needless = needless_estimate(&request);

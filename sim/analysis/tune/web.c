@@ -12,12 +12,12 @@ static struct short_text timeout_figure(const struct candidate *one)
     return timeout_words(&one->timers);
 }
 
-static struct short_text failover_figure(const struct candidate *one)
+static struct short_text failover_p99_text(const struct candidate *one)
 {
     return one->p99.at.known ? short_span_ms(one->p99.at.number) : (struct short_text){"never"};
 }
 
-static struct short_text needless_rate_figure(const struct candidate *one)
+static struct short_text monthly_needless_text(const struct candidate *one)
 {
     struct short_text figure = per_month(one->needless.rate);
     struct text text = {0};
@@ -33,9 +33,10 @@ static const struct {
     struct short_text (*figure)(const struct candidate *one);
 } tiles[] = {
     {"Election timeout", "Each node picks a random timeout in this range.", timeout_figure},
-    {"Failover p99", "From the leader's crash to the next leader's first commit.", failover_figure},
+    {"Failover p99", "From the leader's crash to the next leader's first commit.",
+     failover_p99_text},
     {"Needless elections per month", "Elections that replace a healthy leader.",
-     needless_rate_figure},
+     monthly_needless_text},
 };
 
 /* Adds tiles that show the chosen setting next to the current one. */
@@ -55,7 +56,7 @@ static void add_tiles(const struct tune *tune, struct doc *doc)
     doc_print(doc, "</div>\n");
 }
 
-static void add_figures(const char *folder, const char *prefix, struct doc *doc)
+static void add_charts(const char *folder, const char *prefix, struct doc *doc)
 {
     static const struct web_figure figures[] = {
         {.name = "failover",
@@ -79,7 +80,7 @@ static void add_figures(const char *folder, const char *prefix, struct doc *doc)
 
 _Static_assert((int)CANDIDATES_MAX <= (int)SIDES_MAX, "a chart has room for all candidates");
 
-static struct judged_settings judged_candidates(const struct tune *tune)
+static struct judged_settings candidates_with_objectives(const struct tune *tune)
 {
     struct judged_settings settings = {.count = 0};
     for (uint32_t i = 0; i < tune->count; i++) {
@@ -109,9 +110,9 @@ static bool write_page(const struct tune_report *report, const char *folder, con
     notes_print(tune->scenario, NULL, &doc);
     add_tiles(tune, &doc);
     tune_warnings(tune, &doc);
-    const struct judged_settings judged = judged_candidates(tune);
+    const struct judged_settings judged = candidates_with_objectives(tune);
     bool drawn = limit_charts_draw(&judged, folder, prefix, &doc, error);
-    add_figures(folder, prefix, &doc);
+    add_charts(folder, prefix, &doc);
     if (!tune->candidates[tune->chosen].present)
         web_section(&doc, "options", "How to set it");
     tune_options(tune, true, &doc);
