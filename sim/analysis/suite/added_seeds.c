@@ -1,13 +1,14 @@
-/* Reports the missed objectives, failed checks and harms on the seeds that a baseline check added.
- * The check itself reports only what became worse, and broken safety or liveness. */
+/* A baseline check may run extra seeds to reach a verdict. This file reports missed objectives,
+ * failed checks and harms on those seeds. The baseline check itself reports only regressions and
+ * violations of safety or liveness. */
 #include <inttypes.h>
 
 #include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/suite/parts.h"
 #include "sim/show/light.h"
 
-static void add_failure(const struct suite *suite, struct suite_case *one, enum suite_kind kind,
-                        const char *key, uint64_t seed)
+static void add_failure_once_per_kind(const struct suite *suite, struct suite_case *one,
+                                      enum suite_kind kind, const char *key, uint64_t seed)
 {
     const struct runs *runs = one->baseline->runs;
     for (uint32_t i = 0; i < one->failure_count; i++)
@@ -26,19 +27,19 @@ static void add_failure(const struct suite *suite, struct suite_case *one, enum 
     failure->detail = doc_take(&doc);
 }
 
-static void add_objectives(const struct suite *suite, struct suite_case *one)
+static void report_missed_objective(const struct suite *suite, struct suite_case *one)
 {
     const struct objective_answers *answers = &one->baseline->objectives;
     const struct objective_answer *missed = objectives_find(answers, OBJECTIVE_MISSED);
     if (!missed || objectives_find(&one->objectives, OBJECTIVE_MISSED))
         return;
     one->objectives = *answers;
-    add_failure(suite, one, SUITE_OBJECTIVE, missed->objective->text,
-                missed->has_seed ? missed->seed : UINT64_MAX);
+    add_failure_once_per_kind(suite, one, SUITE_OBJECTIVE, missed->objective->text,
+                              missed->has_seed ? missed->seed : UINT64_MAX);
 }
 
-static void add_harm(const struct suite *suite, struct suite_case *one, enum harm_id id,
-                     uint64_t seed)
+static void report_unexpected_harm(const struct suite *suite, struct suite_case *one,
+                                   enum harm_id id, uint64_t seed)
 {
     struct text words = {0};
     harm_change_text(&one->baseline->change.harms, id, "in the baseline", &words);
@@ -46,21 +47,23 @@ static void add_harm(const struct suite *suite, struct suite_case *one, enum har
     text_close(&words);
     one->unexpected |= 1U << id;
     if (one->scenario.strict && one->seeds)
-        add_failure(suite, one, SUITE_HARM, harm_at(id)->name, seed);
+        add_failure_once_per_kind(suite, one, SUITE_HARM, harm_at(id)->name, seed);
 }
 
-/* Without a sweep, a scenario's checks apply only to its own seed. */
-static void add_seed(const struct suite *suite, struct suite_case *one, uint64_t seed)
+/* Reports the failed checks and new harms of one extra seed. Failed checks count only if the
+ * scenario has a sweep; otherwise its checks apply only to its own seed. */
+static void report_added_seed(const struct suite *suite, struct suite_case *one, uint64_t seed)
 {
     const struct runs *runs = one->baseline->runs;
     const struct run_account *now = &runs->sides[NOW].facts[seed - runs->first].account;
     uint64_t failed = now->missed & ~(now->gone & one->baseline->change.harms.gone);
     if (failed && one->seeds)
-        add_failure(suite, one, SUITE_EXPECTATION,
-                    runs->sides[NOW].plan->expect.items[__builtin_ctzll(failed)].text, seed);
+        add_failure_once_per_kind(suite, one, SUITE_EXPECTATION,
+                                  runs->sides[NOW].plan->expect.items[__builtin_ctzll(failed)].text,
+                                  seed);
     uint32_t harms = now->harms & ~(now->expected | harms_implied(now->harms) | one->unexpected);
     while (harms)
-        add_harm(suite, one, harms_pop_most_serious(&harms, now->outweighed), seed);
+        report_unexpected_harm(suite, one, harms_pop_most_serious(&harms, now->outweighed), seed);
 }
 
 void suite_added_seeds_finish(const struct suite *suite, struct suite_case *one)
@@ -69,7 +72,7 @@ void suite_added_seeds_finish(const struct suite *suite, struct suite_case *one)
     one->added_seeds = one->baseline->added_seeds;
     if (!one->added_seeds)
         return;
-    add_objectives(suite, one);
+    report_missed_objective(suite, one);
     for (uint64_t job = runs->done - one->added_seeds; job < runs->done; job++)
-        add_seed(suite, one, runs->first + job);
+        report_added_seed(suite, one, runs->first + job);
 }

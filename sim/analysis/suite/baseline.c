@@ -17,8 +17,9 @@ static void find_shared_seeds(struct suite_case *one)
     one->shared = first <= last ? last - first + 1 : 0;
 }
 
-/* A baseline is checked without --strict: the scenario would differ from the saved one, and a harm
- * that it always had would count as a newly missed expectation. */
+/* Prepares the check against the scenario's baseline, if it has one. The check ignores --strict:
+ * that flag would make the scenario differ from the saved one, and turn old harms into new
+ * failures. */
 void suite_baseline_open(struct suite *suite, struct suite_case *one)
 {
     struct error error;
@@ -69,7 +70,7 @@ static uint64_t worst_seed(const struct baseline_check *check)
     return deciding->worse == WORSE_LOWER ? deciding->fell.seed : deciding->rose.seed;
 }
 
-static void record_change(struct suite_case *one)
+static void describe_change_from_baseline(struct suite_case *one)
 {
     const struct baseline_check *check = one->baseline;
     const struct change_verdict *change = &check->change;
@@ -118,8 +119,8 @@ static char *describe_failure(const struct suite *suite, const struct suite_case
     return doc_take(&doc);
 }
 
-/* Adds the failure's key: why the check is undecided, or else what became worse. */
-static void add_key(const struct baseline_check *check, struct text *key)
+/* Adds a short name for the failure: why the check is undecided, or else what became worse. */
+static void add_failure_key(const struct baseline_check *check, struct text *key)
 {
     if (check->why)
         text_add(key, "%s", check->why);
@@ -148,13 +149,13 @@ void suite_baseline_finish(struct suite *suite, struct suite_case *one)
     suite_added_seeds_finish(suite, one);
     suite->jobs += one->added_seeds;
     suite->ended += one->added_seeds;
-    record_change(one);
+    describe_change_from_baseline(one);
     baseline_veto_text(check, &one->veto);
     if (check->verdict != VERDICT_PASS) {
         struct text key = {0};
         enum suite_kind kind =
             check->verdict == VERDICT_EXPECTATION ? SUITE_WORSE : suite_kind_of(check->verdict);
-        add_key(check, &key);
+        add_failure_key(check, &key);
         struct suite_failure *failure =
             suite_add_failure(one, kind, SUITE_OF_BASELINE, text_of(&key));
         failure->detail = describe_failure(suite, one);

@@ -34,7 +34,8 @@ enum suite_kind suite_kind_of(enum verdict verdict)
     return kinds[verdict];
 }
 
-/* A refused case has no jobs, and its first_job equals the next case's, so the last match wins. */
+/* Finds the last case whose first_job is at most `job`. This skips invalid scenarios, which have
+ * no jobs and share their first_job with the next case. */
 uint32_t suite_case_of(const struct suite *suite, uint64_t job)
 {
     uint32_t low = 0, high = suite->count;
@@ -137,7 +138,7 @@ bool suite_case_lost_data(const struct suite_case *one)
     return false;
 }
 
-static uint32_t rank_of(const struct suite_case *one)
+static uint32_t severity_rank(const struct suite_case *one)
 {
     uint32_t kind = suite_case_lost_data(one) ? 0 : 1U + one->kind;
     return kind * (HARM_COUNT + 1U) +
@@ -150,7 +151,7 @@ uint32_t *suite_most_serious_first(const struct suite *suite)
     uint32_t count = 0;
     for (uint32_t rank = 0; count < suite->count; rank++)
         for (uint32_t i = 0; i < suite->count; i++)
-            if (rank_of(&suite->cases[i]) == rank)
+            if (severity_rank(&suite->cases[i]) == rank)
                 order[count++] = i;
     return order;
 }

@@ -56,28 +56,30 @@ enum suite_source { SUITE_OF_RUNS, SUITE_OF_SWEEP, SUITE_OF_BASELINE };
 
 enum { SUITE_SEEDS_KEPT = 3 };
 
-/* A failure groups the runs of a scenario that failed in the same way, or reports a problem with
- * its whole sweep or its baseline. */
+/* One failure of a scenario: either a group of runs that failed in the same way, or a problem
+ * with the sweep as a whole or with the baseline. */
 struct suite_failure {
     enum suite_kind kind;
     enum suite_source source;
-    char *key; /* the rule, harm, expectation, item or metric that failed */
-    /* A description with a command to replay it. For failed runs, it describes the run of
+    char *key; /* the rule, harm, check, timeline entry or metric that failed */
+    /* The failure's description and a replay command. For a group of runs, it describes
      * `seed`. */
     char *detail;
     uint32_t line; /* the relevant line of the scenario's file, or 0 */
-    /* For failed runs, the scenario's own seed if it fails, or else the lowest that does. For other
-     * sources, the worst seed or UINT64_MAX. */
+    /* The seed to replay. For a group of runs, this is the scenario's own seed if that fails, or
+     * else the lowest failing seed. For a sweep or baseline, it is the worst seed, or
+     * UINT64_MAX. */
     uint64_t seed;
     uint64_t runs; /* the number of failed runs in the sweep, or of the baseline's seeds */
     uint64_t least[SUITE_SEEDS_KEPT]; /* the lowest seeds of those runs, in order */
     bool own;                         /* the scenario's own seed has this failure */
-    /* A text such as "needs 368 runs" if too few runs left it undecided, or else empty. */
+    /* If too few runs left the check undecided, a text such as "needs 368 runs". Otherwise
+     * empty. */
     struct short_text needs;
     bool loses; /* committed data was lost, and `key` is the rule that shows it */
 };
 
-/* Describes one harm of a case, as found in its sweep or else in the run of its own seed. */
+/* One harm of a case. The example comes from the sweep, or else from the scenario's own seed. */
 struct suite_harm {
     char *words;
     uint64_t seed; /* the seed of a run with this harm */
@@ -90,7 +92,7 @@ struct suite_case {
     bool left_out;            /* a file that is reported but not run, such as an unused baseline */
     struct text qualified;    /* "NAME (FILE)" if another case has the same name; else empty */
     bool has_baseline, over;
-    bool sweep_dropped; /* the own seed failed without ever electing a leader */
+    bool sweep_dropped; /* no sweep, because the own seed failed and never had a leader */
     enum suite_kind kind;
     char *refusal; /* why it was refused or skipped, or NULL */
     char *errors;  /* one line per error in the file, or NULL */
@@ -107,7 +109,8 @@ struct suite_case {
     struct suite_failure *failures; /* sorted most serious first when the case ends */
     uint32_t failure_count;
     size_t failure_room;
-    /* These are bit sets of harms. They omit harms that only follow from a more serious one. */
+    /* Bit sets of harms. A harm is left out if it is only a consequence of a more serious
+     * harm. */
     uint32_t harms, unexpected, outweighed;
     struct suite_harm harm[HARM_COUNT];
     /* The number of the sweep's runs with each harm, even if a more serious harm implies it. */
@@ -139,14 +142,14 @@ struct suite {
     uint64_t first_seed, runs;
     bool can_shrink, can_explain; /* whether output may suggest these commands */
     struct paths found_by_name;   /* the files and folders that operands such as "library" meant */
-    struct paths exercised;       /* the changed settings that any case exercised */
+    struct paths exercised;       /* the changed settings that came into play in some case */
     struct suite_case *cases;
     uint32_t count;
     size_t room;
     struct suite_accepted *accepted; /* in the order of their names */
     size_t accepted_count, accepted_room;
     uint64_t jobs, ended;  /* the numbers of all runs and of finished runs */
-    uint32_t shown;        /* cases that were handed to `show` */
+    uint32_t shown;        /* the number of cases reported so far */
     char store_error[480]; /* the store error that stopped the suite, or "" */
 };
 
@@ -157,7 +160,7 @@ uint32_t suite_case_of(const struct suite *suite, uint64_t job);
 uint64_t suite_seed_of(const struct suite_case *one, uint64_t job);
 /* Returns the case's first job for the baseline check. */
 uint64_t suite_baseline_job(const struct suite_case *one);
-/* Returns true if the baseline check also uses this job of the sweep. */
+/* Returns true if this job of the sweep has a seed that the baseline check needs too. */
 bool suite_job_is_shared(const struct suite_case *one, uint64_t job);
 /* Adds a failure for the caller to fill in. The pointer is valid until the next failure is
  * added. */

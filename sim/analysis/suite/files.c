@@ -25,7 +25,7 @@ static void add_baselines_of(struct paths *baselines, const struct paths *scenar
     }
 }
 
-static void find_orphans(struct suite_files *files)
+static void find_orphan_baselines(struct suite_files *files)
 {
     struct paths all = {0}, used = {0};
     struct error ignored;
@@ -48,9 +48,9 @@ static void find_orphans(struct suite_files *files)
     paths_close(&used);
 }
 
-/* Refuses the name if a baseline has it: the user meant a scenario of their own, which is
- * missing. */
-static bool check_name(const char *name, struct error *error)
+/* Fails if a baseline file has this name. The user then meant a scenario of their own that is
+ * missing, not another one with the same name. */
+static bool check_no_orphan_baseline(const char *name, struct error *error)
 {
     static const char *const folders[] = {"", "scenarios/"}, *const endings[] = {"",
                                                                                  ".scenario.yaml"};
@@ -67,7 +67,7 @@ static bool check_name(const char *name, struct error *error)
     return ok;
 }
 
-static bool refuse_empty(const struct suite_files *files, struct error *error)
+static bool refuse_empty_folder(const struct suite_files *files, struct error *error)
 {
     struct error why = files->misnamed.count  ? scenario_rename_hint(files->misnamed.items[0])
                        : files->orphans.count ? suite_orphan_advice(files->orphans.items[0])
@@ -80,8 +80,9 @@ bool suite_files_open(struct suite_files *files, struct error *error)
 {
     files->path = files->by_name ? NULL : scenario_find_path(files->operand);
     files->by_name = !files->path;
-    if (files->by_name && (!scenario_find_name(files->operand, &files->path, error) ||
-                           (!baseline_exists(files->path) && !check_name(files->operand, error))))
+    if (files->by_name &&
+        (!scenario_find_name(files->operand, &files->path, error) ||
+         (!baseline_exists(files->path) && !check_no_orphan_baseline(files->operand, error))))
         return false;
     files->is_folder = path_is_folder(files->path);
     if (!files->is_folder)
@@ -89,8 +90,8 @@ bool suite_files_open(struct suite_files *files, struct error *error)
     else if (!folder_scenarios(files->path, files->settings, &files->scenarios, &files->misnamed,
                                error))
         return false;
-    find_orphans(files);
-    return files->scenarios.count > 0 || refuse_empty(files, error);
+    find_orphan_baselines(files);
+    return files->scenarios.count > 0 || refuse_empty_folder(files, error);
 }
 
 void suite_files_close(struct suite_files *files)

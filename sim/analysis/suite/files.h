@@ -15,8 +15,8 @@ struct suite_files {
     bool is_folder;
     struct paths scenarios; /* in the order of their names */
     struct paths misnamed;  /* scenarios that are skipped because of their file extension */
-    /* Baselines without a scenario, in the folder or next to the file. The latter catches a deleted
-     * scenario when a shell expands `*.json`. */
+    /* Baseline files that have no scenario. If the operand is a file, its folder is searched
+     * too, so that a deleted scenario is noticed even when the shell expands `*.json`. */
     struct paths orphans;
 };
 

@@ -7,8 +7,8 @@
 #include "sim/analysis/suite/words.h"
 #include "sim/show/objectives.h"
 
-static void add_failure(const struct suite *suite, struct suite_case *one,
-                        const struct objective_answer *answer)
+static void add_objective_failure(const struct suite *suite, struct suite_case *one,
+                                  const struct objective_answer *answer)
 {
     const struct expectation *objective = answer->objective;
     bool missed = answer->state == OBJECTIVE_MISSED;
@@ -38,7 +38,7 @@ void suite_objectives_finish(const struct suite *suite, struct suite_case *one, 
         needless_evaluate_objective(&one->objectives, &one->scenario, workers);
     const struct objective_answer *answer = objectives_deciding(&one->objectives);
     if (answer)
-        add_failure(suite, one, answer);
+        add_objective_failure(suite, one, answer);
 }
 
 void suite_objectives_table(const struct suite *suite, const uint32_t *order, struct doc *doc)

@@ -13,12 +13,13 @@
 #include "sim/show/json/tree.h"
 #include "sim/show/notes.h"
 
-/* A picture takes about 100 kB. If more scenarios fail, this many are enough to show the cause. */
+/* Draw at most this many failing runs. Each picture takes about 100 kB, and 50 are enough to
+ * show the cause. */
 enum { PICTURES_MAX = 50 };
 
 /* ---- rows ---- */
 
-/* A scenario that did not run is not green. */
+/* Returns the traffic-light colour of an outcome. A scenario that did not run is amber. */
 static enum light light_of_kind(enum suite_kind kind)
 {
     return light_of(!suite_kind_fails(kind), kind != SUITE_PASSED);
@@ -43,7 +44,7 @@ static void add_runs_needed(const struct suite_case *one, struct text *text)
                      one->failures[i].needs.text);
 }
 
-static void add_row(struct overview *overview, const struct suite_case *one)
+static void add_case_row(struct overview *overview, const struct suite_case *one)
 {
     const struct results *results = one->over ? &one->results : &(struct results){.runs = 0};
     struct table_row *row = table_add(&overview->table, results, results_main_failover(results));
@@ -75,7 +76,7 @@ struct overview overview_open(const struct suite *suite)
         .order = suite_most_serious_first(suite),
         .table = {.keys = {"scenario"}, .key_count = 1, .change_title = "baseline"}};
     for (uint32_t i = 0; i < suite->count; i++) {
-        add_row(&overview, &suite->cases[overview.order[i]]);
+        add_case_row(&overview, &suite->cases[overview.order[i]]);
         if (suite->cases[overview.order[i]].kind <= SUITE_VETOED)
             overview.noted = i + 1;
     }
@@ -88,7 +89,7 @@ void overview_close(struct overview *overview)
     free(overview->order);
 }
 
-/* ---- all of them ---- */
+/* ---- the whole suite ---- */
 
 static enum light light_of_suite(const struct suite *suite)
 {
@@ -96,8 +97,9 @@ static enum light light_of_suite(const struct suite *suite)
                     suite_count(suite, SUITE_PASSED) < suite->count);
 }
 
-/* Undecided scenarios fail the test, but that does not mean that anything is wrong with them. */
-static void add_counts(const struct suite *suite, struct text *text)
+/* Adds how many scenarios passed or failed. Undecided scenarios are counted separately: they
+ * fail the test, but nothing may be wrong with them. */
+static void add_outcome_counts(const struct suite *suite, struct text *text)
 {
     uint32_t undecided = suite_count(suite, SUITE_UNDECIDED), short_of_runs = 0;
     uint32_t failed = suite_count_failed(suite) - undecided;
@@ -127,7 +129,7 @@ void overview_title(const struct suite *suite, struct text *text)
              suite_count(suite, SUITE_SAFETY)    ? "SAFETY BROKEN; "
              : suite_count(suite, SUITE_LIBRARY) ? "LIBRARY FAILED; "
                                                  : "");
-    add_counts(suite, text);
+    add_outcome_counts(suite, text);
     if (amber)
         text_add(text, failed ? ", and %u more %s a harm" : ", but %u %s a harm", amber,
                  amber == 1 ? "has" : "have");
@@ -217,7 +219,8 @@ static bool find_worst_seed(const struct suite_case *one, uint64_t *seed)
     return true;
 }
 
-/* File names begin with the row's number, because scenarios may have the same name. */
+/* Draws the worst run of each scenario that failed or had a harm, and links it from the table.
+ * File names begin with the table row's number, because scenario names need not be unique. */
 static bool write_pictures(struct overview *overview, const char *folder, struct error *error)
 {
     const struct suite *suite = overview->suite;
@@ -246,7 +249,7 @@ static bool write_pictures(struct overview *overview, const char *folder, struct
     return ok;
 }
 
-static void add_failures(const struct overview *overview, struct doc *doc)
+static void add_failure_details(const struct overview *overview, struct doc *doc)
 {
     if (overview->noted)
         web_section(doc, "details", "Details");
@@ -294,7 +297,7 @@ static bool write_page(struct overview *overview, const char *folder, struct err
     table_print(&overview->table, 0, overview->table.count, &doc);
     table_legend(&overview->table, &doc);
     web_table_links(&doc);
-    add_failures(overview, &doc);
+    add_failure_details(overview, &doc);
     text_add(&path, "%s/index.html", folder);
     const struct web_page page = {text_of(&path), "test", "Regression run",
                                   "raftsim " RAFTSIM_VERSION};

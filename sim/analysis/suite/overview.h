@@ -8,9 +8,9 @@
 
 struct overview {
     const struct suite *suite;
-    uint32_t *order; /* the case of each row */
+    uint32_t *order; /* for each table row, the index of its case */
     struct results_table table;
-    size_t noted; /* the number of leading rows that failed or passed with a warning */
+    size_t noted; /* the first `noted` rows failed, or passed with a warning */
 };
 
 struct overview overview_open(const struct suite *suite);

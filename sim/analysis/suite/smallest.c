@@ -12,8 +12,8 @@
 #include "sim/scenario/settings.h"
 #include "sim/show/document.h"
 
-/* The limit on runs gives the same result on any machine. The time limit is a fallback for slow
- * code. */
+/* Shrinking stops after RUNS_MAX runs, which gives the same result on any machine. SECONDS_MAX
+ * is a fallback for slow libraries. */
 enum { RUNS_MAX = 600, SECONDS_MAX = 3 };
 
 struct chosen {
@@ -21,7 +21,8 @@ struct chosen {
     const struct suite_failure *failure;
 };
 
-/* A missed expectation is shrunk only in a storm, where it is known which faults can be removed. */
+/* Returns true if this failure can be shrunk. A missed expectation qualifies only in a random
+ * scenario, where raftsim knows which faults can safely be removed. */
 static bool can_shrink(const struct suite_case *one, const struct suite_failure *failure)
 {
     return failure->source == SUITE_OF_RUNS &&
@@ -29,7 +30,7 @@ static bool can_shrink(const struct suite_case *one, const struct suite_failure 
             failure->kind == SUITE_LIVENESS || (failure->kind == SUITE_EXPECTATION && one->swarm));
 }
 
-static struct chosen choose_failure(const struct suite *suite)
+static struct chosen choose_failure_to_shrink(const struct suite *suite)
 {
     struct chosen chosen = {0};
     uint32_t *order = suite_most_serious_first(suite);
@@ -43,15 +44,15 @@ static struct chosen choose_failure(const struct suite *suite)
     return chosen;
 }
 
-static bool go_on(const struct shrink *shrink)
+static bool may_keep_shrinking(const struct shrink *shrink)
 {
     const uint64_t *end_ns = shrink->context;
     return shrink->runs < RUNS_MAX && wall_ns() < *end_ns && !interrupt_signal();
 }
 
 /* Prints the replay command with the scenario inline, so that a test writes no unrequested file. */
-static void print_shrunk(const struct suite *suite, const struct suite_case *one,
-                         const struct shrink *shrink, FILE *out)
+static void print_shrunk_scenario(const struct suite *suite, const struct suite_case *one,
+                                  const struct shrink *shrink, FILE *out)
 {
     const struct shrink_trial *first = &shrink->first;
     struct doc doc = doc_terminal();
@@ -88,10 +89,10 @@ static void shrink_and_print(const struct suite *suite, struct chosen chosen, co
     const struct shrink_aim aim = {.seed = &chosen.failure->seed, .text = text};
     if (shrink_open(&shrink, chosen.one->scenario.file, suite->settings, aim, &error)) {
         shrink.jobs = 1;
-        shrink.go_on = go_on;
+        shrink.go_on = may_keep_shrinking;
         shrink.context = &end_ns;
         (chosen.failure->kind == SUITE_EXPECTATION ? shrink_run_gently : shrink_run)(&shrink);
-        print_shrunk(suite, chosen.one, &shrink, out);
+        print_shrunk_scenario(suite, chosen.one, &shrink, out);
     }
     shrink_close(&shrink);
 }
@@ -100,7 +101,7 @@ void suite_print_shrunk_failure(const struct suite *suite, FILE *out)
 {
     struct scenario storm = {0};
     struct error error;
-    const struct chosen chosen = choose_failure(suite);
+    const struct chosen chosen = choose_failure_to_shrink(suite);
     if (!chosen.one)
         return;
     fflush(out); /* forked workers must not inherit buffered output */

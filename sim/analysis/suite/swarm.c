@@ -14,10 +14,10 @@
 enum {
     LIBRARY_SCHEDULES = 6000,
     PROGRAM_SCHEDULES = 2000, /* a call to an external program is about 50 times slower */
-    ELECTOR_SCHEDULES = 100   /* elector storms always run in full */
+    ELECTOR_SCHEDULES = 100   /* elector scenarios have no shortened run */
 };
 
-/* Gives the plan a description such as "Schedule 17: nodes: 3, raft: {preset: paper}". */
+/* Gives the scenario a description such as "Schedule 17: nodes: 3, raft: {preset: paper}". */
 static void add_description(cJSON *plan, uint64_t seed)
 {
     struct text text = {0};

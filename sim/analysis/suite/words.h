@@ -7,13 +7,15 @@
 /* Adds the seeds of the most serious failure, or of all runs if the case passed, such as "seed 7"
  * or "12 of 1,000 seeds". The caller closes the text. */
 void suite_describe_seeds(const struct suite_case *one, struct text *text);
-/* Returns the name of the case's kind, or of the harm that fails it under "strict". */
+/* Returns the name of the case's outcome, such as "passed". If the case fails only because
+ * "strict" forbids a harm, returns that harm's name. */
 const char *suite_outcome_name(const struct suite_case *one);
-/* Returns the scenario whose notes are shown, or NULL if it has none, was refused, or is random. */
+/* Returns the case's scenario if it has notes to show. Returns NULL if it has none, is invalid,
+ * or is randomly generated. */
 const struct scenario *suite_scenario_with_notes(const struct suite_case *one);
 /* Adds the harms of a case, if any, the most serious first. */
 void suite_describe_harms(const struct suite_case *one, struct text *text);
-/* Returns the name of the rule, harm, expectation, item or metric that failed, or "". */
+/* Returns the name of the rule, harm, check, timeline entry or metric that failed, or "". */
 const char *suite_failure_key(const struct suite_case *one);
 /* Adds the full details of a case that is not green, as lines indented by 4 spaces. */
 void suite_detail(const struct suite *suite, const struct suite_case *one, struct text *text);
@@ -26,11 +28,11 @@ uint32_t suite_failure_line(const struct suite_case *one);
 const char *suite_plain_name(const struct suite_case *one);
 /* Returns the scenario's name, followed by its file if another case has the same name. */
 const char *suite_name(const struct suite_case *one);
-/* Adds, after `before`, sentences on the options that the library ignores, and on what was read
- * from settings files. */
+/* Adds sentences that say which options the library ignores, and what was read from settings
+ * files. `before` is the separator to put in front. */
 void suite_describe_ignored(const struct suite *suite, const char *before, struct text *text);
-/* Adds, after `before`, sentences on the files that were found by name, on added seeds, and on the
- * sweeps and baselines that --quick leaves out. */
+/* Adds sentences that say what was tested: which files a name resolved to, how many seeds were
+ * added, and what --quick skipped. `before` is the separator to put in front. */
 void suite_describe_scope(const struct suite *suite, const char *before, struct text *text);
 
 #endif
