@@ -1,5 +1,5 @@
-/* Builds a random cluster key by key. The scenario reader decides whether a value fits the backend
- * and the earlier keys, so no rule about options is repeated here. */
+/* Builds a random cluster configuration, one key at a time. Each value is validated by parsing
+ * the scenario again, so the rules about valid options are not repeated here. */
 #include <string.h>
 
 #include "sim/analysis/schedule/draw.h"
@@ -52,7 +52,7 @@ cJSON *swarm_hazard_value(const struct hazard *hazard)
 
 /* ---- timers ---- */
 
-static bool same_timers(const struct raft_options *a, const struct raft_options *b)
+static bool have_same_timers(const struct raft_options *a, const struct raft_options *b)
 {
     return a->flavor == b->flavor && a->tick_ns == b->tick_ns && a->heartbeat == b->heartbeat &&
            a->grain == b->grain && a->election_base == b->election_base &&
@@ -61,17 +61,17 @@ static bool same_timers(const struct raft_options *a, const struct raft_options 
            a->backoff == b->backoff && a->quorum_timeout == b->quorum_timeout;
 }
 
-/* To break ties between candidates, a timeout range needs at least four values and a width of at
- * least a quarter of its lower end. */
-static bool breaks_ties(uint64_t low, uint64_t high, uint64_t grain)
+/* Returns true if a range of election timeouts is wide enough to resolve split votes. It needs
+ * at least four distinct values, and a width of at least a quarter of `low`. */
+static bool can_resolve_split_votes(uint64_t low, uint64_t high, uint64_t grain)
 {
     return (high - low) * 4 >= low && (high - low) / max_u64(grain, 1) >= 3;
 }
 
-/* Returns false for timers that are valid but cannot keep a leader or break a tie, or that flood
- * the run with heartbeats and keep-alives. For example, a candidate that cannot win and retries
- * before followers time out restarts their timers for ever. KRaft's fetch timeout is fixed, and
- * must outlast a waiting fetch. */
+/* Rejects timer settings that are valid but useless for a test: they cannot keep a leader,
+ * cannot resolve split votes, or flood the run with heartbeats. For example, if a losing candidate
+ * retries before the followers time out, it restarts their timers for ever. KRaft's fetch timeout
+ * is not randomised, so it needs no spread, but it must outlast a waiting fetch. */
 static bool timers_are_usable(const struct raft_options *options, bool kraft)
 {
     enum { HEARTBEATS_MAX = 100 };
@@ -81,23 +81,24 @@ static bool timers_are_usable(const struct raft_options *options, bool kraft)
     if (options->candidate_max &&
         (options->candidate_min * 4 < options->election_min ||
          (!kraft && options->candidate_max < options->election_max) ||
-         !breaks_ties(options->candidate_min, options->candidate_max, options->grain)))
+         !can_resolve_split_votes(options->candidate_min, options->candidate_max, options->grain)))
         return false;
     return least >= 2 * options->heartbeat &&
            least * timer_unit_ns(options) >= (kraft ? NS_PER_S : 20 * NS_PER_MS) &&
            options->election_min * timer_unit_ns(options) <= 10 * NS_PER_S &&
            raft_longest_timeout(options) <= HEARTBEATS_MAX * options->heartbeat &&
-           (kraft || breaks_ties(options->election_min, options->election_max, options->grain));
+           (kraft ||
+            can_resolve_split_votes(options->election_min, options->election_max, options->grain));
 }
 
-/* ---- offers ---- */
+/* ---- trying out a value ---- */
 
-static bool is_acceptable(const struct scenario *next, const struct scenario *before)
+static bool is_acceptable_change(const struct scenario *next, const struct scenario *before)
 {
     const struct raft_options *options = &next->nodes[1].options;
     return scenario_is_kraft(next) == scenario_is_kraft(before) &&
            memcmp(&next->ignored, &before->ignored, sizeof next->ignored) == 0 &&
-           (same_timers(options, &before->nodes[1].options) ||
+           (have_same_timers(options, &before->nodes[1].options) ||
             timers_are_usable(options, scenario_is_kraft(next)));
 }
 
@@ -108,7 +109,7 @@ bool draft_offer(struct draft *draft, cJSON *object, const char *key, cJSON *val
     cJSON *before = cJSON_DetachItemFromObjectCaseSensitive(object, key);
     cJSON_AddItemToObject(object, key, value);
     if (scenario_build(&next, draft->file, draft->plan, &error) &&
-        is_acceptable(&next, &draft->cluster)) {
+        is_acceptable_change(&next, &draft->cluster)) {
         scenario_close(&draft->cluster);
         draft->cluster = next;
         cJSON_Delete(before);
@@ -188,7 +189,7 @@ static cJSON *random_word(struct dice *dice, const char *const *words)
 }
 
 /* Returns a random value for a field with this schema, or NULL if the schema is not known here. */
-static cJSON *random_special_value(struct draft *draft, const char *schema)
+static cJSON *random_value_for_schema(struct draft *draft, const char *schema)
 {
     static const char *const sizes[] = {"1B", "1kB", "20kB", NULL};
     static const char *const phases[] = {"random", "0s", NULL};
@@ -214,7 +215,7 @@ static cJSON *random_field_value(struct draft *draft, const struct field *field,
         return time_value(random_boundary_ns(&draft->dice, scale_ns));
     if (field->kind == FIELD_RANGE)
         return random_boundary_range(&draft->dice, scale_ns);
-    return field->kind == FIELD_SPECIAL ? random_special_value(draft, field->schema) : NULL;
+    return field->kind == FIELD_SPECIAL ? random_value_for_schema(draft, field->schema) : NULL;
 }
 
 void draft_field(struct draft *draft, cJSON *object, const struct field *field, uint64_t scale_ns)

@@ -14,8 +14,7 @@ bool schedule_clients_send_to_end(const struct scenario *scenario)
     return false;
 }
 
-/* Returns true if the nodes that the schedule leaves faulty can account for all lagging
- * followers. */
+/* Returns true if every lagging follower could be a node that still has an active fault. */
 static bool only_broken_nodes_lag(const struct cluster_state *cluster, const struct harm_sign *sign)
 {
     uint32_t leader = health_of(cluster)->serving;
@@ -32,10 +31,10 @@ static bool only_broken_nodes_lag(const struct cluster_state *cluster, const str
            sign->count <= raft_set_count(&broken);
 }
 
-/* A membership change, even an unfinished one, may leave the healed nodes without a quorum, or let
- * a removed node disrupt them. Then only the liveness check can decide whether a leader is
- * required. */
-static bool change_left_no_leader(const struct cluster_state *cluster)
+/* Returns true if there is no leader and a membership change may be the reason. Even an
+ * unfinished change can leave the healed nodes without a quorum, or let a removed node disrupt
+ * them. The missing leader is then left to the liveness check. */
+static bool is_leaderless_after_reconfig(const struct cluster_state *cluster)
 {
     uint64_t effects = EFFECTS_ON_MEMBERS;
     for (uint32_t id = 1; id <= cluster->node_count; id++)
@@ -44,9 +43,9 @@ static bool change_left_no_leader(const struct cluster_state *cluster)
            (cluster->members_from || fault_find(cluster, (struct fault_query){.effects = effects}));
 }
 
-/* Returns true if there is no leader and a triggered fault began after the heal, so that nothing
- * ends it. If that fault leaves a healthy quorum, the liveness check still reports the missing
- * leader. */
+/* Returns true if there is no leader, and a fault was triggered after the heal and so never
+ * ends. If a healthy quorum remains despite that fault, the liveness check still reports the
+ * missing leader. */
 static bool fault_began_after_heal(const struct cluster_state *cluster)
 {
     const struct fault_query query = {.running = true};
@@ -59,8 +58,8 @@ static bool fault_began_after_heal(const struct cluster_state *cluster)
     return false;
 }
 
-/* Returns true if a broker is still down or faulty, because a heal may cover only the
- * controllers. */
+/* Returns true if a broker is still down or faulty. This can happen when the scenario heals only
+ * the controllers. */
 static bool broker_stays_broken(const struct cluster_state *cluster)
 {
     uint32_t leader = health_of(cluster)->serving;
@@ -94,20 +93,20 @@ void schedule_expect_harms(cJSON *storm, uint32_t harms)
 
 /* Returns true if the harm lasts only as long as its fault. Without topics this includes data loss,
  * because data counts as lost only while its nodes are down. */
-static bool ends_with_fault(const struct cluster_state *cluster, enum harm_id id)
+static bool harm_ends_with_its_fault(const struct cluster_state *cluster, enum harm_id id)
 {
     return harm_at(id)->kind == HARM_STATE ||
            (id == HARM_data_lost && !cluster->scenario->layout.partition_count);
 }
 
-/* Besides the harms that are always excused, this excuses those of a fault that began after the
- * heal, the wait of clients that stop before they can retry, and the lag of nodes that are not
- * healed. */
+/* Excuses four kinds of harm: those that are always excused; those caused by a fault that began
+ * after the heal; unserved clients that stopped before they could retry; and lagging followers that
+ * were never healed. */
 bool schedule_excuses(const struct cluster_state *cluster, enum harm_id id,
                       const struct harm_sign *sign)
 {
     return is_always_excused(id) ||
-           (ends_with_fault(cluster, id) && fault_began_after_heal(cluster)) ||
+           (harm_ends_with_its_fault(cluster, id) && fault_began_after_heal(cluster)) ||
            (id == HARM_clients_unserved && !schedule_clients_send_to_end(cluster->scenario)) ||
            (id == HARM_followers_behind && only_broken_nodes_lag(cluster, sign));
 }
@@ -115,11 +114,12 @@ bool schedule_excuses(const struct cluster_state *cluster, enum harm_id id,
 uint32_t schedule_unexcused_harms(const struct run *run)
 {
     uint32_t harms = run->account.harms;
-    bool leaderless = harms_have(harms, HARM_no_leader) && change_left_no_leader(run->cluster);
+    bool leaderless =
+        harms_have(harms, HARM_no_leader) && is_leaderless_after_reconfig(run->cluster);
     if (broker_stays_broken(run->cluster) && !run_stuck_partition(run))
         harms &= ~(HARM_BIT(partitions_down) | HARM_BIT(clients_unserved));
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
-        if (harms_have(harms, id) && ((leaderless && ends_with_fault(run->cluster, id)) ||
+        if (harms_have(harms, id) && ((leaderless && harm_ends_with_its_fault(run->cluster, id)) ||
                                       schedule_excuses(run->cluster, id, &run->account.signs[id])))
             harms &= ~(1U << id);
     return harms;

@@ -12,9 +12,9 @@ bool schedule_excuses(const struct cluster_state *cluster, enum harm_id id,
                       const struct harm_sign *sign);
 /* Returns the set of the run's harms that its schedule does not excuse. */
 uint32_t schedule_unexcused_harms(const struct run *run);
-/* Sets the storm's "expected_harms" to `harms` plus the harms that are always excused, so that it
- * can be replayed as an ordinary scenario. Unserved clients and lagging followers are included: a
- * storm's clients stop, and its own expectations check whether followers catch up. */
+/* Sets "expected_harms" in a generated fault scenario, so that it can be replayed like any
+ * other. The list is `harms` plus the harms that are always excused. It also includes unserved
+ * clients, because the clients stop early, and lagging followers, which "expect" checks instead. */
 void schedule_expect_harms(cJSON *storm, uint32_t harms);
 
 /* Returns true if some client keeps sending until the run ends. */

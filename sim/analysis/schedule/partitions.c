@@ -47,11 +47,12 @@ static const struct row topics = {
      "[" FIRST_TOPIC(", 'min_insync_replicas': 2") "," TOPIC(
          "u", "?3, 'replication_factor': 4, 'min_insync_replicas': ?3") "]"}};
 
-/* Other writes keep the metadata log busy while brokers register, and while faults begin. */
+/* This optional extra client keeps the metadata log busy while brokers register and the first
+ * faults begin. */
 static const struct row other_writes = {
     {"", "", "", "{'propose': {'every': '25ms', 'until': @300}}"}};
 
-static void vary_cluster(struct draft *draft)
+static void randomise_for_elector_test(struct draft *draft)
 {
     const char *other = phrase_choose(draft, &other_clusters);
     if (*other) {
@@ -74,7 +75,7 @@ static void vary_cluster(struct draft *draft)
         cJSON_AddItemToArray(json_member(draft->plan, "clients"), writer);
 }
 
-/* ---- faults: the unit of time is a broker's session ---- */
+/* ---- faults: times are percentages of the broker session timeout ---- */
 
 #define PARTITION_LEADER "'partition-leader:t/0'"
 #define DROP_FETCHES FAULT(150, "'do': 'drop', 'kinds': ['fetch'], 'from': 'random'", 250)
@@ -108,7 +109,8 @@ static const struct row faults[] = {
 
 /* These faults are added only when an elector is tested. */
 static const struct row elector_faults[] = {
-    /* Proposals stay pending for long, or are dropped by a leader whose transfer then fails. */
+    /* These faults keep the controller's proposals uncommitted for a long time, or make it drop
+     * them during a leadership transfer that then fails. */
     {{"", FAULT(100, ON("disk-slow", "'leader'") ", 'fsync': @8", 400),
       FAULT(100, LATE("delay", 1, 12) ", 'kinds': ['append']", 400),
       FAULT(30, "'do': 'drop', 'kinds': ['timeout_now']",
@@ -122,7 +124,8 @@ static const struct row elector_faults[] = {
                  "['alter_partition'], 'add': {'uniform': [@80, @120]}},"
                  "{'every': @100, 'until': +0, 'for': @100, " ON("disk-slow",
                                                                  "'leader'") ", 'fsync': @12}"}},
-    /* Sessions end together, or a broker restarts many times. */
+    /* These faults make several broker sessions expire at once, or restart a broker many
+     * times. */
     {{"", "", FAULT(300, ON("heartbeat-stop", "'all'"), 250),
       FAULT(300, ON("crash", "[" PARTITION_LEADER ", 'random']"), 250),
       FAULT(25, ON("crash", PARTITION_LEADER), 15), FAULT(20, ON("crash", "'random'"), 10)}},
@@ -134,18 +137,19 @@ static const struct row requests = {{"", ELECT(", 'type': 'preferred'"),
                                      ELECT(", 'type': 'unclean'"), ELECT(""),
                                      ELECT(", 'partition': 0")}};
 
-/* Says whether one node crashes permanently after the heal: at once, while replicas still lag, or
- * later, when all are in sync. If it is both controller and broker, it leaves a session that the
- * next controller never saw. */
+/* Says whether and when one node crashes permanently after the heal: at once, while replicas
+ * still lag, or later, when all are in sync. If that node is both controller and broker, the next
+ * controller must fence a broker whose heartbeats it never saw. */
 enum loss { LOSS_NONE, LOSS_AT_ONCE, LOSS_LATER, LOSSES };
 static const struct row losses = {
     {AT(0, ON("crash", "'leader'")), AT(0, ON("crash", PARTITION_LEADER))}};
 
 enum { REPAIR_SESSIONS = 8, CALM_SESSIONS = 10, JUDGED_SESSIONS = 2 };
 
-/* ---- a storm ---- */
+/* ---- the whole scenario ---- */
 
-static void put_phrase(struct draft *draft, cJSON *plan, const char *key, struct phrase phrase)
+static void set_key_from_phrase(struct draft *draft, cJSON *plan, const char *key,
+                                struct phrase phrase)
 {
     put_value(plan, key, phrase_value(draft, phrase));
 }
@@ -159,9 +163,9 @@ static bool has_spare_replicas(const struct metadata_layout *layout)
     return true;
 }
 
-/* Adds the storm's expectations. A broker that is lost at once may have been the last in-sync
- * replica; then only the liveness check can decide whether its partitions need a leader. Unclean
- * elections may lose data, and the safety rules report any other loss. */
+/* Adds the scenario's "expect" and expected harms. Availability is not expected if the lost
+ * broker may have been the last in-sync replica; the liveness check covers that case. Data loss is
+ * tolerated where unclean elections may cause it; the safety rules report any other loss. */
 static void add_expectations(struct draft *draft, cJSON *plan, enum loss loss, bool is_varied)
 {
     bool may_stay_leaderless =
@@ -185,7 +189,7 @@ cJSON *partitions_storm(struct draft *draft, const struct swarm *swarm, uint64_t
     const struct settings *settings = swarm->settings ? swarm->settings : &(struct settings){0};
     draft->plan = phrase_value(draft, (struct phrase){.text = phrase_choose(draft, &clusters)});
     if (swarm->elector)
-        vary_cluster(draft);
+        randomise_for_elector_test(draft);
     if (!draft_apply(draft, settings, error))
         return NULL;
     const struct elector_options *elector = &draft->cluster.elector_options;
@@ -197,7 +201,7 @@ cJSON *partitions_storm(struct draft *draft, const struct swarm *swarm, uint64_t
     uint64_t end_ns = last_ns + CALM_SESSIONS * session_ns + elector->lag_ns;
     cJSON *plan = cJSON_Duplicate(draft->plan, true);
     tree_add_count(plan, "seed", seed);
-    put_phrase(draft, plan, "duration", (struct phrase){"+0", end_ns, 0});
+    set_key_from_phrase(draft, plan, "duration", (struct phrase){"+0", end_ns, 0});
     for (const struct row *row = faults; row < faults + countof(faults); row++)
         storm_add(draft, plan, "chaos", (struct phrase){phrase_choose(draft, row), heal_ns, 0});
     if (swarm->elector) {
@@ -212,8 +216,9 @@ cJSON *partitions_storm(struct draft *draft, const struct swarm *swarm, uint64_t
     if (loss != LOSS_NONE)
         storm_add(draft, plan, "timeline",
                   (struct phrase){phrase_choose(draft, &losses), last_ns, 0});
-    put_phrase(draft, plan, "windows",
-               (struct phrase){"{'calm': [+0, +190]}", end_ns - JUDGED_SESSIONS * session_ns, 0});
+    set_key_from_phrase(
+        draft, plan, "windows",
+        (struct phrase){"{'calm': [+0, +190]}", end_ns - JUDGED_SESSIONS * session_ns, 0});
     add_expectations(draft, plan, loss, swarm->elector);
     return plan;
 }

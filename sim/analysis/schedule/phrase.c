@@ -17,7 +17,7 @@ const char *phrase_choose(struct draft *draft, const struct row *row)
     return row->choices[dice_between(&draft->dice, 0, count - 1)];
 }
 
-static uint64_t unit_ns(const struct draft *draft)
+static uint64_t phrase_time_unit_ns(const struct draft *draft)
 {
     return draft->unit_ns ? draft->unit_ns : swarm_timeout_ns(&draft->cluster);
 }
@@ -36,7 +36,7 @@ static cJSON *expand_phrase(struct draft *draft, struct phrase phrase)
         } else if (mark == '?') {
             text_add(&text, "%" PRIu64, dice_between(&draft->dice, 1, strtoull(at, &end, 10)));
         } else if (mark == '@' || mark == '+') {
-            uint64_t ns = unit_ns(draft) * strtoull(at, &end, 10) / 100;
+            uint64_t ns = phrase_time_unit_ns(draft) * strtoull(at, &end, 10) / 100;
             ns = round_down(ns, 2) + (mark == '+' ? phrase.from_ns : 0);
             text_add(&text, "\"%s\"", duration_write(ns).text);
         } else {
@@ -63,10 +63,10 @@ bool storm_compacts(const struct scenario *cluster)
     return false;
 }
 
-/* Returns true if the backend supports the item. Nodes that compact their logs get no demotion,
- * because adapters written before `replace-node` could demote do not expect a demoted voter in a
- * snapshot's joint configuration. */
-static bool backend_supports(const struct scenario *cluster, const cJSON *item)
+/* Returns true if the backend supports this timeline entry. Demotions count as unsupported if
+ * nodes compact their logs: adapters older than `replace-node`'s "demote" option cannot handle a
+ * demoted voter in a snapshot's joint configuration. */
+static bool backend_supports_action(const struct scenario *cluster, const cJSON *item)
 {
     const cJSON *what = json_member(item, "do");
     uint32_t lacks = cluster->nodes[1].backend.lacks |
@@ -75,8 +75,8 @@ static bool backend_supports(const struct scenario *cluster, const cJSON *item)
            !(json_member(item, "demote") && storm_compacts(cluster));
 }
 
-/* Replaces the item's message kinds by their KRaft counterparts, because KRaft's followers
- * fetch. */
+/* Replaces the Raft message kinds that a fault names by their KRaft counterparts. KRaft's
+ * followers fetch, so it has no appends, for example. */
 static void use_kraft_message_kinds(cJSON *item)
 {
     static const char *const counterparts[][2] = {{"append", "metadata_fetch_reply"},
@@ -97,7 +97,7 @@ void storm_add(struct draft *draft, cJSON *plan, const char *list, struct phrase
     for (cJSON *item = items->child; item; item = item->next) {
         if (scenario_is_kraft(&draft->cluster))
             use_kraft_message_kinds(item);
-        if (backend_supports(&draft->cluster, item))
+        if (backend_supports_action(&draft->cluster, item))
             cJSON_AddItemToArray(all, cJSON_Duplicate(item, true));
     }
     cJSON_Delete(items);

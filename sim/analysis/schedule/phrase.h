@@ -1,6 +1,6 @@
-/* Expands phrases, the JSON templates in the tables of storms. In a phrase, ' stands for ", @N is N
- * % of the draft's unit of time, +N is that long after `from_ns`, ?N is a random number from 1 to
- * N, and $ is the name of `node`. */
+/* Expands phrases: the JSON templates from which random fault scenarios are built. In a phrase,
+ * ' stands for ", @N is N % of the draft's unit of time, +N is that long after `from_ns`, ?N is a
+ * random number from 1 to N, and $ is the name of `node`. */
 #ifndef SIM_ANALYSIS_SCHEDULE_PHRASE_H
 #define SIM_ANALYSIS_SCHEDULE_PHRASE_H
 
@@ -25,10 +25,11 @@ struct row {
 const char *phrase_choose(struct draft *draft, const struct row *row);
 /* Expands the phrase and returns its first value, or NULL if it is empty. The caller owns it. */
 cJSON *phrase_value(struct draft *draft, struct phrase phrase);
-/* Sets `key` to a random choice from the row, unless draft_offer rejects that value. */
+/* Sets `key` to a random one of the row's choices. Changes nothing if that value would make the
+ * cluster invalid or its timers unusable. */
 void phrase_try_set(struct draft *draft, cJSON *object, const char *key, const struct row *row);
-/* Appends the phrase's items to a list of the plan, except those that the backend does not
- * support. */
+/* Expands the phrase and appends its entries to the scenario's list named `list`, such as
+ * "timeline". Skips entries that the backend does not support. */
 void storm_add(struct draft *draft, cJSON *plan, const char *list, struct phrase phrase);
 /* Returns true if some node takes snapshots often enough to compact its log during a schedule. */
 bool storm_compacts(const struct scenario *cluster);

@@ -1,4 +1,5 @@
-/* Generates a storm for a Raft core: its phases, and what the cluster must do after them. */
+/* Generates a storm: a random Raft scenario with a period of recurring faults, then a calm
+ * period in which the cluster must recover. */
 #include "sim/analysis/schedule/storm.h"
 
 #include <stdlib.h>
@@ -15,16 +16,17 @@
 enum {
     ATTEMPTS = 50,       /* tries to find a random cluster that fits the --set changes */
     QUICK_ATTEMPTS = 10, /* in these first tries, links and disks must also suit the timeouts */
-    /* Above SMALL_SEEDS, one seed in WIDE_EVERY gets a cluster from swarm_cluster_begin, not a
-     * small one. */
+    /* Seeds up to SMALL_SEEDS get a small cluster. Of the higher seeds, one in WIDE_EVERY gets a
+     * more varied cluster, from swarm_cluster_begin. */
     SMALL_SEEDS = 2000,
     WIDE_EVERY = 4,
-    /* One seed in FULL_EVERY always runs in full, because some failures begin late. */
+    /* One seed in FULL_EVERY never uses the shortened run, because some failures begin late. */
     FULL_EVERY = 32
 };
 
-/* These are the lengths of a storm, of the calm period after it, and of the final part that is
- * checked, as multiples of the longest election timeout. */
+/* These lengths are multiples of the longest election timeout: the period with faults (STORM),
+ * the fault-free period after it (CALM), and the last part of that, in which recovery is checked
+ * (JUDGED). */
 enum {
     STORM_TIMEOUTS = 10,
     CALM_TIMEOUTS = 33,
@@ -40,33 +42,33 @@ struct schedule {
     struct draft *draft;
     cJSON *plan;
     uint64_t seed;
-    bool brief;         /* see storm_generate */
+    bool brief;         /* end the run soon after the faults */
     bool strict;        /* --strict was given */
     bool small;         /* the cluster comes from storm_cluster_begin */
     uint64_t faults_ns; /* when the faults end */
     bool storms;
     /* The first `anchors` nodes stay voters, and are a quorum of any membership. It may be 0. */
     uint32_t anchors;
-    bool stopped;     /* the nodes other than anchors are down after the storm */
-    bool loses_nodes; /* some nodes are lost after the storm */
-    bool writes, reads, joins, transfers; /* requests that follow the storm */
+    bool stopped;     /* nodes that may have been removed are shut down after the faults */
+    bool loses_nodes; /* some nodes go down for good after the faults */
+    bool writes, reads, joins, transfers; /* which requests follow the faults */
 };
 
 /* ---- storms ---- */
 
-static bool item_has_effect(const cJSON *item, uint64_t effects)
+static bool entry_has_effect(const cJSON *item, uint64_t effects)
 {
     if (json_member(item, "demote")) /* the node stays a member */
         effects &= ~EFFECT(REMOVES_MEMBER);
     return action_does(action_find(json_member(item, "do")->valuestring), effects);
 }
 
-static bool plan_has_effect(const cJSON *plan, uint64_t effects)
+static bool scenario_has_effect(const cJSON *plan, uint64_t effects)
 {
     static const char *const lists[] = {"timeline", "chaos"};
     for (size_t i = 0; i < countof(lists); i++)
         for (const cJSON *item = json_member(plan, lists[i])->child; item; item = item->next)
-            if (item_has_effect(item, effects))
+            if (entry_has_effect(item, effects))
                 return true;
     return false;
 }
@@ -81,15 +83,16 @@ static bool has_pre_vote(const struct scenario *cluster)
     return cluster->nodes[1].options.pre_vote && has_ability(cluster, ABILITY_PRE_VOTE);
 }
 
-static void add_phrase(const struct schedule *schedule, const char *list, const char *text,
-                       uint32_t node)
+static void append_from_template(const struct schedule *schedule, const char *list,
+                                 const char *text, uint32_t node)
 {
     storm_add(schedule->draft, schedule->plan, list,
               (struct phrase){text, schedule->faults_ns, node});
 }
 
-/* Returns how many nodes make a majority of all, or 0 unless that many first nodes are voters. */
-static uint32_t count_anchors(const struct scenario *cluster)
+/* Returns how many of the first nodes must stay voters to form a majority of the whole cluster.
+ * Returns 0 if one of those nodes is not a voter. */
+static uint32_t count_permanent_voters(const struct scenario *cluster)
 {
     uint32_t count = (cluster->node_count - (storm_newcomer(cluster) != 0)) / 2 + 1;
     for (uint32_t id = 1; id <= count; id++)
@@ -98,15 +101,16 @@ static uint32_t count_anchors(const struct scenario *cluster)
     return count;
 }
 
-/* Makes the timeline's heal cover all nodes before the storm begins. Items that wait for a record
- * are removed, because they might begin at any later time. Membership changes get a time limit, or
- * are removed if there are anchors. */
-static void end_timeline(const struct schedule *schedule)
+/* Makes sure that the initial timeline is over before the recurring faults begin. Its heal is
+ * extended to all nodes. Entries with a "when" trigger are removed, because they could fire at any
+ * later time. Membership changes get a time limit, or are removed if some nodes must stay
+ * voters. */
+static void confine_initial_timeline(const struct schedule *schedule)
 {
     cJSON *timeline = json_member(schedule->plan, "timeline");
     cJSON_DeleteItemFromObjectCaseSensitive(swarm_heal(schedule->plan), "node");
     for (cJSON *item = timeline->child, *next; item; item = next) {
-        bool changes = item_has_effect(item, EFFECTS_ON_MEMBERS);
+        bool changes = entry_has_effect(item, EFFECTS_ON_MEMBERS);
         next = item->next;
         if (json_member(item, "when") || (changes && schedule->anchors))
             cJSON_Delete(cJSON_DetachItemViaPointer(timeline, item));
@@ -115,17 +119,17 @@ static void end_timeline(const struct schedule *schedule)
     }
 }
 
-/* Without pre-vote a removed node may disrupt the rest, so an operator stops the nodes that may
- * have been removed. The anchors are a quorum without them. */
-static void stop_removed(struct schedule *schedule)
+/* Shuts down the nodes that may have been removed, as an operator would: without pre-vote they
+ * could disrupt the cluster. The nodes that always stay voters form a quorum without them. */
+static void stop_removed_nodes(struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
     schedule->stopped =
-        !has_pre_vote(cluster) && plan_has_effect(schedule->plan, EFFECT(REMOVES_MEMBER));
+        !has_pre_vote(cluster) && scenario_has_effect(schedule->plan, EFFECT(REMOVES_MEMBER));
     for (uint32_t id = schedule->anchors + 1; schedule->stopped && id <= cluster->node_count; id++)
         if (id != storm_newcomer(cluster))
-            add_phrase(schedule, "timeline",
-                       "{'at': +0, 'do': 'crash', 'node': $, 'optional': true}", id);
+            append_from_template(schedule, "timeline",
+                                 "{'at': +0, 'do': 'crash', 'node': $, 'optional': true}", id);
 }
 
 /* May take some nodes down permanently. Each remaining voter may then be needed for a quorum, which
@@ -134,25 +138,25 @@ static void maybe_add_node_loss(struct schedule *schedule, uint64_t at_ns)
 {
     struct draft *draft = schedule->draft;
     bool tolerates_loss = raft_set_count(&draft->cluster.members.voters) > 2 ||
-                          plan_has_effect(schedule->plan, EFFECT(ADDS_MEMBER));
+                          scenario_has_effect(schedule->plan, EFFECT(ADDS_MEMBER));
     schedule->loses_nodes = tolerates_loss && dice_once_in(&draft->dice, 3) && !schedule->stopped &&
                             !storm_newcomer(&draft->cluster) && draft->cluster.node_count > 2;
     if (schedule->loses_nodes)
         storm_add_node_loss(draft, schedule->plan, at_ns);
 }
 
-/* Ends all faults at once, so that nodes can be lost while they still disagree. Sometimes one more
- * request follows, which only the library's own retries can complete. */
-static void end_storm(struct schedule *schedule)
+/* Heals all faults at once, and may then take nodes down while the logs still differ. Sometimes
+ * adds a last request, which only the library's own retries can complete. */
+static void add_heal_and_aftermath(struct schedule *schedule)
 {
     struct draft *draft = schedule->draft;
     uint64_t timeout_ns = swarm_timeout_ns(&draft->cluster), loss_ns = schedule->faults_ns;
-    add_phrase(schedule, "timeline", "{'at': +0, 'do': 'heal'}", 0);
+    append_from_template(schedule, "timeline", "{'at': +0, 'do': 'heal'}", 0);
     if (dice_once_in(&draft->dice, 5) && has_pre_vote(&draft->cluster) &&
         schedule->faults_ns > 3 * timeout_ns)
         storm_add_upgrade(draft, schedule->plan, schedule->faults_ns);
     if (schedule->anchors)
-        stop_removed(schedule);
+        stop_removed_nodes(schedule);
     if (dice_once_in(&draft->dice, 3)) {
         uint64_t request_ns = schedule->faults_ns + 3 * timeout_ns / 2;
         bool changes = !schedule->anchors && !storm_newcomer(&draft->cluster) &&
@@ -165,9 +169,9 @@ static void end_storm(struct schedule *schedule)
     maybe_add_node_loss(schedule, loss_ns);
 }
 
-/* Adds the recurring faults. Membership stays fixed, changes except for the anchors, or changes
- * freely. Many storms are short, because a stuck node shows only after the storm. */
-static void add_storm(struct schedule *schedule)
+/* Adds the recurring faults, and sometimes membership changes. The period with faults is often
+ * short, because a stuck node can be detected only after it. */
+static void add_recurring_faults(struct schedule *schedule)
 {
     static const uint64_t lengths[] = {2, 4, 6, STORM_TIMEOUTS};
     struct draft *draft = schedule->draft;
@@ -175,10 +179,10 @@ static void add_storm(struct schedule *schedule)
     bool changes = dice_once_in(&draft->dice, 2), anchored = dice_once_in(&draft->dice, 2);
     bool newcomer = storm_newcomer(&draft->cluster) != 0;
     if (schedule->small && (anchored || newcomer))
-        schedule->anchors = count_anchors(&draft->cluster);
+        schedule->anchors = count_permanent_voters(&draft->cluster);
     schedule->faults_ns +=
         (schedule->small ? length : STORM_TIMEOUTS) * swarm_timeout_ns(&draft->cluster);
-    end_timeline(schedule);
+    confine_initial_timeline(schedule);
     cJSON_AddArrayToObject(schedule->plan, "chaos");
     storm_add_faults(draft, schedule->plan, schedule->faults_ns);
     if (changes && schedule->anchors)
@@ -186,14 +190,15 @@ static void add_storm(struct schedule *schedule)
     else if (changes)
         storm_add_membership_changes(draft, schedule->plan, schedule->faults_ns);
     if (schedule->small)
-        end_storm(schedule);
+        add_heal_and_aftermath(schedule);
 }
 
-/* ---- requests after a storm ---- */
+/* ---- requests after the faults ---- */
 
-/* Adds requests to check that the cluster serves them again. A library may refuse learners, or
- * voters that were not learners first, so the new node is added in both ways. */
-static void add_requests(struct schedule *schedule, bool silent)
+/* Adds requests after the faults, to check that the cluster serves them again. A new node is
+ * added first as a learner and then as a voter, because a library may accept only one of the
+ * two. */
+static void add_recovery_requests(struct schedule *schedule, bool silent)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
     uint64_t kind = dice_between(&schedule->draft->dice, 0, 3);
@@ -203,41 +208,44 @@ static void add_requests(struct schedule *schedule, bool silent)
     schedule->transfers = kind == 2 && !(cluster->nodes[1].backend.lacks & NEEDS(RAFT_TRANSFER)) &&
                           schedule->anchors > 1 && !schedule->loses_nodes && !schedule->joins;
     if (schedule->writes)
-        add_phrase(schedule, "chaos", "{'every': @100, 'from': +100, 'do': 'propose'}", 0);
+        append_from_template(schedule, "chaos", "{'every': @100, 'from': +100, 'do': 'propose'}",
+                             0);
     if (schedule->reads)
-        add_phrase(schedule, "clients",
-                   "{'read': {'every': @70, 'from': +200}},"
-                   "{'read': {'every': @25, 'from': +200, 'ask': 'any'}, 'timeout': @150}",
-                   0);
+        append_from_template(
+            schedule, "clients",
+            "{'read': {'every': @70, 'from': +200}},"
+            "{'read': {'every': @25, 'from': +200, 'ask': 'any'}, 'timeout': @150}",
+            0);
     if (schedule->transfers)
-        add_phrase(schedule, "timeline",
-                   "{'at': +220, 'do': 'transfer', 'to': 'all', 'optional': true}", 0);
+        append_from_template(schedule, "timeline",
+                             "{'at': +220, 'do': 'transfer', 'to': 'all', 'optional': true}", 0);
     if (schedule->transfers)
-        add_phrase(schedule, "chaos",
-                   "{'every': @400, 'from': +200, 'until': +2000, 'do': 'transfer', 'to': 'all'}",
-                   0);
+        append_from_template(
+            schedule, "chaos",
+            "{'every': @400, 'from': +200, 'until': +2000, 'do': 'transfer', 'to': 'all'}", 0);
     if (schedule->joins)
-        add_phrase(schedule, "timeline",
-                   "{'at': +200, 'do': 'add-node', 'node': $, 'as': 'learner', 'for': @2000},"
-                   "{'at': +300, 'do': 'add-node', 'node': $, 'for': @2000}",
-                   storm_newcomer(cluster));
+        append_from_template(
+            schedule, "timeline",
+            "{'at': +200, 'do': 'add-node', 'node': $, 'as': 'learner', 'for': @2000},"
+            "{'at': +300, 'do': 'add-node', 'node': $, 'for': @2000}",
+            storm_newcomer(cluster));
 }
 
-/* A library without heartbeats may tell a learner that has restarted what is committed only with
- * the next entry. So where there may be learners, a few commands follow the storm. */
+/* Adds a few proposals after the faults if the cluster may have learners. In a library without
+ * heartbeats, a restarted learner may learn the commit index only with the next entry. */
 static void add_late_commands(const struct schedule *schedule)
 {
     if (raft_set_next(&schedule->draft->cluster.members.learners, 0) ||
-        plan_has_effect(schedule->plan, EFFECT(ADDS_MEMBER)))
-        add_phrase(schedule, "chaos",
-                   "{'every': @400, 'from': +0, 'until': +2000, 'do': 'propose'}", 0);
+        scenario_has_effect(schedule->plan, EFFECT(ADDS_MEMBER)))
+        append_from_template(schedule, "chaos",
+                             "{'every': @400, 'from': +0, 'until': +2000, 'do': 'propose'}", 0);
 }
 
 /* ---- clusters ---- */
 
-/* Gives each node its own snapshot settings. Nodes that all compact at the same indexes never get
- * an append or snapshot older than their own snapshot, and a node that keeps its whole log never
- * sends a snapshot. */
+/* Gives each node its own snapshot settings, to cover more cases. If all nodes compacted at the
+ * same indexes, none would receive an append or snapshot older than its own snapshot. A node that
+ * keeps its whole log never sends a snapshot. */
 static void vary_snapshots(struct draft *draft)
 {
     static const uint64_t intervals[] = {1, 1, 3, 10, STORM_RARE_SNAPSHOT_INTERVAL},
@@ -291,12 +299,12 @@ static bool generate_cluster(struct draft *draft, const char *backend, bool smal
 
 /* ---- what is expected ---- */
 
-static bool host_removes(const struct scenario *cluster)
+static bool can_auto_remove_members(const struct scenario *cluster)
 {
     return cluster->nodes[1].host.leaves || cluster->nodes[1].host.dead_after_ns;
 }
 
-static bool has_spare(const struct scenario *cluster)
+static bool has_non_member_node(const struct scenario *cluster)
 {
     for (uint32_t id = 1; id <= cluster->node_count; id++)
         if (!members_have(&cluster->members, id))
@@ -304,54 +312,59 @@ static bool has_spare(const struct scenario *cluster)
     return false;
 }
 
-/* A spare node that has logged an addition which is never committed campaigns for ever, as a
- * removed node does. */
+/* Returns true if a non-member may disrupt the cluster. If it logged its own addition and that
+ * entry is never committed, it campaigns for ever, as a removed node does. */
 static bool spare_may_disrupt(const struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
-    return has_spare(cluster) && plan_has_effect(schedule->plan, EFFECT(ADDS_MEMBER)) &&
-           !has_pre_vote(cluster) && !schedule->stopped;
+    return has_non_member_node(cluster) &&
+           scenario_has_effect(schedule->plan, EFFECT(ADDS_MEMBER)) && !has_pre_vote(cluster) &&
+           !schedule->stopped;
 }
 
 static bool may_remove_member(const struct schedule *schedule)
 {
-    return plan_has_effect(schedule->plan, EFFECT(REMOVES_MEMBER)) ||
-           host_removes(&schedule->draft->cluster);
+    return scenario_has_effect(schedule->plan, EFFECT(REMOVES_MEMBER)) ||
+           can_auto_remove_members(&schedule->draft->cluster);
 }
 
-/* Timeouts without a spread, such as KRaft's, may split the votes for ever. */
-static bool can_elect(const struct draft *draft)
+/* Returns true if elections can be relied on: links and disks are fast enough, and the election
+ * timeout varies by at least 25 %. Fixed timeouts, such as KRaft's, may split the votes for
+ * ever. */
+static bool can_elect_reliably(const struct draft *draft)
 {
     const struct raft_options *options = &draft->cluster.nodes[1].options;
     return draft_is_quick(draft) && options->election_max * 4 >= options->election_min * 5;
 }
 
-/* Returns true if the cluster must recover after the storm. A node that is unaware of its removal
- * disrupts the rest, unless it must win a pre-vote first (thesis section 4.2.3). A removed node
- * that exits may take away a vote that the others still need. */
+/* Returns true if the cluster must recover after the faults. Recovery is not required if a
+ * removed node can prevent it. Without pre-vote, a node that is unaware of its removal disrupts the
+ * others (thesis section 4.2.3). A removed node that exits may take away a vote that they still
+ * need. */
 static bool must_recover(const struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
-    return schedule->storms && can_elect(schedule->draft) &&
+    return schedule->storms && can_elect_reliably(schedule->draft) &&
            (!may_remove_member(schedule) || schedule->stopped ||
             (has_pre_vote(cluster) && !cluster->nodes[1].host.exits));
 }
 
-/* Returns true if the run must end with a leader. After membership changes without anchors, only
- * the liveness check can decide that: if a change takes effect when it is applied, the last of two
- * voters may never learn that it is alone (as etcd/raft documents). */
+/* Returns true if the run must end with a leader. This is not required after membership changes
+ * that can affect any node; the liveness check covers those. For example, if changes take effect
+ * when applied, the last of two voters may never learn that it is alone (as etcd/raft
+ * documents). */
 static bool must_have_leader(const struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
-    bool changes = plan_has_effect(schedule->plan, EFFECTS_ON_MEMBERS);
-    if (host_removes(cluster) || spare_may_disrupt(schedule))
+    bool changes = scenario_has_effect(schedule->plan, EFFECTS_ON_MEMBERS);
+    if (can_auto_remove_members(cluster) || spare_may_disrupt(schedule))
         return false;
     if (schedule->loses_nodes)
         return !changes && raft_set_count(&cluster->members.voters) > 2;
     return !changes || schedule->anchors;
 }
 
-static cJSON *exact_time(uint64_t ns)
+static cJSON *exact_duration_json(uint64_t ns)
 {
     return cJSON_CreateString(duration_write(ns).text);
 }
@@ -359,12 +372,13 @@ static cJSON *exact_time(uint64_t ns)
 static void add_window(cJSON *windows, const char *name, uint64_t from_ns, uint64_t to_ns)
 {
     cJSON *window = cJSON_AddArrayToObject(windows, name);
-    cJSON_AddItemToArray(window, exact_time(from_ns));
-    cJSON_AddItemToArray(window, exact_time(to_ns));
+    cJSON_AddItemToArray(window, exact_duration_json(from_ns));
+    cJSON_AddItemToArray(window, exact_duration_json(to_ns));
 }
 
-/* A snapshot is durable at once. So a crash can keep one of a joint configuration and lose the
- * entry that ends it, which the library's own server would have stored first. */
+/* Returns true if a crash can leave a node in a joint configuration. Simulated snapshots are
+ * durable at once, so a snapshot of that configuration can survive while the entry that ends it is
+ * lost. The library's own server would have stored the entry first. */
 static bool may_stay_joint(const struct scenario *cluster)
 {
     return has_ability(cluster, ABILITY_JOINT_CHANGES) && storm_compacts(cluster);
@@ -373,8 +387,10 @@ static bool may_stay_joint(const struct scenario *cluster)
 static void expect_recovery(const struct schedule *schedule, cJSON *expected)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
-    bool all_answer = !schedule->loses_nodes && !may_remove_member(schedule) && !has_spare(cluster);
-    /* A snapshot transfer stays unfinished if the last leader is lost. */
+    bool all_answer =
+        !schedule->loses_nodes && !may_remove_member(schedule) && !has_non_member_node(cluster);
+    /* Expect followers to catch up, unless losing the last leader can cut off a snapshot
+     * transfer. */
     if (must_have_leader(schedule) || !schedule->loses_nodes || !storm_compacts(cluster))
         cJSON_AddStringToObject(expected, "followers.behind", "== 0");
     if (!spare_may_disrupt(schedule))
@@ -392,14 +408,15 @@ static void expect_recovery(const struct schedule *schedule, cJSON *expected)
         cJSON_AddStringToObject(expected, "read.unknown@calm", "== 0");
     if (schedule->transfers)
         cJSON_AddStringToObject(expected, "leaders.count@after", ">= 1");
-    /* A library may refuse a new member while another is down, as etcd's server does. */
+    /* Expect the join only if no member was shut down: like etcd's server, a library may refuse
+     * a new member while another is down. */
     if (schedule->joins && !schedule->stopped && !may_stay_joint(cluster))
         cJSON_AddStringToObject(expected, "members.changed@after", ">= 1");
 }
 
-/* Adds the storm's expectations. Safety and liveness are checked in every run, and recovery in the
- * window "calm". A brief run is too short for the liveness check, so it must always end with a
- * leader. */
+/* Adds the scenario's "expect" and expected harms. Safety and liveness are checked in every run,
+ * and recovery in the window "calm". A brief run is too short for the liveness check, so it must
+ * always end with a leader. */
 static void add_expectations(const struct schedule *schedule, uint64_t end_ns)
 {
     uint64_t timeout_ns = swarm_timeout_ns(&schedule->draft->cluster);
@@ -416,12 +433,13 @@ static void add_expectations(const struct schedule *schedule, uint64_t end_ns)
         cJSON_AddStringToObject(expected, "availability@calm", ">= 99%");
     put_value(schedule->plan, "windows", windows);
     put_value(schedule->plan, "expect", expected);
-    /* Unless "no-leader" is expected, a run that ends without a leader continues until liveness can
-     * be checked. But --strict would then fail it even if no leader is required. */
+    /* A run that ends without a leader is extended until liveness can be checked, unless the
+     * harm "no-leader" is expected. Avoid that under --strict if no leader is required, because the
+     * harm would fail the run. */
     bool runs_sequel =
         recovers && !schedule->brief && (must_have_leader(schedule) || !schedule->strict);
     uint32_t harms = runs_sequel ? 0 : HARM_BIT(no_leader);
-    if (!recovers) /* then no request has to succeed in time either */
+    if (!recovers) /* without recovery, requests need not finish either */
         harms |= HARM_BIT(step_unfinished);
     if (schedule->loses_nodes &&
         !must_have_leader(schedule)) /* the last voters may be among the lost nodes */
@@ -431,7 +449,7 @@ static void add_expectations(const struct schedule *schedule, uint64_t end_ns)
 
 /* ---- a schedule ---- */
 
-static void end_clients(cJSON *plan, uint64_t until_ns)
+static void stop_clients_at(cJSON *plan, uint64_t until_ns)
 {
     const cJSON *all = json_member(plan, "clients");
     for (cJSON *client = all ? all->child : NULL; client; client = client->next)
@@ -442,7 +460,7 @@ static void end_clients(cJSON *plan, uint64_t until_ns)
 
 /* Returns the length of the calm period. It allows for reconnecting, for elections, and for a
  * library that repairs a log by one entry per round trip. */
-static uint64_t calm_ns(const struct scenario *cluster)
+static uint64_t recovery_period_ns(const struct scenario *cluster)
 {
     const struct raft_options *options = &cluster->nodes[1].options;
     uint64_t round_trips = options->entries_max ? 200 : 50;
@@ -459,12 +477,12 @@ static uint64_t duration_at_key(const cJSON *item, const char *key)
     return ns;
 }
 
-/* Sets the run's duration. The scenario reader refuses an item that ends after the run, so the end
- * time of such an item is removed. */
-static void put_duration(cJSON *plan, uint64_t end_ns)
+/* Sets the run's duration. Also removes the end time of any fault that would outlast the run,
+ * because such a scenario would be invalid. */
+static void set_run_duration(cJSON *plan, uint64_t end_ns)
 {
     const cJSON *chaos = json_member(plan, "chaos");
-    put_value(plan, "duration", exact_time(end_ns));
+    put_value(plan, "duration", exact_duration_json(end_ns));
     for (cJSON *item = json_member(plan, "timeline")->child; item; item = item->next)
         if (duration_at_key(item, "at") + duration_at_key(item, "for") > end_ns)
             cJSON_DeleteItemFromObjectCaseSensitive(item, "for");
@@ -492,9 +510,10 @@ static uint64_t event_limit(const struct schedule *schedule, uint64_t duration_n
     return least + heartbeats * cluster->node_count * EVENTS_PER_HEARTBEAT;
 }
 
-/* A schedule either leaves a minority broken, like a scattered one, or has a storm. In half of the
- * schedules the clients stop before the faults end, because a later command or its snapshot would
- * often free a stuck follower and hide the bug. */
+/* Generates the scenario for the drafted cluster. It either leaves a minority of nodes broken,
+ * or adds recurring faults and then heals everything. In half of the scenarios the clients stop
+ * before the faults end, because a later write or its snapshot would often free a stuck follower
+ * and hide the bug. */
 static cJSON *generate_schedule(struct schedule *schedule)
 {
     struct draft *draft = schedule->draft;
@@ -506,35 +525,35 @@ static cJSON *generate_schedule(struct schedule *schedule)
     schedule->storms = !dice_once_in(&draft->dice, schedule->small ? 10 : 3);
     bool silent = dice_once_in(&draft->dice, 2), asks = schedule->storms && schedule->small;
     if (schedule->storms)
-        add_storm(schedule);
-    end_clients(plan, silent || asks ? schedule->faults_ns - timeout_ns / 2
-                                     : schedule->faults_ns + 3 * timeout_ns);
+        add_recurring_faults(schedule);
+    stop_clients_at(plan, silent || asks ? schedule->faults_ns - timeout_ns / 2
+                                         : schedule->faults_ns + 3 * timeout_ns);
     if (asks)
-        add_requests(schedule, silent);
+        add_recovery_requests(schedule, silent);
     if (schedule->storms && !schedule->writes)
         add_late_commands(schedule);
-    uint64_t full_ns = round_down(schedule->faults_ns + calm_ns(cluster), 5);
+    uint64_t full_ns = round_down(schedule->faults_ns + recovery_period_ns(cluster), 5);
     uint64_t end_ns =
         schedule->brief ? schedule->faults_ns + BRIEF_CALM_TIMEOUTS * timeout_ns : full_ns;
-    put_duration(plan, end_ns);
+    set_run_duration(plan, end_ns);
     if (!json_member(plan, "max_events"))
         tree_add_count(plan, "max_events", event_limit(schedule, end_ns));
     add_expectations(schedule, end_ns);
     return plan;
 }
 
-/* Generates a storm for the user's own scenario. It keeps its members and clients, and gets no
- * checks beyond those of swarm_draw. */
-static cJSON *generate_on_base(const struct swarm *swarm, uint64_t seed)
+/* Adds random recurring faults to the user's own scenario, keeping its members and clients. No
+ * checks for recovery are added. */
+static cJSON *generate_from_user_scenario(const struct swarm *swarm, uint64_t seed)
 {
     struct draft draft = {.dice = {chance_draw(seed, 0), 0}, .file = swarm->file};
     struct schedule schedule = {.draft = &draft, .plan = swarm_draw(swarm, seed)};
     swarm_read(swarm->file, swarm->base, &draft.cluster);
     uint64_t length_ns = STORM_TIMEOUTS * swarm_timeout_ns(&draft.cluster);
     schedule.faults_ns = duration_at_key(swarm_heal(schedule.plan), "at") + length_ns;
-    end_timeline(&schedule);
+    confine_initial_timeline(&schedule);
     storm_add_faults(&draft, schedule.plan, schedule.faults_ns);
-    put_duration(schedule.plan, duration_at_key(schedule.plan, "duration") + length_ns);
+    set_run_duration(schedule.plan, duration_at_key(schedule.plan, "duration") + length_ns);
     scenario_close(&draft.cluster);
     return schedule.plan;
 }
@@ -551,7 +570,7 @@ cJSON *storm_generate(const struct swarm *swarm, uint64_t seed, bool brief, stru
     bool small = seed <= SMALL_SEEDS || seed % WIDE_EVERY != 0;
     cJSON *plan = NULL;
     if (swarm->base)
-        return generate_on_base(swarm, seed);
+        return generate_from_user_scenario(swarm, seed);
     for (uint64_t attempt = 0; !plan && attempt < 2 * (uint64_t)ATTEMPTS; attempt++) {
         if (attempt == ATTEMPTS && !swarm->core)
             core = raft_core.name; /* the changes may need an option that KRaft lacks */
@@ -580,5 +599,5 @@ bool storm_tries_brief(const struct swarm *swarm, uint64_t seed)
 
 bool storm_item_is_temporary(const cJSON *item)
 {
-    return json_member(item, "for") && !item_has_effect(item, EFFECTS_ON_MEMBERS);
+    return json_member(item, "for") && !entry_has_effect(item, EFFECTS_ON_MEMBERS);
 }

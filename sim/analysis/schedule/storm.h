@@ -1,22 +1,25 @@
 /* Generates storms: random scenarios with recurring faults, after which the cluster must recover
- * and serve requests. A storm depends only on its seed and on `struct swarm`. */
+ * and serve requests. The same seed and the same options (`struct swarm`) always give the same
+ * storm. */
 #ifndef SIM_ANALYSIS_SCHEDULE_STORM_H
 #define SIM_ANALYSIS_SCHEDULE_STORM_H
 
 #include "sim/analysis/schedule/schedule.h"
 
-/* Returns the storm for this seed, which the caller owns, or NULL if no random cluster fits the
- * swarm's settings. With `brief`, the same run ends soon after the faults and expects recovery by
- * then. If the brief run passes, the full one can be skipped; if it fails, only the full one can
- * decide. */
+/* Returns the random fault scenario for this seed, which the caller owns, or NULL if no random
+ * cluster accepts the user's settings. With `brief`, the run ends soon after the faults and must
+ * have recovered by then. If the brief run passes, the full run can be skipped. If it fails, the
+ * full run decides. */
 cJSON *storm_generate(const struct swarm *swarm, uint64_t seed, bool brief, struct error *error);
-/* Returns true if a brief run of this seed that passes may replace the full run. */
+/* Returns true if this seed may first run in shortened form, and skip the full run if that
+ * passes. */
 bool storm_tries_brief(const struct swarm *swarm, uint64_t seed);
-/* Returns true if the storm for this seed tests a partition elector. */
+/* Returns true if this seed's scenario has topics, and so tests the election of partition
+ * leaders. */
 bool storm_tests_partitions(const struct swarm *swarm, uint64_t seed);
-/* Returns true if the item is a fault that ends by itself. Only such items can be removed when
- * shrinking a storm whose cluster did not recover: without a heal or a request, a correct cluster
- * would miss the expectation too. */
+/* Returns true if the timeline entry is a fault that ends by itself. When a failure to recover
+ * is shrunk, only such entries may be removed: without its heal or its requests, even a correct
+ * cluster would fail the check. */
 bool storm_item_is_temporary(const cJSON *item);
 
 #endif

@@ -25,7 +25,7 @@ uint32_t storm_newcomer(const struct scenario *cluster)
                                                                                               : 0;
 }
 
-static void put_members(struct draft *draft, cJSON *cluster, bool may_change)
+static void set_random_membership(struct draft *draft, cJSON *cluster, bool may_change)
 {
     static const struct size {
         uint8_t voters, learners, spares;
@@ -49,12 +49,13 @@ static void put_members(struct draft *draft, cJSON *cluster, bool may_change)
     text_close(&name);
 }
 
-/* Most library calls are ticks and heartbeats, so an election timeout spans only 5 to 9 of each. */
+/* Most library calls are ticks and heartbeats. To keep runs cheap, an election timeout is only 5
+ * to 9 ticks, with one heartbeat per tick. */
 void storm_cluster_begin(struct draft *draft, const char *backend)
 {
     draft->plan = cJSON_CreateObject();
     cJSON *cluster = cJSON_AddObjectToObject(draft->plan, "cluster");
-    put_members(draft, cluster, !(backend_find(backend)->lacks >> RAFT_CONFIGURE & 1));
+    set_random_membership(draft, cluster, !(backend_find(backend)->lacks >> RAFT_CONFIGURE & 1));
     cJSON_AddStringToObject(cluster, "backend", backend);
     cJSON *raft = cJSON_AddObjectToObject(cluster, "raft");
     if (strcmp(backend, raft_kraft.name) == 0) {
@@ -92,8 +93,8 @@ void storm_cluster_finish(struct draft *draft)
           "{'every': ?10, 'keep': ?2}");
     OFFER(plan, "clients", "", "[" WRITER("leader", 100) "]", "[" WRITER("leader", 40) "]",
           "[" WRITER("any", 25) "]");
-    /* With readers, the writer asks any node: if it stayed with a deposed leader, there would be no
-     * newer write for a stale read to miss. */
+    /* When there are readers, the writer sends to any node. A writer that stayed with a deposed
+     * leader would commit nothing new, so no stale read could be detected. */
     OFFER(plan, "clients", "", "", "", "", "[" WRITER("any", 20) ", " READER("any", 12) "]",
           "[" WRITER("any", 20) ", " READER("leader", 25) ", " READER("any", 25) "]");
 }
@@ -168,7 +169,7 @@ static const struct row faults_for_reads = {
      DEPOSE("['leader', $]"),
      DEPOSE("'leader'") ", " AT(200, "'do': 'drop', 'kinds': ['append'], 'for': @100")}};
 
-static bool has_reader(const struct scenario *cluster)
+static bool has_reading_client(const struct scenario *cluster)
 {
     for (uint32_t i = 0; i < cluster->client_count; i++)
         if (cluster->clients[i].read.given)
@@ -180,9 +181,9 @@ void storm_add_faults(struct draft *draft, cJSON *plan, uint64_t until_ns)
 {
     const struct scenario *cluster = &draft->cluster;
     uint64_t late_ns = until_ns - min_u64(until_ns, 3 * swarm_timeout_ns(cluster));
-    bool reads = has_reader(cluster);
-    /* With too many faults there is never a leader whose bugs could show, so some storms use
-     * fewer. */
+    bool reads = has_reading_client(cluster);
+    /* Some scenarios keep only about two kinds of fault. With too many faults no leader is ever
+     * elected, and bugs in a leader could not show. */
     uint64_t kept = dice_once_in(&draft->dice, reads ? 2 : 4) ? 2 : countof(faults);
     for (int i = 0; reads && i < 2; i++) {
         const char *choice = phrase_choose(draft, &faults_for_reads);
@@ -204,8 +205,8 @@ void storm_add_faults(struct draft *draft, cJSON *plan, uint64_t until_ns)
 #define ALONE AT(0, ON("isolate", "$") ", 'for': @300")
 #define WITH_PRE_VOTE AT(300, ON("restart", "$") ", 'set': {'pre_vote': true}")
 
-/* Pre-vote keeps terms close together, but a node that enables it in an upgrade may be far
- * ahead. */
+/* This tests a node whose term is far ahead of the others. Pre-vote normally prevents that, but
+ * not if the node ran without it until an upgrade. */
 void storm_add_upgrade(struct draft *draft, cJSON *plan, uint64_t until_ns)
 {
     static const char upgrade[] = WITHOUT_PRE_VOTE ", " ALONE ", " WITH_PRE_VOTE;
