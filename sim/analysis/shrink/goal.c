@@ -25,8 +25,9 @@ static bool has_same_harm(const struct shrink *shrink, const struct shrink_trial
            (shrink->may_be_late || !harms_have(outcome->late_harms, shrink->harm));
 }
 
-/* A cluster that is simply down misses any objective, and one without a failover meets it. Neither
- * shows why the first run missed it. */
+/* Returns true if both runs agree on whether they end without a leader or with partitions down.
+ * Otherwise a candidate could miss the objective just because its cluster is down, which would not
+ * explain the original failure. */
 static bool ends_with_same_outages(const struct shrink_trial *first,
                                    const struct shrink_trial *outcome)
 {
@@ -55,8 +56,9 @@ bool goal_met(const struct shrink *shrink, const struct shrink_trial *outcome)
                outcome->missed == first->missed &&
                (first->end != RUN_DURATION ||
                 harms_first_in_table(outcome->harms) == harms_first_in_table(first->harms));
-    /* A run can show the failure and still be undecided: it never elects a leader, no fault fires,
-     * or max_events stops it. That is accepted only until a run that passes has been found. */
+    /* The candidate's expectations are inverted, so a pass means that it shows the failure. It
+     * may also show it but be undecided: it never elects a leader, no fault fires, or max_events
+     * stops it. Accept that only until a passing candidate has been found. */
     return outcome->verdict == VERDICT_PASS ||
            (outcome->all_held && outcome->verdict == VERDICT_UNDECIDED &&
             shrink->outcome.verdict == VERDICT_UNDECIDED && outcome->end == first->end);

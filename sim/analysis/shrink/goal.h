@@ -4,11 +4,12 @@
 
 #include "sim/analysis/shrink/state.h"
 
-/* Returns the kind of failure in the trial, even if the scenario expects it, or VERDICT_PASS. */
+/* Returns how the run failed, even if its scenario expects that failure, or VERDICT_PASS. */
 enum verdict shrink_failure(const struct shrink_trial *trial);
-/* Returns true if the trial failed in the same way as the original scenario. */
+/* Returns true if the smaller scenario's run failed in the same way as the original. */
 bool goal_met(const struct shrink *shrink, const struct shrink_trial *outcome);
-/* Returns the most serious unexpected harm, or else the most serious harm, or else HARM_COUNT. */
+/* Returns the run's most serious unexpected harm. If all harms are expected, returns the most
+ * serious of those. Returns HARM_COUNT if the run has no harm. */
 enum harm_id shrink_harm_of(const struct shrink_trial *trial);
 
 #endif

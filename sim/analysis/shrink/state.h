@@ -13,12 +13,12 @@ struct shrink_trial {
     bool refused; /* the scenario is invalid, or its run crashed or took too many events */
     enum verdict verdict;
     enum run_end end;
-    uint64_t missed; /* 1 + the key of the item that found no target, or 0 */
+    uint64_t missed; /* 1 + the key of the timeline entry that found no target, or 0 */
     bool absent;     /* no leader was elected although one was required */
     uint64_t faults; /* actions that took effect */
     uint64_t nodes;
     uint64_t events, simulated_ns;
-    uint64_t popped;          /* events taken from the queue, including those of the sequel */
+    uint64_t popped;          /* events taken from the queue, including the extended rerun's */
     uint64_t broken_ns;       /* when the rule was broken */
     bool below;               /* the missed expectation's value is too low, or is missing */
     char rule[SHRINK_WORD];   /* the safety rule that was broken, or "" */
@@ -35,9 +35,9 @@ struct shrink_trial {
     bool strict_missed;
     bool all_held;     /* every expectation was checked and met */
     bool in_doubt;     /* an expectation could not be judged, because a harm had not ended */
-    bool absent_late;  /* liveness was absent only after the duration */
+    bool absent_late;  /* liveness failed only after the scenario's duration */
     bool of_objective; /* `key` names an objective */
-    bool ends_well;    /* the sequel meets the expectation that the run missed */
+    bool ends_well;    /* the extended rerun meets the expectation that the run missed */
 };
 
 /* These numbers measure the size of a scenario. */
@@ -51,21 +51,23 @@ struct shrink {
     /* The smallest scenario so far. Its expectations are inverted, so that they describe the
      * failure. */
     cJSON *plan;
-    struct shrink_trial first, outcome; /* the trials of the original and of the current plan */
+    struct shrink_trial first, outcome; /* the runs of the original and of the smallest scenario */
     struct shrink_size before;
-    /* This harm must stay the most serious, apart from expected ones. HARM_COUNT means no harm. */
+    /* The harm to preserve: a smaller scenario must still have it, and no new harm that is more
+     * serious. HARM_COUNT if there is none. */
     enum harm_id harm;
-    bool may_be_late; /* the failure shows only after the duration, however long that is */
+    bool may_be_late; /* accept a failure that shows only after the scenario's duration */
     uint64_t seed;    /* the seed that fails */
-    uint64_t runs;    /* plans tried */
-    /* The backend is an external program, which a second worker would restart for each batch. */
+    uint64_t runs;    /* candidate scenarios tried */
+    /* True if the backend is an external program. Parallel workers would have to restart it for
+     * each batch of candidates. */
     bool program;
     /* The number of workers. 0 means one per processor, or just one for an external program. */
     uint32_t jobs;
     bool ended_early;
     bool lists_harms; /* shrink_finish has listed the harms of the run as expected */
-    /* Keep the faults, nodes, options and duration, because the failure is that something they
-     * should cause does not happen. */
+    /* If true, faults, nodes, options and duration are not reduced. The failure is that an
+     * expected effect is missing, and removing its cause would reproduce that trivially. */
     bool keeps;
     /* This optional callback is polled during shrinking, and returns false to stop it. */
     bool (*go_on)(const struct shrink *shrink);
