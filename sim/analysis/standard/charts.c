@@ -69,7 +69,7 @@ static enum drawn draw_chart(const struct canvas *canvas, struct diagram *diagra
     return drawn;
 }
 
-static enum drawn draw_waits(const struct canvas *canvas)
+static enum drawn draw_wait_chart(const struct canvas *canvas)
 {
     static const char *const meanings[] = {
         [LIGHT_GREEN] = "survived", [LIGHT_AMBER] = "weakness", [LIGHT_RED] = "did not pass"};
@@ -92,7 +92,7 @@ static enum drawn draw_waits(const struct canvas *canvas)
     return draw_chart(canvas, &diagram, WAITS_NAME, "Each bar is the longest wait in any run.");
 }
 
-static enum drawn draw_objective(const struct canvas *canvas, uint32_t position)
+static enum drawn draw_objective_chart(const struct canvas *canvas, uint32_t position)
 {
     static const enum light lights[] = {[OBJECTIVE_MET] = LIGHT_GREEN,
                                         [OBJECTIVE_UNDECIDED] = LIGHT_AMBER,
@@ -125,9 +125,9 @@ enum drawn standard_draw_charts(const struct standard *standard, const char *fol
     enum drawn drawn = DRAWN;
     doc_print(page, "<div class=\"figures\">\n");
     for (uint32_t i = 0; drawn != DRAWN_FAILED && i < standard->suite->cases->objectives.count; i++)
-        drawn = draw_objective(&canvas, i);
+        drawn = draw_objective_chart(&canvas, i);
     if (drawn != DRAWN_FAILED)
-        drawn = draw_waits(&canvas);
+        drawn = draw_wait_chart(&canvas);
     doc_print(page, "</div>\n");
     return drawn;
 }

@@ -26,8 +26,8 @@ void standard_write_markdown(const struct standard *standard, FILE *out)
     doc_write(&doc, out);
 }
 
-static void add_case(const struct standard *standard, const struct standard_row *row,
-                     struct junit *junit)
+static void add_junit_case(const struct standard *standard, const struct standard_row *row,
+                           struct junit *junit)
 {
     struct doc doc = {.columns = COLUMNS_USUAL};
     struct text class = {0};
@@ -57,7 +57,7 @@ void standard_write_junit(const struct standard *standard, struct junit_times ti
     struct doc screen = {.columns = COLUMNS_USUAL};
     suite_junit_properties(standard->suite, &junit);
     for (uint32_t i = 0; i < standard->count; i++)
-        add_case(standard, &standard->rows[i], &junit);
+        add_junit_case(standard, &standard->rows[i], &junit);
     standard_print(standard, false, &screen);
     char *lines = doc_take(&screen);
     text_add(&junit.output, "%s", lines);

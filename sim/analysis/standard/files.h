@@ -7,8 +7,8 @@
 #include "sim/show/junit.h"
 
 void standard_declare_files(struct out_folder *folder);
-/* Writes index.html with its charts and tables, and each row's scenario and animation into runs/.
- * Returns false after it has printed why the files were not written. */
+/* Writes index.html with its charts and tables, and each fault's scenario and animation into
+ * runs/. On failure, prints the reason and returns false. */
 bool standard_write_page(struct standard *standard, struct out_folder *folder);
 void standard_write_markdown(const struct standard *standard, FILE *out);
 void standard_write_junit(const struct standard *standard, struct junit_times times, FILE *out);

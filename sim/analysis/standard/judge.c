@@ -1,4 +1,5 @@
-/* Decides the verdict of a row from the harms and objectives that the suite found. */
+/* Decides whether the cluster survived a standard fault, from the harms and objectives of its
+ * runs. */
 #include "sim/analysis/standard/parts.h"
 #include "sim/base/statistics.h"
 
@@ -21,17 +22,17 @@ bool standard_may_be_weakness(const struct suite_case *one)
     return one->over && one->seeds && standard_harms(one) && !fails_unconditionally(one);
 }
 
-/* Counts the runs with this harm. A fault that is not survived counts as a long outage too, because
- * only the timeouts decide whether it is reported as one. */
+/* Counts the runs with this harm. For the two outage harms, runs with "not survived" count too,
+ * because only the timeouts decide which of these harms a long outage is reported as. */
 static uint64_t count_runs_with_harm(const struct suite_case *one, enum harm_id id)
 {
     bool is_outage = id == HARM_long_outage || id == HARM_client_outage;
     return max_u64(one->harm_runs[id], is_outage ? one->harm_runs[HARM_not_survived] : 0);
 }
 
-/* Returns true if the reference cluster has each of the case's harms about as often. A harm that
- * lasts to the end of a run has its own id, so a temporary one cannot excuse it. */
-static bool is_weakness(const struct suite_case *one, const struct suite_case *reference)
+/* Returns true if the default (reference) cluster has each of the case's harms about as often. A
+ * temporary harm there cannot excuse a permanent one here, because the two have different ids. */
+static bool is_weakness_of_system(const struct suite_case *one, const struct suite_case *reference)
 {
     for (uint32_t left = standard_harms(one); left; left &= left - 1) {
         enum harm_id id = harms_first_in_table(left);
@@ -62,8 +63,8 @@ static bool needs_more_replicas(const struct suite_case *one, const struct suite
                       is_much_longer(one->results.waits.p50, larger->results.waits.p50));
 }
 
-static enum standard_verdict verdict_of(const struct suite_case *one,
-                                        struct standard_references references)
+static enum standard_verdict decide_verdict(const struct suite_case *one,
+                                            struct standard_references references)
 {
     const struct suite_case *reference = references.usual;
     if (fails_unconditionally(one))
@@ -73,8 +74,8 @@ static enum standard_verdict verdict_of(const struct suite_case *one,
         return STANDARD_UNDECIDED;
     bool harmed = standard_harms(one) || has_failed_runs(one, SUITE_LIVENESS) ||
                   has_failed_runs(one, SUITE_EXPECTATION);
-    if (harmed &&
-        (!reference || !is_weakness(one, reference) || needs_more_replicas(one, references.larger)))
+    if (harmed && (!reference || !is_weakness_of_system(one, reference) ||
+                   needs_more_replicas(one, references.larger)))
         return STANDARD_FAILED;
     if (one->harms & HARMS_OF_SCENARIO || one->harm_runs[HARM_fault_not_fired] ||
         has_failed_runs(one, SUITE_UNDECIDED) ||
@@ -86,7 +87,7 @@ static enum standard_verdict verdict_of(const struct suite_case *one,
 void standard_judge(struct standard_row *row, struct standard_references references)
 {
     struct suite_case *one = row->one;
-    row->verdict = verdict_of(one, references);
+    row->verdict = decide_verdict(one, references);
     if (row->verdict == STANDARD_FAILED)
         one->kind = one->kind < SUITE_HARM ? one->kind : SUITE_HARM;
     else if (row->verdict == STANDARD_UNDECIDED)

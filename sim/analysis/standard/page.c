@@ -40,9 +40,10 @@ static bool write_scenario(const struct standard_row *row, const char *folder, c
     return ok;
 }
 
-/* The animation's commands need a file, so the scenario is read again under its saved name. */
-static bool write_run(const struct faults_page *page, uint32_t number, const char *folder,
-                      struct error *error)
+/* Writes one fault's scenario file and the animation of its run. The scenario is parsed again
+ * under its saved path, so that the commands shown in the animation name that file. */
+static bool write_scenario_and_animation(const struct faults_page *page, uint32_t number,
+                                         const char *folder, struct error *error)
 {
     struct standard *standard = page->standard;
     const struct standard_row *row = &standard->rows[number];
@@ -68,7 +69,8 @@ static bool write_run(const struct faults_page *page, uint32_t number, const cha
     return ok;
 }
 
-static bool write_runs(const struct faults_page *page, const char *folder, struct error *error)
+static bool write_all_animations(const struct faults_page *page, const char *folder,
+                                 struct error *error)
 {
     struct text runs = {0};
     text_add(&runs, "%s/runs", folder);
@@ -76,13 +78,13 @@ static bool write_runs(const struct faults_page *page, const char *folder, struc
     for (uint32_t i = 0; ok && i < page->standard->count && !interrupt_signal(); i++) {
         const struct suite_case *one = page->standard->rows[i].one;
         if (one && one->kind > SUITE_FAULT) /* a seed that crashed raftsim would do so again */
-            ok = write_run(page, i, text_of(&runs), error);
+            ok = write_scenario_and_animation(page, i, text_of(&runs), error);
     }
     text_close(&runs);
     return ok;
 }
 
-static void add_verdict(const struct standard *standard, struct doc *doc)
+static void add_verdict_banner(const struct standard *standard, struct doc *doc)
 {
     struct text headline = {0};
     standard_headline(standard, &headline);
@@ -93,7 +95,7 @@ static void add_verdict(const struct standard *standard, struct doc *doc)
     standard_print_findings(standard, doc);
 }
 
-static void add_details(const struct standard *standard, struct doc *doc)
+static void add_details_section(const struct standard *standard, struct doc *doc)
 {
     web_section(doc, "details", "Details");
     for (const struct standard_row *row = standard->rows; row < standard->rows + standard->count;
@@ -108,16 +110,16 @@ static void add_details(const struct standard *standard, struct doc *doc)
     }
 }
 
-static enum drawn write_folder(const void *of, const char *folder, const char *name,
-                               struct error *error)
+static enum drawn write_report_folder(const void *of, const char *folder, const char *name,
+                                      struct error *error)
 {
     const struct faults_page *page = of;
     const struct standard *standard = page->standard;
     struct doc doc = {.format = DOC_HTML};
     struct text path = {0};
-    if (!write_runs(page, folder, error))
+    if (!write_all_animations(page, folder, error))
         return DRAWN_FAILED;
-    add_verdict(standard, &doc);
+    add_verdict_banner(standard, &doc);
     doc_print(&doc, "<div class=\"results\">\n");
     standard_print_table(standard, &doc);
     doc_print(&doc, "</div>\n<p>Click a verdict to play a run of that fault.</p>\n");
@@ -125,7 +127,7 @@ static enum drawn write_folder(const void *of, const char *folder, const char *n
     enum drawn drawn = standard_draw_charts(standard, folder, &doc, error);
     web_section(&doc, "cluster", "The cluster");
     standard_print_facts(standard, &doc);
-    add_details(standard, &doc);
+    add_details_section(standard, &doc);
     text_add(&path, "%s/index.html", folder);
     const struct web_page head = {text_of(&path), "test", name, "raftsim " RAFTSIM_VERSION};
     bool ok = web_write(&head, &doc, error) &&
@@ -139,8 +141,8 @@ bool standard_write_page(struct standard *standard, struct out_folder *folder)
     const struct faults_page page = {standard, folder->path};
     struct text title = {0};
     text_add(&title, "Standard faults: %s", standard->cluster->preset->name);
-    bool written =
-        draw_wanted(&(struct drawing_wanted){"test", folder, text_of(&title), &page, write_folder});
+    bool written = draw_wanted(
+        &(struct drawing_wanted){"test", folder, text_of(&title), &page, write_report_folder});
     text_close(&title);
     return written;
 }

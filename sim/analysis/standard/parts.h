@@ -26,22 +26,23 @@ static inline struct table_figure standard_longest_wait(const struct suite_case 
 
 /* ---- judge.c ---- */
 
-/* Returns true if the case's harms would count as a mere weakness of the system, provided that the
- * reference cluster has them too. */
+/* Returns true if the case has harms that do not fail it outright. If a default cluster has them
+ * too, they count only as a weakness of the system. */
 bool standard_may_be_weakness(const struct suite_case *one);
 /* These are the results of the same fault on reference clusters. Each is NULL if it was not run. */
 struct standard_references {
     const struct suite_case *usual;  /* with default settings and enough voters and replicas */
     const struct suite_case *larger; /* with the user's settings, but enough voters and replicas */
 };
-/* Sets the row's verdict, and its case's kind. */
+/* Decides whether the cluster survived this fault, and sets row->verdict and row->one->kind. */
 void standard_judge(struct standard_row *row, struct standard_references references);
 
 /* ---- reason.c ---- */
 
-/* Sets the reason, cause and seed of a judged row. This may run that seed again. */
+/* Fills in why a fault got its verdict, and a seed that shows it. May run that seed again. */
 void standard_find_reason(struct standard_row *row);
-/* If a row failed, adds a sentence for each flaw of the cluster, such as having two voters. */
+/* If the cluster failed under any fault, adds a sentence for each flaw in its configuration,
+ * such as having only two voters. */
 void standard_describe_flaws(const struct standard *standard, struct text *text);
 
 /* ---- charts.c ---- */

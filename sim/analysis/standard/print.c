@@ -16,8 +16,8 @@ enum { LABEL_COLUMNS = 12 };
 static const char *const verdict_labels[STANDARD_VERDICTS] = {"Failed", "Undecided", "Weakness",
                                                               "Survived", "Not tested"};
 
-/* Begins a paragraph with a label. Only plain text has a column for it; other formats get a
- * prefix. */
+/* Begins a labelled paragraph. Plain text shows the label in its own column; Markdown and HTML
+ * begin the paragraph with "LABEL: ". */
 static struct text *begin_labelled_paragraph(struct doc *doc, const char *label)
 {
     struct text *text = doc_paragraph(doc, label, LABEL_COLUMNS);
@@ -28,8 +28,8 @@ static struct text *begin_labelled_paragraph(struct doc *doc, const char *label)
 
 /* ---- the verdict ---- */
 
-static void add_size(struct text *text, uint64_t count, const char *noun,
-                     struct starter_origin origin)
+static void add_count_with_noun(struct text *text, uint64_t count, const char *noun,
+                                struct starter_origin origin)
 {
     text_add(text, "%" PRIu64 " %s%s%s", count, origin.kind == STARTER_ASSUMED ? "assumed " : "",
              noun, count == 1 ? "" : "s");
@@ -38,13 +38,13 @@ static void add_size(struct text *text, uint64_t count, const char *noun,
 static void add_cluster_size(const struct starter *cluster, struct text *text)
 {
     if (cluster->brokers) {
-        add_size(text, cluster->brokers, "broker", cluster->origins[STARTER_BROKERS]);
+        add_count_with_noun(text, cluster->brokers, "broker", cluster->origins[STARTER_BROKERS]);
         text_add(text, ", ");
-        add_size(text, cluster->replicas, "replica", cluster->origins[STARTER_REPLICAS]);
+        add_count_with_noun(text, cluster->replicas, "replica", cluster->origins[STARTER_REPLICAS]);
         text_add(text, " and ");
     }
-    add_size(text, cluster->nodes, cluster->brokers ? "controller" : "voter",
-             cluster->origins[STARTER_VOTERS]);
+    add_count_with_noun(text, cluster->nodes, cluster->brokers ? "controller" : "voter",
+                        cluster->origins[STARTER_VOTERS]);
     text_add(text, "%s", cluster->combined ? " on the brokers" : "");
 }
 
@@ -98,7 +98,8 @@ static void print_reason(const struct standard_row *row, uint32_t others, struct
     text_add(text, ": %s", text_of(&row->reason));
 }
 
-/* Rows with the same cause share a paragraph. */
+/* Prints the reason for each fault with this verdict. Faults with the same cause share a
+ * paragraph. */
 static void print_reasons(const struct standard *standard, enum standard_verdict verdict,
                           struct doc *doc)
 {
@@ -163,13 +164,13 @@ void standard_print_findings(const struct standard *standard, struct doc *doc)
 
 /* ---- the cluster ---- */
 
-static void print_facts_by_origin(const struct starter *cluster, unsigned kind, const char *label,
-                                  struct doc *doc)
+static void print_properties_by_origin(const struct starter *cluster, unsigned kind,
+                                       const char *label, struct doc *doc)
 {
     struct starter_fact facts[STARTER_PROPERTIES];
     struct text *text = NULL;
     for (size_t i = 0, count = starter_facts(cluster, facts); i < count; i++) {
-        /* The summary of the settings file already lists its facts. */
+        /* Skip values from the settings file, because its summary already lists them. */
         if (facts[i].origin.kind != kind ||
             (cluster->file && facts[i].origin.source == cluster->file))
             continue;
@@ -191,9 +192,9 @@ void standard_print_facts(const struct standard *standard, struct doc *doc)
     const struct starter *cluster = standard->cluster;
     if (cluster->settings_summary)
         text_add(begin_labelled_paragraph(doc, "Read"), "%s", cluster->settings_summary);
-    print_facts_by_origin(cluster, STARTER_FROM_FILE, "Measured", doc);
-    print_facts_by_origin(cluster, STARTER_FROM_FLAG, "Given", doc);
-    print_facts_by_origin(cluster, STARTER_ASSUMED, "Assumed", doc);
+    print_properties_by_origin(cluster, STARTER_FROM_FILE, "Measured", doc);
+    print_properties_by_origin(cluster, STARTER_FROM_FLAG, "Given", doc);
+    print_properties_by_origin(cluster, STARTER_ASSUMED, "Assumed", doc);
     if (standard->change_flags.count)
         text_add(begin_labelled_paragraph(doc, "Changed by"), "%s",
                  text_of(&standard->change_flags) + 1);
@@ -209,7 +210,8 @@ static bool loses_data(const struct suite_case *one)
            suite_case_lost_data(one);
 }
 
-static void print_row(const struct standard_row *row, const struct table_row *line, struct doc *doc)
+static void print_fault_row(const struct standard_row *row, const struct table_row *line,
+                            struct doc *doc)
 {
     doc_row(doc, row->title);
     doc_cell(doc, row->verdict == STANDARD_FAILED ? "FAILED" : text_of(&line->verdict));
@@ -237,7 +239,7 @@ void standard_print_table(const struct standard *standard, struct doc *doc)
     doc_table(doc, columns);
     for (uint32_t i = 0; i < standard->count; i++)
         if (standard->rows[i].one) {
-            print_row(&standard->rows[i], &standard->table.rows[i], doc);
+            print_fault_row(&standard->rows[i], &standard->table.rows[i], doc);
             seeds = max_u64(seeds, standard->rows[i].one->seeds);
         }
     text_add(doc_paragraph(doc, "\n", 0),
@@ -249,8 +251,8 @@ void standard_print_table(const struct standard *standard, struct doc *doc)
 
 /* ---- the screen ---- */
 
-/* Prints the limit that the timeouts imply, on which the verdict rests if there is no objective. It
- * suggests an objective that all survived faults meet. */
+/* Prints the default failover limit, which is derived from the timeouts and applies when there
+ * is no objective. Also suggests an objective that every survived fault would meet. */
 static void print_default_limit(const struct standard *standard, struct doc *doc)
 {
     struct default_limits limits = {0};
@@ -263,13 +265,13 @@ static void print_default_limit(const struct standard *standard, struct doc *doc
     default_limits_print(limits, doc);
 }
 
-static void print_command(const struct standard_row *row, struct doc *doc)
+static void print_explain_command(const struct standard_row *row, struct doc *doc)
 {
     text_add(doc_command(doc, "Explain", LABEL_COLUMNS), "%s", text_of(&row->command));
 }
 
 /* Prints an `explain` command for the first few distinct causes of the most serious verdict. */
-static void print_commands(const struct standard *standard, struct doc *doc)
+static void print_explain_commands(const struct standard *standard, struct doc *doc)
 {
     enum { COMMANDS_MAX = 2 };
     enum standard_verdict worst = 0;
@@ -283,7 +285,7 @@ static void print_commands(const struct standard *standard, struct doc *doc)
         if (row->verdict != worst || count_same_cause(row, standard->rows, row) ||
             printed == COMMANDS_MAX)
             continue;
-        print_command(row, doc);
+        print_explain_command(row, doc);
         printed++;
     }
     if (printed < not_survived)
@@ -296,7 +298,7 @@ void standard_print_details(const struct standard_row *row, struct doc *doc)
              row->reason.count ? ": " : "", text_of(&row->reason));
     objectives_write(&row->one->objectives, NULL, doc);
     doc_print(doc, "%s", doc->format == DOC_MARKDOWN ? "\n" : "");
-    print_command(row, doc);
+    print_explain_command(row, doc);
 }
 
 void standard_print(const struct standard *standard, bool verbose, struct doc *doc)
@@ -311,7 +313,7 @@ void standard_print(const struct standard *standard, bool verbose, struct doc *d
     if (standard_light(standard) != LIGHT_RED)
         print_default_limit(standard, doc);
     if (!verbose)
-        print_commands(standard, doc);
+        print_explain_commands(standard, doc);
     for (uint32_t i = 0; verbose && i < standard->count; i++) {
         if (!standard->rows[i].one)
             continue;
@@ -322,7 +324,7 @@ void standard_print(const struct standard *standard, bool verbose, struct doc *d
 
 /* ---- JSON ---- */
 
-static void add_facts(cJSON *list, const struct starter *cluster)
+static void add_cluster_properties_json(cJSON *list, const struct starter *cluster)
 {
     static const char *const origins[] = {
         [STARTER_ASSUMED] = "assumed", [STARTER_FROM_FLAG] = "flag", [STARTER_FROM_FILE] = "file"};
@@ -339,7 +341,7 @@ static void add_facts(cJSON *list, const struct starter *cluster)
     }
 }
 
-static void add_runs(cJSON *object, const struct standard_row *row)
+static void add_run_results_json(cJSON *object, const struct standard_row *row)
 {
     const struct suite_case *one = row->one;
     tree_add_count(object, "exit_status", (uint64_t)suite_kind_status(one->kind));
@@ -368,14 +370,14 @@ cJSON *standard_tree(const struct standard *standard)
     tree_add_text(object, "light", light_name(standard_light(standard)));
     tree_add_text(object, "preset", standard->cluster->preset->name);
     tree_add_text(object, "settings", standard->cluster->settings_summary);
-    add_facts(cJSON_AddArrayToObject(object, "cluster"), standard->cluster);
+    add_cluster_properties_json(cJSON_AddArrayToObject(object, "cluster"), standard->cluster);
     notes_add_json(object, &standard->suite->cases->scenario);
     cJSON *rows = cJSON_AddArrayToObject(object, "rows");
     for (uint32_t i = 0; i < standard->count; i++) {
         cJSON *row = tree_of_table_row(&standard->table, &standard->table.rows[i]);
         tree_add_text(row, "title", standard->rows[i].title);
         if (standard->rows[i].one)
-            add_runs(row, &standard->rows[i]);
+            add_run_results_json(row, &standard->rows[i]);
         cJSON_AddItemToArray(rows, row);
     }
     text_close(&headline);

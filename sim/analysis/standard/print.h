@@ -7,14 +7,15 @@
 
 /* Adds a headline such as "FAILED: kubeadm with 2 voters failed under 7 of 11 faults." */
 void standard_headline(const struct standard *standard, struct text *text);
-/* Prints paragraphs on the rows that did not simply pass, on the objectives, and on assumptions
- * that a pass depends on. */
+/* Prints why each fault that was not survived got its verdict, and how many faults met each
+ * objective. If nothing failed, also warns about assumed properties of the cluster. */
 void standard_print_findings(const struct standard *standard, struct doc *doc);
 /* Prints which properties of the cluster were read, given or assumed, and what was not tested. */
 void standard_print_facts(const struct standard *standard, struct doc *doc);
-/* Prints the tested rows and a legend. In HTML, a verdict links to its row's `link` in `table`. */
+/* Prints a table of the tested faults, and its legend. In HTML, each verdict links to an
+ * animation of a run. */
 void standard_print_table(const struct standard *standard, struct doc *doc);
-/* Prints the reason, objectives and replay command of a tested row. */
+/* Prints the verdict's reason, the objectives and the replay command for one tested fault. */
 void standard_print_details(const struct standard_row *row, struct doc *doc);
 /* Prints the whole report for the terminal. */
 void standard_print(const struct standard *standard, bool verbose, struct doc *doc);

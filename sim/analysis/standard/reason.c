@@ -7,13 +7,14 @@
 #include "sim/observe/run/run.h"
 #include "sim/show/objectives.h"
 
-static struct text *next_sentence(struct text *text)
+static struct text *begin_sentence(struct text *text)
 {
     text_add(text, "%s", text->count ? " " : "");
     return text;
 }
 
-/* A sweep keeps only the names of harms, so the seed runs again for the details. */
+/* Reruns the row's seed and adds a sentence on what happened in it. The rerun is needed because
+ * a sweep keeps only the names of harms. */
 static void add_seed_details(struct standard_row *row, enum harm_id id)
 {
     if (interrupt_signal())
@@ -25,17 +26,18 @@ static void add_seed_details(struct standard_row *row, enum harm_id id)
         account_harm_text(run, id, &words);
     else
         text_add(&words, "%s", run->liveness_absent ? run_liveness(run).text : run->why);
-    /* Skip the harm's predicate, which the previous sentence already contains. */
+    /* Leave out the general description of the harm, which the previous sentence already
+     * gave. */
     const char *repeated = id < HARM_COUNT ? strstr(text_of(&words), harm_at(id)->predicate) : NULL;
     const char *rest = repeated ? strstr(repeated, ": ") : NULL;
     if (words.count)
-        text_add(next_sentence(&row->reason), "On seed %" PRIu64 ", %s.", row->seed,
+        text_add(begin_sentence(&row->reason), "On seed %" PRIu64 ", %s.", row->seed,
                  rest ? rest + strlen(": ") : text_of(&words));
     text_close(&words);
     run_free(run);
 }
 
-static void add_harm(struct standard_row *row, uint32_t harms)
+static void explain_worst_harm(struct standard_row *row, uint32_t harms)
 {
     const struct suite_case *one = row->one;
     enum harm_id id = harms_most_serious(harms, one->outweighed);
@@ -47,21 +49,22 @@ static void add_harm(struct standard_row *row, uint32_t harms)
     add_seed_details(row, id);
 }
 
-static void add_objective(struct standard_row *row, const struct objective_answer *answer)
+static void explain_unmet_objective(struct standard_row *row, const struct objective_answer *answer)
 {
     bool missed = answer->state == OBJECTIVE_MISSED;
     if (!row->cause) {
         row->cause = answer->objective->text;
         row->seed = answer->has_seed ? answer->seed : row->seed;
     }
-    text_add(next_sentence(&row->reason), "The objective ");
+    text_add(begin_sentence(&row->reason), "The objective ");
     objective_name_text(answer, &row->reason);
     text_add(&row->reason, " is %s: %s.", objective_state_name(answer->state),
              missed ? answer->value_text : answer->reason);
 }
 
-/* Describes the most serious failure of single runs, among the kinds from `first` on. */
-static void add_failure(struct standard_row *row, enum suite_kind first)
+/* Sets the row's reason from the most serious failure of a single run. Ignores kinds of failure
+ * that are more serious than `first`. */
+static void explain_run_failure(struct standard_row *row, enum suite_kind first)
 {
     for (uint32_t i = 0; i < row->one->failure_count && !row->cause; i++) {
         const struct suite_failure *failure = &row->one->failures[i];
@@ -71,7 +74,8 @@ static void add_failure(struct standard_row *row, enum suite_kind first)
         row->seed = failure->seed;
         text_add(&row->reason, "The result of %s is \"%s\".",
                  short_counted(max_u64(failure->runs, 1), "run").text, row->cause);
-        if (failure->kind != SUITE_FAULT) /* that seed would crash this process too */
+        /* Rerunning a seed that crashed raftsim would crash here. */
+        if (failure->kind != SUITE_FAULT)
             add_seed_details(row, HARM_COUNT);
     }
 }
@@ -86,11 +90,11 @@ void standard_find_reason(struct standard_row *row)
     if (row->verdict == STANDARD_SURVIVED)
         return;
     if (harms && one->kind >= SUITE_SAFETY)
-        add_harm(row, harms);
+        explain_worst_harm(row, harms);
     else if (one->kind != SUITE_OBJECTIVE)
-        add_failure(row, undecided ? SUITE_UNDECIDED : SUITE_REFUSED);
+        explain_run_failure(row, undecided ? SUITE_UNDECIDED : SUITE_REFUSED);
     if (answer && (!row->cause || answer->state == OBJECTIVE_MISSED))
-        add_objective(row, answer);
+        explain_unmet_objective(row, answer);
     if (!row->cause) {
         row->cause = "stopped";
         text_add(&row->reason, "The test stopped before this fault was judged.");
@@ -99,25 +103,25 @@ void standard_find_reason(struct standard_row *row)
 
 /* ---- flaws of the cluster ---- */
 
-static void add_quorum_flaw(const struct starter *cluster, struct text *text)
+static void describe_quorum_flaw(const struct starter *cluster, struct text *text)
 {
     const char *voter = cluster->brokers ? "controller" : "voter";
     uint64_t in_zone = starter_zone_voters(cluster, 0);
     if (cluster->nodes < 3)
-        text_add(next_sentence(text), "With %s, no quorum is left when one fails: run at least 3.",
+        text_add(begin_sentence(text), "With %s, no quorum is left when one fails: run at least 3.",
                  short_counted(cluster->nodes, voter).text);
     else if (2 * in_zone >= cluster->nodes)
-        text_add(next_sentence(text),
+        text_add(begin_sentence(text),
                  "Zone %s holds %" PRIu64 " of %s, so no quorum is left without it.",
                  cluster->zones.names[0], in_zone, short_counted(cluster->nodes, voter).text);
 }
 
-static void add_replica_flaws(const struct starter *cluster, struct text *text)
+static void describe_replica_flaws(const struct starter *cluster, struct text *text)
 {
     const struct starter_origin *origin = &cluster->origins[STARTER_REPLICAS];
     bool is_default = origin->kind == STARTER_FROM_FILE && !origin->line;
     if (cluster->replicas <= cluster->min_isr)
-        text_add(next_sentence(text),
+        text_add(begin_sentence(text),
                  "With replication factor %" PRIu64 " and min ISR %" PRIu64
                  ", writes stop when one replica is down.",
                  cluster->replicas, cluster->min_isr);
@@ -126,17 +130,17 @@ static void add_replica_flaws(const struct starter *cluster, struct text *text)
                  " That factor is Kafka's default; if your topics have another, pass --replicas.");
     if (cluster->offsets_replicas <= cluster->min_isr &&
         cluster->origins[STARTER_OFFSETS_REPLICAS].kind != STARTER_ASSUMED)
-        text_add(next_sentence(text),
+        text_add(begin_sentence(text),
                  "The offsets topic has %s, so consumers cannot commit when one is down.",
                  short_counted(cluster->offsets_replicas, "replica").text);
 }
 
-static void add_timeout_flaw(const struct starter *cluster, struct text *text)
+static void describe_timeout_flaw(const struct starter *cluster, struct text *text)
 {
     const struct raft_options *options = &cluster->setup.options.raft;
     uint64_t timeout_ns = options->election_base * timer_unit_ns(options);
     if (timeout_ns <= cluster->zones.longest_ns)
-        text_add(next_sentence(text),
+        text_add(begin_sentence(text),
                  "The election timeout (%s) is not above the round trip (%s), so nodes time out "
                  "before replies arrive.",
                  short_duration(timeout_ns).text, short_duration(cluster->zones.longest_ns).text);
@@ -146,8 +150,8 @@ void standard_describe_flaws(const struct standard *standard, struct text *text)
 {
     if (!standard_count(standard, STANDARD_FAILED))
         return;
-    add_quorum_flaw(standard->cluster, text);
+    describe_quorum_flaw(standard->cluster, text);
     if (standard->cluster->brokers)
-        add_replica_flaws(standard->cluster, text);
-    add_timeout_flaw(standard->cluster, text);
+        describe_replica_flaws(standard->cluster, text);
+    describe_timeout_flaw(standard->cluster, text);
 }

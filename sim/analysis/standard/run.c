@@ -10,10 +10,11 @@
 #include "sim/scenario/settings.h"
 #include "sim/show/objectives.h"
 
-/* ---- the rows ---- */
+/* ---- a scenario for each fault ---- */
 
-/* Refuses a change to keys that would make the printed cluster or a verdict wrong. */
-static bool check_change(const char *item, struct error *error)
+/* Refuses a --set of a key that would make the printed cluster description or the verdicts
+ * wrong. */
+static bool check_setting_allowed(const char *item, struct error *error)
 {
     static const char *const fixed[] = {"cluster.nodes",
                                         "cluster.controllers",
@@ -50,7 +51,7 @@ static bool check_change(const char *item, struct error *error)
 
 /* Collects the user's changes. It skips --strict and the settings file, because the generated
  * scenarios already include both. */
-static bool collect_changes(struct standard *standard, struct error *error)
+static bool collect_setting_overrides(struct standard *standard, struct error *error)
 {
     const struct settings *all = standard->suite->settings;
     standard->strict = settings_are_strict(all);
@@ -64,7 +65,7 @@ static bool collect_changes(struct standard *standard, struct error *error)
         standard->change_items[standard->changes.count++] = item;
         if (starts_with(item, SETTING_OBJECTIVE))
             continue;
-        if (!check_change(item, error))
+        if (!check_setting_allowed(item, error))
             return false;
         settings_add_flags(&(struct settings){1, &item}, &standard->change_flags);
     }
@@ -78,7 +79,7 @@ bool standard_open(struct standard *standard, const struct starter *cluster, str
         .cluster = cluster, .suite = suite, .table = {.keys = {"fault"}, .key_count = 1}};
     standard->count = (uint32_t)starter_rows(cluster, standard->faults);
     standard->rows = allocate(standard->count, sizeof *standard->rows);
-    if (!collect_changes(standard, error))
+    if (!collect_setting_overrides(standard, error))
         return false;
     for (uint32_t i = 0; i < standard->count; i++) {
         const struct starter_row *fault = &standard->faults[i];
@@ -99,10 +100,11 @@ bool standard_open(struct standard *standard, const struct starter *cluster, str
     return true;
 }
 
-/* ---- running them ---- */
+/* ---- running the faults ---- */
 
-/* Returns the number of seeds for the reference cluster, which needs more to show a rare harm. */
-static uint64_t reference_seeds(const struct suite_case *one)
+/* Returns how many seeds to run on the default (reference) cluster. The rarer a harm was on the
+ * user's cluster, the more seeds are needed to see it there too. */
+static uint64_t reference_seed_count(const struct suite_case *one)
 {
     enum { WANTED_HITS = 10 };
     uint64_t hits = WANTED_HITS;
@@ -111,15 +113,16 @@ static uint64_t reference_seeds(const struct suite_case *one)
     return one->seeds * WANTED_HITS / hits;
 }
 
-/* A reference runs a fault on another cluster, to distinguish a weakness of the system from a flaw
- * of the user's cluster. */
+/* Holds the runs of one fault on a comparison cluster. They show whether a harm is a weakness of
+ * the system itself or a flaw of the user's configuration. */
 struct reference {
     struct settings unchanged;
     struct text scenario;
     struct suite suite;
 };
 
-/* Returns the case of the same fault on `cluster`, or NULL if that cluster cannot have it. */
+/* Runs fault `number` on the comparison cluster and returns the results. Returns NULL if the
+ * fault does not apply to that cluster. */
 static const struct suite_case *run_reference(struct reference *reference,
                                               const struct standard *standard, uint32_t number,
                                               const struct starter *cluster,
@@ -130,7 +133,7 @@ static const struct suite_case *run_reference(struct reference *reference,
     reference->suite = (struct suite){.program = standard->suite->program,
                                       .settings = &reference->unchanged,
                                       .first_seed = row->one->scenario.sweep_first,
-                                      .runs = reference_seeds(row->one)};
+                                      .runs = reference_seed_count(row->one)};
     if (!starter_write(&reference->scenario, cluster, &standard->faults[number], STARTER_TO_TEST,
                        &error))
         return NULL;
@@ -150,7 +153,7 @@ static void reference_close(struct reference *reference)
     text_close(&reference->scenario);
 }
 
-static void judge_row(struct standard *standard, uint32_t number, const struct suite_plan *plan)
+static void judge_fault(struct standard *standard, uint32_t number, const struct suite_plan *plan)
 {
     struct standard_row *row = &standard->rows[number];
     const struct starter sound = starter_reference(standard->cluster);
@@ -168,7 +171,7 @@ static void judge_row(struct standard *standard, uint32_t number, const struct s
     reference_close(&reshaped);
 }
 
-static void set_command(struct standard *standard, uint32_t number)
+static void build_explain_command(struct standard *standard, uint32_t number)
 {
     struct standard_row *row = &standard->rows[number];
     const char *program = standard->suite->program;
@@ -181,13 +184,13 @@ static void set_command(struct standard *standard, uint32_t number)
     text_add(&row->command, "%s", text_of(&standard->change_flags));
 }
 
-static void add_figures(struct results_table *table, const struct standard_row *row)
+static void add_results_table_row(struct results_table *table, const struct standard_row *row)
 {
     const struct results none = {0};
     const struct results *results =
         row->one && standard_is_complete(row->one) ? &row->one->results : &none;
     struct table_row *line = table_add(table, results, results_main_failover(results));
-    if (!line->cause) /* the cold start says nothing about the fault */
+    if (!line->cause) /* without a failover, convergence would only show the cold start */
         memset(line->figures[QUANTITY_CONVERGENCE], 0, sizeof line->figures[QUANTITY_CONVERGENCE]);
     line->light = light_of(row->verdict > STANDARD_UNDECIDED, row->verdict != STANDARD_SURVIVED);
     text_add(&line->keys[0], "%s", row->name);
@@ -206,11 +209,11 @@ void standard_run(struct standard *standard, const struct suite_plan *plan)
     for (uint32_t i = 0; i < standard->count; i++) {
         struct standard_row *row = &standard->rows[i];
         if (row->one) {
-            judge_row(standard, i, plan);
+            judge_fault(standard, i, plan);
             standard_find_reason(row);
-            set_command(standard, i);
+            build_explain_command(standard, i);
         }
-        add_figures(&standard->table, row);
+        add_results_table_row(&standard->table, row);
     }
 }
 

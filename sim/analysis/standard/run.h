@@ -5,11 +5,12 @@
 
 #include "sim/analysis/standard/standard.h"
 
-/* Adds the rows to an empty suite. Close `standard` after the suite, even if this fails. */
+/* Adds a scenario for each standard fault to the empty suite. Even on failure, the caller must
+ * close the suite and then `standard`. */
 bool standard_open(struct standard *standard, const struct starter *cluster, struct suite *suite,
                    struct error *error);
-/* Runs and judges the rows. `plan` is also used for the extra suites that run reference
- * clusters. */
+/* Runs each fault and decides its verdict. The options in `plan` also apply to the extra runs on
+ * default clusters, which serve for comparison. */
 void standard_run(struct standard *standard, const struct suite_plan *plan);
 void standard_close(struct standard *standard);
 

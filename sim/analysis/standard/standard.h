@@ -20,8 +20,8 @@ struct standard_row {
     const char *name;     /* the argument for `new --fault` */
     const char *title;    /* for example "the leader crashes" */
     struct text scenario; /* the text that `new --fault` prints */
-    /* The row's case, or NULL if it is not tested. After judging, its `kind` agrees with
-     * `verdict`. */
+    /* The suite case that runs this fault, or NULL if the fault is not tested. Judging updates
+     * the case's `kind` to match `verdict`. */
     struct suite_case *one;
     enum standard_verdict verdict;
     const char *cause;   /* the harm, objective or obstacle behind the verdict, or NULL */
@@ -35,7 +35,7 @@ struct standard {
     struct suite *suite;
     struct standard_row *rows; /* in the order of the table of faults */
     uint32_t count;
-    struct results_table table; /* one row for each of `rows`, with its figures and light */
+    struct results_table table; /* one table row per fault, with statistics and colour */
     struct starter_row faults[STARTER_ROWS_MAX];
     bool strict;             /* a weakness fails too */
     struct settings changes; /* the changes that apply to each scenario */
