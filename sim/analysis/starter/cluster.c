@@ -50,7 +50,7 @@ struct starter starter_with_shape(const struct starter *given, const struct star
     return reshaped;
 }
 
-static void add_zones(struct text *text, const struct zones *zones)
+static void describe_zones(struct text *text, const struct zones *zones)
 {
     for (uint64_t zone = 0; zone < zones->count; zone++)
         text_add(text, "%s%s", zone ? ", " : "", zones->names[zone]);
@@ -58,7 +58,7 @@ static void add_zones(struct text *text, const struct zones *zones)
         text_add(text, "none");
 }
 
-static void add_rtt(struct text *text, const struct starter *given)
+static void describe_round_trip(struct text *text, const struct starter *given)
 {
     const struct zones *zones = &given->zones;
     if (zones->shortest_ns < zones->longest_ns)
@@ -66,7 +66,7 @@ static void add_rtt(struct text *text, const struct starter *given)
     text_add(text, "%s", given->rtt ? "as measured" : short_duration(zones->longest_ns).text);
 }
 
-static void add_timers(struct text *text, const struct starter *given)
+static void describe_timers(struct text *text, const struct starter *given)
 {
     if (given->origins[STARTER_TIMERS].kind != STARTER_ASSUMED)
         system_add_changes(given->preset->name, NULL, &given->setup.options, text);
@@ -95,10 +95,10 @@ size_t starter_facts(const struct starter *given, struct starter_fact facts[STAR
         all[STARTER_TIMERS].name = "other timers";
     if (given->combined)
         all[STARTER_VOTERS].name = "combined controllers";
-    add_zones(&all[STARTER_ZONES].value, &given->zones);
-    add_rtt(&all[STARTER_RTT].value, given);
+    describe_zones(&all[STARTER_ZONES].value, &given->zones);
+    describe_round_trip(&all[STARTER_RTT].value, given);
     text_add(&all[STARTER_DISK].value, given->fsync ? "as measured" : "1 to 4 ms");
-    add_timers(&all[STARTER_TIMERS].value, given);
+    describe_timers(&all[STARTER_TIMERS].value, given);
     size_t count = 0;
     for (enum starter_property i = 0; i < STARTER_PROPERTIES; i++) {
         if (all[i].number)

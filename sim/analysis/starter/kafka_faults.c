@@ -12,13 +12,13 @@
 #define REQUEST_NS (30 * NS_PER_S) /* request.timeout.ms of Kafka's producer */
 #define JOIN_NS (3 * NS_PER_S)     /* group.initial.rebalance.delay.ms */
 
-/* Adds this member of an object and those after it. */
-static void add_keys(struct text *text, const cJSON *member)
+/* Appends `member` and all following members of its JSON object, each as `, "key": value`. */
+static void append_json_members(struct text *text, const cJSON *member)
 {
     for (; member; member = member->next) {
         if (strcmp(member->string, "replication_factor") == 0 ||
             strcmp(member->string, "min_insync_replicas") == 0)
-            continue; /* struct starter has these */
+            continue; /* add_topic writes these two keys itself */
         char *value = json_text(member);
         text_add(text, ", \"%s\": %s", member->string, value);
         free(value);
@@ -32,7 +32,8 @@ struct kafka_times {
     uint64_t rejoin_ns;
 };
 
-/* Returns true if a node is both broker and controller, on either side of a comparison. */
+/* Returns true if this cluster, or the one it is compared with, has nodes that are both broker
+ * and controller. */
 static bool has_combined_nodes(const struct starter *given)
 {
     return given->combined || (given->other && given->other->combined);
@@ -46,12 +47,13 @@ static struct kafka_times kafka_times_of(const struct starter_plan *plan)
     at.begin_ns = at.up_ns + plan->timing.broker_heartbeat_ns;
     at.failover_ns =
         whole_seconds(plan->timing.session_ns + plan->timing.broker_heartbeat_ns + trips_ns);
-    /* A new active controller restarts every broker's session. */
+    /* If the controller fails too, add its election: the new controller restarts every broker's
+     * session timeout. */
     at.with_controller_ns = at.failover_ns + 5 * plan->timing.slowest_ns;
     if (has_combined_nodes(plan->given))
         at.failover_ns = whole_seconds(at.with_controller_ns);
-    /* The producer leaves a silent broker only when its request times out. It may then try the
-     * same broker once more, before new metadata has arrived. */
+    /* Allow for two request timeouts. The producer gives up on a silent broker only when its
+     * request times out, and may then try that broker once more before new metadata arrives. */
     at.silent_ns = max_u64(REQUEST_NS, at.with_controller_ns) + REQUEST_NS + trips_ns + NS_PER_S;
     at.calm_ns = plan->timing.session_ns + trips_ns;
     at.rejoin_ns = whole_seconds(4 * plan->timing.broker_heartbeat_ns + 2 * trips_ns);
@@ -64,7 +66,7 @@ static struct kafka_times kafka_times_of(const struct starter_plan *plan)
 #define BROKER "\"partition-leader:orders/0\""
 
 /* Returns the first partition of the offsets topic that the first broker leads. */
-static uint32_t coordinated_partition(const struct starter *given)
+static uint32_t first_broker_offsets_partition(const struct starter *given)
 {
     enum { OFFSETS_POSITION = 1 };
     struct scenario cluster = {.elector = &elector_kraft,
@@ -107,17 +109,18 @@ static void add_topic(struct starter_plan *plan, const char *name, uint64_t part
     if (starter_inlines_value(given, STARTER_MIN_ISR))
         text_add(text, ", \"min_insync_replicas\": %" PRIu64, given->min_isr);
     if (given->topic && !given->follows)
-        add_keys(text, given->topic->child->next); /* after its name */
+        append_json_members(text, given->topic->child->next); /* after its name */
 }
 
 /* Adds the topics and clients, and opens the timeline. The offsets topic has about one partition
  * per broker, because Kafka's 50 would only slow the run down. */
-static struct kafka_times begin_timeline(struct starter_plan *plan, const char *consumer_keys)
+static struct kafka_times add_workload_and_open_timeline(struct starter_plan *plan,
+                                                         const char *consumer_keys)
 {
     const struct starter *given = plan->given;
     struct text *text = &plan->keys;
     struct kafka_times at = kafka_times_of(plan);
-    uint32_t coordinated = coordinated_partition(given);
+    uint32_t coordinated = first_broker_offsets_partition(given);
     uint64_t partitions = max_u64(given->brokers, given->other ? given->other->brokers : 0);
     uint64_t offsets_partitions = max_u64(partitions, coordinated + 1);
     text_add(text, "  \"topics\": [\n");
@@ -125,7 +128,7 @@ static struct kafka_times begin_timeline(struct starter_plan *plan, const char *
     text_add(text, "},\n");
     add_topic(plan, OFFSETS_TOPIC, offsets_partitions, STARTER_OFFSETS_REPLICAS);
     text_add(text, "}\n  ],\n  \"elector\": {\"rules\": \"kraft\"");
-    add_keys(text, given->elector && !given->follows ? given->elector->child : NULL);
+    append_json_members(text, given->elector && !given->follows ? given->elector->child : NULL);
     text_add(text,
              "},\n"
              "  \"clients\": [\n"
@@ -142,16 +145,17 @@ static struct kafka_times begin_timeline(struct starter_plan *plan, const char *
 
 /* ---- one fault ---- */
 
-/* The fault begins at any instant between two heartbeats of a broker. */
+/* Begins the fault's timeline entry, at a random instant between two broker heartbeats. */
 static struct kafka_times begin_fault(struct starter_plan *plan, const char *consumer_keys)
 {
-    struct kafka_times at = begin_timeline(plan, consumer_keys);
+    struct kafka_times at = add_workload_and_open_timeline(plan, consumer_keys);
     plan_begin_item(&plan->keys, NULL, at.begin_ns, plan->timing.broker_heartbeat_ns);
     return at;
 }
 
-/* The fault outlasts the expected wait, so that its end does not shorten the stall. Brokers then
- * have time to join the ISR again. */
+/* Completes the fault's timeline entry, and sets the run's limits and duration. The fault
+ * outlasts the expected client wait, so that its end does not shorten that wait. The run then
+ * leaves time for brokers to rejoin the ISR. */
 static void end_fault(struct starter_plan *plan, uint64_t failover_ns, uint64_t wait_ns)
 {
     struct kafka_times at = kafka_times_of(plan);
@@ -166,7 +170,8 @@ static void end_fault(struct starter_plan *plan, uint64_t failover_ns, uint64_t 
 
 #define THE_BROKER "a broker that leads a partition and coordinates a group "
 
-/* A crash resets the clients' connections, so they follow the failover at once. */
+/* Plans a broker crash. The limit on client waits is short: the crash resets the clients'
+ * connections, so they need no timeout to notice it. */
 static void plan_crash(struct starter_plan *plan)
 {
     struct kafka_times at = begin_fault(plan, "");
@@ -176,7 +181,8 @@ static void plan_crash(struct starter_plan *plan)
              duration_write(for_ns).text);
     plan->limits = (struct starter_limits){for_ns, at.failover_ns + 3 * NS_PER_S};
     plan->end_ns = at.begin_ns + for_ns + at.rejoin_ns;
-    /* If the quorum was lost too, the broker's old session expires only after its return. */
+    /* Run longer with combined nodes: if the crash also broke the controller quorum, the
+     * broker's old session expires only after the broker is back. */
     if (has_combined_nodes(plan->given))
         plan->end_ns += at.failover_ns;
 }
@@ -190,7 +196,7 @@ static void plan_silent_broker(struct starter_plan *plan, const char *words, con
     end_fault(plan, at.failover_ns + NS_PER_S, at.silent_ns);
 }
 
-static void plan_power(struct starter_plan *plan)
+static void plan_power_loss(struct starter_plan *plan)
 {
     plan_silent_broker(plan, "loses power", "\"crash\", \"node\": " BROKER ", \"power\": true", "");
 }
@@ -200,9 +206,9 @@ static void plan_pause(struct starter_plan *plan)
     plan_silent_broker(plan, "pauses", "\"pause\", \"node\": " BROKER, "");
 }
 
-/* The consumer runs on another broker's node, so it is cut off from the first broker too. The
- * one-way cut covers the other case, in which a deposed leader keeps answering the consumer. */
-static void plan_partition(struct starter_plan *plan)
+/* Plans a network partition of the first broker. The consumer runs on b2, so it is cut off from
+ * that broker too. (In plan_one_way_cut, the deposed leader keeps answering the consumer.) */
+static void plan_network_partition(struct starter_plan *plan)
 {
     plan_silent_broker(plan, "is cut off from all other nodes",
                        "\"partition\", \"sides\": [[" BROKER "], [\"others\"]]",
@@ -210,7 +216,7 @@ static void plan_partition(struct starter_plan *plan)
     plan->churns = plan->given->combined && !plan->given->setup.options.raft.pre_vote;
 }
 
-static void plan_one_way(struct starter_plan *plan)
+static void plan_one_way_cut(struct starter_plan *plan)
 {
     plan_silent_broker(plan, "receives nothing from other nodes, but still answers clients",
                        "\"cut\", \"from\": \"others\", \"to\": " BROKER, "");
@@ -252,7 +258,8 @@ static void plan_controller_hung_disk(struct starter_plan *plan)
 static void plan_slow_disk(struct starter_plan *plan)
 {
     struct kafka_times at = begin_fault(plan, "");
-    /* On a broker the fault delays records too, and the disk must keep up with the producer. */
+    /* Use a smaller delay with combined nodes: there the disk also stores Kafka records, and
+     * must keep up with the producer. */
     int sync_ms = has_combined_nodes(plan->given) ? 40 : 200;
     text_add(&plan->description, "each sync of the active controller takes %d ms for a while",
              sync_ms);
@@ -263,7 +270,7 @@ static void plan_slow_disk(struct starter_plan *plan)
 
 /* ---- faults of the whole cluster ---- */
 
-static void plan_loss(struct starter_plan *plan)
+static void plan_packet_loss(struct starter_plan *plan)
 {
     struct kafka_times at = begin_fault(plan, "");
     text_add(&plan->description, "all links lose 5 %% of their packets for a while");
@@ -271,7 +278,7 @@ static void plan_loss(struct starter_plan *plan)
     end_fault(plan, 0, at.calm_ns);
 }
 
-static void plan_zone(struct starter_plan *plan)
+static void plan_zone_failure(struct starter_plan *plan)
 {
     struct kafka_times at = begin_fault(plan, "");
     const char *zone = plan->given->zones.names[plan->row->zone];
@@ -287,7 +294,7 @@ static uint64_t node_count(const struct starter *given)
 
 static void plan_rolling_restart(struct starter_plan *plan)
 {
-    struct kafka_times at = begin_timeline(plan, "");
+    struct kafka_times at = add_workload_and_open_timeline(plan, "");
     uint64_t turn_ns = RESTART_NS + plan->timing.session_ns + at.rejoin_ns;
     text_add(&plan->description, "each node in turn is stopped and started again");
     text_add(&plan->keys,
@@ -301,26 +308,27 @@ static void plan_rolling_restart(struct starter_plan *plan)
     plan->seeds = SEEDS_WITHOUT_FAILOVER;
 }
 
-static const char *needs_peer(const struct starter *given)
+/* Returns why a network fault cannot be tested, or NULL if the cluster has a second node. */
+static const char *why_not_without_peer(const struct starter *given)
 {
     return node_count(given) > 1 ? NULL : "needs a second node";
 }
 
 const struct starter_fault kafka_faults[] = {
     {"crash", "broker crashes", .plan = plan_crash},
-    {"power", "broker loses power", .plan = plan_power},
+    {"power", "broker loses power", .plan = plan_power_loss},
     {"pause", "broker pauses", .plan = plan_pause},
-    {"partition", "broker is cut off", plan_partition, .why_not = needs_peer},
-    {"one-way", "broker cut off one way", plan_one_way, .why_not = needs_peer},
+    {"partition", "broker is cut off", plan_network_partition, .why_not = why_not_without_peer},
+    {"one-way", "broker cut off one way", plan_one_way_cut, .why_not = why_not_without_peer},
     {"hung-disk", "broker's disk hangs", .plan = plan_hung_disk},
     {"controller-crash", "controller crashes", .plan = plan_controller_crash},
     {"controller-partition", "controller is cut off", plan_controller_partition,
-     .why_not = needs_peer},
+     .why_not = why_not_without_peer},
     {"slow-disk", "controller's slow disk", .plan = plan_slow_disk},
     {"controller-hung-disk", "controller's hung disk", .plan = plan_controller_hung_disk},
-    {"loss", "5 % packet loss", plan_loss, .why_not = needs_peer},
-    {"zone", .plan = plan_zone},
-    {"zone", "fails", plan_zone, .per_zone = true},
+    {"loss", "5 % packet loss", plan_packet_loss, .why_not = why_not_without_peer},
+    {"zone", .plan = plan_zone_failure},
+    {"zone", "fails", plan_zone_failure, .per_zone = true},
     {"rolling-restart", "rolling restart", .plan = plan_rolling_restart},
     {0},
 };

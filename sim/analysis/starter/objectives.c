@@ -2,8 +2,8 @@
 
 #include <stdio.h>
 
-static bool is_decided_elsewhere(struct objective_answers *const *rows, size_t count,
-                                 uint32_t position)
+static bool is_decided_under_some_fault(struct objective_answers *const *rows, size_t count,
+                                        uint32_t position)
 {
     for (size_t i = 0; i < count; i++) {
         const struct objective_answer *answer = &rows[i]->items[position];
@@ -13,8 +13,8 @@ static bool is_decided_elsewhere(struct objective_answers *const *rows, size_t c
     return false;
 }
 
-/* Packet loss may cause two failovers in 400 runs, and no affordable sweep has enough for their
- * p99. Those two must still be within the limit. */
+/* For example, packet loss may cause only two failovers in 400 runs, far too few for a p99. The
+ * objective then counts as met, provided that those two failovers are within the limit. */
 void starter_settle_objectives(struct objective_answers *const *rows, size_t count)
 {
     for (size_t row = 0; row < count; row++)
@@ -22,7 +22,7 @@ void starter_settle_objectives(struct objective_answers *const *rows, size_t cou
             struct objective_answer *answer = &rows[row]->items[i];
             bool rare =
                 answer->runs_needed && rows[row]->runs >= objective_runs_needed(answer->objective);
-            bool absent = !answer->value.known && is_decided_elsewhere(rows, count, i);
+            bool absent = !answer->value.known && is_decided_under_some_fault(rows, count, i);
             if (answer->state != OBJECTIVE_UNDECIDED || !(rare || absent) ||
                 objective_is_needless(answer->objective))
                 continue;

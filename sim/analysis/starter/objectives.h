@@ -5,8 +5,8 @@
 
 #include "sim/observe/run/objective.h"
 
-/* Marks an undecided objective as met if the fault rarely or never causes its metric. `rows` has
- * the answers for each fault. */
+/* Marks an undecided objective as met if the fault rarely or never causes the event that it
+ * limits, such as a failover. `rows` has the objectives' results for each fault. */
 void starter_settle_objectives(struct objective_answers *const *rows, size_t count);
 
 #endif

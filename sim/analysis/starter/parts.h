@@ -1,4 +1,5 @@
-/* Declares the tables of standard faults, and the helpers that their rows share (plan.c). */
+/* Declares the tables of standard faults, and the helpers for building their scenarios
+ * (plan.c). */
 #ifndef SIM_ANALYSIS_STARTER_PARTS_H
 #define SIM_ANALYSIS_STARTER_PARTS_H
 
@@ -6,14 +7,16 @@
 
 #define RESTART_NS (3 * NS_PER_S) /* from SIGTERM to the next start */
 
-/* A p99 of failovers needs 368 samples. */
+/* Faults that cause a failover get more seeds, because judging a p99 needs 368 samples. */
 enum { SEEDS_WITH_FAILOVER = 400, SEEDS_WITHOUT_FAILOVER = 200 };
 
-/* All times of a plan derive from these values, which both sides of a comparison share. */
+/* All times in a generated scenario derive from these values. When two clusters are compared,
+ * both use the same values. */
 struct starter_timing {
     uint64_t heartbeat_ns;
-    /* The period within which a fault's timing affects the election: the heartbeat interval, or a
-     * timeout that heartbeats do not restart. */
+    /* The fault begins at a random instant within this period, because that instant affects the
+     * election. It is the heartbeat interval, or the election timeout if heartbeats do not restart
+     * it. */
     uint64_t phase_ns;
     uint64_t slowest_ns; /* the longest timeout of followers and candidates */
     uint64_t first_ns;   /* the longest first timeout after a restart */
@@ -27,7 +30,8 @@ struct starter_limits {
     uint64_t failover_ns, wait_ns;
 };
 
-/* A plan describes a scenario. A fault's `plan` function fills in the fields after `timing`. */
+/* The parts of a scenario that is being generated. Each fault's `plan` function fills in the
+ * fields after `timing`. */
 struct starter_plan {
     const struct starter *given;
     const struct starter_row *row;
@@ -37,7 +41,7 @@ struct starter_plan {
     struct text keys; /* the scenario's clients, timeline and so on; each ends with ",\n" */
     struct starter_limits limits;
     bool has_spare; /* a Raft cluster gets one more node, which is down until it is added */
-    bool churns;    /* the settings make term churn certain, so a scenario to edit expects it */
+    bool churns;    /* term churn is certain, so `new` lists it as an expected harm */
     uint64_t end_ns, seeds;
 };
 
@@ -53,11 +57,11 @@ extern const struct starter_fault raft_faults[], kafka_faults[];
 
 struct starter_plan starter_plan_of(const struct starter *given, const struct starter_row *row);
 void starter_plan_close(struct starter_plan *plan);
-/* Plans a run without faults, to compare its leader changes with the measured ones. */
+/* Plans a run without faults, to compare its leader changes with those of a real cluster. */
 void plan_long_run(struct starter_plan *plan);
 
-/* Returns true if the scenario states this value itself, rather than read it from the settings
- * file. */
+/* Returns true if the value must be written into the scenario. Returns false if the scenario
+ * will read it from the settings file. */
 static inline bool starter_inlines_value(const struct starter *given,
                                          enum starter_property property)
 {
@@ -65,13 +69,14 @@ static inline bool starter_inlines_value(const struct starter *given,
     return !given->follows || origin->kind != STARTER_FROM_FILE || !origin->line;
 }
 
+/* Rounds up to a whole number of seconds. The result is in ns. */
 static inline uint64_t whole_seconds(uint64_t ns)
 {
     return (ns + NS_PER_S - 1) / NS_PER_S * NS_PER_S;
 }
 
-/* Begins a timeline item at a random instant in [first_ns, first_ns + spread_ns]. The time counts
- * from the trigger `when`, or from the start of the run if `when` is NULL. */
+/* Begins a timeline entry at a random instant in [first_ns, first_ns + spread_ns]. The time
+ * counts from the trigger `when`, or from the start of the run if `when` is NULL. */
 void plan_begin_item(struct text *text, const char *when, uint64_t first_ns, uint64_t spread_ns);
 
 #endif

@@ -16,11 +16,12 @@ static void raise_to(uint64_t *value, uint64_t least)
 }
 
 /* Raises each value of `timing` to at least what this cluster needs. */
-static void fit_timing(struct starter_timing *timing, const struct starter *given)
+static void extend_timing_for_cluster(struct starter_timing *timing, const struct starter *given)
 {
     const struct node_options *options = &given->setup.options;
     const struct elector_options *kafka = &elector_kraft.options;
-    /* etcd skips all but two ticks of its shortest timeout, and takes up to one more to connect. */
+    /* After a restart, etcd fast-forwards its election timer until two ticks of the shortest
+     * timeout are left. Connecting takes up to one more tick. */
     enum { TICKS_LEFT = 3 };
     const struct raft_options *raft = &options->raft;
     uint64_t unit = timer_unit_ns(raft);
@@ -51,9 +52,9 @@ void plan_begin_item(struct text *text, const char *when, uint64_t first_ns, uin
 struct starter_plan starter_plan_of(const struct starter *given, const struct starter_row *row)
 {
     struct starter_plan plan = {given, row, .seeds = SEEDS_WITH_FAILOVER};
-    fit_timing(&plan.timing, given);
+    extend_timing_for_cluster(&plan.timing, given);
     if (given->other)
-        fit_timing(&plan.timing, given->other);
+        extend_timing_for_cluster(&plan.timing, given->other);
     if (given->changes.count)
         plan_long_run(&plan);
     else

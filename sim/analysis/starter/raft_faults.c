@@ -7,13 +7,14 @@
 
 /* The client writes at this interval, unless metrics say how often the real log was synced. */
 #define WRITE_INTERVAL_NS (100 * NS_PER_MS)
-/* However short the timeouts are, a lost quorum and a stuck leader must last long enough to count
- * as not survived. */
+/* Minimum fault durations. Even with very short timeouts, a lost quorum or a stuck leader must
+ * last long enough to be reported as not survived. */
 #define CRASH_MIN_NS (3 * NS_PER_S)
 #define FAULT_MIN_NS (8 * NS_PER_S)
 #define SERVING "\"record\": \"serving\""
 
-/* With a timeout the client waits for its answers, like a real client and the one in `live`. */
+/* Adds a writing client. It gets a timeout, which makes it wait for replies as a real client
+ * does, and as the client of `raftsim live` does. */
 static void add_client(struct starter_plan *plan, uint64_t every_ns)
 {
     text_add(&plan->keys,
@@ -36,11 +37,11 @@ static void end_timeline(struct starter_plan *plan, uint64_t recovered_ns)
              duration_write(recovered_ns).text);
 }
 
-/* Plans the shortest run that measures a failover. The leader crashes soon after it first works,
- * and returns once its successor works (the third "serving" record; the second reports the loss).
- * The run continues for the old leader's first timeout, after which it could disturb the new one.
- * Only a run that does not recover lasts its full duration, which is long enough to check
- * liveness. */
+/* Plans the shortest run that measures a failover. The leader crashes soon after it starts
+ * serving, and restarts once its successor serves. That is the third "serving" trace event; the
+ * second reports the loss. The run then continues for the old leader's first election timeout, to
+ * see whether it disturbs the new leader. A run that does not recover lasts its full duration, so
+ * that liveness can be checked. */
 static void plan_crash(struct starter_plan *plan)
 {
     const struct starter_timing *at = &plan->timing;
@@ -70,18 +71,20 @@ static void begin_fault(struct starter_plan *plan)
 
 enum fault_reach { KEEPS_LINKS, CUTS_LINKS };
 
-/* The fault outlasts the longest expected wait, so that its end does not cut that wait short. */
+/* Completes the fault's timeline entry, and sets the run's duration. The fault outlasts the
+ * longest expected client wait, so that its end does not shorten that wait. */
 static void end_fault(struct starter_plan *plan, enum fault_reach reach)
 {
     uint64_t for_ns = whole_seconds(plan->limits.wait_ns + plan->timing.slowest_ns) + NS_PER_S;
     for_ns = max_u64(for_ns, FAULT_MIN_NS);
     text_add(&plan->keys, ", \"for\": \"%s\"}", duration_write(for_ns).text);
-    /* TCP doubles its retransmission timeout, so a cut link can stay silent for as long again. */
+    /* After a cut, keep running for as long as the cut lasted: TCP's retransmission backoff can
+     * keep the link silent for that long. */
     end_timeline(plan, reach == CUTS_LINKS
                            ? for_ns
                            : max_u64(whole_seconds(2 * plan->timing.slowest_ns), CRASH_MIN_NS));
-    /* Without pre-vote, a node that hears no leader begins a term with each timeout. That is not
-     * excused if the user turned pre-vote off. */
+    /* Expect term churn if the system has no pre-vote by default: a cut-off node then begins a
+     * new term at each timeout. If the user turned pre-vote off, the churn is not excused. */
     plan->churns = reach == CUTS_LINKS && !plan->given->setup.options.raft.pre_vote &&
                    !preset_options(plan->given->preset).raft.pre_vote;
     plan->end_ns = 2 * for_ns + whole_seconds(25 * plan->timing.slowest_ns);
@@ -96,26 +99,26 @@ static void plan_fault(struct starter_plan *plan, enum fault_reach reach, const 
     end_fault(plan, reach);
 }
 
-static void plan_partition(struct starter_plan *plan)
+static void plan_network_partition(struct starter_plan *plan)
 {
     plan_fault(plan, CUTS_LINKS, "the leader is cut off from all other nodes",
                "\"do\": \"partition\", \"sides\": [[\"leader\"], [\"others\"]]");
     plan->seeds = SEEDS_WITH_FAILOVER;
 }
 
-static void plan_one_way(struct starter_plan *plan)
+static void plan_one_way_cut(struct starter_plan *plan)
 {
     plan_fault(plan, CUTS_LINKS, "the leader can send, but receives nothing from the other nodes",
                "\"do\": \"partition\", \"sides\": [[\"others\"], [\"leader\"]], \"one_way\": true");
 }
 
-static void plan_rejoin(struct starter_plan *plan)
+static void plan_follower_rejoin(struct starter_plan *plan)
 {
     plan_fault(plan, CUTS_LINKS, "a follower is cut off from all other nodes, and then returns",
                "\"do\": \"isolate\", \"node\": \"follower\"");
 }
 
-static void plan_power(struct starter_plan *plan)
+static void plan_power_loss(struct starter_plan *plan)
 {
     plan_fault(plan, CUTS_LINKS, "the leader loses power, which resets no connection",
                "\"do\": \"crash\", \"node\": \"leader\", \"power\": true");
@@ -133,7 +136,7 @@ static void plan_hung_disk(struct starter_plan *plan)
                "\"do\": \"disk-stall\", \"node\": \"leader\"");
 }
 
-static void plan_loss(struct starter_plan *plan)
+static void plan_packet_loss(struct starter_plan *plan)
 {
     plan_fault(plan, KEEPS_LINKS, "all links lose 5 % of their packets for a while",
                "\"do\": \"loss\", \"probability\": 0.05");
@@ -142,8 +145,8 @@ static void plan_loss(struct starter_plan *plan)
 
 static void plan_slow_disk(struct starter_plan *plan)
 {
-    /* A hashicorp/raft leader's reply can wait for many syncs, and must still come within the
-     * client's timeout. */
+    /* Use a smaller delay for hashicorp/raft: its leader's reply can wait for many syncs, and
+     * must still arrive within the client's timeout. */
     int sync_ms = plan->given->setup.options.host.applies_between_writes ? 40 : 200;
     text_add(&plan->description, "each sync of the leader takes %d ms for a while", sync_ms);
     begin_fault(plan);
@@ -153,9 +156,10 @@ static void plan_slow_disk(struct starter_plan *plan)
     plan->seeds = SEEDS_WITHOUT_FAILOVER;
 }
 
-/* Unless the row names a zone, the leader's zone fails, so that each run has a failover. But a zone
- * that the quorum depends on must not be spared by chance. */
-static void plan_zone(struct starter_plan *plan)
+/* Plans a power loss in one zone. By default the leader's zone fails, so that each run has a
+ * failover. A fixed zone fails instead if the fault names one, or if the quorum depends on one
+ * zone, which must not be spared by chance. */
+static void plan_zone_failure(struct starter_plan *plan)
 {
     const struct starter *given = plan->given;
     uint64_t voters = starter_zone_voters(given, plan->row->zone);
@@ -170,7 +174,8 @@ static void plan_zone(struct starter_plan *plan)
                  duration_write(3 * given->zones.longest_ns).text, plan->row->zone + 1);
     plan_begin_item(&plan->keys, SERVING, 2 * plan->timing.slowest_ns, plan->timing.phase_ns);
     text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"zone:%s\", \"power\": true", zone);
-    /* The client may wait out its timeout at each silent node. */
+    /* Raise the wait limit: the client may time out once at each other node of the failed
+     * zone. */
     plan->limits.wait_ns +=
         (plan->timing.voters - 1) / given->zones.count * plan->timing.request_ns;
     end_fault(plan, CUTS_LINKS);
@@ -180,7 +185,8 @@ static void plan_zone(struct starter_plan *plan)
 
 /* ---- maintenance ---- */
 
-/* Each node has time to start and to catch up, and the cluster to elect, before the next stops. */
+/* Plans a rolling restart. Before the next node stops, the previous one has time to start and
+ * catch up, and the cluster has time to elect a leader. */
 static void plan_rolling_restart(struct starter_plan *plan)
 {
     uint64_t elect_ns = whole_seconds(3 * plan->timing.slowest_ns);
@@ -192,14 +198,16 @@ static void plan_rolling_restart(struct starter_plan *plan)
              "\"do\": \"stop\", \"node\": \"each:node\", \"every\": \"%s\", \"for\": \"%s\"}",
              duration_write(turn_ns).text, duration_write(RESTART_NS).text);
     end_timeline(plan, elect_ns);
-    /* The duration leaves room for a larger cluster. */
+    /* Allow time for at least 9 nodes, so that the scenario still works if the user enlarges the
+     * cluster. */
     plan->end_ns = max_u64(plan->timing.voters, 9) * turn_ns + 8 * elect_ns;
     plan->seeds = SEEDS_WITH_FAILOVER;
 }
 
-/* The new member has a new identity, because an empty disk under the old one can violate safety.
- * The removal is optional, because some systems remove a dead member themselves. */
-static void plan_replace(struct starter_plan *plan)
+/* Plans the replacement of a dead follower. The new member gets a new id, because reusing the
+ * old id with an empty disk can violate safety. The removal is optional, because some systems
+ * remove a dead member themselves. */
+static void plan_member_replacement(struct starter_plan *plan)
 {
     uint64_t step_ns = max_u64(whole_seconds(2 * plan->timing.slowest_ns), CRASH_MIN_NS);
     text_add(&plan->description, "a follower fails for good; it is removed, and a new node joins");
@@ -219,25 +227,26 @@ static void plan_replace(struct starter_plan *plan)
 
 /* ---- the table ---- */
 
-static const char *needs_peer(const struct starter *given)
+/* Returns why the fault cannot be tested, or NULL if the cluster has a second node. */
+static const char *why_not_without_peer(const struct starter *given)
 {
     return given->nodes < 2 ? "needs a second node" : NULL;
 }
 
 const struct starter_fault raft_faults[] = {
     {"crash", "leader crashes", .plan = plan_crash},
-    {"power", "leader loses power", .plan = plan_power},
+    {"power", "leader loses power", .plan = plan_power_loss},
     {"pause", "leader pauses", .plan = plan_pause},
-    {"partition", "leader is cut off", plan_partition, .why_not = needs_peer},
-    {"one-way", "leader cut off one way", plan_one_way, .why_not = needs_peer},
-    {"rejoin", "cut-off follower returns", plan_rejoin, .why_not = needs_peer},
-    {"loss", "5 % packet loss", plan_loss, .why_not = needs_peer},
+    {"partition", "leader is cut off", plan_network_partition, .why_not = why_not_without_peer},
+    {"one-way", "leader cut off one way", plan_one_way_cut, .why_not = why_not_without_peer},
+    {"rejoin", "cut-off follower returns", plan_follower_rejoin, .why_not = why_not_without_peer},
+    {"loss", "5 % packet loss", plan_packet_loss, .why_not = why_not_without_peer},
     {"slow-disk", "leader's disk is slow", .plan = plan_slow_disk},
     {"hung-disk", "leader's disk hangs", .plan = plan_hung_disk},
-    {"zone", .plan = plan_zone},
-    {"zone", "fails", plan_zone, .per_zone = true},
+    {"zone", .plan = plan_zone_failure},
+    {"zone", "fails", plan_zone_failure, .per_zone = true},
     {"rolling-restart", "rolling restart", .plan = plan_rolling_restart},
-    {"replace", "a member is replaced", plan_replace, .why_not = needs_peer},
+    {"replace", "a member is replaced", plan_member_replacement, .why_not = why_not_without_peer},
     {0},
 };
 
@@ -249,10 +258,12 @@ struct long_run {
     uint64_t every_ns, end_ns, seeds;
 };
 
-/* Any sync can be slow, so the client writes as often as the real log was synced. The run lasts for
- * CHANGES leader changes at the measured rate, but at most for EVENTS events (about one CPU
- * second). A run that is too short is made up for by more seeds. */
-static struct long_run long_run_of(const struct starter *given, const struct starter_timing *timing)
+/* Chooses the write interval, duration and seeds of the run without faults. The client writes as
+ * often as the real log was synced, because each sync can be a slow one. The run is long enough for
+ * CHANGES leader changes at the measured rate, but is capped at EVENTS events (about one CPU
+ * second). A capped run gets more seeds. */
+static struct long_run choose_long_run_size(const struct starter *given,
+                                            const struct starter_timing *timing)
 {
     enum { CHANGES = 30, EVENTS = 3000000, SEEDS_MIN = 10, SEEDS_MAX = 100 };
     enum { HEARTBEAT_EVENTS = 2, WRITE_EVENTS = 5 }; /* for each node */
@@ -278,7 +289,7 @@ static struct long_run long_run_of(const struct starter *given, const struct sta
 void plan_long_run(struct starter_plan *plan)
 {
     const struct leader_changes *changes = &plan->given->changes;
-    struct long_run run = long_run_of(plan->given, &plan->timing);
+    struct long_run run = choose_long_run_size(plan->given, &plan->timing);
     text_add(&plan->description,
              "no faults: do the measured disks and network cause the leader changes?");
     add_client(plan, run.every_ns);

@@ -4,8 +4,8 @@
 #include "sim/analysis/starter/parts.h"
 #include "sim/base/suggest.h"
 
-static struct starter_row row_of(const struct starter *given, const struct starter_fault *fault,
-                                 uint64_t zone)
+static struct starter_row make_fault_row(const struct starter *given,
+                                         const struct starter_fault *fault, uint64_t zone)
 {
     struct starter_row row = {.fault = fault, .zone = zone};
     const char *title = fault->title ? fault->title : "";
@@ -23,7 +23,8 @@ static struct starter_row row_of(const struct starter *given, const struct start
     return row;
 }
 
-static size_t list_rows(const struct starter *given, bool untitled_too, struct starter_row *rows)
+static size_t list_fault_rows(const struct starter *given, bool untitled_too,
+                              struct starter_row *rows)
 {
     size_t count = 0;
     for (const struct starter_fault *fault = given->brokers ? kafka_faults : raft_faults;
@@ -31,7 +32,7 @@ static size_t list_rows(const struct starter *given, bool untitled_too, struct s
         uint64_t copies = fault->per_zone ? max_u64(given->zones.count, 1) : 1;
         for (uint64_t zone = 0; zone < copies && (fault->title || untitled_too); zone++) {
             must(count < STARTER_ROWS_MAX);
-            rows[count++] = row_of(given, fault, zone);
+            rows[count++] = make_fault_row(given, fault, zone);
         }
     }
     return count;
@@ -39,7 +40,7 @@ static size_t list_rows(const struct starter *given, bool untitled_too, struct s
 
 size_t starter_rows(const struct starter *given, struct starter_row rows[STARTER_ROWS_MAX])
 {
-    return list_rows(given, false, rows);
+    return list_fault_rows(given, false, rows);
 }
 
 bool starter_find_row(const struct starter *given, const char *name, struct starter_row *row,
@@ -47,7 +48,7 @@ bool starter_find_row(const struct starter *given, const char *name, struct star
 {
     struct starter_row rows[STARTER_ROWS_MAX];
     struct suggestion nearest = {.word = name};
-    for (size_t i = 0, count = list_rows(given, true, rows); i < count; i++) {
+    for (size_t i = 0, count = list_fault_rows(given, true, rows); i < count; i++) {
         *row = rows[i];
         if (strcmp(name, row->name) == 0)
             return !row->why_not || refuse(error, "--fault %s: %s", name, row->why_not);

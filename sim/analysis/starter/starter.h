@@ -29,13 +29,15 @@ struct starter_origin {
     enum { STARTER_ASSUMED, STARTER_FROM_FLAG, STARTER_FROM_FILE } kind;
     const char *source; /* the flag or the unescaped path; NULL if assumed */
     uint32_t line;      /* 0 if the value has no single line */
-    /* For an assumed value, the bound or unreadable value that the file gave instead, or NULL. */
+    /* Set if the value is assumed because the settings file gave only a bound or an unreadable
+     * value. Otherwise NULL. */
     const struct shape_fact *unclear;
 };
 
 #define STARTER_RTT_NS (2 * NS_PER_MS)
 
-/* A starter borrows everything that it points to, so it can be copied. */
+/* Describes the cluster for which scenarios are generated. The struct owns no memory, so it can
+ * be copied. */
 struct starter {
     const struct preset *preset;
     uint64_t nodes, brokers; /* brokers: 0 unless the preset is Kafka's */
@@ -50,13 +52,15 @@ struct starter {
     const char *file;             /* the argument of --settings, or NULL */
     const char *settings_summary; /* what was read from --settings, escaped; or NULL */
     const char *flags;            /* the quoted flags with which `new` describes this cluster */
-    /* The other side of a comparison, or NULL. Faults are timed to suit both clusters. */
+    /* The cluster that this one is compared with, or NULL. Faults are timed to suit both
+     * clusters. */
     const struct starter *other;
 
     /* Only `new` sets these. */
     bool follows;     /* the scenario refers to `file` instead of copying its values */
     const char *name; /* if NULL, it is named after preset and fault */
-    /* If there are any measured leader changes, the scenario is a long run without faults. */
+    /* Leader changes measured on a real cluster. If there are any, the scenario is a long run
+     * without faults. */
     struct leader_changes changes;
 };
 
@@ -66,17 +70,19 @@ struct starter_fact {
     char value[200];  /* for example "3" */
     struct starter_origin origin;
 };
-/* Lists the facts that apply to this system, and returns their number. */
+/* Lists the cluster's properties, such as voters and zones, with their values and origins.
+ * Returns their number. */
 size_t starter_facts(const struct starter *given, struct starter_fact facts[STARTER_PROPERTIES]);
-/* Adds a value's origin, such as "etcd.yaml:3", "--nodes" or "assumed", and the reason if the file
- * is unclear. */
+/* Adds where a value came from, such as "etcd.yaml:3", "--nodes" or "assumed". If the settings
+ * file gave an unusable value, also adds why. */
 void starter_add_origin(struct text *text, const struct starter_origin *origin);
 
-/* Returns the same system with default settings, the default network, and enough voters, brokers
- * and replicas. Each row that applies to `given` also applies to the result, which has no
+/* Returns a cluster of the same system with default settings, the default network, and enough
+ * voters, brokers and replicas. Every fault that applies to `given` applies to it too. It has no
  * objectives and no flags. */
 struct starter starter_reference(const struct starter *given);
-/* Returns true if the cluster has fewer voters, brokers or replicas than its starter_reference. */
+/* Returns true if the cluster has fewer than three voters, brokers or replicas, or too few
+ * voters to survive the loss of one of three or more zones. */
 bool starter_lacks_redundancy(const struct starter *given);
 /* Returns `given` with the numbers of voters, brokers and replicas that `shape` has. */
 struct starter starter_with_shape(const struct starter *given, const struct starter *shape);
@@ -94,18 +100,20 @@ struct starter_row {
 };
 
 enum { STARTER_ROWS_MAX = 24 + ZONES_MAX };
-/* Lists the rows of the table, including those that do not apply, and returns their number. */
+/* Lists the standard faults, including those that cannot be tested on this cluster. Returns
+ * their number. */
 size_t starter_rows(const struct starter *given, struct starter_row rows[STARTER_ROWS_MAX]);
-/* Finds the row that --fault names. Refuses an unknown name, and a row that does not apply. */
+/* Finds the fault that --fault names. Fails if it is unknown or cannot be tested on this
+ * cluster. */
 bool starter_find_row(const struct starter *given, const char *name, struct starter_row *row,
                       struct error *error);
-/* Returns the default number of seeds per row, for commands that run the whole table. */
+/* Returns the default number of seeds per fault, for commands that run all standard faults. */
 uint64_t starter_table_seeds(const struct starter *given);
 /* Adds "PROGRAM new --preset ... --fault NAME", quoted for a shell. */
 void starter_add_command(struct text *text, const char *program, const struct starter *given,
                          const struct starter_row *row);
 
-/* ---- the scenario of a row (write.c) ---- */
+/* ---- the scenario of one fault (write.c) ---- */
 
 enum starter_use {
     STARTER_TO_TEST, /* has only the user's objectives, and excuses no harm */

@@ -10,26 +10,28 @@
 #include "sim/observe/run/objective.h"
 #include "sim/scenario/bind.h"
 
-static void add_node(struct text *text, char letter, uint64_t id)
+static void append_node_name(struct text *text, char letter, uint64_t id)
 {
     text_add(text, "%s\"%c%" PRIu64 "\"", text->data[text->count - 1] == '[' ? "" : ", ", letter,
              id);
 }
 
-static bool is_combined(const struct starter *given, uint64_t controller)
+static bool is_controller_also_broker(const struct starter *given, uint64_t controller)
 {
     return given->combined && controller <= given->brokers;
 }
 
-/* Adds every step-th of Kafka's brokers, and then of its separate controllers. */
-static void add_nodes(struct text *text, const struct starter *given, uint64_t first, uint64_t step)
+/* Adds a JSON list of Kafka node names: the brokers, then the separate controllers. Of each kind
+ * it takes the ids first, first + step, and so on. */
+static void append_kafka_node_list(struct text *text, const struct starter *given, uint64_t first,
+                                   uint64_t step)
 {
     text_add(text, "[");
     for (uint64_t id = first; id <= given->brokers; id += step)
-        add_node(text, 'b', id);
+        append_node_name(text, 'b', id);
     for (uint64_t id = first; id <= given->nodes; id += step)
-        if (!is_combined(given, id))
-            add_node(text, 'c', id);
+        if (!is_controller_also_broker(given, id))
+            append_node_name(text, 'c', id);
     text_add(text, "]");
 }
 
@@ -41,14 +43,14 @@ static void add_members(struct text *text, const struct starter *given)
         return;
     }
     text_add(text, "    \"nodes\": ");
-    add_nodes(text, given, 1, 1);
+    append_kafka_node_list(text, given, 1, 1);
     text_add(text, ",\n    \"controllers\": [");
     for (uint64_t id = 1; id <= given->nodes; id++)
-        add_node(text, is_combined(given, id) ? 'b' : 'c', id);
+        append_node_name(text, is_controller_also_broker(given, id) ? 'b' : 'c', id);
     if (given->combined)
         text_add(text, "],\n    \"brokers\": [");
     for (uint64_t id = 1; given->combined && id <= given->brokers; id++)
-        add_node(text, 'b', id);
+        append_node_name(text, 'b', id);
     text_add(text, "],\n");
 }
 
@@ -57,13 +59,14 @@ static void add_zones(struct text *text, const struct starter *given)
     const struct zones *zones = &given->zones;
     if (!zones->count)
         return;
-    /* A list of names suits any number of nodes. Brokers and controllers are spread separately. */
+    /* Raft gets a plain list of zone names, which suits any number of nodes. Kafka lists the
+     * nodes of each zone, so that brokers and controllers are each spread evenly. */
     text_add(text, "    \"zones\": %s", given->brokers ? "{" : "[");
     for (uint64_t zone = 0; zone < zones->count; zone++) {
         text_add(text, "%s\"%s\"%s", zone ? ", " : "", zones->names[zone],
                  given->brokers ? ": " : "");
         if (given->brokers)
-            add_nodes(text, given, zone + 1, zones->count);
+            append_kafka_node_list(text, given, zone + 1, zones->count);
     }
     text_add(text, "%s,\n", given->brokers ? "}" : "]");
 }
@@ -109,8 +112,9 @@ static void add_link(struct text *links, const struct zones *zones, uint64_t fro
     text_add(links, "}");
 }
 
-/* Within a zone messages take a tenth of what they take between the nearest zones. A listed zone
- * with one node gets a link too, because a larger cluster would use it. */
+/* Adds the latency of each link between and within zones. Within a zone, it is a tenth of the
+ * latency between the two nearest zones. A Raft zone with one node gets a link too, in case the
+ * user enlarges the cluster. */
 static void add_links(struct text *text, const struct starter *given)
 {
     const struct zones *zones = &given->zones;
@@ -137,7 +141,7 @@ static void add_network(struct text *text, const struct starter *given)
     } else {
         add_latency(text, given->zones.longest_ns);
     }
-    if (!given->changes.count) /* an invented loss must not explain measured elections */
+    if (!given->changes.count) /* no made-up packet loss when comparing with a real cluster */
         text_add(text, ", \"loss\": 0.001");
     if (!given->rtt)
         add_links(text, given);
@@ -154,7 +158,7 @@ static void add_disk(struct text *text, const struct starter *given)
     text_add(text, "},\n");
 }
 
-static void add_string(struct text *text, const char *words)
+static void append_json_string(struct text *text, const char *words)
 {
     cJSON *string = cJSON_CreateString(words);
     char *quoted = json_text(string);
@@ -163,13 +167,13 @@ static void add_string(struct text *text, const char *words)
     cJSON_Delete(string);
 }
 
-static void add_raft(struct text *text, const struct starter *given)
+static void add_raft_options(struct text *text, const struct starter *given)
 {
     const struct option_text *options = given->setup.texts;
     text_add(text, "    \"raft\": {\"preset\": \"%s\"", given->preset->name);
     if (given->follows) {
         text_add(text, ", \"settings\": ");
-        add_string(text, given->file);
+        append_json_string(text, given->file);
     }
     struct text snapshot = {0};
     for (uint32_t i = 0, written = 0; !given->follows && i < given->setup.count; i++) {
@@ -199,12 +203,12 @@ static void add_file_url(struct text *text, const char *path)
             text_add(text, "%%%02X", (unsigned char)*at);
 }
 
-/* The schema has no public URL, so editors get the file that `make` writes beside the program, or
- * that `make install` writes. Without one the key is left out. It comes last, so that the numbers
- * of the other lines are the same on every machine. */
-static void add_schema(struct text *text)
+/* Adds "$schema" for editors. The schema has no public URL, so this points to the file that
+ * `make` or `make install` wrote, and is omitted if that is missing. The key comes last, so that
+ * the other line numbers are the same on every machine. */
+static void add_schema_key(struct text *text)
 {
-    /* Each is tried one folder further up. */
+    /* Look beside the program first, then in ../share/raftsim. */
     static const char *const places[] = {"", "/share/raftsim"};
     char folder[4096];
     struct text path = {0};
@@ -229,14 +233,15 @@ static void add_given_objectives(struct text *text, const cJSON *objectives)
     for (const cJSON *limit = objectives->child; limit; limit = limit->next) {
         char *value = json_text(limit);
         text_add(text, "    ");
-        add_string(text, limit->string);
+        append_json_string(text, limit->string);
         text_add(text, ": %s%s\n", value, limit->next ? "," : "");
         free(value);
     }
     text_add(text, "  },\n");
 }
 
-/* These objectives have no percentile, so a sweep of any size decides them. */
+/* Adds the suggested limits as objectives. They use no percentile, so even a small sweep can
+ * decide them. */
 static void add_suggested_objectives(struct text *text, struct starter_limits limits)
 {
     text_add(text, "  \"objectives\": {\n");
@@ -247,8 +252,8 @@ static void add_suggested_objectives(struct text *text, struct starter_limits li
              duration_write(whole_seconds(limits.wait_ns)).text);
 }
 
-/* Adds objectives and expectations. "expect" gets no time limit, because that would excuse a fault
- * that the cluster does not survive. */
+/* Adds objectives and expectations. Time limits never go into "expect", because a limit there
+ * would excuse a fault that the cluster does not survive. */
 static void add_checks(struct text *text, const struct starter_plan *plan, enum starter_use use)
 {
     const struct starter *given = plan->given;
@@ -263,7 +268,8 @@ static void add_checks(struct text *text, const struct starter_plan *plan, enum 
              given->brokers ? ", \"produce.lost\": \"== 0\"" : "");
 }
 
-static void add_name(struct text *text, const struct starter *given, const struct starter_row *row)
+static void add_scenario_name(struct text *text, const struct starter *given,
+                              const struct starter_row *row)
 {
     text_add(text, "  \"name\": \"");
     if (given->name)
@@ -276,8 +282,9 @@ static void add_name(struct text *text, const struct starter *given, const struc
     text_add(text, "\",\n");
 }
 
-/* Parses the keys that are written so far, and raises `seeds` to what the objectives need. */
-static bool check_keys(const char *keys, uint64_t *seeds, struct error *error)
+/* Validates the scenario text written so far, and raises `seeds` to the number that its
+ * objectives need. */
+static bool validate_partial_scenario(const char *keys, uint64_t *seeds, struct error *error)
 {
     struct scenario scenario;
     struct error why;
@@ -304,7 +311,7 @@ bool starter_write(struct text *text, const struct starter *given, const struct 
     struct starter_plan plan = starter_plan_of(given, row);
     size_t begin = text->count;
     text_add(text, "{\n");
-    add_name(text, given, row);
+    add_scenario_name(text, given, row);
     text_add(text, "  \"description\": \"%s\",\n", text_of(&plan.description));
     text_add(text, "  \"seed\": 1,\n  \"duration\": \"%s\",\n", duration_write(plan.end_ns).text);
     text_add(text, "  \"strict\": true,\n");
@@ -317,18 +324,18 @@ bool starter_write(struct text *text, const struct starter *given, const struct 
     else
         add_members(text, given);
     add_zones(text, given);
-    add_raft(text, given);
+    add_raft_options(text, given);
     add_network(text, given);
     add_disk(text, given);
     text_add(text, "%s", text_of(&plan.keys));
     add_checks(text, &plan, use);
     uint64_t seeds = plan.seeds;
-    bool ok = check_keys(text_of(text) + begin, &seeds, error);
+    bool ok = validate_partial_scenario(text_of(text) + begin, &seeds, error);
     if (seeds > plan.seeds && row->fault->per_zone && !given->brokers)
         seeds *= 2; /* in some runs the leader is in another zone, so there is no failover */
     text_add(text, ",\n  \"sweep\": {\"seeds\": \"1..%" PRIu64 "\"}", seeds);
     if (use == STARTER_TO_EDIT)
-        add_schema(text);
+        add_schema_key(text);
     text_add(text, "\n}\n");
     starter_plan_close(&plan);
     return ok;

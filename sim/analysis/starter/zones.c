@@ -6,7 +6,7 @@
 #include "sim/base/quantity.h"
 
 /* Copies the next item of a comma-separated list, trimmed of spaces. Returns false at the end. */
-static bool next_item(const char **list, struct text *item)
+static bool next_list_item(const char **list, struct text *item)
 {
     if (!*list)
         return false;
@@ -72,7 +72,7 @@ bool zones_read(struct zones *zones, const char *list, struct error *error)
             list);
     struct text name = {0};
     bool ok = true;
-    while (ok && next_item(&list, &name))
+    while (ok && next_list_item(&list, &name))
         ok = add_zone(zones, text_of(&name), error);
     text_close(&name);
     return ok;
@@ -97,7 +97,7 @@ static bool read_pair_rtt(struct zones *zones, const char *time, uint64_t *ns, s
 }
 
 /* Parses the round trip of one named pair of zones, such as "A:B=70ms". */
-static bool read_named_pair(struct zones *zones, const char *item, struct error *error)
+static bool read_named_pair_rtt(struct zones *zones, const char *item, struct error *error)
 {
     const char *colon = strchr(item, ':'), *equals = colon ? strchr(colon, '=') : NULL;
     uint64_t one = zones->count, other = zones->count;
@@ -114,17 +114,17 @@ static bool read_named_pair(struct zones *zones, const char *item, struct error 
     return read_pair_rtt(zones, equals + 1, ns, error);
 }
 
-static bool read_pairs(struct zones *zones, const char *list, struct text *item,
-                       struct error *error)
+static bool read_all_pair_rtts(struct zones *zones, const char *list, struct text *item,
+                               struct error *error)
 {
     bool named = strchr(list, '=');
-    while (named && next_item(&list, item))
-        if (!read_named_pair(zones, text_of(item), error))
+    while (named && next_list_item(&list, item))
+        if (!read_named_pair_rtt(zones, text_of(item), error))
             return false;
     for (uint64_t one = 0; one < zones->count; one++)
         for (uint64_t other = one + 1; other < zones->count; other++) {
             uint64_t *ns = &zones->rtt_ns[one][other];
-            if (next_item(&list, item) && !read_pair_rtt(zones, text_of(item), ns, error))
+            if (next_list_item(&list, item) && !read_pair_rtt(zones, text_of(item), ns, error))
                 return false;
             if (!*ns)
                 return refuse(error, "--rtt: the round trip between %s and %s is missing",
@@ -144,7 +144,7 @@ bool zones_read_rtts(struct zones *zones, const char *list, struct error *error)
         return refuse(error, "--rtt: round trips for pairs of zones need --zones, such as --zones "
                              "us-east,eu-west,ap-south");
     struct text item = {0};
-    bool ok = read_pairs(zones, list, &item, error);
+    bool ok = read_all_pair_rtts(zones, list, &item, error);
     text_close(&item);
     return ok;
 }
