@@ -1,7 +1,7 @@
-/* Stores the episodes of partitions in compact blocks. A large cluster has thousands per run, and
- * neighbours have nearly the same times. So a block stores the minimum of each field, and each
- * episode's offset from it as fixed-width decimal digits. The view partition_episode decodes that
- * in plain SQL. */
+/* Stores partition outages (episodes) in compact blocks. A large cluster has thousands per run,
+ * and consecutive ones have nearly the same times. So a block stores the minimum of each field, and
+ * each outage's offset from that minimum as fixed-width decimal digits. The SQL view
+ * partition_episode decodes the blocks. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,12 +9,14 @@
 #include "sim/analysis/store/parts.h"
 #include "sim/analysis/store/sql.h"
 
-/* With more episodes per block, a row could overflow into an SQLite page of its own. */
+/* BLOCK_MAX limits the outages per block, so that an SQLite row does not need an overflow
+ * page. */
 enum { BLOCK_MAX = 16, DIGITS_MAX = 19 };
 
-/* These are the table's first columns. Two per field follow: its minimum and its offsets. */
+/* The first columns of the table partition_block. After them, each field has two columns: its
+ * minimum and its offsets. */
 enum { SEED, NUMBER, COUNT, CAUSE, OUTCOME, COLUMNS_FIXED };
-/* These are an episode's first fields. One per metric follows. */
+/* The first fields of a partition outage. After them comes one field per metric. */
 enum { PARTITION, AT, LOST, LEADER, FIELDS_FIXED };
 
 static uint32_t field_count(const struct columns *columns)
@@ -48,7 +50,7 @@ static struct block_field field_at(const struct columns *columns, uint32_t field
     return (struct block_field){column->name, column->ref.metric->help, true};
 }
 
-static void add_to_view(struct text *sql, struct block_field field, bool last)
+static void add_view_column(struct text *sql, struct block_field field, bool last)
 {
     const char *name = field.name;
     text_add(sql,
@@ -59,8 +61,9 @@ static void add_to_view(struct text *sql, struct block_field field, bool last)
              name, last ? "" : ",");
 }
 
-/* CROSS JOIN keeps the rows in the order of seed and number, which sums of floats depend on. */
-static void add_view(struct text *sql, const struct columns *columns)
+/* Adds the SQL view that decodes the blocks. It uses CROSS JOIN to keep the rows ordered by seed
+ * and number, because floating-point sums depend on the order. */
+static void add_decoding_view(struct text *sql, const struct columns *columns)
 {
     text_add(sql, "CREATE VIEW partition_episode AS SELECT\n"
                   "  -- One row for each time without a working leader of a partition.\n"
@@ -68,7 +71,7 @@ static void add_view(struct text *sql, const struct columns *columns)
     for (uint32_t i = 0; i < field_count(columns); i++) {
         if (i == AT)
             text_add(sql, "  cause, outcome, -- elected, resumed, kept, open\n");
-        add_to_view(sql, field_at(columns, i), i + 1 == field_count(columns));
+        add_view_column(sql, field_at(columns, i), i + 1 == field_count(columns));
     }
     text_add(sql, "FROM partition_block CROSS JOIN block_place ON place < episodes;\n");
 }
@@ -89,10 +92,10 @@ void block_schema(struct text *sql, const struct columns *columns)
     for (int place = 1; place < BLOCK_MAX; place++)
         text_add(sql, ", (%d)", place);
     text_add(sql, ";\n");
-    add_view(sql, columns);
+    add_decoding_view(sql, columns);
 }
 
-static bool attached_has_column(struct store *store, const char *table, const char *column)
+static bool attached_db_has_column(struct store *store, const char *table, const char *column)
 {
     sqlite3_stmt *row = store_prepare(
         store, "SELECT 1 FROM pragma_table_info('%s', 'part') WHERE name = '%s'", table, column);
@@ -101,17 +104,17 @@ static bool attached_has_column(struct store *store, const char *table, const ch
     return has;
 }
 
-/* Older stores lack convergence_ms and failover_ms, which follow from the phases. Each of their
- * episodes becomes a block of one, whether partition_episode is a view or, in the oldest, a table.
- */
+/* Copies the partition outages from the attached results file. Older files lack convergence_ms
+ * and failover_ms, so these are computed from the phase times. Each of their outages becomes its
+ * own block, which works whether partition_episode is a view or, in the oldest files, a table. */
 bool block_copy(struct store *store, const char *where)
 {
-    if (attached_has_column(store, "partition_block", "convergence_ms_least"))
+    if (attached_db_has_column(store, "partition_block", "convergence_ms_least"))
         return store_copy_table(store, "partition_block", where);
     struct text numbers = {0};
     for (uint32_t i = 0; i < field_count(store->columns); i++) {
         struct block_field field = field_at(store->columns, i);
-        if (attached_has_column(store, "partition_episode", field.name))
+        if (attached_db_has_column(store, "partition_episode", field.name))
             text_add(&numbers, ", round(\"%s\"%s), ''", field.name, field.is_time ? " * 1e6" : "");
         else if (strcmp(field.name, "convergence_ms") == 0)
             text_add(&numbers,
@@ -135,11 +138,12 @@ bool block_copy(struct store *store, const char *where)
 
 #define UNKNOWN UINT64_MAX
 
-/* A block holds consecutive episodes with the same cause, outcome and set of unknown fields. */
+/* A block holds consecutive partition outages with the same cause, outcome and unknown
+ * fields. */
 struct block {
     uint32_t count, cause, outcome;
     uint32_t fields;
-    uint64_t *numbers; /* Indexed [place * fields + field], with room for one extra episode. */
+    uint64_t *numbers; /* indexed [place * fields + field]; has room for one extra outage */
     char *digits;      /* BLOCK_MAX * DIGITS_MAX characters per field */
 };
 
@@ -167,8 +171,8 @@ static void encode_episode(uint64_t *numbers, const struct episode_result *episo
         numbers[i] = ms_to_exact_ns(episode->values[i - FIELDS_FIXED]);
 }
 
-static bool fits_block(const struct block *block, const struct episode_result *episode,
-                       const uint64_t *numbers)
+static bool can_join_block(const struct block *block, const struct episode_result *episode,
+                           const uint64_t *numbers)
 {
     for (uint32_t i = FIELDS_FIXED; i < block->fields; i++)
         if ((numbers[i] == UNKNOWN) != (block->numbers[i] == UNKNOWN))
@@ -202,7 +206,8 @@ static void bind_field(sqlite3_stmt *statement, const struct block *block, uint3
     sqlite3_bind_text(statement, at + 1, digits, (int)(width * block->count), SQLITE_STATIC);
 }
 
-/* Inserts the block that ends before episode `end`, and empties it. */
+/* Inserts the block into the database and empties it. `end` is the number of the first outage
+ * after the block. */
 static void flush_block(struct store *store, struct block *block, uint64_t seed, uint32_t end)
 {
     sqlite3_stmt *statement = store->partition;
@@ -240,7 +245,7 @@ uint32_t block_add_all(struct store *store, const struct result *run)
         }
         uint64_t *numbers = block.numbers + (size_t)block.count * fields;
         encode_episode(numbers, &episode, fields);
-        if (block.count > 0 && !fits_block(&block, &episode, numbers)) {
+        if (block.count > 0 && !can_join_block(&block, &episode, numbers)) {
             flush_block(store, &block, run->seed, number);
             memcpy(block.numbers, numbers, fields * sizeof *numbers);
         }
@@ -256,8 +261,8 @@ uint32_t block_add_all(struct store *store, const struct result *run)
 
 /* ---- reading ---- */
 
-/* Decodes one field of all episodes in a row. The file is untrusted, so any content must be
- * safe. */
+/* Decodes one field for all outages in an SQLite row. The file is untrusted, so malformed digits
+ * must not cause a crash. */
 static void read_field(sqlite3_stmt *row, uint32_t field, uint32_t count, uint64_t *numbers)
 {
     int at = COLUMNS_FIXED + 2 * (int)field;

@@ -55,7 +55,7 @@ struct sampling {
     struct result run;
     bool from_column, cut_off;
     uint32_t column;
-    bool never_led, any_open; /* the first episode, or any episode, did not end */
+    bool never_led, any_open; /* the startup election, or any outage, did not end */
     bool partition_open;      /* a partition's failover did not end */
     double failovers_ms;      /* the sum over all partitions */
 };
@@ -66,14 +66,15 @@ static void add_sample(const struct sampling *at, uint32_t kind, double value)
                           (struct expectation_sample){at->position, kind, value});
 }
 
-static void add_value(const struct sampling *at, double value, bool unended)
+static void add_duration_sample(const struct sampling *at, double value, bool unended)
 {
     if (unended ? !at->cut_off : !isnan(value))
         add_sample(at, SAMPLE_MEASURED, unended ? (double)NAN : value);
 }
 
-/* Other versions count lost data differently, and do not record which random faults fired. */
-static bool is_outdated(const struct sampling *at)
+/* Returns true if an older raftsim stored this run and its value cannot be used. Older versions
+ * counted lost data differently, and did not record which random faults fired. */
+static bool is_stored_value_outdated(const struct sampling *at)
 {
     const struct scenario *scenario = at->tally->scenario;
     bool chaos = scenario->item_count && scenario->items[scenario->item_count - 1].chaos;
@@ -96,9 +97,9 @@ static bool find_column(struct sampling *at)
     return false;
 }
 
-/* Returns NaN if the row has no such value. */
-static double value_named(const struct column *columns, uint32_t count, const double *values,
-                          const char *name)
+/* Returns the value in the column with this name, or NaN if there is no such column. */
+static double column_value_by_name(const struct column *columns, uint32_t count,
+                                   const double *values, const char *name)
 {
     for (uint32_t i = 0; values && i < count; i++)
         if (strcmp(columns[i].name, name) == 0)
@@ -106,10 +107,11 @@ static double value_named(const struct column *columns, uint32_t count, const do
     return (double)NAN;
 }
 
-static void count_failover(struct sampling *at, const struct episode_result *row)
+static void sum_partition_failover(struct sampling *at, const struct episode_result *row)
 {
     const struct columns *all = at->unpacking.columns;
-    double ms = value_named(all->partition, all->partition_count, row->values, "failover_ms");
+    double ms =
+        column_value_by_name(all->partition, all->partition_count, row->values, "failover_ms");
     if (row->outcome == PARTITION_OPEN) {
         at->partition_open = true;
         ms = value_ms(at->run.simulated_ns - row->begin_ns).number;
@@ -118,8 +120,9 @@ static void count_failover(struct sampling *at, const struct episode_result *row
         at->failovers_ms += ms;
 }
 
-/* No column has the time of a stuck leader. It shows only as unavailability that no failover
- * explains, or as a partition that is down at the end without a failover under way. */
+/* Returns true if a partition leader may have been stuck in this run. No column stores that, so
+ * it is inferred: from unavailability that no failover explains, or from a partition that ends down
+ * with no failover under way. */
 static bool may_have_stuck_leader(const struct sampling *at, double longest_ms,
                                   double unavailable_ms)
 {
@@ -130,7 +133,7 @@ static bool may_have_stuck_leader(const struct sampling *at, double longest_ms,
            (isnan(unavailable_ms) || unavailable_ms - at->failovers_ms > stall_ms);
 }
 
-static void read_episodes(struct sampling *at)
+static void sample_raft_outages(struct sampling *at)
 {
     bool wanted = at->from_column && at->ref.metric->kind == METRIC_EPISODE;
     for (uint32_t i = 0; i < at->run.episode_count; i++) {
@@ -139,30 +142,31 @@ static void read_episodes(struct sampling *at)
         at->any_open |= open;
         at->never_led |= open && i == 0;
         if (wanted && episode_counts(&at->ref, &(struct episode){.cause = row.cause}, i))
-            add_value(at, row.values[at->column], open);
+            add_duration_sample(at, row.values[at->column], open);
     }
 }
 
-static void read_partitions(struct sampling *at)
+static void sample_partition_outages(struct sampling *at)
 {
     bool wanted = at->from_column && at->ref.metric->kind == METRIC_PARTITION;
     for (uint32_t i = 0; i < at->run.partition_count; i++) {
         struct episode_result row = unpack_partition(&at->unpacking);
         bool open = row.outcome == PARTITION_OPEN;
         at->any_open |= open;
-        count_failover(at, &row);
+        sum_partition_failover(at, &row);
         if (!wanted ||
             !partition_counts(&at->ref, &(struct partition_episode){.cause = (uint8_t)row.cause}))
             continue;
         bool missing = isnan(row.values[at->column]);
-        add_value(at, row.values[at->column], open && missing);
+        add_duration_sample(at, row.values[at->column], open && missing);
         if (missing && !open && at->run.open) /* the phase may have come after the duration */
             add_sample(at, SAMPLE_NOT_STORED, 0);
     }
 }
 
-/* A null in a run's column can be a time that never began, or one that never ended. */
-static void add_run_value(const struct sampling *at, double value)
+/* Adds a per-run metric as a sample. A null value can mean a time that never began or one that
+ * never ended, so it is reported as not stored if the time may have been unfinished. */
+static void add_run_metric_sample(const struct sampling *at, double value)
 {
     const struct column *column = &at->unpacking.columns->run[at->column];
     bool growing = column->grows_in & at->run.open;
@@ -172,31 +176,32 @@ static void add_run_value(const struct sampling *at, double value)
         add_sample(at, SAMPLE_NOT_STORED, 0);
 }
 
-static void read_columns(struct sampling *at)
+static void sample_from_columns(struct sampling *at)
 {
     bool of_run = at->from_column && at->ref.metric->kind == METRIC_RUN;
-    double value = of_run ? at->run.values[at->column] : 0; /* the next row overwrites it */
+    double value = of_run ? at->run.values[at->column] : 0; /* save it before unpacking more */
     const struct columns *all = at->unpacking.columns;
-    double longest_ms =
-        value_named(all->run, all->run_count, at->run.values, "partition.longest_outage_ms");
+    double longest_ms = column_value_by_name(all->run, all->run_count, at->run.values,
+                                             "partition.longest_outage_ms");
     double unavailable_ms =
-        value_named(all->run, all->run_count, at->run.values, "partition.unavailable_ms");
+        column_value_by_name(all->run, all->run_count, at->run.values, "partition.unavailable_ms");
     at->cut_off = at->run.broken || at->run.verdict == VERDICT_UNDECIDED;
-    read_episodes(at);
-    read_partitions(at);
+    sample_raft_outages(at);
+    sample_partition_outages(at);
     if (at->from_column && objective_counts_stuck_leaders(&at->ref) &&
         may_have_stuck_leader(at, longest_ms, unavailable_ms))
         add_sample(at, SAMPLE_NOT_STORED, 0);
     if (of_run)
-        add_run_value(at, value);
+        add_run_metric_sample(at, value);
     else if (at->from_column && at->never_led && !at->ref.startup)
-        add_value(at, NAN, true);
+        add_duration_sample(at, NAN, true);
     if (at->from_column && at->cut_off)
         add_sample(at, SAMPLE_CUT_OFF, 0);
 }
 
-/* Samples that were stored for an objective are more complete than a column, so they come first. */
-static void read_run(struct sampling *at, bool counts_faults)
+/* Collects one run's samples for the objective. Prefers samples that were stored for a matching
+ * objective, because they are more complete than the metric's column. */
+static void collect_run_samples(struct sampling *at, bool counts_faults)
 {
     const struct scenario *scenario = at->tally->scenario;
     const struct expectation *objective = &scenario->objectives.items[at->position];
@@ -208,11 +213,12 @@ static void read_run(struct sampling *at, bool counts_faults)
             add_sample(at, SAMPLE_CUT_OFF, 0);
     } else if (!sampled) {
         bool omitted = at->run.lacks_starts && metric_is_of_starts(&at->ref);
-        at->from_column = !objective->window && !omitted && !is_outdated(at) && find_column(at);
+        at->from_column =
+            !objective->window && !omitted && !is_stored_value_outdated(at) && find_column(at);
         if (!at->from_column)
             add_sample(at, SAMPLE_NOT_STORED, 0);
     }
-    read_columns(at);
+    sample_from_columns(at);
     for (uint32_t i = 0; i < at->run.asked_count; i++) {
         struct expectation_sample sample = unpack_asked(&at->unpacking);
         bool own = sampled && sample.expectation == scenario->sweep_expect.count + stored;
@@ -236,7 +242,7 @@ void stored_objectives_add(struct objective_tally *tally, const struct columns *
             continue;
         unpack_begin(&at.unpacking, columns, packed);
         at.run = unpack_head(&at.unpacking);
-        read_run(&at, done++ == 0);
+        collect_run_samples(&at, done++ == 0);
         unpack_close(&at.unpacking);
     }
 }

@@ -4,14 +4,16 @@
 
 #include "sim/analysis/store/columns.h"
 
-/* Applies the --objective flags among `settings` to the columns' scenario. The scenario keeps its
- * text and digest, which identify its stores. */
+/* Applies the --objective flags in `settings` to the scenario. Its text and digest stay
+ * unchanged, because they identify its results files. */
 bool stored_objectives_change(struct columns *columns, struct scenario *scenario,
                               const struct settings *settings, struct error *error);
-/* Finds the first objective of the stored runs that has the same metric and window. */
+/* Looks for an objective with the same metric and window among those that the runs were stored
+ * with. Sets `position` to the first match. */
 bool stored_objective_find(const struct columns *columns, const struct expectation *objective,
                            uint32_t *position);
-/* Works like packed_objectives_add, but also after stored_objectives_change. */
+/* Adds one stored run's samples to the tally of objectives. This also works for objectives that
+ * were changed after the run was stored. */
 void stored_objectives_add(struct objective_tally *tally, const struct columns *columns,
                            const struct bytes *packed);
 

@@ -36,7 +36,8 @@ bool store_copy_table(struct store *store, const char *table, const char *where)
     return ok;
 }
 
-/* Returns true if the store has no column for this metric, which depends on its scenario. */
+/* Returns true if the store has no column for this metric. The scenario decides which metrics
+ * get a column. */
 static bool lacks_metric(const struct store *store, const char *metric)
 {
     for (uint32_t i = 0; i < store->columns->run_count; i++)
@@ -45,9 +46,9 @@ static bool lacks_metric(const struct store *store, const char *metric)
     return true;
 }
 
-/* Derives the outage metrics from the episodes, which every version stores. The startup counts as
- * an outage only if it never ended. */
-static bool fill_raft_outages(struct store *store)
+/* Computes each run's outage metrics from the table `episode`, which every version stores. The
+ * startup election counts as an outage only if it never ended. */
+static bool backfill_raft_outages(struct store *store)
 {
     return store_exec(
         store, "CREATE TEMP TABLE outage AS SELECT r.seed, "
@@ -63,9 +64,9 @@ static bool fill_raft_outages(struct store *store)
                "DROP TABLE temp.outage");
 }
 
-/* Derives the longest partition outage from leader losses and changes, as older stores have no
- * more. */
-static bool fill_partition_outages(struct store *store)
+/* Computes each run's longest partition outage from its leader losses and changes, which is all
+ * that older files recorded. */
+static bool backfill_partition_outages(struct store *store)
 {
     return lacks_metric(store, "partition.longest_outage_ms") ||
            store_exec(store,
@@ -78,7 +79,7 @@ static bool fill_partition_outages(struct store *store)
 
 /* Fills in outage.open_ms and `judged`. Liveness counts as judged if it failed, or if no outage was
  * open at the end. */
-static bool fill_end_state(struct store *store)
+static bool backfill_end_state(struct store *store)
 {
     static const char of_open[] =
         "FROM main.episode e WHERE e.seed = run.seed AND outcome = 'open') "
@@ -92,9 +93,9 @@ static bool fill_end_state(struct store *store)
                       of_open);
 }
 
-/* Fills in the election metrics. Older runs did not continue after `until`, so an election that it
- * cut off counts as converged at its first commit. */
-static bool fill_elections(struct store *store)
+/* Fills in won_in_first_term and convergence_ms. Older runs stopped right at `until`, so an
+ * election that was cut off there counts as converged at its first commit. */
+static bool backfill_election_metrics(struct store *store)
 {
     const struct scenario *scenario = store->columns->scenario;
     bool has_until = scenario->until.given || scenario->recovered_ns;
@@ -110,8 +111,9 @@ static bool fill_elections(struct store *store)
         value_ms(scenario->duration_ns).number);
 }
 
-/* Fills in the metrics that sim/observe/metrics/results.c defines. */
-static bool fill_results(struct store *store)
+/* Fills in each run's convergence, failover and leader-change metrics, as
+ * sim/observe/metrics/results.c defines them. */
+static bool backfill_run_results(struct store *store)
 {
     return store_exec(
                store,
@@ -136,8 +138,9 @@ static bool fill_results(struct store *store)
                        "WHERE leaderless_share IS NULL"));
 }
 
-/* Replaces the controller's times by those of partitions, if any. Call it after fill_results. */
-static bool fill_partition_results(struct store *store)
+/* In scenarios with topics, replaces the controller's convergence and failover times by those of
+ * the partitions. Call it after backfill_run_results. */
+static bool backfill_partition_results(struct store *store)
 {
     return lacks_metric(store, "partition.not_converged") ||
            store_exec(
@@ -158,7 +161,7 @@ static bool fill_partition_results(struct store *store)
 
 /* Fills in client.wait_ms with the wait that older versions printed. For Raft, that includes the
  * cold start. */
-static bool fill_waits(struct store *store)
+static bool backfill_client_waits(struct store *store)
 {
     const struct scenario *scenario = store->columns->scenario;
     return lacks_metric(store, "client.wait_ms") ||
@@ -170,13 +173,14 @@ static bool fill_waits(struct store *store)
 
 bool store_fill_columns(struct store *store)
 {
-    return fill_raft_outages(store) && fill_partition_outages(store) && fill_end_state(store) &&
-           fill_elections(store) && fill_results(store) && fill_partition_results(store) &&
-           fill_waits(store);
+    return backfill_raft_outages(store) && backfill_partition_outages(store) &&
+           backfill_end_state(store) && backfill_election_metrics(store) &&
+           backfill_run_results(store) && backfill_partition_results(store) &&
+           backfill_client_waits(store);
 }
 
-/* Returns true if any positive value of the metric proves the harm. That is never so for
- * HARM_EXCESS, which depends on the run's timeouts. */
+/* Returns true if a value above 0 in this metric proves that the run had the harm. Harms of kind
+ * HARM_EXCESS never qualify, because their threshold depends on the run's timeouts. */
 static bool metric_proves_harm(const struct harm *harm, const char *metric)
 {
     return harm->kind != HARM_EXCESS && !harm->shares_metric &&
@@ -184,9 +188,10 @@ static bool metric_proves_harm(const struct harm *harm, const char *metric)
             (harm->kind == HARM_EVENT && metric_list_contains(harm->counts_in, metric)));
 }
 
-/* Older runs had no sequel, so every bad state at their end counts as a harm, unless `until` or a
- * broken rule stopped the run. Only the verdict of the expectations is known: if a run passed
- * despite a safety or liveness failure, its harms were expected. */
+/* Infers the harms of a run that an older version stored without them. Those runs were never
+ * extended to wait for recovery, so every bad state at the end counts as a harm, unless `until` or
+ * a safety violation stopped the run. If the run passed despite a safety or liveness failure, its
+ * harms count as expected. */
 void store_derive_harms(const struct columns *columns, struct result *run)
 {
     bool has_end = !run->broken && !result_met_until(run, columns->scenario);

@@ -1,4 +1,5 @@
-/* Reads stored runs back in the packed form that workers send, in one pass over each table. */
+/* Reads runs from a results file, in one pass over each table. Each run is serialised in the
+ * same format in which workers send it. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,10 +17,10 @@ struct scan {
     struct store *store;
     struct cursor run, episode, partition, asked;
     double *values;
-    struct bytes rows, packed; /* the current run without its head, and with it */
+    struct bytes rows, packed; /* the current run's detail rows, and the whole run */
 };
 
-static void advance(struct scan *scan, struct cursor *cursor)
+static void advance_cursor(struct scan *scan, struct cursor *cursor)
 {
     cursor->has_row = store_step(scan->store, cursor->row);
 }
@@ -29,10 +30,10 @@ static void open_cursor(struct scan *scan, struct cursor *cursor, const char *ta
 {
     cursor->row =
         store_prepare(scan->store, "SELECT * FROM %s %s ORDER BY %s", table, where, order);
-    advance(scan, cursor);
+    advance_cursor(scan, cursor);
 }
 
-static uint64_t number_at(sqlite3_stmt *row, int column)
+static uint64_t column_as_u64(sqlite3_stmt *row, int column)
 {
     return (uint64_t)sqlite3_column_int64(row, column);
 }
@@ -40,25 +41,26 @@ static uint64_t number_at(sqlite3_stmt *row, int column)
 /* Skips the rows of lower seeds, and returns true if the cursor is then at a row of `seed`. */
 static bool seek_seed(struct scan *scan, struct cursor *cursor, uint64_t seed)
 {
-    while (cursor->has_row && number_at(cursor->row, 0) < seed)
-        advance(scan, cursor);
-    return cursor->has_row && number_at(cursor->row, 0) == seed;
+    while (cursor->has_row && column_as_u64(cursor->row, 0) < seed)
+        advance_cursor(scan, cursor);
+    return cursor->has_row && column_as_u64(cursor->row, 0) == seed;
 }
 
-static double value_at(sqlite3_stmt *row, int column)
+static double column_as_double(sqlite3_stmt *row, int column)
 {
     sqlite3_value *value = sqlite3_column_value(row, column);
     return sqlite3_value_type(value) == SQLITE_NULL ? (double)NAN : sqlite3_value_double(value);
 }
 
-static const double *values_at(struct scan *scan, sqlite3_stmt *row, int first, uint32_t count)
+static const double *columns_as_doubles(struct scan *scan, sqlite3_stmt *row, int first,
+                                        uint32_t count)
 {
     for (uint32_t i = 0; i < count; i++)
-        scan->values[i] = value_at(row, first + (int)i);
+        scan->values[i] = column_as_double(row, first + (int)i);
     return scan->values;
 }
 
-static uint64_t ns_at(sqlite3_stmt *row, int column)
+static uint64_t ms_column_as_ns(sqlite3_stmt *row, int column)
 {
     double ns = round(sqlite3_column_double(row, column) * (double)NS_PER_MS);
     return (uint64_t)fmin(fmax(ns, 0), (double)INT64_MAX);
@@ -73,75 +75,76 @@ uint32_t store_find_name(const char *text, const char *(*name)(uint32_t), uint32
     return unknown;
 }
 
-static const char *episode_cause(uint32_t cause)
+static const char *cause_name_at(uint32_t cause)
 {
     return cause_name((enum cause)cause);
 }
 
-/* Columns are numbered as in schema.c. */
+/* Reads one row of the table `episode` and serialises it. schema.c defines the column
+ * numbers. */
 static void read_episode(struct scan *scan, sqlite3_stmt *row)
 {
     uint32_t count = scan->store->columns->episode_count;
     struct episode_result episode = {
-        .cause = store_find_name(store_text(row, 2), episode_cause, CAUSE_COUNT, 0),
+        .cause = store_find_name(store_text(row, 2), cause_name_at, CAUSE_COUNT, 0),
         .outcome = store_find_name(store_text(row, 3), store_outcome, STORE_OUTCOMES, OUTCOME_OPEN),
-        .begin_ns = ns_at(row, 4),
-        .lost = (uint32_t)number_at(row, 5),
-        .leader = (uint32_t)number_at(row, 6),
-        .term = number_at(row, 7),
-        .values = values_at(scan, row, STORE_EPISODE_FIXED, count)};
+        .begin_ns = ms_column_as_ns(row, 4),
+        .lost = (uint32_t)column_as_u64(row, 5),
+        .leader = (uint32_t)column_as_u64(row, 6),
+        .term = column_as_u64(row, 7),
+        .values = columns_as_doubles(scan, row, STORE_EPISODE_FIXED, count)};
     pack_episode(&episode, count, &scan->rows);
 }
 
-static void read_rows(struct scan *scan, struct result *run)
+static void pack_outages_and_samples(struct scan *scan, struct result *run)
 {
     const struct columns *columns = scan->store->columns;
     scan->rows.size = 0;
-    for (; seek_seed(scan, &scan->episode, run->seed); advance(scan, &scan->episode)) {
+    for (; seek_seed(scan, &scan->episode, run->seed); advance_cursor(scan, &scan->episode)) {
         read_episode(scan, scan->episode.row);
         run->episode_count++;
     }
     for (; columns->partition_count && seek_seed(scan, &scan->partition, run->seed);
-         advance(scan, &scan->partition))
+         advance_cursor(scan, &scan->partition))
         run->partition_count += block_read(columns, scan->partition.row, &scan->rows);
     run->older = scan->store->older;
-    for (; seek_seed(scan, &scan->asked, run->seed); advance(scan, &scan->asked)) {
+    for (; seek_seed(scan, &scan->asked, run->seed); advance_cursor(scan, &scan->asked)) {
         sqlite3_stmt *row = scan->asked.row;
         run->lacks_starts |= strcmp(store_text(row, 3), STARTS_OMITTED) == 0;
-        if (number_at(row, 1) >=
+        if (column_as_u64(row, 1) >=
             columns->scenario->sweep_expect.count + columns->scenario->objectives.count)
             continue;
-        struct expectation_sample asked = {(uint32_t)number_at(row, 1),
+        struct expectation_sample asked = {(uint32_t)column_as_u64(row, 1),
                                            store_find_name(store_text(row, 3), store_asked_kind,
                                                            SAMPLE_KIND_COUNT, SAMPLE_MEASURED),
-                                           value_at(row, 2)};
+                                           column_as_double(row, 2)};
         bytes_add(&scan->rows, &asked, sizeof asked);
         run->asked_count++;
     }
 }
 
-static void read_run(struct scan *scan, sqlite3_stmt *row)
+static void pack_stored_run(struct scan *scan, sqlite3_stmt *row)
 {
     const struct columns *columns = scan->store->columns;
     struct result run = {
-        .seed = number_at(row, 0),
+        .seed = column_as_u64(row, 0),
         .verdict = store_find_name(store_text(row, 1), store_verdict, VERDICT_DIED, VERDICT_DIED),
         .rule = store_text(row, 2),
         .detail = store_text(row, 3),
-        .broken = !number_at(row, 4),
-        .absent = !number_at(row, 5),
+        .broken = !column_as_u64(row, 4),
+        .absent = !column_as_u64(row, 5),
         .trace_hash = strtoull(store_text(row, 6), NULL, 16),
-        .simulated_ns = ns_at(row, 7),
+        .simulated_ns = ms_column_as_ns(row, 7),
         .later = store_text(row, 8),
         .harms_known = sqlite3_column_type(row, 9) != SQLITE_NULL,
         .harms = harms_read(store_text(row, 9)),
         .outweighed = harms_read_outweighed(store_text(row, 9)),
         .expected = harms_read(store_text(row, 10)),
-        .unjudged = number_at(row, 11),
-        .judged = number_at(row, 12),
+        .unjudged = column_as_u64(row, 11),
+        .judged = column_as_u64(row, 12),
         .open = harms_read(store_text(row, 13))};
-    read_rows(scan, &run);
-    run.values = values_at(scan, row, STORE_RUN_FIXED, columns->run_count);
+    pack_outages_and_samples(scan, &run);
+    run.values = columns_as_doubles(scan, row, STORE_RUN_FIXED, columns->run_count);
     if (!run.harms_known && run.verdict != VERDICT_DIED)
         store_derive_harms(columns, &run);
     scan->packed.size = 0;
@@ -157,8 +160,8 @@ bool store_each_run(struct store *store, const char *where,
     open_cursor(&scan, &scan.episode, "episode", where, "seed, number");
     open_cursor(&scan, &scan.partition, "partition_block", where, "seed, first_number");
     open_cursor(&scan, &scan.asked, "asked", where, "seed");
-    for (; scan.run.has_row && !store->failed; advance(&scan, &scan.run)) {
-        read_run(&scan, scan.run.row);
+    for (; scan.run.has_row && !store->failed; advance_cursor(&scan, &scan.run)) {
+        pack_stored_run(&scan, scan.run.row);
         each(context, &scan.packed);
     }
     sqlite3_finalize(scan.run.row);

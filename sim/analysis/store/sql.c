@@ -16,7 +16,8 @@ const char *store_error(const struct store *store)
     return store->error.text;
 }
 
-/* SQLite reads "file:x.db" as a URI and ":memory:" as no file. After "./" both are plain paths. */
+/* Prefixes a relative path with "./", so that SQLite does not read "file:x.db" as a URI or
+ * ":memory:" as an in-memory database. */
 static char *literal_path(const char *path)
 {
     char *literal = sqlite3_mprintf("%s%s", *path == '/' ? "" : "./", path);
