@@ -1,5 +1,6 @@
-/* Computes the values that the checks in sweep.expect test. Summaries hold each run's values at its
- * duration, but a check also counts how long an unfinished time lasted after that. */
+/* Computes the values for the checks in sweep.expect. They can differ from the sweep's
+ * summaries: a summary stops at the scenario's duration, while a check also counts how long an
+ * unfinished outage or wait lasted after that. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -7,19 +8,20 @@
 #include "sim/analysis/sweep/parts.h"
 
 /* Appends a pool's values to `items`, which must have room for them. Returns the new count. */
-static size_t append_pool(double *items, size_t count, const struct totals *totals,
-                          const struct pool *pool)
+static size_t append_pool_values(double *items, size_t count, const struct totals *totals,
+                                 const struct pool *pool)
 {
     spool_read(&pool->values, &totals->file, items + count);
     return count + spool_count(&pool->values);
 }
 
-/* Copies the samples, except those in `replaced`. Returns how many it copied. */
-static size_t copy_unreplaced(double *items, const struct samples *samples,
-                              const struct totals *totals, const struct pool *replaced)
+/* Copies the samples to `items`, leaving out the values in `replaced`. Returns the number
+ * copied. */
+static size_t copy_unreplaced_samples(double *items, const struct samples *samples,
+                                      const struct totals *totals, const struct pool *replaced)
 {
     double *gone = allocate(spool_count(&replaced->values) + 1, sizeof *gone);
-    size_t gone_count = append_pool(gone, 0, totals, replaced), next = 0, count = 0;
+    size_t gone_count = append_pool_values(gone, 0, totals, replaced), next = 0, count = 0;
     if (gone_count > 1)
         statistics_sort(gone, gone_count);
     for (uint32_t i = 0; i < samples->count; i++) {
@@ -34,7 +36,7 @@ static size_t copy_unreplaced(double *items, const struct samples *samples,
     return count;
 }
 
-static bool has_corrections(const struct asked_pools *asked)
+static bool has_sample_corrections(const struct asked_pools *asked)
 {
     for (enum expectation_sample_kind kind = 0; kind < SAMPLE_KIND_COUNT; kind++)
         if (spool_count(&asked->kinds[kind].values) + asked->kinds[kind].unended > 0)
@@ -42,10 +44,11 @@ static bool has_corrections(const struct asked_pools *asked)
     return false;
 }
 
-static struct answer compute_answer(const struct totals *totals, const struct asked_pools *asked,
-                                    const struct samples *samples, const char *statistic)
+static struct answer compute_checked_statistic(const struct totals *totals,
+                                               const struct asked_pools *asked,
+                                               const struct samples *samples, const char *statistic)
 {
-    if (!has_corrections(asked))
+    if (!has_sample_corrections(asked))
         return (struct answer){.got = sample_statistic(samples, statistic),
                                .samples = (uint64_t)samples->count + samples->unended};
     const struct pool *added = &asked->kinds[SAMPLE_MEASURED],
@@ -56,9 +59,9 @@ static struct answer compute_answer(const struct totals *totals, const struct as
     size_t room =
         samples->count + spool_count(&added->values) + spool_count(&open->values) + unended + 1;
     double *least = allocate(2 * room, sizeof *least), *most = least + room;
-    size_t ended =
-        append_pool(least, copy_unreplaced(least, samples, totals, replaced), totals, added);
-    size_t count = append_pool(least, ended, totals, open);
+    size_t ended = append_pool_values(
+        least, copy_unreplaced_samples(least, samples, totals, replaced), totals, added);
+    size_t count = append_pool_values(least, ended, totals, open);
     for (uint64_t i = 0; i < unended; i++)
         least[count++] = INFINITY;
     for (size_t i = 0; i < count; i++)
@@ -80,8 +83,8 @@ void sweep_open_answers(struct sweep *sweep, const struct totals *totals)
         struct metric_ref ref;
         const char *statistic;
         if (!expect->items[i].word && expectation_resolve(&expect->items[i], &ref, &statistic))
-            sweep->answers[i] =
-                compute_answer(totals, &totals->asked[i], &(struct samples){0}, statistic);
+            sweep->answers[i] = compute_checked_statistic(totals, &totals->asked[i],
+                                                          &(struct samples){0}, statistic);
     }
 }
 
@@ -100,7 +103,8 @@ void sweep_answer(struct sweep *sweep, const struct totals *totals, const struct
             continue;
         if (one->text[size] != '\0' && (!statistic || one->text[size] != '.'))
             continue;
-        sweep->answers[i] = compute_answer(totals, &totals->asked[i], samples, statistic);
+        sweep->answers[i] =
+            compute_checked_statistic(totals, &totals->asked[i], samples, statistic);
         if (summary->independent < summary->count + summary->unended)
             sweep->answers[i].samples = summary->independent;
     }

@@ -10,13 +10,13 @@ struct writing {
     struct csv csv;
     const struct columns *columns;
     struct unpacking unpacking;
-    /* The current row's maximum for each episode column: NaN if none, infinity if it did not
-     * end. */
+    /* The current run's maximum of each outage metric: NaN if there is no value, or infinity if
+     * an outage did not end. */
     double *largest;
 };
 
-static void add_titles(struct csv *csv, const char *prefix, const struct column *columns,
-                       uint32_t count, const char *suffix)
+static void write_column_titles(struct csv *csv, const char *prefix, const struct column *columns,
+                                uint32_t count, const char *suffix)
 {
     for (uint32_t i = 0; i < count; i++) {
         struct text title = {0};
@@ -27,22 +27,23 @@ static void add_titles(struct csv *csv, const char *prefix, const struct column 
 }
 
 /* Writes the header row. Metrics have the same names as in `expect`. */
-static void write_titles(struct csv *csv, const struct columns *columns)
+static void write_header_row(struct csv *csv, const struct columns *columns)
 {
     static const char *const fixed[] = {"seed",        "verdict", "harms",  "unexpected_harms",
                                         "not_ended",   "rule",    "detail", "scenario",
                                         "simulated_ms"};
     for (size_t i = 0; i < countof(fixed); i++)
         csv_text(csv, fixed[i]);
-    add_titles(csv, "", columns->run, columns->run_count, "");
-    add_titles(csv, "startup.", columns->episode, columns->episode_count, "");
-    add_titles(csv, "failover.", columns->episode, columns->episode_count, ".max");
-    add_titles(csv, "partition.", columns->partition, columns->partition_count, ".max");
+    write_column_titles(csv, "", columns->run, columns->run_count, "");
+    write_column_titles(csv, "startup.", columns->episode, columns->episode_count, "");
+    write_column_titles(csv, "failover.", columns->episode, columns->episode_count, ".max");
+    write_column_titles(csv, "partition.", columns->partition, columns->partition_count, ".max");
     csv_end_row(csv);
 }
 
-/* A run of an older store may have more harms than its columns show. */
-static void add_harms(struct csv *csv, uint32_t harms, uint32_t outweighed, bool complete)
+/* Writes the harms' names as one cell. Appends "unknown" unless `complete`, because an older
+ * results file may not show all harms. */
+static void write_harms_cell(struct csv *csv, uint32_t harms, uint32_t outweighed, bool complete)
 {
     struct text names = {0};
     harms_write(harms, outweighed, &names);
@@ -52,8 +53,8 @@ static void add_harms(struct csv *csv, uint32_t harms, uint32_t outweighed, bool
     text_close(&names);
 }
 
-/* Reads the next `episodes` episodes, and adds the largest value of each metric to the row. */
-static void add_largest(struct writing *writing, enum metric_kind kind, uint32_t episodes)
+/* Reads the next `episodes` outages, and writes each metric's maximum to the CSV row. */
+static void write_outage_maxima(struct writing *writing, enum metric_kind kind, uint32_t episodes)
 {
     bool raft = kind == METRIC_EPISODE;
     uint32_t count = raft ? writing->columns->episode_count : writing->columns->partition_count;
@@ -75,7 +76,7 @@ static void add_largest(struct writing *writing, enum metric_kind kind, uint32_t
         csv_number(&writing->csv, writing->largest[i]);
 }
 
-static void write_row(void *context, const struct bytes *packed)
+static void write_run_row(void *context, const struct bytes *packed)
 {
     struct writing *writing = context;
     struct csv *csv = &writing->csv;
@@ -85,18 +86,18 @@ static void write_row(void *context, const struct bytes *packed)
     uint32_t startups = run.episode_count > 0;
     csv_count(csv, run.seed);
     csv_text(csv, store_verdict(run.verdict));
-    add_harms(csv, run.harms, run.outweighed, run.harms_known && !died);
-    add_harms(csv, run.harms & ~run.expected, run.outweighed, run.harms_known && !died);
-    add_harms(csv, run.open, 0, true);
+    write_harms_cell(csv, run.harms, run.outweighed, run.harms_known && !died);
+    write_harms_cell(csv, run.harms & ~run.expected, run.outweighed, run.harms_known && !died);
+    write_harms_cell(csv, run.open, 0, true);
     csv_text(csv, run.rule);
     csv_text(csv, run.detail);
     csv_text(csv, writing->columns->scenario->given_name);
     csv_number(csv, died ? (double)NAN : value_ms(run.simulated_ns).number);
     for (uint32_t i = 0; i < writing->columns->run_count; i++)
         csv_number(csv, died ? (double)NAN : run.values[i]);
-    add_largest(writing, METRIC_EPISODE, died ? 0 : startups);
-    add_largest(writing, METRIC_EPISODE, died ? 0 : run.episode_count - startups);
-    add_largest(writing, METRIC_PARTITION, died ? 0 : run.partition_count);
+    write_outage_maxima(writing, METRIC_EPISODE, died ? 0 : startups);
+    write_outage_maxima(writing, METRIC_EPISODE, died ? 0 : run.episode_count - startups);
+    write_outage_maxima(writing, METRIC_PARTITION, died ? 0 : run.partition_count);
     csv_end_row(csv);
 }
 
@@ -107,8 +108,8 @@ void sweep_csv(const struct columns *columns, struct store *store, const struct 
                               .columns = columns,
                               .largest = allocate(metric_count(), sizeof(double))};
     struct text where = {0};
-    write_titles(&writing.csv, columns);
-    store_each_run(store, range_where(range, &where), write_row, &writing);
+    write_header_row(&writing.csv, columns);
+    store_each_run(store, range_where(range, &where), write_run_row, &writing);
     text_close(&where);
     unpack_close(&writing.unpacking);
     free(writing.largest);

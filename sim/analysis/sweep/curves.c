@@ -1,9 +1,11 @@
-/* Builds the JSON of `sweep --curves`: what a chart of the sweep's latencies needs. */
+/* Builds the JSON for `sweep --curves`: the percentiles of failover and startup times, for
+ * charts. */
 #include "sim/analysis/sweep/page.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/objectives.h"
 
-/* A time that had not ended when its run did becomes null. */
+/* Adds the percentiles of one kind of time. A percentile becomes null if it falls on a time that
+ * was still unfinished when its run ended. */
 static void add_curve(cJSON *list, const char *name, const struct result_times *times,
                       const double percentiles[CURVE_POINTS])
 {
@@ -17,8 +19,9 @@ static void add_curve(cJSON *list, const char *name, const struct result_times *
     cJSON_AddItemToArray(list, curve);
 }
 
-static void add_failovers(cJSON *list, const char *group, const struct leader_results *leaders,
-                          const double curves[][CURVE_POINTS])
+static void add_failover_curves(cJSON *list, const char *group,
+                                const struct leader_results *leaders,
+                                const double curves[][CURVE_POINTS])
 {
     for (uint32_t i = 0; i < leaders->cause_count; i++) {
         const struct result_cause *cause = &leaders->failover[i];
@@ -30,7 +33,7 @@ static void add_failovers(cJSON *list, const char *group, const struct leader_re
 }
 
 /* Adds the seed unless it is listed already, and clears `why`. */
-static void add_seed(cJSON *list, uint64_t seed, struct text *why)
+static void add_seed_with_reason(cJSON *list, uint64_t seed, struct text *why)
 {
     cJSON *item = cJSON_CreateObject();
     tree_add_count(item, "seed", seed);
@@ -51,17 +54,17 @@ static void add_worst_seeds(cJSON *list, const struct sweep *sweep)
     if (sweep->group_count) {
         text_add(&why, "did not pass (%s)", store_verdict(sweep->groups[0].verdict));
         sweep_group_text(&sweep->groups[0], &why);
-        add_seed(list, sweep->groups[0].seed, &why);
+        add_seed_with_reason(list, sweep->groups[0].seed, &why);
     }
     const struct objective_answer *missed = objectives_find(&sweep->objectives, OBJECTIVE_MISSED);
     if (missed && missed->has_seed) {
         text_add(&why, "worst %s", missed->objective->metric);
-        add_seed(list, missed->seed, &why);
+        add_seed_with_reason(list, missed->seed, &why);
     }
     if (sweep->worst_count) {
         text_add(&why, "longest outage: ");
         sweep_worst_text(&sweep->worst[0], &why);
-        add_seed(list, sweep->worst[0].seed, &why);
+        add_seed_with_reason(list, sweep->worst[0].seed, &why);
     }
     text_close(&why);
 }
@@ -73,8 +76,8 @@ cJSON *sweep_curves_tree(const struct sweep *sweep, const struct result_curves *
     cJSON_AddStringToObject(tree, "schema", "raftsim-curves/1");
     tree_add_count(tree, "runs", sweep->runs);
     cJSON *list = cJSON_AddArrayToObject(tree, "curves");
-    add_failovers(list, "partition", &results->partitions, curves->failover[1]);
-    add_failovers(list, "failover", &results->raft, curves->failover[0]);
+    add_failover_curves(list, "partition", &results->partitions, curves->failover[1]);
+    add_failover_curves(list, "failover", &results->raft, curves->failover[0]);
     if (results->cold_starts.count)
         add_curve(list, "startup", &results->cold_starts, curves->cold_start);
     add_worst_seeds(cJSON_AddArrayToObject(tree, "worst"), sweep);

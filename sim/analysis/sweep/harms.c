@@ -45,13 +45,13 @@ enum light sweep_light(const struct sweep *sweep, int status)
                         objectives_caution(&sweep->objectives));
 }
 
-static bool all_are_expected(const struct sweep *sweep)
+static bool are_all_harms_expected(const struct sweep *sweep)
 {
     return sweep->runs > 0 && !sweep->harms_unknown && !sweep_unexpected_harms(sweep);
 }
 
 /* Returns why a sweep without any harm is amber, or NULL. */
-static const char *caution_without_harm(const struct sweep *sweep)
+static const char *amber_reason_without_harm(const struct sweep *sweep)
 {
     bool other_reason = !sweep->runs || sweep_harms(sweep) || sweep->harms_unknown;
     return other_reason ? NULL : objectives_caution(&sweep->objectives);
@@ -59,7 +59,7 @@ static const char *caution_without_harm(const struct sweep *sweep)
 
 const char *sweep_amber_separator(const struct sweep *sweep)
 {
-    return amber_separator(!all_are_expected(sweep) || caution_without_harm(sweep));
+    return amber_separator(!are_all_harms_expected(sweep) || amber_reason_without_harm(sweep));
 }
 
 void sweep_runs_text(const struct sweep *sweep, uint64_t runs, struct text *text)
@@ -88,14 +88,14 @@ const char *sweep_unsafe_headline(const struct sweep *sweep)
                                             : "SAFETY BROKEN";
 }
 
-/* Adds "as expected" only if some other harm is unexpected; otherwise the headline already says
- * it. */
+/* Describes one harm, and how many runs had it. Says "as expected" only if some other harm is
+ * unexpected; otherwise the headline already says so. */
 void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *text)
 {
     const struct harm_runs *harm = &sweep->news[id];
     text_add(text, "%s %s", runs_subject(harm->runs, sweep->runs).text,
              harm_predicate(id, sweep_only_library_failed(sweep) ? sweep->scenario : NULL));
-    if (harm->unexpected == 0 && !all_are_expected(sweep))
+    if (harm->unexpected == 0 && !are_all_harms_expected(sweep))
         text_add(text, ", as expected");
     else if (harm->unexpected > 0 && harm->unexpected < harm->runs)
         text_add(text, " (expected in %s of them)",
@@ -105,7 +105,7 @@ void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *te
 /* This extra bit in a set of harms means that an older store did not record all harms. */
 #define UNKNOWN_HARMS (1U << HARM_COUNT)
 
-static uint32_t with_unknown(const struct sweep *sweep, uint32_t harms)
+static uint32_t with_unknown_harms_bit(const struct sweep *sweep, uint32_t harms)
 {
     return sweep->harms_unknown ? harms | UNKNOWN_HARMS : harms;
 }
@@ -129,14 +129,14 @@ static enum harm_id describe_next_harm(const struct sweep *sweep, uint32_t *left
 void sweep_harm_sentences(const struct sweep *sweep, uint32_t harms, const char *opening,
                           enum paint paint, struct doc *doc)
 {
-    const char *further = further_harm_prefix(all_are_expected(sweep));
+    const char *further = further_harm_prefix(are_all_harms_expected(sweep));
     if (!opening)
-        opening = all_are_expected(sweep) ? "Expected harm: " : further;
-    if (paint == PAINT_WARN && caution_without_harm(sweep)) {
-        text_add(doc_paragraph(doc, "", 0), "%s%s.", opening, caution_without_harm(sweep));
+        opening = are_all_harms_expected(sweep) ? "Expected harm: " : further;
+    if (paint == PAINT_WARN && amber_reason_without_harm(sweep)) {
+        text_add(doc_paragraph(doc, "", 0), "%s%s.", opening, amber_reason_without_harm(sweep));
         doc_paint(doc, paint);
     }
-    for (uint32_t left = with_unknown(sweep, harms); left; opening = further) {
+    for (uint32_t left = with_unknown_harms_bit(sweep, harms); left; opening = further) {
         struct text *text = doc_paragraph(doc, "", 0);
         text_add(text, "%s", opening);
         enum harm_id id = describe_next_harm(sweep, &left, text);
@@ -151,7 +151,7 @@ void sweep_harms_text(const struct sweep *sweep, struct text *text)
 {
     if (sweep->runs == 0)
         text_add(text, "there are no runs");
-    for (uint32_t left = with_unknown(sweep, sweep_primary_harms(sweep)); left;) {
+    for (uint32_t left = with_unknown_harms_bit(sweep, sweep_primary_harms(sweep)); left;) {
         describe_next_harm(sweep, &left, text);
         text_add(text, "%s", left ? "; " : "");
     }
@@ -159,8 +159,8 @@ void sweep_harms_text(const struct sweep *sweep, struct text *text)
 
 void sweep_amber_text(const struct sweep *sweep, struct text *text)
 {
-    if (caution_without_harm(sweep))
-        text_add(text, "%s", caution_without_harm(sweep));
+    if (amber_reason_without_harm(sweep))
+        text_add(text, "%s", amber_reason_without_harm(sweep));
     sweep_harms_text(sweep, text);
 }
 

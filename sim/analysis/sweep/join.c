@@ -35,7 +35,7 @@ static uint64_t *seed_state(struct joining *joining, uint64_t seed)
 
 /* Adds a run to the totals. A seed that is in several shards counts once, and its runs must
  * agree. */
-static void add_once(void *context, const struct bytes *packed)
+static void add_run_once(void *context, const struct bytes *packed)
 {
     struct joining *joining = context;
     unpack_begin(&joining->unpacking, joining->columns, packed);
@@ -57,7 +57,7 @@ static enum join_end add_shard(struct joining *joining, const char *path, const 
     struct store *store;
     if (store_open_to_read(&store, path, joining->columns, NULL, error) != STORE_OPEN)
         return JOIN_REFUSED;
-    store_each_run(store, where, add_once, joining);
+    store_each_run(store, where, add_run_once, joining);
     if (!store_close(store, error))
         return JOIN_REFUSED;
     if (!joining->two_runs)

@@ -10,7 +10,7 @@ struct outages {
     struct value share;                /* share of the simulated time */
 };
 
-static struct outages sweep_outages(const struct sweep *sweep)
+static struct outages summarise_outages(const struct sweep *sweep)
 {
     const struct summary *each = sweep_find(sweep, "failover.outage_ms");
     const struct summary *count = sweep_find(sweep, "outage.count");
@@ -59,16 +59,16 @@ void sweep_lost_text(const struct sweep *sweep, struct text *text)
              records == 1 ? "" : "s", short_count((uint64_t)lost->max.number).text);
 }
 
-static void partitions_text(const struct sweep *sweep, struct text *text)
+static void describe_partition_outages(const struct sweep *sweep, struct text *text)
 {
     text_add(text, "A partition was unavailable for writes in %s of %s. Longest outage per run: ",
              short_count(sweep->partition_outages).text, short_counted(sweep->runs, "run").text);
     add_distribution(text, sweep_find(sweep, "partition.longest_outage_ms"));
 }
 
-/* Returns true if the longest outage clearly exceeds the longest failover, which is already
- * printed. */
-static bool outlasts_failover(const struct sweep *sweep)
+/* Returns true if the longest partition outage clearly exceeds the longest failover. Otherwise
+ * the outage needs no line of its own, because the failover is already printed. */
+static bool outage_outlasts_failover(const struct sweep *sweep)
 {
     const struct summary *outage = sweep_find(sweep, "partition.longest_outage_ms");
     const struct leader_results *leaders = &sweep->results.partitions;
@@ -78,7 +78,7 @@ static bool outlasts_failover(const struct sweep *sweep)
 
 /* ---- followers that need a snapshot ---- */
 
-static void snapshots_text(const struct sweep *sweep, struct text *text)
+static void describe_snapshot_catch_up(const struct sweep *sweep, struct text *text)
 {
     const struct summary *sent = sweep_find(sweep, "snapshots.sent");
     const struct summary *behind = sweep_find(sweep, "snapshots.behind");
@@ -95,28 +95,28 @@ static void snapshots_text(const struct sweep *sweep, struct text *text)
     add_distribution(text, time);
 }
 
-/* ---- all of them ---- */
+/* ---- output ---- */
 
-static void print_lines(const struct sweep *sweep, bool verbose, struct doc *doc)
+static void print_outage_summary(const struct sweep *sweep, bool verbose, struct doc *doc)
 {
     enum { COLUMN = 11 };
     sweep_lost_text(sweep, doc_paragraph(doc, "LOST", COLUMN));
-    snapshots_text(sweep, doc_paragraph(doc, "SNAPSHOTS", COLUMN));
-    if (sweep->partition_outages && (verbose || outlasts_failover(sweep)))
-        partitions_text(sweep, doc_paragraph(doc, "OUTAGES", COLUMN));
+    describe_snapshot_catch_up(sweep, doc_paragraph(doc, "SNAPSHOTS", COLUMN));
+    if (sweep->partition_outages && (verbose || outage_outlasts_failover(sweep)))
+        describe_partition_outages(sweep, doc_paragraph(doc, "OUTAGES", COLUMN));
 }
 
 void sweep_outages_lines(const struct sweep *sweep, struct doc *doc)
 {
-    print_lines(sweep, true, doc);
+    print_outage_summary(sweep, true, doc);
 }
 
 void sweep_outages_brief(const struct sweep *sweep, struct doc *doc)
 {
-    print_lines(sweep, false, doc);
+    print_outage_summary(sweep, false, doc);
 }
 
-static void add_partitions_tree(const struct sweep *sweep, cJSON *object)
+static void add_partition_outages_json(const struct sweep *sweep, cJSON *object)
 {
     const struct summary *longest = sweep_find(sweep, "partition.longest_outage_ms");
     if (!longest)
@@ -130,8 +130,8 @@ static void add_partitions_tree(const struct sweep *sweep, cJSON *object)
 
 void sweep_outages_tree(const struct sweep *sweep, cJSON *object)
 {
-    struct outages outages = sweep_outages(sweep);
-    add_partitions_tree(sweep, object);
+    struct outages outages = summarise_outages(sweep);
+    add_partition_outages_json(sweep, object);
     cJSON *item = cJSON_AddObjectToObject(object, "outages");
     tree_add_value(item, "count", (struct value){outages.known, (double)outages.count});
     tree_add_value(item, "not_ended", (struct value){outages.known, (double)outages.open});

@@ -1,4 +1,5 @@
-/* Adds up runs as they come, from workers or from a store. No result depends on their order. */
+/* Accumulates a sweep's statistics, run by run, from workers or from a results file. No result
+ * depends on the order of the runs. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -59,8 +60,9 @@ void totals_leave_out_starts(struct totals *totals)
 
 /* ---- one run ---- */
 
-/* "strict" is the last expectation, so it is the first missed one only if no other is missed. */
-static enum harm_id strict_harm(const struct result *run)
+/* Returns the harm that failed this run under "strict", or HARM_COUNT. "strict" is checked last,
+ * so a run names it as the failure only if all other expectations were met. */
+static enum harm_id harm_failing_strict(const struct result *run)
 {
     bool strict = run->verdict == VERDICT_EXPECTATION && strcmp(run->detail, STRICT_KEY) == 0;
     return harms_most_serious(strict ? run->harms & ~run->expected : 0, run->outweighed);
@@ -70,18 +72,20 @@ static bool belongs_to_group(const struct failure_group *group, const struct res
 {
     return group->verdict == run->verdict && strcmp(group->rule, run->rule) == 0 &&
            (run->verdict != VERDICT_EXPECTATION ||
-            (strcmp(group->detail, run->detail) == 0 && group->harm == strict_harm(run)));
+            (strcmp(group->detail, run->detail) == 0 && group->harm == harm_failing_strict(run)));
 }
 
-static void add_failure(struct sweep *sweep, const struct result *run)
+static void add_to_failure_group(struct sweep *sweep, const struct result *run)
 {
     size_t at = 0;
     while (at < sweep->group_count && !belongs_to_group(&sweep->groups[at], run))
         at++;
     if (at == sweep->group_count) {
         sweep->groups = make_room(sweep->groups, &sweep->group_room, at + 1, sizeof *sweep->groups);
-        sweep->groups[sweep->group_count++] = (struct failure_group){
-            .verdict = run->verdict, .rule = copy_text(run->rule), .harm = strict_harm(run)};
+        sweep->groups[sweep->group_count++] =
+            (struct failure_group){.verdict = run->verdict,
+                                   .rule = copy_text(run->rule),
+                                   .harm = harm_failing_strict(run)};
     }
     struct failure_group *group = &sweep->groups[at];
     if (group->runs++ > 0 && group->seed < run->seed)
@@ -92,7 +96,8 @@ static void add_failure(struct sweep *sweep, const struct result *run)
     group->seed = run->seed;
 }
 
-static void add_later_rule(struct sweep *sweep, const char *rule, uint64_t seed)
+/* Counts a run that violated this safety rule after its first violation. */
+static void count_later_violation(struct sweep *sweep, const char *rule, uint64_t seed)
 {
     size_t at = 0;
     while (at < sweep->later_count && strcmp(sweep->later[at].rule, rule) != 0)
@@ -105,15 +110,15 @@ static void add_later_rule(struct sweep *sweep, const char *rule, uint64_t seed)
     sweep->later[at].runs++;
 }
 
-static void add_later_rules(struct sweep *sweep, const struct result *run)
+static void count_later_violations(struct sweep *sweep, const struct result *run)
 {
     char *rules = copy_text(run->later), *rest = NULL;
     for (char *rule = strtok_r(rules, " ", &rest); rule; rule = strtok_r(NULL, " ", &rest))
-        add_later_rule(sweep, rule, run->seed);
+        count_later_violation(sweep, rule, run->seed);
     free(rules);
 }
 
-static void insert_ranked(struct ranking *ranking, double by, struct worst worst)
+static void insert_into_ranking(struct ranking *ranking, double by, struct worst worst)
 {
     uint32_t at = ranking->count;
     ranking->count += ranking->count < WORST_MAX;
@@ -132,7 +137,7 @@ static void insert_ranked(struct ranking *ranking, double by, struct worst worst
     }
 }
 
-static void add_cut_short(struct totals *totals, const struct result *run)
+static void count_unfinished_metrics(struct totals *totals, const struct result *run)
 {
     const struct columns *columns = totals->columns;
     for (uint32_t i = 0; i < columns->run_count; i++) {
@@ -144,7 +149,7 @@ static void add_cut_short(struct totals *totals, const struct result *run)
     }
 }
 
-static void add_run(struct totals *totals, const struct result *run)
+static void add_run_metrics(struct totals *totals, const struct result *run)
 {
     struct sweep *sweep = &totals->sweep;
     const struct pools *pools = &totals->pools[METRIC_RUN];
@@ -159,20 +164,22 @@ static void add_run(struct totals *totals, const struct result *run)
     double unplanned = run->values[totals->at.unplanned];
     run_hits_add(&sweep->unplanned, unplanned > 0 ? (uint32_t)fmin(unplanned, UINT32_MAX) : 0, 1);
     if (run->open)
-        add_cut_short(totals, run);
+        count_unfinished_metrics(totals, run);
     if (totals->at.partition_longest < pools->count &&
         run->values[totals->at.partition_longest] > 0) {
         double ms = fmax(run->values[totals->at.partition_longest], run->values[totals->at.stall]);
         bool open = pools->columns[totals->at.partition_longest].grows_in & run->open;
         sweep->partition_outages++;
-        insert_ranked(&totals->worst_partitions, ms,
-                      (struct worst){run->seed, ms, .open = open, .of_partition = true,
-                                     .with_consumers = sweep->scenario->consumer_count > 0});
+        insert_into_ranking(&totals->worst_partitions, ms,
+                            (struct worst){run->seed, ms, .open = open, .of_partition = true,
+                                           .with_consumers = sweep->scenario->consumer_count > 0});
     }
 }
 
-/* Begins another episode of the current run, and returns the pools for its values. */
-static struct pool *next_row(struct totals *totals, struct pools *pools, size_t scope, bool first)
+/* Notes that the current run has another outage, and returns the sample pools (one per metric)
+ * to which that outage's values go. */
+static struct pool *begin_outage_samples(struct totals *totals, struct pools *pools, size_t scope,
+                                         bool first)
 {
     spool_add(&pools->runs[scope], &totals->file, (double)(totals->sweep.runs - 1));
     if (!first) {
@@ -182,24 +189,25 @@ static struct pool *next_row(struct totals *totals, struct pools *pools, size_t 
     return &pools->items[scope * pools->count];
 }
 
-static void add_value(struct totals *totals, struct pool *pool, double value, bool unended)
+static void add_sample_to_pool(struct totals *totals, struct pool *pool, double value, bool unended)
 {
     pool->unended += unended;
     spool_add(&pool->values, &totals->file, unended ? (double)INFINITY : value);
 }
 
-/* Adds the next episode, and stores it in `worst` if it is the run's longest outage so far. */
-static void add_episode(struct totals *totals, const struct result *run, uint32_t number,
-                        struct worst *worst)
+/* Unpacks the run's next outage and adds it to the totals. Stores it in `worst` if it is the
+ * longest so far. */
+static void add_raft_outage(struct totals *totals, const struct result *run, uint32_t number,
+                            struct worst *worst)
 {
     struct pools *pools = &totals->pools[METRIC_EPISODE];
     struct episode_result episode = unpack_episode(&totals->unpacking);
     size_t scope = number == 0 ? SCOPE_FIRST : SCOPE_OF_CAUSE + episode.cause;
-    struct pool *row = next_row(totals, pools, scope, number == 0);
+    struct pool *row = begin_outage_samples(totals, pools, scope, number == 0);
     bool open = episode.outcome == OUTCOME_OPEN;
     packed_results_add_episode(&totals->results, &episode);
     for (uint32_t i = 0; i < pools->count; i++)
-        add_value(totals, &row[i], episode.values[i], open);
+        add_sample_to_pool(totals, &row[i], episode.values[i], open);
     if (number == 0 && !open)
         return;
     double ms = episode.values[totals->at.outage], terms = episode.values[totals->at.terms];
@@ -226,7 +234,7 @@ static void count_harms(struct harm_runs *counts, uint32_t harms, const struct r
     }
 }
 
-/* A cluster is not live if it ends in a broken state. */
+/* Returns true if a harm says that the run ended in a broken state, such as without a leader. */
 static bool has_lasting_harm(uint32_t harms)
 {
     for (uint32_t left = harms; left; left &= left - 1)
@@ -235,7 +243,7 @@ static bool has_lasting_harm(uint32_t harms)
     return false;
 }
 
-static void add_harms(struct sweep *sweep, const struct result *run)
+static void count_liveness_and_harms(struct sweep *sweep, const struct result *run)
 {
     sweep->judged += run->judged;
     sweep->cut_off += run->verdict == VERDICT_UNDECIDED && sweep->scenario->max_events &&
@@ -254,8 +262,9 @@ static void add_harms(struct sweep *sweep, const struct result *run)
         !run->judged && harms_have(run->harms & ~run->expected, HARM_no_leader);
 }
 
-/* Adds the next episode of a partition. If it is unfinished, its completed phases still count. */
-static void add_partition(struct totals *totals)
+/* Unpacks the next partition outage and adds it to the totals. If the outage is unfinished, its
+ * completed phases still count. */
+static void add_partition_outage(struct totals *totals)
 {
     struct pools *pools = &totals->pools[METRIC_PARTITION];
     struct episode_result episode = unpack_partition(&totals->unpacking);
@@ -263,9 +272,9 @@ static void add_partition(struct totals *totals)
     packed_results_add_partition(&totals->results, &episode);
     if (totals->without_starts && episode.cause == PARTITION_LOST_START)
         return;
-    struct pool *row = next_row(totals, pools, SCOPE_OF_CAUSE + episode.cause, false);
+    struct pool *row = begin_outage_samples(totals, pools, SCOPE_OF_CAUSE + episode.cause, false);
     for (uint32_t i = 0; i < pools->count; i++)
-        add_value(totals, &row[i], episode.values[i], open && isnan(episode.values[i]));
+        add_sample_to_pool(totals, &row[i], episode.values[i], open && isnan(episode.values[i]));
 }
 
 static void add_expectation_sample(struct totals *totals, const struct result *run)
@@ -281,8 +290,8 @@ static void add_expectation_sample(struct totals *totals, const struct result *r
     asked->must_end |= sample.kind == SAMPLE_AT_LEAST && !harms_have(run->expected, HARM_no_leader);
 }
 
-/* Each version that added harms also added a metric. A stored run without that metric was not
- * checked for those harms. */
+/* Returns true if the run was stored before raftsim had the metric in `column`. Such a run was
+ * not checked for the harms that were introduced with that metric. */
 static bool predates_metric(const struct totals *totals, const struct result *run, size_t column)
 {
     return !run->harms_known || (column < totals->columns->run_count && isnan(run->values[column]));
@@ -296,33 +305,33 @@ void totals_add(struct totals *totals, const struct bytes *packed)
     totals->sweep.lacking_starts += run.lacks_starts;
     totals->sweep.verdicts[run.verdict]++;
     if (run.verdict != VERDICT_PASS || run.unjudged)
-        add_failure(&totals->sweep, &run);
+        add_to_failure_group(&totals->sweep, &run);
     if (run.verdict == VERDICT_DIED)
         return;
-    add_run(totals, &run);
+    add_run_metrics(totals, &run);
     stored_objectives_add(&totals->objectives, totals->columns, packed);
     totals->sweep.predates_doubt |= predates_metric(totals, &run, totals->at.steps);
     totals->sweep.harms_unknown += predates_metric(totals, &run, totals->at.steps) ||
                                    predates_metric(totals, &run, totals->at.wrong_model);
     packed_results_add_head(&totals->results, &run);
     if (run.later[0])
-        add_later_rules(&totals->sweep, &run);
+        count_later_violations(&totals->sweep, &run);
     double longest_ms = run.values[totals->at.longest];
     struct worst worst = {.ms = -1};
     for (uint32_t i = 0; i < run.episode_count; i++)
-        add_episode(totals, &run, i, &worst);
-    add_harms(&totals->sweep, &run);
+        add_raft_outage(totals, &run, i, &worst);
+    count_liveness_and_harms(&totals->sweep, &run);
     if (longest_ms > 0 && worst.ms >= 0)
-        insert_ranked(&totals->worst, longest_ms, worst);
+        insert_into_ranking(&totals->worst, longest_ms, worst);
     for (uint32_t i = 0; i < run.partition_count; i++)
-        add_partition(totals);
+        add_partition_outage(totals);
     results_end_run(totals->results.tally);
     for (uint32_t i = 0; i < run.asked_count; i++)
         add_expectation_sample(totals, &run);
     unpack_end(&totals->unpacking);
 }
 
-static void add_stored(void *totals, const struct bytes *packed)
+static void add_stored_run(void *totals, const struct bytes *packed)
 {
     totals_add(totals, packed);
 }
@@ -330,7 +339,8 @@ static void add_stored(void *totals, const struct bytes *packed)
 bool totals_read(struct totals *totals, struct store *store)
 {
     struct text where = {0};
-    bool ok = store_each_run(store, range_where(&totals->sweep.range, &where), add_stored, totals);
+    bool ok =
+        store_each_run(store, range_where(&totals->sweep.range, &where), add_stored_run, totals);
     text_close(&where);
     return ok;
 }
@@ -352,9 +362,9 @@ static char *escape_and_free(char *raw)
     return words.data;
 }
 
-/* Runs whose liveness could not be judged form the only group with the verdict "pass". If all runs
- * are in it, they become undecided; otherwise the group is dropped, as it is no failure. */
-static void settle_unjudged(struct sweep *sweep)
+/* Resolves the failure group with the verdict "pass", which holds the runs whose liveness could
+ * not be checked. If it holds all runs, they become undecided. Otherwise the group is dropped. */
+static void resolve_unchecked_liveness(struct sweep *sweep)
 {
     size_t at = 0;
     while (at < sweep->group_count && sweep->groups[at].verdict != VERDICT_PASS)
@@ -373,9 +383,9 @@ static void settle_unjudged(struct sweep *sweep)
     *group = sweep->groups[--sweep->group_count];
 }
 
-static void finish_groups(struct sweep *sweep)
+static void finish_failure_groups(struct sweep *sweep)
 {
-    settle_unjudged(sweep);
+    resolve_unchecked_liveness(sweep);
     stable_sort(sweep->groups, sweep->group_count, sizeof *sweep->groups, compare_seeds);
     for (size_t i = 0; i < sweep->group_count; i++) {
         struct failure_group *group = &sweep->groups[i];
@@ -394,16 +404,16 @@ static int compare_run_counts(const void *a, const void *b)
     return x->runs != y->runs ? compare_numbers(&y->runs, &x->runs) : strcmp(x->rule, y->rule);
 }
 
-static void finish_later_rules(struct sweep *sweep)
+static void sort_later_violations(struct sweep *sweep)
 {
     stable_sort(sweep->later, sweep->later_count, sizeof *sweep->later, compare_run_counts);
     for (size_t i = 0; i < sweep->later_count; i++)
         sweep->later[i].rule = escape_and_free(sweep->later[i].rule);
 }
 
-/* Prefers the ranking of partition outages to the controller's, unless the longest partition outage
- * is both brief and shorter. */
-static const struct ranking *choose_worst(const struct totals *totals)
+/* Chooses which list of worst runs to show. Prefers partition outages, unless the longest of
+ * them is below both LONG_WAIT_NS and the controller's longest outage. */
+static const struct ranking *choose_worst_runs_ranking(const struct totals *totals)
 {
     const struct ranking *partitions = &totals->worst_partitions;
     double least_ms = fmin(totals->worst.items[0].ms, value_ms(LONG_WAIT_NS).number);
@@ -434,15 +444,15 @@ static void free_totals(struct totals *totals)
 
 void totals_finish(struct totals *totals, struct sweep *sweep)
 {
-    const struct ranking *worst = choose_worst(totals);
+    const struct ranking *worst = choose_worst_runs_ranking(totals);
     *sweep = totals->sweep;
     sweep->results = packed_results_finish(&totals->results);
     sweep->objectives = objectives_judge(&totals->objectives);
     sweep->simulated_ms = (double)totals->whole_ms + value_ms(totals->rest_ns).number;
     memcpy(sweep->worst, worst->items, sizeof sweep->worst);
     sweep->worst_count = worst->count;
-    finish_groups(sweep);
-    finish_later_rules(sweep);
+    finish_failure_groups(sweep);
+    sort_later_violations(sweep);
     sweep_summarise(sweep, totals);
     free_totals(totals);
 }
