@@ -8,7 +8,8 @@
 
 /* Begins a comment with its title, which is not escaped, and the verdict in bold. */
 void comment_headline(struct doc *doc, const char *title, const char *verdict);
-/* Adds a list with an item for each line, and empties `lines`. The end of a long list is folded. */
+/* Adds a bullet list with one item per line, and empties `lines`. Items after the tenth are
+ * collapsed. */
 void comment_list(struct doc *doc, const char *title, struct text *lines);
 /* Adds one line about an objective. `before` is its result without the change, or NULL. */
 void comment_objective(const struct objective_answer *answer, const struct objective_answer *before,

@@ -7,7 +7,7 @@
 
 /* Returns true if the objective replaces the default limit. An objective for the startup, a window
  * or a single cause does not, because other failovers still use the default. */
-static bool replaces_default(const struct expectation *objective)
+static bool replaces_default_limit(const struct expectation *objective)
 {
     struct metric_ref ref;
     const char *statistic;
@@ -25,7 +25,7 @@ static bool replaces_default(const struct expectation *objective)
 void default_limits_add(struct default_limits *limits, const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->objectives.count; i++)
-        if (replaces_default(&scenario->objectives.items[i]))
+        if (replaces_default_limit(&scenario->objectives.items[i]))
             return;
     uint64_t limit_ns = scenario_failover_ns(scenario);
     limits->least_ns = limits->most_ns ? min_u64(limits->least_ns, limit_ns) : limit_ns;

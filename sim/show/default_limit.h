@@ -10,7 +10,7 @@
 /* The range of the default limits of several scenarios. {0} is empty. */
 struct default_limits {
     uint64_t least_ns, most_ns;
-    uint64_t suggested_ns; /* the objective to suggest; 0: about the least limit */
+    uint64_t suggested_ns; /* the limit to suggest; if 0, least_ns rounded down */
     bool lacks_clients;    /* some scenario has no clients, and so no waits to limit */
 };
 

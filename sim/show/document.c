@@ -36,7 +36,8 @@ size_t doc_cursor(const struct doc *doc)
     return width;
 }
 
-/* Pads the line up to the column, by at least one space after a word. */
+/* Pads the line with spaces up to `column`. If the line is already that long, only makes sure
+ * that it ends with a space. */
 static void pad_to_column(struct doc *doc, size_t column)
 {
     size_t at = doc_cursor(doc);
@@ -44,13 +45,13 @@ static void pad_to_column(struct doc *doc, size_t column)
     text_add(&doc->text, "%*s", (int)(column > at ? column - at : least), "");
 }
 
-static void add_painted(struct doc *doc, enum paint paint, const char *words)
+static void add_coloured_text(struct doc *doc, enum paint paint, const char *words)
 {
     text_add(&doc->text, "%s%s%s", paint ? doc_colour(doc, paint) : "", words,
              paint ? doc_colour(doc, PAINT_NONE) : "");
 }
 
-static void end_piece(struct doc *doc)
+static void finish_paragraph_or_cell(struct doc *doc)
 {
     if (doc->piece.lay_out)
         doc->piece.lay_out(doc);
@@ -74,14 +75,14 @@ static size_t right_aligned_start(size_t end, const struct text *words)
     return end > width ? end - width : 0;
 }
 
-static void cell_as_text(struct doc *doc, const struct doc_column *column)
+static void write_text_cell(struct doc *doc, const struct doc_column *column)
 {
     const struct doc_piece *cell = &doc->piece;
     int at = doc_is_narrow(doc) && column->narrow ? column->narrow : column->at;
     if (at == DOC_HIDDEN || !cell->words.count)
         return;
     if (column->heading && !doc->table.has_head) {
-        add_painted(doc, PAINT_TITLE, column->title);
+        add_coloured_text(doc, PAINT_TITLE, column->title);
         return;
     }
     size_t begin = column->right ? right_aligned_start((size_t)at, &cell->words) : (size_t)at;
@@ -89,7 +90,7 @@ static void cell_as_text(struct doc *doc, const struct doc_column *column)
     if (column->breaks && doc_cursor(doc) >= min_u64(begin, latest))
         text_add(&doc->text, "\n");
     pad_to_column(doc, begin < latest ? begin : latest);
-    add_painted(doc, cell->paint, text_of(&cell->words));
+    add_coloured_text(doc, cell->paint, text_of(&cell->words));
     if (cell->interval.count && !doc_is_narrow(doc)) {
         text_column(&doc->table.intervals,
                     column->right ? right_aligned_start(doc_cursor(doc), &cell->interval) : begin,
@@ -98,7 +99,7 @@ static void cell_as_text(struct doc *doc, const struct doc_column *column)
     }
 }
 
-static void cell_as_markdown(struct doc *doc, const struct doc_column *column)
+static void write_markdown_cell(struct doc *doc, const struct doc_column *column)
 {
     const char *words = text_of(&doc->piece.words);
     bool code = column->code && doc->table.has_head && *words;
@@ -110,7 +111,7 @@ static void cell_as_markdown(struct doc *doc, const struct doc_column *column)
     text_add(&doc->text, "%s %s", code ? "</code>" : "", text_of(&doc->piece.interval));
 }
 
-static void cell_as_html(struct doc *doc, const struct doc_column *column)
+static void write_html_cell(struct doc *doc, const struct doc_column *column)
 {
     const struct doc_piece *cell = &doc->piece;
     bool first = column == doc->table.columns;
@@ -136,20 +137,23 @@ static void cell_as_html(struct doc *doc, const struct doc_column *column)
     text_add(&doc->text, "</%.2s>", tag);
 }
 
-/* For each format: how to write a cell, and the markup around the other pieces. */
+/* For each output format: the function that writes a cell, and the markup around rows, captions,
+ * paragraphs and commands. */
 static const struct markup {
     void (*cell)(struct doc *doc, const struct doc_column *column);
     void (*escape)(struct text *text, const char *words);
     const char *row_end, *caption[2], *paragraph[2], *command[2];
 } markups[] = {
-    [DOC_TEXT] = {cell_as_text, text_escape, "\n", .caption = {"\n", "\n"}},
-    [DOC_MARKDOWN] = {cell_as_markdown, markdown_cell, "|\n", .caption = {"\n**", "**\n"},
+    [DOC_TEXT] = {write_text_cell, text_escape, "\n", .caption = {"\n", "\n"}},
+    [DOC_MARKDOWN] = {write_markdown_cell, markdown_cell, "|\n", .caption = {"\n**", "**\n"},
                       .paragraph = {"\n", "\n"}, .command = {"<code>", "</code>\n"}},
-    [DOC_HTML] = {cell_as_html, html_escaped, "</tr>\n", .caption = {"<caption>", "</caption>\n"},
-                  .paragraph = {"<p>", "</p>\n"}, .command = {"<pre><code>", "</code></pre>\n"}},
+    [DOC_HTML] = {write_html_cell, html_escaped, "</tr>\n",
+                  .caption = {"<caption>", "</caption>\n"}, .paragraph = {"<p>", "</p>\n"},
+                  .command = {"<pre><code>", "</code></pre>\n"}},
 };
 
-static void add_enclosed(struct doc *doc, const char *const marks[2], const struct text *words)
+static void add_escaped_between_tags(struct doc *doc, const char *const marks[2],
+                                     const struct text *words)
 {
     if (!words->count)
         return;
@@ -166,7 +170,7 @@ static void lay_out_cell(struct doc *doc)
 
 static void end_row(struct doc *doc)
 {
-    end_piece(doc);
+    finish_paragraph_or_cell(doc);
     if (doc->table.cells)
         text_add(&doc->text, "%s", markups[doc->format].row_end);
     if (doc->table.intervals.count)
@@ -182,7 +186,7 @@ static void add_header_row(struct doc *doc)
     if (html)
         text_add(&doc->text, "<div class=\"scroll\"><table%s>\n",
                  table->numbers ? " class=\"numbers\"" : "");
-    add_enclosed(doc, markups[doc->format].caption, &table->caption);
+    add_escaped_between_tags(doc, markups[doc->format].caption, &table->caption);
     text_add(&doc->text, "%s", html ? "<thead>" : markdown ? "\n" : "");
     for (size_t i = 0; i < table->column_count; i++)
         doc_cell(doc, table->columns[i].title);
@@ -216,7 +220,7 @@ struct text *doc_row(struct doc *doc, const char *words)
 
 struct text *doc_cell(struct doc *doc, const char *words)
 {
-    end_piece(doc);
+    finish_paragraph_or_cell(doc);
     doc->piece.lay_out = lay_out_cell;
     text_add(&doc->piece.words, "%s", words);
     return &doc->piece.words;
@@ -273,12 +277,13 @@ void add_command(struct text *text, const char *label, const char *command, size
     text_add(text, "%s\n", command);
 }
 
-static void lay_out_lines(struct doc *doc)
+static void lay_out_paragraph(struct doc *doc)
 {
     const struct doc_piece *piece = &doc->piece;
     const struct markup *markup = &markups[doc->format];
     if (doc->format != DOC_TEXT || !piece->words.count) {
-        add_enclosed(doc, piece->command ? markup->command : markup->paragraph, &piece->words);
+        add_escaped_between_tags(doc, piece->command ? markup->command : markup->paragraph,
+                                 &piece->words);
         return;
     }
     struct text margin = {0}, lines = {0};
@@ -290,7 +295,7 @@ static void lay_out_lines(struct doc *doc)
     else
         text_wrap(&lines, margin.count, doc->columns, text_of(&piece->words));
     lines.data[--lines.count] = '\0'; /* the colour ends before the last newline */
-    add_painted(doc, piece->paint, lines.data + margin.count);
+    add_coloured_text(doc, piece->paint, lines.data + margin.count);
     text_add(&doc->text, "\n");
     text_close(&margin);
     text_close(&lines);
@@ -299,7 +304,7 @@ static void lay_out_lines(struct doc *doc)
 struct text *doc_paragraph(struct doc *doc, const char *label, size_t column)
 {
     doc_text(doc);
-    doc->piece = (struct doc_piece){.lay_out = lay_out_lines, .column = column};
+    doc->piece = (struct doc_piece){.lay_out = lay_out_paragraph, .column = column};
     text_add(&doc->piece.label, "%s", label);
     return &doc->piece.words;
 }
@@ -333,7 +338,7 @@ void doc_print(struct doc *doc, const char *format, ...)
 void doc_heading(struct doc *doc, const char *title)
 {
     doc_print(doc, "\n");
-    add_painted(doc, PAINT_TITLE, title);
+    add_coloured_text(doc, PAINT_TITLE, title);
 }
 
 void doc_item(struct doc *doc, size_t column, size_t gap, const char *words)

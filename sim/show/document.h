@@ -14,15 +14,15 @@ enum doc_format { DOC_TEXT, DOC_MARKDOWN, DOC_HTML };
 enum paint { PAINT_NONE, PAINT_GOOD, PAINT_WARN, PAINT_BAD, PAINT_TITLE, PAINT_DIM };
 enum { DOC_COLUMNS_MAX = 14, DOC_HIDDEN = -1 };
 
-/* A table column. Positions apply only to DOC_TEXT, where a cell moves right to avoid the previous
- * cell, and left to stay on the page. */
+/* A table column. Positions apply only to plain text. There a cell is shifted right if it would
+ * overlap the previous cell, and left if it would run off the page. */
 struct doc_column {
     const char *title; /* a NULL title ends the array of columns */
     int at;            /* where its cells begin, or end if they are aligned right */
     int narrow;        /* replaces `at` on a narrow page; DOC_HIDDEN omits the column there */
     bool right;
     bool heading; /* the title names the whole table, and stands at the margin */
-    bool breaks;  /* a cell moves to the next line instead of right */
+    bool breaks;  /* a cell that would overlap goes on the next line */
     bool code;    /* Markdown: the cells are commands */
 };
 
@@ -58,8 +58,8 @@ void doc_write(struct doc *doc, FILE *out);
 /* Returns the document's content as a string, which the caller frees, and empties the document. */
 char *doc_take(struct doc *doc);
 
-/* Closes the open piece and returns the output so far. Text that is added to it directly, or with
- * doc_print, is neither wrapped nor escaped. */
+/* Finishes the current paragraph or table, and returns the output so far. Text that is added to
+ * it directly, or with doc_print, is neither wrapped nor escaped. */
 struct text *doc_text(struct doc *doc);
 void doc_print(struct doc *doc, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Returns the width of the last line of the output, not counting colour codes. */
@@ -68,8 +68,8 @@ size_t doc_cursor(const struct doc *doc);
 const char *doc_colour(const struct doc *doc, enum paint paint);
 /* Adds an empty line and a bold title (DOC_TEXT only). The caller continues or ends the line. */
 void doc_heading(struct doc *doc, const char *title);
-/* Adds `words` unbroken, `gap` spaces after the previous item, or at `column` of the next line if
- * they do not fit (DOC_TEXT only). */
+/* Adds `words`, `gap` spaces after the previous text. If they do not fit on the line, they go to
+ * `column` of the next line (DOC_TEXT only). */
 void doc_item(struct doc *doc, size_t column, size_t gap, const char *words);
 
 /* Opens a paragraph. DOC_TEXT prints the label, then the paragraph wrapped from `column` on; other
@@ -81,16 +81,17 @@ struct text *doc_command(struct doc *doc, const char *label, size_t column);
  */
 void doc_paint(struct doc *doc, enum paint paint);
 
-/* Begins a table, which appears with its first row. Returns its caption, which is valid until the
- * next table. The columns are copied. In DOC_TEXT, other pieces may come between the rows. */
+/* Begins a table, and returns its caption for the caller to fill in before the next table.
+ * Nothing is printed until the first row. The columns are copied. In DOC_TEXT, paragraphs may come
+ * between the rows. */
 struct text *doc_table(struct doc *doc, const struct doc_column *columns);
 /* doc_row opens the first cell of a new row, and doc_cell opens each further cell. */
 struct text *doc_row(struct doc *doc, const char *words);
 struct text *doc_cell(struct doc *doc, const char *words);
-/* Adds an interval below the open cell. A narrow page omits it. */
+/* Shows a confidence interval below the current cell. A narrow page omits it. */
 void doc_interval(struct doc *doc, const char *low, const char *high);
 
-/* Adds any text below the open cell, in place of an interval. */
+/* Shows arbitrary text below the current cell, where a confidence interval would go. */
 void doc_below(struct doc *doc, const char *words);
 /* Makes the open cell a link to this address (HTML only). */
 void doc_link(struct doc *doc, const char *address);

@@ -128,7 +128,7 @@ static void print_campaign(struct campaign_table *table, const struct campaign_r
     table->prevotes |= row->prevote;
 }
 
-static void print_repeats(struct campaign_table *table)
+static void flush_repeated_campaigns(struct campaign_table *table)
 {
     if (table->repeats == 1 && table->rows == table->rows_max)
         table->added--;
@@ -151,7 +151,7 @@ bool campaigns_add(struct campaign_table *table, const struct campaign_row *row)
         table->repeated = *row;
         table->repeats++;
     } else {
-        print_repeats(table);
+        flush_repeated_campaigns(table);
         if (table->rows >= table->rows_max)
             return false;
         print_campaign(table, row);
@@ -162,7 +162,7 @@ bool campaigns_add(struct campaign_table *table, const struct campaign_row *row)
 
 void campaigns_add_day(struct campaign_table *table, const char *day)
 {
-    print_repeats(table);
+    flush_repeated_campaigns(table);
     if (table->rows < table->rows_max) {
         doc_row(table->doc, "");
         doc_cell(table->doc, day);
@@ -172,7 +172,7 @@ void campaigns_add_day(struct campaign_table *table, const char *day)
 
 void campaigns_end(struct campaign_table *table, size_t count)
 {
-    print_repeats(table);
+    flush_repeated_campaigns(table);
     if (table->added < count)
         text_add(doc_paragraph(table->doc, "", AT_COLUMN), ".. %s more campaigns",
                  short_count(count - table->added).text);

@@ -54,7 +54,7 @@ bool campaigns_add(struct campaign_table *table, const struct campaign_row *row)
 void campaigns_add_day(struct campaign_table *table, const char *day);
 /* Ends the table. `count` is the number of all campaigns, including those that were not added. */
 void campaigns_end(struct campaign_table *table, size_t count);
-/* Returns the reason why a node campaigned, shortened to fit its column. */
+/* Returns why a node started an election, shortened to fit the table's column. */
 const char *campaign_why(enum trigger trigger);
 
 #endif

@@ -22,7 +22,7 @@ const struct ending_words *ending_words(enum ending ending)
     return &rows[ending];
 }
 
-static enum ending ending_of(const struct action *action, const void *params)
+static enum ending process_ending_of_action(const struct action *action, const void *params)
 {
     const struct field *power = field_find(action->fields, "power");
     if (action_crashes(action))
@@ -38,10 +38,11 @@ static enum ending ending_of(const struct action *action, const void *params)
 
 enum ending ending_by(const struct deed *deed)
 {
-    return deed ? ending_of(deed->action, deed->params) : ENDING_EXIT;
+    return deed ? process_ending_of_action(deed->action, deed->params) : ENDING_EXIT;
 }
 
-/* A kill ends the process at its first instant; SIGTERM and a full disk end it later. */
+/* First looks for a kill at exactly `at_ns`, because a kill ends the process at once. Then looks
+ * for a SIGTERM or full disk that is still active, because those end the process after a delay. */
 const struct deed *deed_ending(const struct cluster_state *cluster, uint32_t node, uint64_t at_ns)
 {
     struct fault_query query = {
@@ -58,7 +59,7 @@ enum ending ending_of_leader(const struct scenario *scenario, const struct episo
     if (!episode->item)
         return ENDING_EXIT;
     const struct item *item = &scenario->items[episode->item - 1];
-    return ending_of(item->action, item->params);
+    return process_ending_of_action(item->action, item->params);
 }
 
 enum ending ending_of_broker(const struct cluster_state *cluster,
@@ -79,15 +80,16 @@ static bool hits_only_followers(const struct item *item)
     return followers == targets->count;
 }
 
-/* Stopping a broker has its own partition cause, and counts as "crash" only if the hand-over fails.
- * So ENDING_STOP is dropped unless it is the only ending. */
+/* For partitions, ENDING_STOP is left out unless it is the only ending. Stopping a broker is
+ * normally reported under its own cause, and counts as "crash" only if the leadership hand-over
+ * fails. */
 uint32_t endings_planned(const struct scenario *scenario, bool of_partitions)
 {
     uint32_t endings = 0;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *item = &scenario->items[i];
         if (item->action->cause == CAUSE_CRASH && (of_partitions || !hits_only_followers(item)))
-            endings |= 1U << ending_of(item->action, item->params);
+            endings |= 1U << process_ending_of_action(item->action, item->params);
     }
     if (of_partitions && endings != 1U << ENDING_STOP)
         endings &= ~(1U << ENDING_STOP);

@@ -27,24 +27,26 @@ struct ending_words {
 };
 
 const struct ending_words *ending_words(enum ending ending);
-/* Returns how the deed ends a process, or ENDING_EXIT if the deed is NULL or ends no process. */
+/* Returns how the fault or operator action ends a process. Returns ENDING_EXIT if `deed` is NULL
+ * or ends no process. */
 enum ending ending_by(const struct deed *deed);
-/* Returns the deed that ended the node's process at that time, or NULL. */
+/* Returns the fault or operator action that ended the node's process at that time, or NULL. */
 const struct deed *deed_ending(const struct cluster_state *cluster, uint32_t node, uint64_t at_ns);
-/* These return how the leader's process ended, for an episode whose cause is "crash". */
+/* For an outage whose cause is "crash", these return how the leader's process actually ended. */
 enum ending ending_of_leader(const struct scenario *scenario, const struct episode *episode);
 enum ending ending_of_broker(const struct cluster_state *cluster,
                              const struct partition_episode *episode);
-/* Returns the endings that the scenario's items can cause for the Raft leader, or for a partition
- * leader, as a bit set. Used for results of many runs, which keep only the cause "crash". */
+/* Returns a bit set of the ways in which the scenario's actions can end the Raft leader's
+ * process, or a partition leader's. Sweeps need this because their results record only the cause
+ * "crash". */
 uint32_t endings_planned(const struct scenario *scenario, bool of_partitions);
 /* Returns a name for a set of endings, such as "stop" or "crash or wipe". */
 struct short_text endings_name(uint32_t endings);
 /* Adds a set of endings as verbs, such as "was shut down" or "crashed or was wiped". */
 void endings_text(uint32_t endings, struct text *text);
-/* Returns the set of endings of the run's episodes whose cause is "crash". */
+/* Returns a bit set of the ways in which Raft leaders' processes ended during the run. */
 uint32_t leader_endings(const struct run *run);
-/* Returns one name for the endings of all the run's partition episodes whose cause is "crash". */
+/* Returns how the processes of the run's partition leaders ended, such as "crash or wipe". */
 struct short_text broker_endings_name(const struct run *run);
 /* Adds the reason why a partition lost its leader, such as "its leader's broker was wiped". */
 void partition_loss_text(const struct cluster_state *cluster,

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-static const char *entity_of(char special)
+static const char *xml_entity_of(char special)
 {
     return special == '&' ? "&amp;" : special == '<' ? "&lt;" : special == '>' ? "&gt;" : "&quot;";
 }
@@ -14,7 +14,7 @@ static void add_escaped(struct text *text, const char *words)
     text_escape_lines(&safe, words);
     for (const char *at = text_of(&safe); *at; at++)
         if (strchr("&<>\"", *at))
-            text_add(text, "%s", entity_of(*at));
+            text_add(text, "%s", xml_entity_of(*at));
         else
             text_bytes(text, at, 1);
     text_close(&safe);
@@ -32,12 +32,12 @@ static void add_attribute(struct text *text, const char *name, const char *value
     text_close(&line);
 }
 
-static void add_count(struct text *text, const char *name, uint32_t count)
+static void add_count_attribute(struct text *text, const char *name, uint32_t count)
 {
     text_add(text, " %s=\"%u\"", name, count);
 }
 
-static void add_time(struct text *text, double seconds)
+static void add_time_attribute(struct text *text, double seconds)
 {
     text_add(text, " time=\"%.3f\"", seconds);
 }
@@ -55,7 +55,7 @@ void junit_add_property(struct junit *junit, const char *name, const char *value
     add_property(&junit->properties, name, value);
 }
 
-static void add_outcome(struct text *text, const struct junit_case *one)
+static void add_outcome_element(struct text *text, const struct junit_case *one)
 {
     static const char *const elements[JUNIT_OUTCOMES] = {
         [JUNIT_FAILURE] = "failure", [JUNIT_ERROR] = "error", [JUNIT_SKIPPED] = "skipped"};
@@ -79,14 +79,14 @@ void junit_add_case(struct junit *junit, const struct junit_case *one)
     add_attribute(text, "classname", one->class);
     add_attribute(text, "name", one->name);
     add_attribute(text, "file", one->file);
-    add_count(text, "line", one->line);
-    add_time(text, (double)one->work_ns / (double)NS_PER_S);
+    add_count_attribute(text, "line", one->line);
+    add_time_attribute(text, (double)one->work_ns / (double)NS_PER_S);
     if (one->outcome == JUNIT_PASSED) {
         text_add(text, "/>\n");
         return;
     }
     text_add(text, ">\n");
-    add_outcome(text, one);
+    add_outcome_element(text, one);
     text_add(text, "    </testcase>\n");
 }
 
@@ -100,11 +100,11 @@ void junit_write(struct junit *junit, struct junit_times times, FILE *out)
                     "  <testsuite id=\"0\" package=\"raftsim\" name=\"raftsim\""
                     " hostname=\"localhost\"");
     add_attribute(&text, "timestamp", times.timestamp);
-    add_count(&text, "tests", tests);
-    add_count(&text, "failures", junit->counts[JUNIT_FAILURE]);
-    add_count(&text, "errors", junit->counts[JUNIT_ERROR]);
-    add_count(&text, "skipped", junit->counts[JUNIT_SKIPPED]);
-    add_time(&text, times.elapsed_s);
+    add_count_attribute(&text, "tests", tests);
+    add_count_attribute(&text, "failures", junit->counts[JUNIT_FAILURE]);
+    add_count_attribute(&text, "errors", junit->counts[JUNIT_ERROR]);
+    add_count_attribute(&text, "skipped", junit->counts[JUNIT_SKIPPED]);
+    add_time_attribute(&text, times.elapsed_s);
     text_add(&text, ">\n    <properties>\n");
     add_property(&text, "raftsim", RAFTSIM_VERSION);
     text_add(&text, "%s    </properties>\n%s", text_of(&junit->properties), text_of(&junit->cases));

@@ -41,7 +41,7 @@ struct lanes {
     struct doc body;
     struct scope scope;
     struct glyph legend[GLYPHS_MAX];
-    char last; /* the glyph whose colour is on, or 0 */
+    char last; /* the previous glyph, whose colour is still active; or 0 */
 };
 
 struct lanes lanes_begin(const struct doc *doc, struct scope scope);
@@ -54,7 +54,8 @@ void lanes_ticks(struct lanes *lanes);
  * or the edge of the page. */
 bool lanes_number(struct lanes *lanes, uint64_t at_ns, uint64_t number);
 
-/* Begins a lane with its name. Add glyphs and words next, and end with a newline in lanes_words. */
+/* Begins a lane with its name. The caller then adds glyphs, and ends the lane by passing a
+ * newline to lanes_words. */
 void lanes_name(struct lanes *lanes, const char *name);
 /* Adds a glyph to the lane. `rank` is its position in the legend. */
 void lanes_glyph(struct lanes *lanes, size_t rank, struct glyph glyph);

@@ -2,8 +2,9 @@
 
 #define MS_PER_DAY 86400e3
 
-/* Histogram buckets are a factor of 2 wide, so two rates within FACTOR count as similar. Fewer than
- * COUNT_MIN changes are too few to estimate a rate that closely. */
+/* Two rates count as similar if they differ by at most FACTOR, because the measured histograms
+ * have coarse buckets (a factor of 2 wide). With fewer than COUNT_MIN leader changes, a rate cannot
+ * be estimated that closely. */
 enum { FACTOR = 3, COUNT_MIN = 5 };
 
 enum agreement { SIMILAR, FEWER, MORE, TOO_FEW, TIME_UNKNOWN, NO_LEADER };

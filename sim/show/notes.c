@@ -88,7 +88,8 @@ static void describe_accepted_rules(const struct scenario *scenario, struct text
     text_add(text, "%s", scenario->accept.count ? "." : "");
 }
 
-/* To add a note, add a row. Its function adds sentences, or nothing. Names are part of the JSON. */
+/* To add a note, add a row to this table. The row's function writes the note's text, or nothing
+ * if the note does not apply. The names appear in JSON output. */
 static const struct note {
     const char *name;
     void (*write)(const struct scenario *scenario, struct text *text);

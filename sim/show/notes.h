@@ -12,7 +12,8 @@
 bool scenario_has_notes(const struct scenario *scenario);
 /* Prints a paragraph for each note. `whose` names one of several scenarios; it may be NULL. */
 void notes_print(const struct scenario *scenario, const char *whose, struct doc *doc);
-/* Prints the notes of several scenarios, each kind once. `names` has a name for each scenario. */
+/* Prints the notes of several scenarios. A note that applies to more than one is printed only
+ * once. `names` has a name for each scenario. */
 void notes_print_all(const struct scenario *const *scenarios, const struct short_text *names,
                      uint32_t count, struct doc *doc);
 /* Adds the list "notes", of {name, text}. It is empty if `scenario` is NULL. */
@@ -20,7 +21,8 @@ void notes_add_json(cJSON *object, const struct scenario *scenario);
 
 /* Prints the note "silent-node" or "early-campaign" about one run, if there is one. */
 void silent_node_print(struct silent_node silence, struct doc *doc);
-/* Appends that note, if any, to the JSON list "notes", and creates the list if it is missing. */
+/* Appends the note "silent-node" or "early-campaign", if any, to the JSON list "notes". Creates
+ * the list if it is missing. */
 void silent_node_add_json(cJSON *object, struct silent_node silence);
 
 /* These add the standard error of a failed program (sim/base/last_output.h), or nothing if `lines`

@@ -40,7 +40,8 @@ const char *objective_answer_word(const struct objective_answer *answer)
     return objective_state_name(answer->state);
 }
 
-static void write_line(const struct objective_answer *answer, const char *side, struct doc *doc)
+static void print_objective_line(const struct objective_answer *answer, const char *side,
+                                 struct doc *doc)
 {
     struct text label = {0};
     text_add(&label, "  %s%s%s", side ? side : "", side ? " " : "", objective_answer_word(answer));
@@ -63,7 +64,7 @@ void objectives_rows(const struct objective_answers *answers, const char *side, 
     for (uint32_t i = 0; i < answers->count; i++) {
         const struct objective_answer *answer = &answers->items[i];
         if (doc->format == DOC_TEXT) {
-            write_line(answer, side, doc);
+            print_objective_line(answer, side, doc);
             continue;
         }
         text_add(doc_row(doc, side ? side : ""), "%s%s", side ? ": " : "", answer->objective->text);

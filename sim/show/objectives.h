@@ -7,7 +7,8 @@
 
 /* Returns "met", "undecided" or "missed". */
 const char *objective_state_name(enum objective_state state);
-/* Returns the name of the answer's state, or "within" or "outside" if only a sweep can decide. */
+/* Returns "met", "undecided" or "missed". If only a sweep can decide the objective, returns
+ * whether the value so far is "within" or "outside" the limit. */
 const char *objective_answer_word(const struct objective_answer *answer);
 enum paint objective_paint(const struct objective_answer *answer);
 /* Adds the objective and its limit, such as "client.wait_ms.p99 <= 5s". */
@@ -15,8 +16,8 @@ void objective_name_text(const struct objective_answer *answer, struct text *tex
 /* Adds the value and the limit, such as "client.wait_ms.p99: 9.19 s, limit <= 5s", and the reason
  * if the objective is undecided. */
 void objective_text(const struct objective_answer *answer, struct text *text);
-/* Prints the answers: a line each in text, or a table in Markdown and HTML. `side` labels them in a
- * comparison, such as "B"; it may be NULL. */
+/* Prints each objective's result: as a line in plain text, or as a table row in Markdown and
+ * HTML. `side` names the scenario, such as "B" in a comparison; it may be NULL. */
 void objectives_write(const struct objective_answers *answers, const char *side, struct doc *doc);
 /* Adds more rows to the table that objectives_write began. */
 void objectives_rows(const struct objective_answers *answers, const char *side, struct doc *doc);

@@ -13,8 +13,8 @@
 /* Adds the scenario's identity: its path relative to the folder, which stays the same when a
  * project is moved. A scenario without a file, such as one from a pipe, is identified by its
  * content. */
-static void add_owner(const struct scenario *scenario, const char *file, const char *folder,
-                      struct text *owner)
+static void add_scenario_identity(const struct scenario *scenario, const char *file,
+                                  const char *folder, struct text *owner)
 {
     char *to = realpath(file, NULL), *from = realpath(folder, NULL);
     if (to && from) {
@@ -37,7 +37,9 @@ static void add_owner(const struct scenario *scenario, const char *file, const c
     free(from);
 }
 
-static bool is_reserved(const char *name, const char *file)
+/* Returns true if a file in scenarios/ has this name, and `file` is not called like that
+ * file. */
+static bool is_name_of_other_scenario(const char *name, const char *file)
 {
     char *found = NULL;
     struct error error;
@@ -58,7 +60,7 @@ static bool claim_name(FILE *names, const char *name, const char *owner, const c
     rewind(names);
     while (!taken && getline(&line, &room, names) > 0)
         taken = starts_with(line, name) && line[size] == ' ';
-    bool own = taken ? strcmp(line + size + 1, owner) == 0 : !is_reserved(name, file);
+    bool own = taken ? strcmp(line + size + 1, owner) == 0 : !is_name_of_other_scenario(name, file);
     if (own && !taken)
         fprintf(names, "%s %s", name, owner);
     free(line);
@@ -67,7 +69,7 @@ static bool claim_name(FILE *names, const char *name, const char *owner, const c
 
 /* Writes the header if the file is empty. Returns false if the file is not a list of names. Version
  * 0.5.0 wrote no header, so its lists begin with an entry. */
-static bool begin_list(FILE *names)
+static bool init_or_check_names_file(FILE *names)
 {
     static const char header[] = "# raftsim-names/1";
     char line[PATH_MAX];
@@ -94,12 +96,13 @@ void output_name(const struct scenario *scenario, const char *file, const char *
         rewind(names);
         int locked = lockf(fileno(names), F_LOCK, 0);
         (void)locked;
-        add_owner(scenario, file, folder, &owner);
-        bool is_list = begin_list(names);
+        add_scenario_identity(scenario, file, folder, &owner);
+        bool is_list = init_or_check_names_file(names);
         for (uint32_t n = 2;
              is_list && !claim_name(names, text_of(&candidate), text_of(&owner), file); n++) {
             text_clear(&candidate);
-            /* Short enough that text_file_name would not cut the number off. */
+            /* Truncate the name to 88 characters, so that the file name limit cannot cut off the
+             * number. */
             text_add(&candidate, "%.88s-%" PRIu32, text_of(&plain), n);
         }
         fclose(names);

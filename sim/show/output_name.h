@@ -5,12 +5,11 @@
 #include "sim/base/text.h"
 #include "sim/scenario/scenario.h"
 
-/* Adds the name that the outputs of the scenario, read from `file`, begin with in `folder`: the
- * scenario's name, or NAME-2, NAME-3 ... if that belongs to another file. A name belongs to the
- * first file that uses it there, as recorded in FOLDER/.raftsim-names; a copy under another file
- * name never takes the name of a scenario in scenarios/.
- *
- * Creates the folder. If it cannot be written, the caller's own write reports that. */
+/* Adds the prefix for the names of the scenario's output files in `folder`. This is the
+ * scenario's name, or NAME-2, NAME-3 ... if another scenario file already uses that name there.
+ * FOLDER/.raftsim-names records which file used each name first. A renamed copy of a scenario in
+ * scenarios/ never gets the original's name. Creates the folder; if that fails, the caller's own
+ * write reports the error. */
 void output_name(const struct scenario *scenario, const char *file, const char *folder,
                  struct text *name);
 

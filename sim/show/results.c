@@ -12,7 +12,7 @@ const char *result_name(enum result_kind kind)
     return names[kind];
 }
 
-/* ---- figures ---- */
+/* ---- formatting numbers ---- */
 
 struct short_text result_time_text(struct result_time time)
 {
@@ -47,8 +47,8 @@ static const char *term_word(const struct results *results)
 }
 
 /* Adds the mean count per run with its noun, such as "2 terms" or "2.1 terms". */
-static void add_mean(const struct results *results, struct result_count count, const char *noun,
-                     struct text *text)
+static void add_mean_per_run(const struct results *results, struct result_count count,
+                             const char *noun, struct text *text)
 {
     struct short_text mean = mean_text((double)count.total / (double)results->runs);
     text_add(text, "%s %s%s", mean.text, noun, strcmp(mean.text, "1") == 0 ? "" : "s");
@@ -63,7 +63,7 @@ static void add_p99_and_longest(const struct result_times *times, struct text *t
 
 /* Adds a summary such as "p50 1.13 s, p99 2.4 s, longest 3.1 s (n = 1,000)", or just the time if
  * there is only one sample. */
-static void add_times(const struct result_times *times, struct text *text)
+static void add_time_summary(const struct result_times *times, struct text *text)
 {
     if (times->count == 1) {
         text_add(text, "%s", result_time_text(times->longest).text);
@@ -84,7 +84,7 @@ struct lines {
     size_t count;
 };
 
-static struct text *add_line(struct lines *lines, const char *beginning)
+static struct text *begin_line(struct lines *lines, const char *beginning)
 {
     must(lines->count < LINES_MAX);
     text_add(&lines->items[lines->count], "%s", beginning);
@@ -101,9 +101,9 @@ static const char *leader_prefix(const struct results *results,
 }
 
 /* Begins a line with a cause, such as "crash: ", or with topics "partitions (crash): ". */
-static struct text *add_cause_line(struct lines *lines, const char *whose, const char *cause)
+static struct text *begin_cause_line(struct lines *lines, const char *whose, const char *cause)
 {
-    struct text *text = add_line(lines, "");
+    struct text *text = begin_line(lines, "");
     text_add(text, *whose ? "%.*s (%s): " : "%.*s%s: ", (int)strcspn(whose, ":"), whose, cause);
     return text;
 }
@@ -118,10 +118,11 @@ static void add_convergence(const struct leader_results *leaders, struct text *t
     struct result_times times = leaders->convergence;
     times.p99.known = false;
     if (times.count)
-        add_times(&times, text);
+        add_time_summary(&times, text);
 }
 
-static void add_unconverged(const struct leader_results *leaders, bool follows, struct text *text)
+static void add_unconverged_count(const struct leader_results *leaders, bool follows,
+                                  struct text *text)
 {
     if (leaders->unconverged)
         text_add(text, "%s%s did not converge", follows ? "; " : "",
@@ -143,10 +144,10 @@ static void add_first_term_wins(const struct results *results, struct first_term
                  short_count(first.elections).text, term_word(results));
 }
 
-/* Returns true if far more terms failed than the elections account for. Terms that a node begins
- * while it cannot reach a quorum belong to no election. The output must then say so, or "won in the
- * first term" would seem to contradict the count of terms without a winner. */
-static bool omits_failed_terms(const struct results *results)
+/* Returns true if far more terms failed than the counted elections explain. This happens when a
+ * node begins terms while it cannot reach a quorum. The output then adds "that had a quorum", or
+ * "won in the first term" would seem to contradict the many terms without a winner. */
+static bool has_unexplained_failed_terms(const struct results *results)
 {
     enum { TERMS_PER_RETRIED_ELECTION = 10 };
     struct first_terms later = results->first_terms, cold = results->cold_first_terms;
@@ -161,13 +162,13 @@ static void add_convergence_lines(const struct results *results, struct lines *l
     const struct leader_results *partitions = &results->partitions, *raft = &results->raft;
     struct text *text;
     if (has_convergence(partitions)) {
-        add_convergence(partitions, text = add_line(lines, leader_prefix(results, partitions)));
-        add_unconverged(partitions, partitions->convergence.count, text);
+        add_convergence(partitions, text = begin_line(lines, leader_prefix(results, partitions)));
+        add_unconverged_count(partitions, partitions->convergence.count, text);
     }
     bool untimed = raft->elections.total && !has_convergence(raft);
     text = results->only_cold_starts && !untimed
-               ? add_cause_line(lines, leader_prefix(results, raft), "cold start")
-               : add_line(lines, leader_prefix(results, raft));
+               ? begin_cause_line(lines, leader_prefix(results, raft), "cold start")
+               : begin_line(lines, leader_prefix(results, raft));
     if (untimed)
         text_add(text, "unknown (the cold start of real servers is not timed)");
     add_convergence(raft, text);
@@ -176,13 +177,13 @@ static void add_convergence_lines(const struct results *results, struct lines *l
     if (raft->elections.total) {
         text_add(text, "%s", raft->convergence.count || !raft->unconverged ? "; " : "");
         add_first_term_wins(results, results->first_terms, text);
-        if (omits_failed_terms(results))
+        if (has_unexplained_failed_terms(results))
             text_add(text, " that had a quorum");
     }
-    add_unconverged(raft, raft->elections.total, text);
+    add_unconverged_count(raft, raft->elections.total, text);
     const char *median = results->runs > 1 ? "p50 " : "";
     if (results->cold_starts.count && !results->only_cold_starts) {
-        text = add_line(lines, "");
+        text = begin_line(lines, "");
         text_add(text, "cold start: %s%s; ", median,
                  result_time_text(results->cold_starts.p50).text);
         add_first_term_wins(results, results->cold_first_terms, text);
@@ -195,7 +196,7 @@ static void add_convergence_lines(const struct results *results, struct lines *l
 static void add_partition_churn(const struct results *results, struct text *text)
 {
     struct result_count changes = results->partitions.changes;
-    add_mean(results, changes, "leader change", text);
+    add_mean_per_run(results, changes, "leader change", text);
     if (results->runs > 1)
         text_add(text, " per run");
     if (changes.most * results->runs > changes.total)
@@ -203,12 +204,12 @@ static void add_partition_churn(const struct results *results, struct text *text
     uint64_t again = results->partitions.elections.total - changes.total;
     if (again) {
         text_add(text, "; ");
-        add_mean(results, (struct result_count){.total = again}, "re-election", text);
+        add_mean_per_run(results, (struct result_count){.total = again}, "re-election", text);
     }
 }
 
 /* Adds the term rate, the failed terms and the leader changes, after the number of terms. */
-static void add_failures_and_changes(const struct results *results, struct text *text)
+static void add_term_churn_details(const struct results *results, struct text *text)
 {
     if (results->terms_per_minute.known && !results->topics)
         text_add(text, " (%s per minute)", mean_text(results->terms_per_minute.number).text);
@@ -216,24 +217,26 @@ static void add_failures_and_changes(const struct results *results, struct text 
         text_add(text, ", %s with no winner",
                  mean_text((double)results->failed_terms.total / (double)results->runs).text);
     text_add(text, "; ");
-    add_mean(results, results->raft.changes, "leader change", text);
+    add_mean_per_run(results, results->raft.changes, "leader change", text);
 }
 
 static void add_churn_lines(const struct results *results, struct lines *lines)
 {
     if (results->topics)
-        add_partition_churn(results, add_line(lines, leader_prefix(results, &results->partitions)));
-    struct text *text = add_line(lines, leader_prefix(results, &results->raft));
-    add_mean(results, results->terms, term_word(results), text);
+        add_partition_churn(results,
+                            begin_line(lines, leader_prefix(results, &results->partitions)));
+    struct text *text = begin_line(lines, leader_prefix(results, &results->raft));
+    add_mean_per_run(results, results->terms, term_word(results), text);
     if (results->runs > 1)
         text_add(text, " per run");
-    add_failures_and_changes(results, text);
+    add_term_churn_details(results, text);
     if (results->terms.most * results->runs > results->terms.total)
         text_add(text, "; worst run: %s %ss (seed %" PRIu64 ")",
                  short_count(results->terms.most).text, term_word(results), results->terms.seed);
 }
 
-/* The first `most` causes get a line each, and the others share one. */
+/* Adds the failover times by cause. The first `most` causes get a line each, and the others
+ * share one line. */
 static void add_cause_lines(const struct results *results, const struct leader_results *leaders,
                             uint32_t most, struct lines *lines)
 {
@@ -242,8 +245,8 @@ static void add_cause_lines(const struct results *results, const struct leader_r
     for (uint32_t i = 0; i < leaders->cause_count; i++) {
         const struct result_cause *cause = &leaders->failover[i];
         if (i < named) {
-            add_times(&cause->times,
-                      add_cause_line(lines, leader_prefix(results, leaders), cause->words.text));
+            add_time_summary(&cause->times, begin_cause_line(lines, leader_prefix(results, leaders),
+                                                             cause->words.text));
             continue;
         }
         others.count += cause->times.count;
@@ -255,12 +258,12 @@ static void add_cause_lines(const struct results *results, const struct leader_r
     char causes[32];
     snprintf(causes, sizeof causes, "%u other causes", leaders->cause_count - named);
     if (others.count)
-        text_add(add_cause_line(lines, leader_prefix(results, leaders), causes),
+        text_add(begin_cause_line(lines, leader_prefix(results, leaders), causes),
                  "longest %s (n = %s)", result_time_text(others.longest).text,
                  short_count(others.count).text);
 }
 
-static void add_waits(const struct results *results, struct text *text)
+static void add_client_wait_summary(const struct results *results, struct text *text)
 {
     const char *who = results->producers ? "producer" : "client";
     if (results->waits.count == 1) {
@@ -282,28 +285,28 @@ static void add_failover_lines(const struct results *results, struct lines *line
     const struct leader_results *first = results->topics ? &results->partitions : &results->raft;
     add_cause_lines(results, first, results->topics ? 1 : 2, lines);
     if (results->stuck.known)
-        text_add(add_line(lines, leader_prefix(results, first)), "%sa leader was stuck for %s",
+        text_add(begin_line(lines, leader_prefix(results, first)), "%sa leader was stuck for %s",
                  first->cause_count ? "" : "none, but ", result_time_text(results->stuck).text);
     else if (!first->cause_count)
-        text_add(add_line(lines, leader_prefix(results, first)), "none (%s)",
+        text_add(begin_line(lines, leader_prefix(results, first)), "none (%s)",
                  why_no_failover(results));
     struct text *text = NULL;
     if (results->waits.count)
-        add_waits(results, text = add_line(lines, ""));
+        add_client_wait_summary(results, text = begin_line(lines, ""));
     if (results->topics)
         add_cause_lines(results, &results->raft, 1, lines);
     else if (results->leaderless_share.known && results->leaderless_share.number > 0)
-        text_add(text ? text : add_line(lines, ""), "%sno leader %s %% of the time",
+        text_add(text ? text : begin_line(lines, ""), "%sno leader %s %% of the time",
                  text ? "; " : "", percent_text(results->leaderless_share.number).text);
     if (results->unchecked_failovers)
-        text_add(add_line(lines, ""),
+        text_add(begin_line(lines, ""),
                  "the check on total_ms skips %s (old leader resumed); check %s instead",
                  short_counted(results->unchecked_failovers, "failover").text,
                  results->topics ? "failover.outage_ms" : "failover_ms");
 }
 
 /* Returns the lines of one result. The caller must close each line. */
-static struct lines build_lines(const struct results *results, enum result_kind kind)
+static struct lines build_result_lines(const struct results *results, enum result_kind kind)
 {
     static void (*const writers[RESULT_KINDS])(const struct results *, struct lines *) = {
         add_convergence_lines, add_churn_lines, add_failover_lines};
@@ -315,7 +318,7 @@ static struct lines build_lines(const struct results *results, enum result_kind 
 
 void results_text(const struct results *results, enum result_kind kind, struct text *text)
 {
-    struct lines lines = build_lines(results, kind);
+    struct lines lines = build_result_lines(results, kind);
     for (size_t i = 0; i < lines.count; i++) {
         text_add(text, "%s%s", i ? "; " : "", text_of(&lines.items[i]));
         text_close(&lines.items[i]);
@@ -324,7 +327,7 @@ void results_text(const struct results *results, enum result_kind kind, struct t
 
 /* Prints a result line. A line that is too wide breaks after a semicolon or before "(n = ..)", so
  * that a number stays beside its noun. */
-static void print_line(const char *label, const char *line, struct doc *doc)
+static void print_wrapped_result_line(const char *label, const char *line, struct doc *doc)
 {
     size_t room = doc->columns > LABEL_COLUMN ? doc->columns - LABEL_COLUMN : 0;
     for (; *line; label = "") {
@@ -350,9 +353,9 @@ void results_lines(const struct results *results, struct doc *doc)
             results_text(results, kind, text);
             continue;
         }
-        struct lines lines = build_lines(results, kind);
+        struct lines lines = build_result_lines(results, kind);
         for (size_t i = 0; i < lines.count; i++) {
-            print_line(i ? "" : result_name(kind), text_of(&lines.items[i]), doc);
+            print_wrapped_result_line(i ? "" : result_name(kind), text_of(&lines.items[i]), doc);
             text_close(&lines.items[i]);
         }
     }
@@ -360,7 +363,7 @@ void results_lines(const struct results *results, struct doc *doc)
         rates_lines(&results->rates, LABEL_COLUMN, doc);
 }
 
-/* ---- tiles ---- */
+/* ---- summary boxes of the HTML report ---- */
 
 const struct result_cause *results_main_failover(const struct results *results)
 {
@@ -374,7 +377,8 @@ const struct leader_results *results_main_convergence(const struct results *resu
     return has_convergence(&results->partitions) ? &results->partitions : &results->raft;
 }
 
-/* Most runs have the minimum count, so the excess is modelled as events that may come in bursts. */
+/* Most runs have exactly the minimum count, so the interval is computed for the excess over that
+ * minimum. It allows for several events falling into the same run. */
 struct result_bounds result_count_bounds(struct result_count count, uint64_t runs)
 {
     if (runs < 2)
@@ -400,9 +404,9 @@ struct short_text results_figure(const struct results *results, enum result_kind
     struct short_text figure;
     struct text text = {0};
     if (results->topics)
-        add_mean(results, results->partitions.changes, "leader change", &text);
+        add_mean_per_run(results, results->partitions.changes, "leader change", &text);
     else
-        add_mean(results, results->terms, term_word(results), &text);
+        add_mean_per_run(results, results->terms, term_word(results), &text);
     snprintf(figure.text, sizeof figure.text, "%s", text_of(&text));
     text_close(&text);
     return figure;
@@ -417,7 +421,7 @@ static void convergence_caption(const struct results *results, struct text *text
         text_add(text, "p50 of %s%s; longest %s", short_counted(times->count, "election").text,
                  leaders == &results->raft && results->only_cold_starts ? " (cold start)" : "",
                  result_time_text(times->longest).text);
-    add_unconverged(leaders, times->count, text);
+    add_unconverged_count(leaders, times->count, text);
     if (!results->raft.elections.total)
         return;
     text_add(text, "; %s", leaders == &results->raft ? "" : leader_prefix(results, &results->raft));
@@ -430,9 +434,9 @@ static void churn_caption(const struct results *results, struct text *text)
              results->topics ? "(partitions) " : "", results->runs > 1 ? "per run" : "in the run");
     if (results->topics) {
         text_add(text, "; %s", leader_prefix(results, &results->raft));
-        add_mean(results, results->terms, term_word(results), text);
+        add_mean_per_run(results, results->terms, term_word(results), text);
     }
-    add_failures_and_changes(results, text);
+    add_term_churn_details(results, text);
     if (results->terms.most * results->runs > results->terms.total)
         text_add(text, "; worst run: %s %ss", short_count(results->terms.most).text,
                  term_word(results));

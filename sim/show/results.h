@@ -18,8 +18,8 @@ struct result_time {
 /* The minimum number of samples for a p99. With fewer, it would just be the maximum. */
 enum { RESULT_P99_SAMPLES = 100 };
 
-/* A 95 % interval, with the run as the unit of sampling. `high` is INFINITY if it falls on a time
- * that had not ended. */
+/* A 95 % confidence interval, which treats runs (not single samples) as independent. `high` is
+ * INFINITY if it falls on a time that was unfinished when its run ended. */
 struct result_bounds {
     bool known;
     double low, high;
@@ -75,13 +75,14 @@ struct results {
      * first commit. */
     bool followers_unseen;
     struct leader_results raft, partitions;
-    /* Cold starts and failovers take very different times, so they are kept apart. raft.convergence
-     * covers elections after a lost leader; if there were none, it equals cold_starts. */
+    /* Cold starts are kept apart from failovers, because their times differ greatly.
+     * raft.convergence covers only elections after a lost leader. If there were no such elections,
+     * it equals cold_starts. */
     struct result_times cold_starts;
     bool only_cold_starts;
     struct first_terms first_terms, cold_first_terms; /* for failovers, and for cold starts */
-    /* Counts failovers in which the old leader resumed, and that exceed the limit of a check on
-     * total_ms. That check ignores them. */
+    /* The number of failovers that exceed the limit of a check on total_ms, but that the check
+     * ignores because the old leader resumed without an election. */
     uint64_t unchecked_failovers;
     uint64_t resumed; /* outages that ended without an election, and so have no convergence time */
     struct result_time
@@ -109,17 +110,19 @@ const struct leader_results *results_main_convergence(const struct results *resu
 /* Returns the 95 % interval of a count's mean per run. */
 struct result_bounds result_count_bounds(struct result_count count, uint64_t runs);
 
-/* Prints the three results under their names, then the measured rate if there is one. Prints
- * nothing if there are no runs. */
+/* Prints convergence, term churn and failover. If the scenario has "measured", also compares the
+ * rates of leader changes. Prints nothing if there are no runs. */
 void results_lines(const struct results *results, struct doc *doc);
-/* Adds what results_lines prints for one result, as a single line without the name. */
+/* Adds the summary of one result (convergence, term churn or failover) as a single line, without
+ * its heading. */
 void results_text(const struct results *results, enum result_kind kind, struct text *text);
-/* These give the two parts of a report tile: the figure, such as "1.13 s" or "2.1 terms", and the
- * caption below it, such as "p50 of 1,000 failovers (crash); p99 2.4 s, longest 3.1 s". */
+/* These give the two parts of a summary box in the HTML report: the main value, such as "1.13 s"
+ * or "2.1 terms", and the caption below it, such as "p50 of 1,000 failovers (crash); p99 2.4 s,
+ * longest 3.1 s". */
 struct short_text results_figure(const struct results *results, enum result_kind kind);
 void results_caption(const struct results *results, enum result_kind kind, struct text *text);
-/* These give the title and caption of the tile for client waits. results->waits must not be
- * empty. */
+/* These give the title and caption of the report's summary box for client waits. results->waits
+ * must not be empty. */
 const char *results_wait_name(const struct results *results);
 void results_wait_caption(const struct results *results, struct text *text);
 

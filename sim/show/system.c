@@ -4,8 +4,9 @@
 
 #include "sim/scenario/system_settings.h"
 
-/* Returns true if the scenario's settings file mentions the needed setting. The scenario itself
- * does not keep settings that only let a system start; they were checked when the file was read. */
+/* Returns true if the user's settings file mentions `needed`, a setting that the real system
+ * requires to start. The scenario does not keep such settings; their values were checked when the
+ * file was read. */
 static bool is_in_settings_file(const struct scenario *scenario, const char *needed)
 {
     struct text name = {0};
@@ -63,7 +64,7 @@ void start_caveat(const struct scenario *scenario, struct text *text)
 }
 
 /* Returns true if the scenario has a rolling restart of brokers that start instantly. */
-static bool restarts_too_fast(const struct scenario *scenario)
+static bool has_instant_rolling_restart(const struct scenario *scenario)
 {
     uint32_t restarts = 0;
     for (uint32_t i = 0; i < scenario->item_count; i++)
@@ -82,7 +83,7 @@ static void add_model_limitations(const struct scenario *scenario, size_t before
     const char *gap = scenario->preset ? preset_gap(scenario->preset) : NULL;
     if (gap)
         add_sentence(text, before, gap);
-    if (restarts_too_fast(scenario))
+    if (has_instant_rolling_restart(scenario))
         add_sentence(text, before,
                      "Brokers start instantly in this scenario. Real brokers take seconds, and a "
                      "rolling restart that does not wait for them stalls producers. Set "

@@ -9,7 +9,8 @@
 void start_caveat(const struct scenario *scenario, struct text *text);
 /* Adds sentences about what the simulation of this system leaves out, if anything. */
 void model_caveat(const struct scenario *scenario, struct text *text);
-/* Adds the text of start_caveat, then that of model_caveat. */
+/* Adds both warnings: that the real system would not start with these options, and what the
+ * simulation leaves out. */
 void system_caveat(const struct scenario *scenario, struct text *text);
 
 #endif

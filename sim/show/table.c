@@ -15,7 +15,7 @@ static const struct {
     [QUANTITY_WAIT] = {"client_wait", "client wait", {"p50", "p99"}},
 };
 
-/* The figures shown in printed tables. CSV and JSON contain all figures. */
+/* The statistics shown in printed tables. CSV and JSON contain all statistics. */
 static const struct shown {
     const char *title;
     enum quantity quantity;
@@ -46,21 +46,22 @@ const char *figure_name(enum quantity quantity, int figure)
 
 /* ---- rows ---- */
 
-static struct table_figure figure_of(struct result_time time, struct result_bounds bounds)
+static struct table_figure statistic_from_time(struct result_time time, struct result_bounds bounds)
 {
     bounds.known &= !time.at_least;
     return (struct table_figure){time.known, time.at_least, time.ms, bounds};
 }
 
-static void set_times(struct table_figure figures[TABLE_FIGURES], const struct result_times *times)
+static void set_p50_and_p99(struct table_figure figures[TABLE_FIGURES],
+                            const struct result_times *times)
 {
-    figures[FIGURE_TYPICAL] = figure_of(times->p50, times->p50_bounds);
-    figures[FIGURE_TAIL] = figure_of(times->p99, times->p99_bounds);
+    figures[FIGURE_TYPICAL] = statistic_from_time(times->p50, times->p50_bounds);
+    figures[FIGURE_TAIL] = statistic_from_time(times->p99, times->p99_bounds);
 }
 
-/* Sets the convergence figures. Elections that did not converge have no time, so a figure is a
- * lower bound if they are many. The cold start is not used in place of a failover that never
- * converged. */
+/* Sets the p50 and p99 of convergence. Elections that never converged have no time, so a
+ * percentile is marked as a lower bound if there are many of them. Both stay unknown if there were
+ * failovers but only the cold start converged. */
 static void set_convergence(struct table_figure figures[TABLE_FIGURES],
                             const struct results *results, bool has_failover)
 {
@@ -70,7 +71,7 @@ static void set_convergence(struct table_figure figures[TABLE_FIGURES],
         return;
     times.p50.at_least = times.p50.known && 10 * leaders->unconverged > times.count;
     times.p99.at_least = times.p99.known && 100 * leaders->unconverged > times.count;
-    set_times(figures, &times);
+    set_p50_and_p99(figures, &times);
 }
 
 struct table_row *table_add(struct results_table *table, const struct results *results,
@@ -90,10 +91,10 @@ struct table_row *table_add(struct results_table *table, const struct results *r
                               .bounds = result_count_bounds(churn, results->runs)};
     set_convergence(row->figures[QUANTITY_CONVERGENCE], results, failover != NULL);
     row->unconverged = results_main_convergence(results)->unconverged;
-    set_times(row->figures[QUANTITY_WAIT], &results->waits);
+    set_p50_and_p99(row->figures[QUANTITY_WAIT], &results->waits);
     if (failover) {
         row->cause = failover->name;
-        set_times(row->figures[QUANTITY_FAILOVER], &failover->times);
+        set_p50_and_p99(row->figures[QUANTITY_FAILOVER], &failover->times);
     }
     return row;
 }
@@ -121,7 +122,7 @@ void table_close(struct results_table *table)
     *table = (struct results_table){.count = 0};
 }
 
-/* ---- figures ---- */
+/* ---- formatting statistics ---- */
 
 /* Returns how many decimals to print. A share near 0 or 1, such as availability, needs more. */
 static int decimal_places(double number, bool is_time)
@@ -141,7 +142,7 @@ struct short_text figure_text(struct table_figure figure, bool is_time)
     return text;
 }
 
-/* The interval is in the unit of the figure, and rounded outwards. */
+/* The confidence interval is printed in the same unit as the value, and is rounded outwards. */
 void figure_cell(struct table_figure figure, bool is_time, struct doc *doc)
 {
     struct short_text text = figure_text(figure, is_time);
@@ -169,7 +170,7 @@ void figure_cell(struct table_figure figure, bool is_time, struct doc *doc)
 
 /* ---- text, Markdown and HTML ---- */
 
-/* Records which optional columns have content, and the widths of the first two. */
+/* Says which optional columns have content, and how wide the key and verdict columns are. */
 struct layout {
     bool figures[countof(shown)];
     bool change, details, command;
@@ -181,8 +182,8 @@ const char *table_key_title(const struct results_table *table, uint32_t key)
     return table->titles[key].count ? text_of(&table->titles[key]) : table->keys[key];
 }
 
-static void add_keys(const struct results_table *table, const struct table_row *row,
-                     struct text *text)
+static void join_row_keys(const struct results_table *table, const struct table_row *row,
+                          struct text *text)
 {
     for (uint32_t i = 0; i < table->key_count; i++)
         text_add(text, "%s%s", i ? " / " : "",
@@ -202,7 +203,7 @@ static struct layout compute_layout(const struct results_table *table, size_t fi
         layout.details |= (row->details.count || row->unconverged) && doc->format != DOC_TEXT;
         layout.command |= row->command.count && doc->format == DOC_MARKDOWN;
         text_clear(&keys);
-        add_keys(table, row, &keys);
+        join_row_keys(table, row, &keys);
         layout.key_width = max_u64(layout.key_width, text_width(text_of(&keys)));
         layout.verdict_width =
             max_u64(layout.verdict_width, max_u64(row->verdict.count, row->change.count));
@@ -240,14 +241,14 @@ static void begin_table(const struct results_table *table, const struct layout *
         *next = (struct doc_column){"replay", .code = true};
     struct text *caption = doc_table(doc, columns);
     if (is_text)
-        add_keys(table, NULL, caption);
+        join_row_keys(table, NULL, caption);
 }
 
 static void print_row(const struct results_table *table, const struct layout *layout,
                       const struct table_row *row, struct doc *doc)
 {
     struct text keys = {0};
-    add_keys(table, row, &keys);
+    join_row_keys(table, row, &keys);
     if (doc->format == DOC_TEXT)
         text_escape(doc_row(doc, ""), text_of(&keys));
     for (uint32_t i = 0; doc->format != DOC_TEXT && i < table->key_count; i++)
@@ -285,7 +286,7 @@ void table_print(const struct results_table *table, size_t first, size_t end, st
     doc_print(doc, "%s", doc->format == DOC_HTML ? "</div>\n" : "");
 }
 
-/* Records which features of the visible figures the legend must explain. */
+/* Says which columns and symbols appear in the table, so that the legend explains only those. */
 struct marks {
     bool has[QUANTITIES][TABLE_FIGURES];
     bool interval, lower_bound, lacks_tail;
@@ -314,7 +315,7 @@ static struct marks find_legend_marks(const struct results_table *table, const s
     return marks;
 }
 
-static struct text *next_sentence(struct text *text)
+static struct text *begin_sentence(struct text *text)
 {
     text_add(text, "%s", text->count ? " " : "");
     return text;
@@ -331,29 +332,29 @@ void table_legend(const struct results_table *table, struct doc *doc)
              marks.has[QUANTITY_WAIT][FIGURE_TYPICAL])
         text_add(text, "Times are medians.");
     if (marks.has[QUANTITY_CONVERGENCE][FIGURE_TYPICAL] && doc->format != DOC_TEXT)
-        text_add(next_sentence(text), "Convergence includes leadership transfers, but not outages "
-                                      "that ended without an election.");
+        text_add(begin_sentence(text), "Convergence includes leadership transfers, but not outages "
+                                       "that ended without an election.");
     if (marks.lacks_tail)
-        text_add(next_sentence(text), "A row with fewer than %d failovers has no p99.",
+        text_add(begin_sentence(text), "A row with fewer than %d failovers has no p99.",
                  RESULT_P99_SAMPLES);
     if (marks.interval)
-        text_add(next_sentence(text), "Ranges are 95 %% confidence intervals.");
+        text_add(begin_sentence(text), "Ranges are 95 %% confidence intervals.");
     if (marks.lower_bound)
-        text_add(next_sentence(text),
+        text_add(begin_sentence(text),
                  "\">=\" marks a lower bound, because some runs ended before they recovered.");
     if (marks.has[QUANTITY_CHURN][FIGURE_TYPICAL])
-        text_add(next_sentence(text), "Churn is the number of %s per run%s.",
+        text_add(begin_sentence(text), "Churn is the number of %s per run%s.",
                  marks.of_partitions == table->count ? "partition leader changes" : "terms",
                  marks.of_partitions && marks.of_partitions < table->count
                      ? " (with topics, partition leader changes)"
                      : "");
     if (marks.has[QUANTITY_WAIT][FIGURE_TYPICAL])
-        text_add(next_sentence(text), "Wait is the longest client wait in a run.");
+        text_add(begin_sentence(text), "Wait is the longest client wait in a run.");
 }
 
 /* ---- CSV ---- */
 
-static void write_figure_names(enum quantity quantity, int figure, struct csv *csv)
+static void write_statistic_headers(enum quantity quantity, int figure, struct csv *csv)
 {
     static const char *const endings[] = {"", "_low", "_high", "_at_least"};
     struct text name = {0};
@@ -366,7 +367,7 @@ static void write_figure_names(enum quantity quantity, int figure, struct csv *c
     text_close(&name);
 }
 
-static void write_figure(const struct table_figure *figure, struct csv *csv)
+static void write_statistic_cells(const struct table_figure *figure, struct csv *csv)
 {
     bool bounded = figure->known && figure->bounds.known;
     csv_number(csv, figure->known ? figure->value : (double)NAN);
@@ -392,9 +393,9 @@ static void write_row(const struct results_table *table, const struct table_row 
     for (enum quantity quantity = 0; quantity < QUANTITIES; quantity++)
         for (int figure = 0; figure < TABLE_FIGURES && figure_name(quantity, figure); figure++)
             if (row)
-                write_figure(&row->figures[quantity][figure], csv);
+                write_statistic_cells(&row->figures[quantity][figure], csv);
             else
-                write_figure_names(quantity, figure, csv);
+                write_statistic_headers(quantity, figure, csv);
     csv_text(csv, row ? text_of(&row->details) : "details");
     csv_end_row(csv);
 }

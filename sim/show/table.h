@@ -16,7 +16,8 @@ struct table_figure {
     struct result_bounds bounds;
 };
 
-/* A time has two figures, p50 and p99. A count has only the first, which is its mean per run. */
+/* A time has two statistics, p50 and p99. A count has only one, its mean per run, which uses
+ * FIGURE_TYPICAL. */
 enum { FIGURE_TYPICAL, FIGURE_TAIL, TABLE_FIGURES };
 
 enum quantity {
@@ -31,14 +32,14 @@ enum quantity {
 const char *quantity_key(enum quantity quantity);
 /* Returns the quantity's name for display, such as "term churn". */
 const char *quantity_title(enum quantity quantity);
-/* Returns "p50", "p99" or "mean", or NULL if the quantity has no such figure. */
+/* Returns "p50", "p99" or "mean", or NULL if the quantity has no such statistic. */
 const char *figure_name(enum quantity quantity, int figure);
-/* Formats a figure, such as "1.23 s", ">=30 s" or "2.04". Returns "-" if it is unknown. */
+/* Formats a statistic, such as "1.23 s", ">=30 s" or "2.04". Returns "-" if it is unknown. */
 struct short_text figure_text(struct table_figure figure, bool is_time);
-/* Opens a cell with the formatted figure, and its interval below it. */
+/* Adds a table cell with the statistic's value, and its confidence interval below it. */
 void figure_cell(struct table_figure figure, bool is_time, struct doc *doc);
 
-/* One row, which owns its texts. A text that is empty in all rows gets no column. */
+/* One table row, which owns its texts. A column is omitted if its text is empty in all rows. */
 struct table_row {
     struct text keys[TABLE_KEYS_MAX]; /* the scenario's name, or the value of each parameter */
     enum light light;
@@ -63,8 +64,9 @@ struct results_table {
     size_t count, room;
 };
 
-/* Adds a row with the figures of these results. `failover` is the cause to show, from `results`, or
- * NULL. The returned row is valid until the next one is added. */
+/* Adds a table row with the statistics of these results. `failover` selects which cause of
+ * failover in `results` to show, and may be NULL. The returned row is valid until the next one is
+ * added. */
 struct table_row *table_add(struct results_table *table, const struct results *results,
                             const struct result_cause *failover);
 /* Adds a separator to the row's details if needed, and returns them for appending. */
@@ -74,7 +76,7 @@ const char *table_key_title(const struct results_table *table, uint32_t key);
 /* Prints the rows from `first` up to, but excluding, `end`. In HTML they can be sorted, and
  * filtered if there are many. */
 void table_print(const struct results_table *table, size_t first, size_t end, struct doc *doc);
-/* Explains the columns and marks that the table has. */
+/* Prints the legend, which explains only the columns and symbols that appear in this table. */
 void table_legend(const struct results_table *table, struct doc *doc);
 void table_csv(const struct results_table *table, FILE *out);
 void table_close(struct results_table *table);

@@ -37,10 +37,10 @@ struct results_tally {
     uint64_t elections;                  /* Raft elections in the current run */
     uint64_t simulated_ms;               /* sum over all runs */
     struct run_hits changes;             /* elections after the first */
-    double total_bounds_ms[CAUSE_COUNT]; /* the lowest upper bound of a check on total_ms */
+    double total_bounds_ms[CAUSE_COUNT]; /* per cause, the tightest limit on total_ms */
 };
 
-static void find_total_bounds(struct results_tally *tally, const struct expectations *expect)
+static void collect_total_ms_limits(struct results_tally *tally, const struct expectations *expect)
 {
     for (uint32_t i = 0; i < expect->count; i++) {
         const struct expectation *one = &expect->items[i];
@@ -72,8 +72,8 @@ struct results_tally *results_tally_new(const struct scenario *scenario)
                         !scenario->recovered_ns && scenario->duration_ns >= RATE_MIN_NS;
     for (uint32_t cause = 0; cause < CAUSE_COUNT; cause++)
         tally->total_bounds_ms[cause] = INFINITY;
-    find_total_bounds(tally, &scenario->expect);
-    find_total_bounds(tally, &scenario->sweep_expect);
+    collect_total_ms_limits(tally, &scenario->expect);
+    collect_total_ms_limits(tally, &scenario->sweep_expect);
     return tally;
 }
 
@@ -97,7 +97,8 @@ const char *tallied_metric(enum tallied_count count)
 
 /* ---- one run ---- */
 
-static void add_count(struct results_tally *tally, struct result_count *count, uint64_t in_run)
+static void add_per_run_count(struct results_tally *tally, struct result_count *count,
+                              uint64_t in_run)
 {
     count->total += in_run;
     count->squares += in_run * in_run;
@@ -124,7 +125,8 @@ static void flush_run_counts(struct results_tally *tally, struct times *times)
     }
 }
 
-static void add_time(struct results_tally *tally, struct times *times, double ms, bool unended)
+static void add_time_sample(struct results_tally *tally, struct times *times, double ms,
+                            bool unended)
 {
     if (isnan(ms))
         return;
@@ -143,20 +145,21 @@ void results_begin_run(struct results_tally *tally, const struct tallied_run *ru
     results->runs++;
     results->followers_unseen |= run->of_servers;
     tally->simulated_ms += run->simulated_ns / NS_PER_MS;
-    add_count(tally, &results->terms, round_to_count(run->counts[TALLIED_TERMS]));
-    add_count(tally, &results->failed_terms, round_to_count(run->counts[TALLIED_FAILED_TERMS]));
-    add_count(tally, &results->raft.changes, round_to_count(run->counts[TALLIED_CHANGES]));
+    add_per_run_count(tally, &results->terms, round_to_count(run->counts[TALLIED_TERMS]));
+    add_per_run_count(tally, &results->failed_terms,
+                      round_to_count(run->counts[TALLIED_FAILED_TERMS]));
+    add_per_run_count(tally, &results->raft.changes, round_to_count(run->counts[TALLIED_CHANGES]));
     results->raft.unconverged += round_to_count(run->counts[TALLIED_UNCONVERGED]);
     if (results->topics) {
         uint64_t changes = round_to_count(run->counts[TALLIED_PARTITION_CHANGES]);
-        add_count(tally, &results->partitions.changes, changes);
-        add_count(tally, &results->partitions.elections,
-                  changes + round_to_count(run->counts[TALLIED_PARTITION_REELECTIONS]));
+        add_per_run_count(tally, &results->partitions.changes, changes);
+        add_per_run_count(tally, &results->partitions.elections,
+                          changes + round_to_count(run->counts[TALLIED_PARTITION_REELECTIONS]));
         results->partitions.unconverged +=
             round_to_count(run->counts[TALLIED_PARTITION_UNCONVERGED]);
     }
-    add_time(tally, &tally->waits, run->wait_ms, run->still_waits);
-    add_time(tally, &tally->cold_waits, run->cold_wait_ms, false);
+    add_time_sample(tally, &tally->waits, run->wait_ms, run->still_waits);
+    add_time_sample(tally, &tally->cold_waits, run->cold_wait_ms, false);
     tally->whole_runs &= run->simulated_ns >= tally->scenario->duration_ns;
     if (tally->whole_runs) {
         uint64_t outage_ns = round_to_count(run->outage_total_ms * NS_PER_MS);
@@ -170,8 +173,8 @@ static void add_failover(struct results_tally *tally, struct leaders *leaders,
 {
     uint64_t end_ns = max_u64(tally->run.simulated_ns, episode->begin_ns);
     must(episode->cause < RESULT_CAUSES_MAX);
-    add_time(tally, &leaders->failover[episode->cause],
-             open ? value_ms(end_ns - episode->begin_ns).number : episode->outage_ms, open);
+    add_time_sample(tally, &leaders->failover[episode->cause],
+                    open ? value_ms(end_ns - episode->begin_ns).number : episode->outage_ms, open);
 }
 
 void results_add_episode(struct results_tally *tally, const struct tallied_episode *episode)
@@ -191,8 +194,8 @@ void results_add_episode(struct results_tally *tally, const struct tallied_episo
     first->won += episode->won_in_first_term > 0;
     results->followers_unseen |= !isnan(episode->convergence_ms) && isnan(episode->announce_ms);
     if (!cold || !tally->run.of_servers)
-        add_time(tally, cold ? &tally->cold_starts : &tally->raft.convergence,
-                 episode->convergence_ms, false);
+        add_time_sample(tally, cold ? &tally->cold_starts : &tally->raft.convergence,
+                        episode->convergence_ms, false);
 }
 
 void results_add_partition(struct results_tally *tally, const struct tallied_episode *episode)
@@ -200,13 +203,13 @@ void results_add_partition(struct results_tally *tally, const struct tallied_epi
     if (episode->cause == PARTITION_LOST_START || episode->outcome == PARTITION_KEPT)
         return;
     add_failover(tally, &tally->partitions, episode, episode->outcome == PARTITION_OPEN);
-    add_time(tally, &tally->partitions.convergence, episode->convergence_ms, false);
+    add_time_sample(tally, &tally->partitions.convergence, episode->convergence_ms, false);
 }
 
 void results_end_run(struct results_tally *tally)
 {
     run_hits_add(&tally->changes, tally->elections ? tally->elections - 1 : 0, 1);
-    add_count(tally, &tally->results.raft.elections, tally->elections);
+    add_per_run_count(tally, &tally->results.raft.elections, tally->elections);
 }
 
 /* ---- a finished run ---- */
@@ -216,7 +219,7 @@ static double number_or_nan(struct value value)
     return value.known ? value.number : (double)NAN;
 }
 
-static struct metric_ref resolve_known_metric(const char *name)
+static struct metric_ref resolve_builtin_metric(const char *name)
 {
     struct metric_ref ref;
     bool known = metric_resolve(name, &ref, NULL);
@@ -233,8 +236,8 @@ static double observed_value(const struct run *run, const struct metric_ref *ref
 
 static struct tallied_run read_run_metrics(const struct run *run)
 {
-    struct metric_ref wait = resolve_known_metric(RESULTS_WAIT),
-                      cold_wait = resolve_known_metric(RESULTS_COLD_WAIT);
+    struct metric_ref wait = resolve_builtin_metric(RESULTS_WAIT),
+                      cold_wait = resolve_builtin_metric(RESULTS_COLD_WAIT);
     struct tallied_run metrics = {
         .seed = run->seed,
         .simulated_ns = run->simulated_ns,
@@ -251,13 +254,13 @@ static struct tallied_run read_run_metrics(const struct run *run)
 
 void results_add_run(struct results_tally *tally, const struct run *run)
 {
-    const struct metric_ref outage = resolve_known_metric("failover.outage_ms");
-    const struct metric_ref convergence = resolve_known_metric("failover.convergence_ms");
-    const struct metric_ref first_term = resolve_known_metric("failover.won_in_first_term");
-    const struct metric_ref announce = resolve_known_metric("failover.announce_ms");
-    const struct metric_ref partition_failover = resolve_known_metric("partition.failover_ms");
+    const struct metric_ref outage = resolve_builtin_metric("failover.outage_ms");
+    const struct metric_ref convergence = resolve_builtin_metric("failover.convergence_ms");
+    const struct metric_ref first_term = resolve_builtin_metric("failover.won_in_first_term");
+    const struct metric_ref announce = resolve_builtin_metric("failover.announce_ms");
+    const struct metric_ref partition_failover = resolve_builtin_metric("partition.failover_ms");
     const struct metric_ref partition_convergence =
-        resolve_known_metric("partition.convergence_ms");
+        resolve_builtin_metric("partition.convergence_ms");
     const struct episode *one;
     const struct partition_episode *partition;
     struct tallied_run metrics = read_run_metrics(run);
@@ -290,7 +293,8 @@ static void set_crash_label(struct leader_results *leaders, struct short_text wo
             leaders->failover[i].words = words;
 }
 
-/* Objectives count this time as a failover. The sequel shows how the last such times end. */
+/* Returns the longest time for which a partition's leader was stuck, which objectives count as a
+ * failover. If the run was extended past its duration, the extended run gives the full length. */
 static struct result_time longest_stuck_leader(const struct run *run)
 {
     const struct measures *measures = (run->account.ran_on_ns ? run->sequel : run)->measures;
@@ -312,7 +316,7 @@ struct results results_of_run(const struct run *run)
     results_add_run(tally, run);
     struct results results = results_finish(tally);
     results.rates.given &=
-        cluster_knows(run->cluster, KNOWS_EVENTS); /* a live run is no simulation */
+        cluster_knows(run->cluster, KNOWS_EVENTS); /* real runs have no simulated rate */
     results.stuck = longest_stuck_leader(run);
     set_crash_label(&results.raft, endings_name(leader_endings(run)));
     set_crash_label(&results.partitions, broker_endings_name(run));
@@ -321,9 +325,9 @@ struct results results_of_run(const struct run *run)
 
 /* ---- all runs ---- */
 
-/* Returns a percentile. An unfinished time ranks above all finished ones. If the percentile falls
- * on one, returns a lower bound computed from all lengths so far. `items` must begin with the
- * finished times, sorted. */
+/* Returns a percentile of the times. Unfinished times rank above all finished times. If the
+ * percentile falls on an unfinished time, the result is a lower bound, computed from the lengths so
+ * far. `items` must begin with the finished times, sorted. */
 static struct result_time quantile_of(double *items, const struct result_times *times,
                                       uint64_t percent)
 {
@@ -335,8 +339,8 @@ static struct result_time quantile_of(double *items, const struct result_times *
 }
 
 /* Returns the effective sample size, allowing for correlation between the times of one run. */
-static uint64_t count_independent(const struct results_tally *tally, const struct times *times,
-                                  struct sorted_values sorted)
+static uint64_t effective_sample_size(const struct results_tally *tally, const struct times *times,
+                                      struct sorted_values sorted)
 {
     size_t runs = spool_count(&times->sizes) / 2;
     if (runs == sorted.all)
@@ -374,8 +378,8 @@ struct result_bounds result_quantile_bounds(struct sorted_values sorted, uint64_
 }
 
 /* Computes the percentiles and their intervals, and closes the spools. `curve` may be NULL. */
-static struct result_times finish_times(struct results_tally *tally, struct times *times,
-                                        double *curve)
+static struct result_times summarise_times(struct results_tally *tally, struct times *times,
+                                           double *curve)
 {
     size_t ended = spool_count(&times->ended), unended = spool_count(&times->unended);
     struct result_times result = {.count = ended + unended, .unended = unended};
@@ -387,7 +391,7 @@ static struct result_times finish_times(struct results_tally *tally, struct time
     spool_read(&times->ended, &tally->file, items);
     spool_read(&times->unended, &tally->file, items + ended);
     statistics_sort(items, ended);
-    uint64_t independent = count_independent(tally, times, sorted);
+    uint64_t independent = effective_sample_size(tally, times, sorted);
     result.p50_bounds = result_quantile_bounds(sorted, independent, 50);
     result.p99_bounds = result_quantile_bounds(sorted, independent, 99);
     for (uint64_t percent = 0; curve && percent < CURVE_POINTS; percent++)
@@ -420,15 +424,15 @@ static int compare_causes(const void *a, const void *b)
     return strcmp(x->name, y->name);
 }
 
-static void finish_leaders(struct results_tally *tally, struct leaders *leaders,
-                           struct leader_results *results)
+static void summarise_leader_results(struct results_tally *tally, struct leaders *leaders,
+                                     struct leader_results *results)
 {
-    results->convergence = finish_times(tally, &leaders->convergence, NULL);
+    results->convergence = summarise_times(tally, &leaders->convergence, NULL);
     bool raft = leaders == &tally->raft;
     for (uint32_t id = 0; id < RESULT_CAUSES_MAX; id++) {
         double *curve = tally->curves ? tally->curves->failover[!raft][id] : NULL;
-        struct result_cause cause = {.id = id,
-                                     .times = finish_times(tally, &leaders->failover[id], curve)};
+        struct result_cause cause = {
+            .id = id, .times = summarise_times(tally, &leaders->failover[id], curve)};
         if (!cause.times.count)
             continue;
         cause.name =
@@ -442,8 +446,9 @@ static void finish_leaders(struct results_tally *tally, struct leaders *leaders,
     stable_sort(results->failover, results->cause_count, sizeof *results->failover, compare_causes);
 }
 
-/* Marks the waits as lower bounds if they are far below the longest outage. A client that does not
- * wait for replies is observed only when its command reaches a running node. */
+/* Marks the client waits as lower bounds if they are far below the longest outage. This happens
+ * with clients that do not wait for replies: they are observed only when a command reaches a
+ * running node. */
 static void mark_waits_as_lower_bounds(const struct scenario *scenario, struct results *results)
 {
     for (uint32_t i = 0; !scenario->any_calls && !results->topics && i < results->raft.cause_count;
@@ -453,8 +458,8 @@ static void mark_waits_as_lower_bounds(const struct scenario *scenario, struct r
                 results->waits.count > 0;
 }
 
-static struct change_rates rates_of(const struct results_tally *tally,
-                                    const struct results *results)
+static struct change_rates leader_change_rates(const struct results_tally *tally,
+                                               const struct results *results)
 {
     uint64_t elections = results->raft.elections.total;
     return (struct change_rates){
@@ -469,19 +474,19 @@ static struct change_rates rates_of(const struct results_tally *tally,
 struct results results_finish(struct results_tally *tally)
 {
     struct results results = tally->results;
-    finish_leaders(tally, &tally->raft, &results.raft);
-    finish_leaders(tally, &tally->partitions, &results.partitions);
+    summarise_leader_results(tally, &tally->raft, &results.raft);
+    summarise_leader_results(tally, &tally->partitions, &results.partitions);
     set_crash_label(&results.raft, endings_name(endings_planned(tally->scenario, false)));
     set_crash_label(&results.partitions, endings_name(endings_planned(tally->scenario, true)));
-    results.cold_starts =
-        finish_times(tally, &tally->cold_starts, tally->curves ? tally->curves->cold_start : NULL);
+    results.cold_starts = summarise_times(tally, &tally->cold_starts,
+                                          tally->curves ? tally->curves->cold_start : NULL);
     results.only_cold_starts = !results.raft.convergence.count && results.cold_starts.count;
     if (results.only_cold_starts)
         results.raft.convergence = results.cold_starts;
     if (!results.first_terms.elections)
         results.first_terms = results.cold_first_terms;
-    results.waits = finish_times(tally, &tally->waits, NULL);
-    results.cold_waits = finish_times(tally, &tally->cold_waits, NULL);
+    results.waits = summarise_times(tally, &tally->waits, NULL);
+    results.cold_waits = summarise_times(tally, &tally->cold_waits, NULL);
     mark_waits_as_lower_bounds(tally->scenario, &results);
     if (tally->whole_runs && results.runs) {
         double all_ms = value_ms(tally->scenario->duration_ns).number * (double)results.runs;
@@ -490,7 +495,7 @@ struct results results_finish(struct results_tally *tally)
         results.leaderless_share = value_of(outage_ms / all_ms);
     }
     if (tally->scenario->measured.given)
-        results.rates = rates_of(tally, &results);
+        results.rates = leader_change_rates(tally, &results);
     spool_file_close(&tally->file);
     free(tally);
     return results;

@@ -21,7 +21,8 @@ struct result_curves {
     double failover[2][RESULT_CAUSES_MAX][CURVE_POINTS];
     double cold_start[CURVE_POINTS];
 };
-/* Makes results_finish fill in each of these curves that has samples. */
+/* Asks results_finish to also write percentile curves to `curves`. Curves without samples are
+ * left unchanged. */
 void results_keep_curves(struct results_tally *tally, struct result_curves *curves);
 /* Returns the results of all added runs, and frees the tally. */
 struct results results_finish(struct results_tally *tally);
@@ -32,7 +33,7 @@ struct results results_of_run(const struct run *run);
 struct result_bounds result_quantile_bounds(struct sorted_values sorted, uint64_t independent,
                                             uint64_t percent);
 
-/* ---- a run in parts: begin it, add its episodes in their order, end it ---- */
+/* ---- adding a run step by step: begin it, add its outages in order, end it ---- */
 
 /* The names of the metrics for client waits after and during the cold start. */
 #define RESULTS_WAIT "client.wait_ms"

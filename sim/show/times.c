@@ -15,7 +15,7 @@ struct key {
     const char *name, *words;
     const char *beside; /* an extra setting needed to match how the time was measured */
     enum process_time time, fallback;
-    double averaged; /* how many times each sample averages, which narrows its spread */
+    double averaged; /* each sample is a mean of this many timings, so it varies less */
 };
 
 static const struct key keys[] = {

@@ -13,7 +13,7 @@ static const struct link_class *link_class_of(const struct scenario *scenario, u
 
 /* ---- settings ---- */
 
-static uint64_t lower_limit(uint64_t a, uint64_t b)
+static uint64_t min_nonzero(uint64_t a, uint64_t b)
 {
     return a && b ? min_u64(a, b) : max_u64(a, b);
 }
@@ -22,15 +22,15 @@ uint64_t least_bandwidth(const struct scenario *scenario)
 {
     uint64_t least = 0;
     for (uint32_t from = 1; scenario->any_bandwidth && from <= scenario->node_count; from++) {
-        least = lower_limit(least, scenario->nodes[from].bandwidth);
+        least = min_nonzero(least, scenario->nodes[from].bandwidth);
         for (uint32_t to = 1; to <= scenario->node_count; to++)
             if (to != from)
-                least = lower_limit(least, link_class_of(scenario, from, to)->bandwidth);
+                least = min_nonzero(least, link_class_of(scenario, from, to)->bandwidth);
     }
     return least;
 }
 
-static void add_bandwidth(const struct scenario *scenario, struct text *text)
+static void describe_bandwidth(const struct scenario *scenario, struct text *text)
 {
     uint64_t least = least_bandwidth(scenario), unit = 1000;
     const char *prefix = "kMG";
@@ -43,7 +43,7 @@ static void add_bandwidth(const struct scenario *scenario, struct text *text)
              short_number((double)least / (double)unit, 3).text, *prefix);
 }
 
-static void add_connections(const struct scenario *scenario, struct text *text)
+static void describe_tcp_connections(const struct scenario *scenario, struct text *text)
 {
     const struct connections *connections = &scenario->connections;
     if (connections->style == connection_style_of(NULL) && scenario->needs_tcp)
@@ -64,16 +64,17 @@ static void add_connections(const struct scenario *scenario, struct text *text)
 void transport_text(const struct scenario *scenario, struct text *text)
 {
     if (scenario->tcp)
-        add_connections(scenario, text);
+        describe_tcp_connections(scenario, text);
     else if (scenario->transport_given)
         text_add(text, ", connectionless messages");
-    add_bandwidth(scenario, text);
+    describe_bandwidth(scenario, text);
 }
 
-/* ---- faults that act differently on TCP: each function returns their name, or NULL ---- */
+/* ---- faults that act differently on TCP ---- */
 
-/* Names the fault if this loss rate acts differently on TCP, or returns NULL. Up to 10 % loss, real
- * clusters elect leaders as the connectionless model does. */
+/* Returns a name such as "heavy loss" if this loss rate acts differently on TCP, or else NULL.
+ * Loss of up to 10 % does not: real clusters then elect leaders as the connectionless model
+ * does. */
 static const char *tcp_sensitive_loss(uint64_t loss, bool both_ways)
 {
     if (loss == UINT64_MAX)
@@ -81,7 +82,7 @@ static const char *tcp_sensitive_loss(uint64_t loss, bool both_ways)
     return probability_number(loss) > 0.1 ? "heavy loss" : NULL;
 }
 
-static const void *item_parameter(const struct item *item, const char *name)
+static const void *action_parameter(const struct item *item, const char *name)
 {
     const struct field *field = field_find(item->action->fields, name);
     must(field != NULL);
@@ -92,21 +93,21 @@ static const void *item_parameter(const struct item *item, const char *name)
  * all links, or all links of its `node`. */
 static bool acts_both_ways(const struct item *item)
 {
-    const struct targets *from = item_parameter(item, "from"), *to = item_parameter(item, "to");
-    return *(const bool *)item_parameter(item, "both") ||
+    const struct targets *from = action_parameter(item, "from"), *to = action_parameter(item, "to");
+    return *(const bool *)action_parameter(item, "both") ||
            ((!from->count || from->items[0].kind == TARGET_ALL) &&
             (!to->count || to->items[0].kind == TARGET_ALL));
 }
 
-static const char *tcp_sensitive_item_fault(const struct item *item)
+static const char *tcp_sensitive_action_name(const struct item *item)
 {
     if (action_does(item->action, EFFECT(PARTITIONS)) &&
         field_find(item->action->fields, "one_way"))
-        return tcp_sensitive_loss(UINT64_MAX, !*(const bool *)item_parameter(item, "one_way"));
+        return tcp_sensitive_loss(UINT64_MAX, !*(const bool *)action_parameter(item, "one_way"));
     if (action_does(item->action, EFFECT(CUTS_LINKS) | EFFECT(FLAPS_LINKS)))
         return tcp_sensitive_loss(UINT64_MAX, acts_both_ways(item));
     if (action_does(item->action, EFFECT(LOSES_PACKETS)))
-        return tcp_sensitive_loss(*(const uint64_t *)item_parameter(item, "probability"),
+        return tcp_sensitive_loss(*(const uint64_t *)action_parameter(item, "probability"),
                                   acts_both_ways(item));
     return NULL;
 }
@@ -115,7 +116,7 @@ static const char *find_tcp_sensitive_fault(const struct scenario *scenario)
 {
     const char *fault = NULL;
     for (uint32_t i = 0; !fault && i < scenario->item_count; i++)
-        fault = tcp_sensitive_item_fault(&scenario->items[i]);
+        fault = tcp_sensitive_action_name(&scenario->items[i]);
     for (uint32_t a = 1; a <= scenario->node_count; a++)
         for (uint32_t b = 1; !fault && b <= scenario->node_count; b++)
             if (a != b)
@@ -124,7 +125,7 @@ static const char *find_tcp_sensitive_fault(const struct scenario *scenario)
     return fault;
 }
 
-static bool stalls_connections(const struct scenario *scenario)
+static bool can_stall_connections(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++)
         if (action_does(scenario->items[i].action, EFFECTS_SEPARATING | EFFECTS_ON_SOME_LINKS))
@@ -132,14 +133,14 @@ static bool stalls_connections(const struct scenario *scenario)
     return find_tcp_sensitive_fault(scenario) != NULL;
 }
 
-static void add_slower_versions(const struct scenario *scenario, const char *flag,
-                                struct text *text)
+static void warn_of_slow_reconnects(const struct scenario *scenario, const char *flag,
+                                    struct text *text)
 {
     for (size_t i = 0; i < connection_style_count(); i++) {
         const struct connection_style *style = connection_style_at(i);
         if (style->versions &&
             preset_has_row(style->versions_of, scenario->preset, INHERITS_BEHAVIOUR) &&
-            stalls_connections(scenario))
+            can_stall_connections(scenario))
             text_add(text,
                      "%s can take much longer to reconnect. To simulate that, use %s "
                      "network.connections.like=%s",
@@ -166,7 +167,7 @@ void transport_caveat(const struct scenario *scenario, const char *flag, struct 
                  "network.transport=tcp",
                  fault, flag);
     if (scenario->tcp && !scenario->connections.given)
-        add_slower_versions(scenario, flag, text);
+        warn_of_slow_reconnects(scenario, flag, text);
 }
 
 void until_caveat(const struct scenario *scenario, struct text *text)

@@ -10,12 +10,12 @@
 void transport_text(const struct scenario *scenario, struct text *text);
 /* Returns the bandwidth of the slowest link or interface in bits per second, or 0 if unlimited. */
 uint64_t least_bandwidth(const struct scenario *scenario);
-/* Adds a warning if the scenario models a real system, chooses no transport, and has a fault that
- * acts differently on TCP, or if some versions of the system reconnect more slowly. `flag` is the
- * command's flag for changing a setting, such as "--set". */
+/* For a scenario that models a real system, adds a warning in two cases: it chooses no transport
+ * but has a fault that acts differently on TCP, or some versions of the system reconnect more
+ * slowly than simulated. `flag` is the command's flag for changing a setting, such as "--set". */
 void transport_caveat(const struct scenario *scenario, const char *flag, struct text *text);
-/* Adds the text of system_caveat, and a sentence if the scenario has a KRaft preset but must run on
- * the standard Raft core. */
+/* Adds warnings on how the simulation differs from the real system. One of them says if a
+ * scenario with a KRaft preset has to run on the standard Raft core. */
 void protocol_caveat(const struct scenario *scenario, struct text *text);
 /* If runs stop after their failover, adds a warning that later events were not measured. */
 void until_caveat(const struct scenario *scenario, struct text *text);

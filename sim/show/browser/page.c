@@ -57,7 +57,7 @@ static uint64_t encode_cause(uint32_t cause, size_t at)
 
 enum { COLUMNS = 11 };
 
-static void add_row(struct text columns[COLUMNS], const uint64_t numbers[COLUMNS])
+static void append_to_columns(struct text columns[COLUMNS], const uint64_t numbers[COLUMNS])
 {
     for (size_t column = 0; column < COLUMNS; column++)
         add_varint(&columns[column], numbers[column]);
@@ -71,9 +71,9 @@ static void flush_columns(struct text columns[COLUMNS], struct text *bytes)
     }
 }
 
-/* Encodes the records as columns of numbers, in the format that reports/pages/picture/data.js
- * reads. */
-static void add_records(const struct picture_page *page, struct text *bytes)
+/* Encodes the trace events as columns of numbers, in the format that
+ * reports/pages/picture/data.js reads. */
+static void encode_trace_events(const struct picture_page *page, struct text *bytes)
 {
     struct text columns[COLUMNS] = {{0}};
     uint64_t before_us = 0;
@@ -92,15 +92,16 @@ static void add_records(const struct picture_page *page, struct text *bytes)
             encode_cause(record->cause, i),
             encode_cause(record->besides, i),
         };
-        add_row(columns, numbers);
+        append_to_columns(columns, numbers);
         before_us = record->at_us;
     }
     flush_columns(columns, bytes);
 }
 
-/* Encodes the states of one node. Each time is relative to the latest record, and so nearly always
- * 0. Term, timer and log are differences from the previous state. */
-static void add_states(const struct picture_page *page, uint32_t node, struct text *columns)
+/* Encodes the states of one node as small numbers, which compress well. Each time is relative to
+ * the latest trace event, and so is nearly always 0. Term, timer and log position are differences
+ * from the previous state. */
+static void encode_node_states(const struct picture_page *page, uint32_t node, struct text *columns)
 {
     struct picture_state before = {.node = node};
     size_t records = 0;
@@ -124,7 +125,7 @@ static void add_states(const struct picture_page *page, uint32_t node, struct te
             encode_difference(state->last, before.last),
             encode_difference(state->last_term, before.last_term),
         };
-        add_row(columns, numbers);
+        append_to_columns(columns, numbers);
         before = *state;
     }
 }
@@ -149,7 +150,7 @@ static void add_base64(struct text *html, const unsigned char *bytes, size_t cou
 }
 
 /* Adds the bytes deflated and in base64, which also keeps them from being parsed as HTML. */
-static void add_packed(struct text *html, const struct text *bytes)
+static void add_compressed_base64(struct text *html, const struct text *bytes)
 {
     uLongf size = compressBound(bytes->count);
     unsigned char *packed = allocate(size, 1);
@@ -159,18 +160,18 @@ static void add_packed(struct text *html, const struct text *bytes)
     free(packed);
 }
 
-static void add_data(const struct picture_page *page, struct text *html)
+static void add_encoded_run_data(const struct picture_page *page, struct text *html)
 {
     struct text bytes = {0}, states[COLUMNS] = {{0}};
     char *json = cJSON_PrintUnformatted(page->facts);
     must(json != NULL);
     text_add(&bytes, "%s\n", json); /* a newline separates the JSON from the binary data */
-    add_records(page, &bytes);
+    encode_trace_events(page, &bytes);
     int nodes = cJSON_GetArraySize(cJSON_GetObjectItem(page->facts, "nodes"));
     for (int node = 1; node <= nodes; node++)
-        add_states(page, (uint32_t)node, states);
+        encode_node_states(page, (uint32_t)node, states);
     flush_columns(states, &bytes);
-    add_packed(html, &bytes);
+    add_compressed_base64(html, &bytes);
     cJSON_free(json);
     text_close(&bytes);
 }
@@ -192,7 +193,7 @@ static void fill_placeholder(const struct picture_page *page, const char *name, 
     else if (strncmp(name, "script-hash}}", 13) == 0)
         text_add(html, "%s", picture_script_hash);
     else if (strncmp(name, "data}}", 6) == 0)
-        add_data(page, html);
+        add_encoded_run_data(page, html);
     else if (strncmp(name, "sections}}", 10) == 0 && page->sections)
         text_add(html, "%s", page->sections);
 }

@@ -7,8 +7,8 @@
 
 #include "sim/show/output.h"
 
-/* One event on the page. `flags` holds bits of enum shot_flag. `cause` and `besides` are the
- * 1-based positions of the records that caused it, or 0. */
+/* One trace event on the page. `flags` holds bits of enum shot_flag. `cause` and `besides` are
+ * the 1-based positions of up to two events that caused this one, or 0. */
 struct picture_record {
     uint64_t at_us; /* time since the page's start; records are sorted by it */
     uint64_t term;
@@ -35,15 +35,15 @@ struct picture_state {
 /* The content of a page: a run, or the logs of a real cluster. */
 struct picture_page {
     const char *name, *description;
-    cJSON *facts; /* as facts_tree makes them, with "sentences" and "words" */
+    cJSON *facts; /* the page's JSON metadata, with "sentences" and "words" */
     const struct picture_record *records;
     size_t count;
     const struct picture_state *states;
     size_t state_count;
     const char *sections; /* escaped HTML for the end of the page, or NULL */
 };
-/* Adds the names of node looks, record kinds and message kinds, which the page's script needs to
- * decode their numbers. */
+/* Adds the names of node states, trace event kinds and message kinds. The page's script needs
+ * them to decode the numbers in its data. */
 void picture_add_names(cJSON *facts);
 bool picture_write_page(const struct picture_page *page, const char *path, struct error *error);
 

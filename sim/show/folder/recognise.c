@@ -1,5 +1,5 @@
-/* The patterns in this file match what released versions wrote. Add new ones, but never change
- * one. */
+/* The patterns in this file must keep matching what released versions wrote, so add new patterns
+ * but never change an existing one. */
 #include "sim/show/folder/recognise.h"
 
 #include <fnmatch.h>
@@ -17,7 +17,7 @@ struct head {
     char *text; /* a copy of `bytes` with NUL bytes replaced by spaces */
 };
 
-static struct head head_read(const char *path)
+static struct head read_file_start(const char *path)
 {
     enum { SIZE = 1 << 20 };
     struct head head = {.text = allocate(SIZE + 1, 1)};
@@ -32,7 +32,7 @@ static struct head head_read(const char *path)
     return head;
 }
 
-static void head_close(struct head *head)
+static void close_file_start(struct head *head)
 {
     text_close(&head->bytes);
     free(head->text);
@@ -68,13 +68,14 @@ struct short_text script_checksum_line(const char *rest)
     return line;
 }
 
-static bool has_checksum(const char *script)
+static bool has_valid_checksum(const char *script)
 {
     const char *end = strchr(script, '\n');
     return end && starts_with(script, script_checksum_line(end + 1).text);
 }
 
-/* Returns true if the script contains its own file name. If it does not, it is the user's copy. */
+/* Returns true if the gnuplot script contains its own file name. A script with another name is a
+ * copy that the user made. */
 static bool script_has_name(const char *path, const char *script)
 {
     const char *name = path_last_name(path);
@@ -89,7 +90,7 @@ static bool has_signature(const char *path, const struct head *file)
 {
     if (ends_with(path, ".gp") && !script_has_name(path, file->text))
         return false;
-    if (has_checksum(file->text))
+    if (has_valid_checksum(file->text))
         return ends_with(path, ".gp");
     for (size_t i = 0; i < countof(signatures); i++)
         if (ends_with(path, signatures[i].ending) && matches_pattern(file, signatures[i].start))
@@ -104,7 +105,7 @@ struct picture_size {
 };
 
 /* Reads the two numbers after the first `mark`. They are 0 if there is none. */
-static struct picture_size size_after(const char *text, const char *mark)
+static struct picture_size parse_size_after(const char *text, const char *mark)
 {
     const char *at = strstr(text, mark);
     if (!at)
@@ -120,7 +121,7 @@ static bool script_sets_size(const char *script, const char *terminal, struct pi
                              double scale)
 {
     for (const char *at = script; (at = strstr(at, terminal)); at++) {
-        struct picture_size set = size_after(at, terminal);
+        struct picture_size set = parse_size_after(at, terminal);
         if (fabs(set.width * scale - size.width) < 2 && fabs(set.height * scale - size.height) < 2)
             return true;
     }
@@ -137,8 +138,8 @@ static bool is_chart_data(const struct head *file, const char *script)
 static bool is_chart_svg(const struct head *file, const char *script)
 {
     return matches_pattern(file, "<?xml*<desc>Produced by GNUPLOT*") &&
-           script_sets_size(script, "terminal svg size ", size_after(file->text, "viewBox=\"0 0 "),
-                            1);
+           script_sets_size(script, "terminal svg size ",
+                            parse_size_after(file->text, "viewBox=\"0 0 "), 1);
 }
 
 static bool is_chart_png(const struct head *file, const char *script)
@@ -160,7 +161,7 @@ static bool is_chart_pdf(const struct head *file, const char *script)
 {
     enum { POINTS_PER_INCH = 72 };
     static const char terminal[] = "terminal pdfcairo size ";
-    struct picture_size size = size_after(file->text, "/MediaBox [ 0 0 ");
+    struct picture_size size = parse_size_after(file->text, "/MediaBox [ 0 0 ");
     return starts_with(file->text, "%PDF-") && strstr(file->text, "\n%\xb5\xed\xae\xfb\n") &&
            strstr(script, terminal) &&
            (size.width == 0 || script_sets_size(script, terminal, size, POINTS_PER_INCH));
@@ -172,8 +173,8 @@ static bool is_live_trace(const struct head *file, const char *faults)
     return matches_pattern(file, "{\"at_ns\":*,\"record\":*");
 }
 
-/* Recognises a live node's log. That of a built-in node begins with the run's time, and a real
- * server's contains the lab's IP addresses. */
+/* Recognises the log of a node from `raftsim live`. A built-in node's log begins with a
+ * timestamp in seconds. A real server's log contains IP addresses of the test network. */
 static bool is_live_log(const struct head *file, const char *faults)
 {
     (void)faults;
@@ -191,28 +192,31 @@ static const struct dependant {
     {".log", "faults.tsv", is_live_log},
 };
 
-/* Returns true if the companion file has a signature and this file matches it. An empty file also
- * matches: an interrupted gnuplot leaves one, as does a node that never starts. */
-static bool fits_companion(const char *path, const struct head *file, const struct dependant *kind)
+/* Returns true if raftsim wrote this file's companion (a chart's script, or faults.tsv) and the
+ * file's content is consistent with it. An empty file is accepted too, because an interrupted
+ * gnuplot or a node that never starts leaves one. */
+static bool matches_companion_file(const char *path, const struct head *file,
+                                   const struct dependant *kind)
 {
     struct text other = {0};
     text_bytes(&other, path,
                strlen(path) - strlen(kind->companion ? path_last_name(path) : kind->ending));
     text_add(&other, "%s", kind->companion ? kind->companion : ".gp");
-    struct head companion = head_read(text_of(&other));
+    struct head companion = read_file_start(text_of(&other));
     bool fits = has_signature(text_of(&other), &companion) &&
                 (file->bytes.count == 0 || kind->fits(file, companion.text));
-    head_close(&companion);
+    close_file_start(&companion);
     text_close(&other);
     return fits;
 }
 
 bool is_raftsim_output(const char *path)
 {
-    struct head file = head_read(path);
+    struct head file = read_file_start(path);
     bool own = has_signature(path, &file);
     for (size_t i = 0; i < countof(dependants) && !own; i++)
-        own = ends_with(path, dependants[i].ending) && fits_companion(path, &file, &dependants[i]);
-    head_close(&file);
+        own = ends_with(path, dependants[i].ending) &&
+              matches_companion_file(path, &file, &dependants[i]);
+    close_file_start(&file);
     return own;
 }

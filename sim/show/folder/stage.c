@@ -15,9 +15,10 @@
 
 enum lock_result { LOCK_HELD, LOCK_UNSUPPORTED, LOCK_REMOVED, LOCK_FAILED };
 
-/* The holder removes the lock file when it is done, so a process that waited must start again.
- * Unlike flock, lockf is not inherited by gnuplot or a server, which may outlive raftsim. */
-static enum lock_result try_lock(struct staging *stage)
+/* Waits for the folder's lock. Returns LOCK_REMOVED if the previous holder deleted the lock
+ * file, in which case the caller must try again. Uses lockf because, unlike flock, it is not
+ * inherited by gnuplot or a server, which may outlive raftsim. */
+static enum lock_result acquire_folder_lock(struct staging *stage)
 {
     const char *root = text_of(&stage->root);
     const struct joined_path path = path_join(root, LOCK_NAME);
@@ -38,7 +39,7 @@ static enum lock_result try_lock(struct staging *stage)
     return locked ? LOCK_REMOVED : LOCK_FAILED;
 }
 
-static void remove_abandoned(const char *root)
+static void remove_abandoned_stages(const char *root)
 {
     struct paths stages = {0};
     paths_add_entries(&stages, root, &(struct error){""});
@@ -57,9 +58,9 @@ bool staging_open(struct staging *stage, const char *folder, struct error *error
     text_add(&stage->root, "%s/.raftsim-stage", folder);
     enum lock_result lock = LOCK_REMOVED;
     while (lock == LOCK_REMOVED)
-        lock = try_lock(stage);
-    if (lock == LOCK_HELD) /* Without a lock, another stage may be in use. */
-        remove_abandoned(text_of(&stage->root));
+        lock = acquire_folder_lock(stage);
+    if (lock == LOCK_HELD) /* only with the lock: otherwise they may still be in use */
+        remove_abandoned_stages(text_of(&stage->root));
     if (lock != LOCK_FAILED) {
         text_add(&stage->path, "%s/" STAGE_PREFIX "XXXXXX", text_of(&stage->root));
         if (mkdtemp(stage->path.data))

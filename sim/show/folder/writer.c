@@ -79,7 +79,8 @@ static bool may_replace(const struct out_folder *folder, const char *name)
     return owner == OWNER_NONE || owner == OWNER_RAFTSIM;
 }
 
-/* Nothing is lost if a file is replaced by the same bytes. */
+/* Even a file that raftsim does not own may be replaced by identical bytes, because nothing is
+ * lost. */
 bool out_folder_accepts(const struct out_folder *folder, const char *name)
 {
     uint64_t old, fresh;
@@ -100,8 +101,10 @@ static bool refuse_clash(const struct out_folder *folder, const char *name, stru
 
 /* ---- before the runs ---- */
 
-/* Adds a plain name as it is, and for a pattern the existing names that match it. */
-static void add_matches(const struct out_folder *folder, const char *pattern, struct paths *names)
+/* Adds the names of the existing files that match the pattern. A name without wildcards is added
+ * even if it does not exist. */
+static void add_matching_names(const struct out_folder *folder, const char *pattern,
+                               struct paths *names)
 {
     if (!is_pattern(pattern)) {
         paths_add(names, pattern);
@@ -119,24 +122,25 @@ static void add_matches(const struct out_folder *folder, const char *pattern, st
     paths_close(&files);
 }
 
-static bool cannot_write(const struct out_folder *folder, const char *name, struct error *error)
+static bool report_write_error(const struct out_folder *folder, const char *name,
+                               struct error *error)
 {
     return refuse(error, "cannot write %.300s: %s", final_path(folder, name).text, strerror(errno));
 }
 
-static enum folder_check check_declared(const struct out_folder *folder, const char *pattern,
-                                        struct error *error)
+static enum folder_check check_declared_name(const struct out_folder *folder, const char *pattern,
+                                             struct error *error)
 {
     const struct short_text subfolder = subfolder_of(pattern);
     const struct joined_path parent = final_path(folder, subfolder.text);
     struct paths names = {0};
     if (S_ISDIR(file_mode(parent.text)) && access(parent.text, W_OK) != 0) {
-        cannot_write(folder, subfolder.text, error);
+        report_write_error(folder, subfolder.text, error);
         return FOLDER_UNWRITABLE;
     }
     if (*subfolder.text && !S_ISDIR(file_mode(parent.text)))
         paths_add(&names, subfolder.text);
-    add_matches(folder, pattern, &names);
+    add_matching_names(folder, pattern, &names);
     bool ok = true;
     for (size_t i = 0; i < names.count && ok; i++)
         ok = may_replace(folder, names.items[i]) || refuse_clash(folder, names.items[i], error);
@@ -160,22 +164,23 @@ enum folder_check out_folder_check(struct out_folder *folder, struct error *erro
 {
     enum folder_check result = lock_folder(folder, error);
     for (size_t i = 0; i < folder->declared.count && result == FOLDER_READY; i++)
-        result = check_declared(folder, folder->declared.items[i], error);
+        result = check_declared_name(folder, folder->declared.items[i], error);
     staging_close(&folder->stage);
     return result;
 }
 
 /* ---- moving files into place ---- */
 
-static bool any_file(const char *path)
+static bool accept_any_file(const char *path)
 {
     (void)path;
     return true;
 }
 
-/* Gives the new file the old one's permissions, and syncs it, which gnuplot does not do. */
-static bool prepare_file(const struct out_folder *folder, const char *name, struct manifest *fresh,
-                         struct error *error)
+/* Prepares a staged file for its move into place, and lists it in `fresh`. The file gets the
+ * permissions of the file that it replaces. It is also synced, which gnuplot does not do. */
+static bool prepare_staged_file(const struct out_folder *folder, const char *name,
+                                struct manifest *fresh, struct error *error)
 {
     const struct joined_path staged = staged_path(folder, name);
     mode_t old_mode = file_mode(final_path(folder, name).text);
@@ -184,35 +189,37 @@ static bool prepare_file(const struct out_folder *folder, const char *name, stru
         return refuse_clash(folder, name, error);
     int file = open(staged.text, O_RDWR | O_CLOEXEC);
     if (file < 0)
-        return cannot_write(folder, name, error);
+        return report_write_error(folder, name, error);
     if (old_mode)
         fchmod(file, old_mode & 0777);
     bool synced = fsync(file) == 0;
     close(file);
     if (!synced || !manifest_hash_file(staged.text, &hash))
-        return cannot_write(folder, name, error);
+        return report_write_error(folder, name, error);
     manifest_add(fresh, name, hash);
     return directories_make(final_path(folder, subfolder_of(name).text).text, error);
 }
 
-static bool list_new_files(const struct out_folder *folder, struct manifest *fresh,
-                           struct error *error)
+static bool prepare_all_staged_files(const struct out_folder *folder, struct manifest *fresh,
+                                     struct error *error)
 {
     struct paths files = {0};
-    bool ok = paths_add_recursively(&files, text_of(&folder->stage.path), any_file, error);
+    bool ok = paths_add_recursively(&files, text_of(&folder->stage.path), accept_any_file, error);
     for (size_t i = 0; i < files.count && ok; i++)
-        ok = prepare_file(folder, files.items[i] + folder->stage.path.count + 1, fresh, error);
+        ok = prepare_staged_file(folder, files.items[i] + folder->stage.path.count + 1, fresh,
+                                 error);
     paths_close(&files);
     return ok;
 }
 
-/* An unlisted file that only matches a pattern may be the user's copy of some output. It stays. */
+/* Lists the old output files to replace or delete. A file that matches a wildcard but is not in
+ * the manifest is kept, because it may be the user's copy. */
 static void list_old_files(const struct out_folder *folder, const struct paths *patterns,
                            struct manifest *old)
 {
     for (size_t i = 0; i < patterns->count; i++) {
         struct paths names = {0};
-        add_matches(folder, patterns->items[i], &names);
+        add_matching_names(folder, patterns->items[i], &names);
         for (size_t k = 0; k < names.count; k++) {
             const char *name = names.items[k];
             uint64_t hash;
@@ -228,7 +235,7 @@ static void list_old_files(const struct out_folder *folder, const struct paths *
 static bool move_into_place(const struct out_folder *folder, const char *name, struct error *error)
 {
     return rename(staged_path(folder, name).text, final_path(folder, name).text) == 0 ||
-           cannot_write(folder, name, error);
+           report_write_error(folder, name, error);
 }
 
 static bool stage_manifest(const struct out_folder *folder, struct error *error)
@@ -281,7 +288,8 @@ bool out_folder_uninterrupted(const struct out_folder *folder, struct error *err
            refuse(error, "interrupted, so no page or chart was written to %.300s", folder->path);
 }
 
-/* An error should name the file that the user asked for, not its staged copy. */
+/* Unlocks the folder and returns `ok`. On failure, removes the staging folder from the path in
+ * `error`, so that the message names the file that the user asked for. */
 static bool unlock_folder(struct out_folder *folder, bool ok, struct error *error)
 {
     if (!ok && folder->stage.path.count) {
@@ -298,7 +306,7 @@ bool out_folder_end(struct out_folder *folder, bool written, struct error *error
 {
     struct manifest old = {0}, fresh = {0};
     must(!written || folder->stage.path.count);
-    bool ok = written && list_new_files(folder, &fresh, error);
+    bool ok = written && prepare_all_staged_files(folder, &fresh, error);
     if (ok) {
         list_old_files(folder, &folder->declared, &old);
         list_old_files(folder, &folder->retired, &old);

@@ -34,8 +34,8 @@ enum folder_check {
 /* Checks that all declared names can be written. Creates the folder if it is missing. */
 enum folder_check out_folder_check(struct out_folder *folder, struct error *error);
 
-/* Locks the folder, and returns an empty one to write into, or NULL on failure. From now on, SIGINT
- * and SIGTERM are only noted (sim/base/interrupt.h). */
+/* Locks the output folder, and returns the path of an empty staging folder to write into, or
+ * NULL on failure. From now on, SIGINT and SIGTERM only set a flag (sim/base/interrupt.h). */
 const char *out_folder_begin(struct out_folder *folder, struct error *error);
 /* Returns true if the staged file with this name may be moved into place. */
 bool out_folder_accepts(const struct out_folder *folder, const char *name);

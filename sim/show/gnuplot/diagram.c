@@ -23,7 +23,7 @@ enum {
     POINTS = 10,
     TEXT_COLUMNS = 120,
     PNG_SCALE = 2,
-    CROWD_BYTES = 16000, /* the data of about a thousand dots: more are drawn smaller */
+    CROWD_BYTES = 16000, /* above this much data (about 1,000 dots), dots are drawn smaller */
     X_TICK = 48,         /* the least distance between ticks */
     Y_TICK = 34,
 };
@@ -34,7 +34,8 @@ static const char *const colours[] = {
     [ORANGE] = "#e69f00", [SKY] = "#56b4e9",       [BLACK] = "#000000"};
 _Static_assert(countof(colours) == COLOURS, "every colour has its number");
 
-/* One layout of a diagram. It is written twice: first without `out`, to find its height. */
+/* A diagram laid out for one width. The header is laid out twice: first with `out` NULL, only to
+ * measure its height. */
 struct layout {
     const struct diagram *diagram;
     uint32_t width, height;
@@ -69,7 +70,7 @@ void series_words(struct series *series, const double place[2], const char *word
     text_add(&series->data, "\n");
 }
 
-/* gnuplot reads the name of a tick as a format. */
+/* Doubles each % in the name, because gnuplot treats a tick label as a format string. */
 void axis_name_tick(struct axis *axis, double at, const char *name)
 {
     struct text format = {0};
@@ -105,7 +106,7 @@ void diagram_close(struct diagram *diagram)
 
 /* ---- data ---- */
 
-static void write_data(const void *of, FILE *out)
+static void write_data_file(const void *of, FILE *out)
 {
     static const char *const columns[] = {[SERIES_LINE] = "x, y",
                                           [SERIES_STEPS] = "x, y",
@@ -156,7 +157,7 @@ double axis_share(const struct axis *axis, double value)
                      : (value - axis->from) / (axis->to - axis->from);
 }
 
-static bool in_seconds(const struct axis *axis)
+static bool is_shown_in_seconds(const struct axis *axis)
 {
     return axis->time && axis->to > 1000;
 }
@@ -166,7 +167,8 @@ static struct text axis_label(const struct axis *axis)
     struct text label = {0};
     text_add(&label, "%s", axis->label);
     if (axis->time)
-        text_add(&label, " (%s%s)", in_seconds(axis) ? "s" : "ms", axis->log ? ", log scale" : "");
+        text_add(&label, " (%s%s)", is_shown_in_seconds(axis) ? "s" : "ms",
+                 axis->log ? ", log scale" : "");
     else if (axis->log && !strstr(axis->label, "log scale"))
         text_add(&label, ", log scale");
     return label;
@@ -174,7 +176,7 @@ static struct text axis_label(const struct axis *axis)
 
 static void add_tick(const struct axis *axis, double at, struct text *ticks)
 {
-    double shown = in_seconds(axis) ? at / 1000 : at;
+    double shown = is_shown_in_seconds(axis) ? at / 1000 : at;
     if (at < axis->from || at > axis->to || (axis->whole && (at < 0 || at >= 0x1p63)))
         return;
     text_add(ticks, "%s'", ticks->count ? ", " : "");
@@ -198,7 +200,7 @@ static void add_log_ticks(const struct axis *axis, double most, struct text *tic
 }
 
 /* Adds evenly spaced ticks: at most `most` steps of 1, 2 or 5 times a power of ten. */
-static void add_ticks(const struct axis *axis, double most, struct text *ticks)
+static void add_linear_ticks(const struct axis *axis, double most, struct text *ticks)
 {
     double least = (axis->to - axis->from) / most, power = pow(10, floor(log10(least)));
     double digit = least / power;
@@ -218,7 +220,7 @@ static void write_axis(const struct axis *axis, const char *name, double most_ti
     if (axis->ticks.count)
         text_add(&ticks, "%s", text_of(&axis->ticks));
     else if (axis->from < axis->to)
-        (axis->log ? add_log_ticks : add_ticks)(axis, most_ticks, &ticks);
+        (axis->log ? add_log_ticks : add_linear_ticks)(axis, most_ticks, &ticks);
     fprintf(out, "set grid %s%stics\nset %stics nomirror out scale %s font ',%d'",
             axis->lanes ? "no" : "", name, name, axis->lanes ? "0" : "0.5", POINTS);
     if (ticks.count)
@@ -297,7 +299,7 @@ static void write_wrapped_text(struct layout *layout, double x, struct words wor
     text_close(&all);
 }
 
-static void write_swatch(const struct layout *layout, double x, const struct series *series)
+static void write_legend_swatch(const struct layout *layout, double x, const struct series *series)
 {
     const char *colour = colours[series->colour];
     bool faint = series->kind == SERIES_AREA || series->kind == SERIES_TRACE;
@@ -334,7 +336,7 @@ static void write_legend(struct layout *layout)
             layout->y = end;
         }
         uint32_t row = layout->y;
-        write_swatch(layout, x, series);
+        write_legend_swatch(layout, x, series);
         write_wrapped_text(layout, x + SWATCH, (struct words){series->name, "#000000", POINTS});
         end = layout->y;
         layout->y = row;
@@ -343,29 +345,31 @@ static void write_legend(struct layout *layout)
     layout->y = end;
 }
 
-static double mark_width(const struct series *series)
+static double mark_label_width(const struct series *series)
 {
     return series->kind == SERIES_MARK
                ? estimate_text_width(series->name, strlen(series->name), POINTS) + SPACE / 2.0
                : 0;
 }
 
-/* Writes one row of mark labels, each as near to its vertical line as its neighbours allow, and
- * connected to it. Returns the index of the first series that did not fit. */
+/* Writes one row of labels for the vertical marker lines. Each label goes as near to its line as
+ * its neighbours allow, with a connector. Returns the index of the first series that did not fit in
+ * the row. */
 static size_t write_mark_labels(struct layout *layout, size_t first)
 {
     const struct diagram *diagram = layout->diagram;
     double rest = 0, free_from = MARGIN, room = layout->width - MARGIN;
     size_t end = first;
-    for (; end < diagram->count && (rest <= 0 || rest + mark_width(&diagram->series[end]) <= room);
+    for (; end < diagram->count &&
+           (rest <= 0 || rest + mark_label_width(&diagram->series[end]) <= room);
          end++)
-        rest += mark_width(&diagram->series[end]);
+        rest += mark_label_width(&diagram->series[end]);
     uint32_t rows = rest > 0;
     for (size_t i = first; i < end; i++) {
         const struct series *mark = &diagram->series[i];
         if (mark->kind != SERIES_MARK)
             continue;
-        double width = mark_width(mark),
+        double width = mark_label_width(mark),
                rule = layout->left +
                       axis_share(&diagram->x, mark->at) * (layout->width - layout->left - RIGHT);
         double x = fmax(free_from, fmin(rule - width / 2, layout->width - rest));
@@ -484,7 +488,9 @@ static void write_script(const void *of, FILE *out)
     text_close(&quoted);
 }
 
-static const char *title_of(const void *of, size_t part)
+/* Returns the diagram's title for part 0, and the name of series `part` - 1 otherwise, or
+ * NULL. */
+static const char *diagram_or_series_title(const void *of, size_t part)
 {
     const struct diagram *diagram = ((const struct layout *)of)->diagram;
     if (!part)
@@ -493,7 +499,7 @@ static const char *title_of(const void *of, size_t part)
 }
 
 /* Adds the tooltip data: a line with the panel's position, then the points (wide layout only). */
-static void add_values(const void *of, struct text *xml)
+static void add_tooltip_data(const void *of, struct text *xml)
 {
     const struct layout *layout = of;
     text_add(xml, "%u %u %u %u", layout->left, layout->width - layout->left - RIGHT, FOOT,
@@ -522,10 +528,10 @@ enum drawn diagram_draw(const struct diagram *diagram, const char *folder, const
     return gnuplot_draw(&(struct drawing){.folder = folder,
                                           .name = name,
                                           .of = &wide,
-                                          .data = write_data,
+                                          .data = write_data_file,
                                           .script = write_script,
-                                          .title = title_of,
-                                          .values = add_values,
+                                          .title = diagram_or_series_title,
+                                          .values = add_tooltip_data,
                                           .width = wide.width,
                                           .height = wide.height,
                                           .png_scale = PNG_SCALE,

@@ -42,8 +42,8 @@ struct axis {
     const char *label; /* the quantity, with its unit unless `time` is set */
     bool time;         /* values are in ms, and shown in s if `to` is above a second */
     bool log, whole;   /* logarithmic scale; ticks only at whole numbers */
-    bool tail;         /* see tail_axis */
-    bool lanes;        /* its ticks name rows: it has no grid */
+    bool tail;         /* counts nines: 0.9, 0.99 and 0.999 are evenly spaced */
+    bool lanes;        /* its ticks label lanes, so it has no grid */
     double from, to;   /* the range; if both are 0, it fits the data */
     struct text ticks; /* custom ticks, such as "'0.9' 1, '0.99' 2"; may be empty */
 };
@@ -90,14 +90,14 @@ enum drawn diagram_draw(const struct diagram *diagram, const char *folder, const
                         struct error *error);
 void diagram_close(struct diagram *diagram);
 
-/* Adds a line of XML text for each point of the diagram's curves: its relative x and y in the
- * panel, and its tooltip. Defined in values.c. */
+/* Adds the tooltip data as XML text. Each point of the diagram's curves gets a line with its
+ * relative x and y in the panel, and its tooltip. Defined in values.c. */
 void diagram_values(const struct diagram *diagram, struct text *xml);
 
 /* ---- curve.c: distributions ---- */
 
-/* Samples to draw. `items` holds `count` values in ascending order; the rest of the `all` samples
- * rank above every value. */
+/* Samples to draw. `items` holds `count` values in ascending order. The remaining `all` -
+ * `count` samples have no value, and rank above all others. */
 struct drawn_samples {
     double *items;
     size_t count, all;
@@ -121,8 +121,8 @@ void series_percentiles(struct series *series, const struct drawn_samples *sampl
 double tail_place(double share);
 /* Sets up a tail axis that ends at 0.9999, with its label and ticks in percent. */
 void tail_axis(struct axis *axis);
-/* Adds the quantiles as a line over a tail axis, with their distribution-free 95 % band, as far as
- * there are enough samples to bound them. */
+/* Adds the quantiles as a line over a tail axis (0.9, 0.99, ...), with a distribution-free 95 %
+ * confidence band. Only quantiles with enough samples for that band are drawn. */
 void diagram_add_tail(struct diagram *diagram, const struct drawn_samples *samples,
                       enum colour colour, const char *name);
 

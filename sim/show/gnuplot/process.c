@@ -14,7 +14,8 @@ int gnuplot_run(const char *folder, const char *script)
     fflush(stdout);
     pid_t child = fork();
     if (child == 0) {
-        /* In an ASCII locale, "set encoding utf8" prints a warning. */
+        /* Use a UTF-8 locale: in an ASCII locale, gnuplot's "set encoding utf8" prints a
+         * warning. */
         setenv("LC_ALL", "C.UTF-8", 1);
         if (chdir(folder) == 0)
             execlp("gnuplot", "gnuplot", "-d", script, (char *)NULL);

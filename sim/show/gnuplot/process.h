@@ -2,7 +2,7 @@
 #ifndef SIM_SHOW_GNUPLOT_PROCESS_H
 #define SIM_SHOW_GNUPLOT_PROCESS_H
 
-enum { NO_GNUPLOT = 125 }; /* not 127, which is the status of a gnuplot that lacks a library */
+enum { NO_GNUPLOT = 125 }; /* not 127: gnuplot exits with that if a shared library is missing */
 
 /* Runs the script in the folder, without the user's own gnuplot settings. Returns gnuplot's exit
  * status, or NO_GNUPLOT if it is not installed. */

@@ -10,7 +10,7 @@
 /* The minimum distance between tooltip points of a dense curve, as a share of the panel. */
 #define LEAST_DISTANCE .012
 
-static void add_value(const struct axis *axis, double value, struct text *text)
+static void format_axis_value(const struct axis *axis, double value, struct text *text)
 {
     if (isinf(value))
         text_add(text, "unknown");
@@ -24,34 +24,35 @@ static void add_value(const struct axis *axis, double value, struct text *text)
 }
 
 /* Adds one tooltip, such as "p50: 1.23 s (1.2 s to 1.25 s) at 5 %". `row` is x, y, low, high. */
-static void add_point(const struct diagram *diagram, const struct series *series, const double *row,
-                      struct text *text)
+static void add_point_tooltip(const struct diagram *diagram, const struct series *series,
+                              const double *row, struct text *text)
 {
     bool across = diagram->y.lanes;
     const struct axis *axis = across ? &diagram->x : &diagram->y;
     if (series->name)
         text_add(text, "%s: ", series->name);
     text_add(text, "%s", series->kind == SERIES_FLOORS ? "at least " : "");
-    add_value(axis, row[!across], text);
+    format_axis_value(axis, row[!across], text);
     if (row[2] < row[3]) {
         text_add(text, " (");
-        add_value(axis, row[2], text);
+        format_axis_value(axis, row[2], text);
         text_add(text, " to ");
-        add_value(axis, row[3], text);
+        format_axis_value(axis, row[3], text);
         text_add(text, ")");
     }
     if (!across) {
         text_add(text, " at ");
-        add_value(&diagram->x, row[0], text);
+        format_axis_value(&diagram->x, row[0], text);
     }
 }
 
-static bool is_inside(double share)
+static bool is_inside_panel(double share)
 {
     return share > -1e-6 && share < 1 + 1e-6;
 }
 
-static void add_series(const struct diagram *diagram, const struct series *series, struct text *xml)
+static void add_series_tooltips(const struct diagram *diagram, const struct series *series,
+                                struct text *xml)
 {
     bool is_dense = series->kind == SERIES_LINE || series->kind == SERIES_STEPS;
     double last[2] = {-1, -1};
@@ -63,13 +64,13 @@ static void add_series(const struct diagram *diagram, const struct series *serie
             row[i] = strtod(line, &end);
         double x = axis_share(&diagram->x, row[0]);
         double y = axis_share(&diagram->y, row[1]);
-        if (!is_inside(x) || !is_inside(y) ||
+        if (!is_inside_panel(x) || !is_inside_panel(y) ||
             (is_dense && fabs(x - last[0]) + fabs(y - last[1]) < LEAST_DISTANCE))
             continue;
         last[0] = x;
         last[1] = y;
         text_clear(&words);
-        add_point(diagram, series, row, &words);
+        add_point_tooltip(diagram, series, row, &words);
         text_add(xml, "\n%.3f %.3f ", x, y);
         html_escaped(xml, text_of(&words));
     }
@@ -81,5 +82,5 @@ void diagram_values(const struct diagram *diagram, struct text *xml)
     for (const struct series *one = diagram->series; one < diagram->series + diagram->count; one++)
         if (one->kind == SERIES_LINE || one->kind == SERIES_STEPS || one->kind == SERIES_POINTS ||
             one->kind == SERIES_CURVE || one->kind == SERIES_SPANS || one->kind == SERIES_FLOORS)
-            add_series(diagram, one, xml);
+            add_series_tooltips(diagram, one, xml);
 }

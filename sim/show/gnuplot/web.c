@@ -170,7 +170,7 @@ static void add_svg(struct text *html, const char *svg, const char *prefix, cons
 
 /* Adds links to the chart's files. Chart names come from text_file_name, so they are safe in
  * URLs. */
-static void add_downloads(const struct web_figure *figure, struct text *html)
+static void add_download_links(const struct web_figure *figure, struct text *html)
 {
     static const char *const formats[][2] = {{"svg", "SVG"}, {"png", "PNG"}, {"pdf", "PDF"}};
     struct text path = {0};
@@ -208,7 +208,7 @@ void web_figure(struct doc *doc, const struct web_figure *figure)
         }
         text_add(html, "<figcaption>");
         html_escaped(html, figure->caption);
-        add_downloads(figure, html);
+        add_download_links(figure, html);
         text_add(html, "</figcaption>\n</figure>\n");
     }
     free(layouts[0]);

@@ -23,7 +23,8 @@ bool web_write(const struct web_page *page, struct doc *body, struct error *erro
 /* Prints the path of the folder's index.html on stdout. */
 void web_print_path(const char *folder);
 
-/* Writes results.csv and results.json into a page's folder, and frees the tree. */
+/* Writes the table to results.csv and `tree` to results.json, in a page's folder. Frees
+ * `tree`. */
 bool web_write_table(const char *folder, const struct results_table *table, struct cJSON *tree,
                      struct error *error);
 void web_declare_table(struct out_folder *folder);

@@ -24,7 +24,7 @@ void tree_add_live_changes(cJSON *object, const struct settings *changes)
         cJSON_AddItemToArray(list, cJSON_CreateString(changes->items[i]));
 }
 
-static cJSON *tree_of_incident(const struct cluster_state *cluster,
+static cJSON *incident_to_json(const struct cluster_state *cluster,
                                const struct live_incident *incident)
 {
     struct record refused = {.kind = RECORD_DISCONNECTED, .detail = incident->refusal};
@@ -55,5 +55,5 @@ void tree_add_live(cJSON *object, const struct run *run, const struct live_facts
     tree_add_unchecked_harms(live, harms_not_checked(run->cluster));
     list = cJSON_AddArrayToObject(live, "incidents");
     for (size_t i = 0; i < facts->incident_count; i++)
-        cJSON_AddItemToArray(list, tree_of_incident(run->cluster, &facts->incidents[i]));
+        cJSON_AddItemToArray(list, incident_to_json(run->cluster, &facts->incidents[i]));
 }

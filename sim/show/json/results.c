@@ -20,7 +20,7 @@ void tree_add_bounds(cJSON *object, const char *name, struct result_bounds bound
         cJSON_AddItemToArray(pair, tree_of_value(value_of(i ? bounds.high : bounds.low)));
 }
 
-static void add_times(cJSON *object, const struct result_times *times)
+static void add_time_statistics(cJSON *object, const struct result_times *times)
 {
     tree_add_count(object, "count", times->count);
     add_time(object, "p50", times->p50);
@@ -32,7 +32,8 @@ static void add_times(cJSON *object, const struct result_times *times)
         tree_add_bounds(object, "p99_interval", times->p99_bounds);
 }
 
-static void add_count(cJSON *parent, const char *name, struct result_count count, uint64_t runs)
+static void add_count_statistics(cJSON *parent, const char *name, struct result_count count,
+                                 uint64_t runs)
 {
     cJSON *object = cJSON_AddObjectToObject(parent, name);
     tree_add_count(object, "total", count.total);
@@ -46,19 +47,19 @@ static void add_count(cJSON *parent, const char *name, struct result_count count
 
 /* Adds "convergence", "term_churn" and "failover", with the fields that Raft leaders and partition
  * leaders have in common. */
-static void add_leaders(cJSON *parent, const struct leader_results *leaders, uint64_t runs)
+static void add_leader_results(cJSON *parent, const struct leader_results *leaders, uint64_t runs)
 {
     cJSON *object = cJSON_AddObjectToObject(parent, "convergence");
-    add_times(object, &leaders->convergence);
+    add_time_statistics(object, &leaders->convergence);
     tree_add_count(object, "not_converged", leaders->unconverged);
     object = cJSON_AddObjectToObject(parent, "term_churn");
-    add_count(object, "elections", leaders->elections, runs);
-    add_count(object, "leader_changes", leaders->changes, runs);
+    add_count_statistics(object, "elections", leaders->elections, runs);
+    add_count_statistics(object, "leader_changes", leaders->changes, runs);
     cJSON *causes = cJSON_AddArrayToObject(cJSON_AddObjectToObject(parent, "failover"), "causes");
     for (uint32_t i = 0; i < leaders->cause_count; i++) {
         object = cJSON_CreateObject();
         tree_add_text(object, "cause", leaders->failover[i].name);
-        add_times(object, &leaders->failover[i].times);
+        add_time_statistics(object, &leaders->failover[i].times);
         tree_add_count(object, "not_ended", leaders->failover[i].times.unended);
         cJSON_AddItemToArray(causes, object);
     }
@@ -88,7 +89,7 @@ static void add_rates(cJSON *parent, const struct change_rates *rates)
     text_close(&words);
 }
 
-static void add_first_terms(cJSON *object, struct first_terms first)
+static void add_first_term_wins(cJSON *object, struct first_terms first)
 {
     bool any = first.elections > 0;
     tree_add_count(object, "won", first.elections);
@@ -100,27 +101,27 @@ static void add_first_terms(cJSON *object, struct first_terms first)
 void tree_add_results(cJSON *parent, const struct results *results)
 {
     cJSON *all = cJSON_AddObjectToObject(parent, "results");
-    add_leaders(all, &results->raft, results->runs);
+    add_leader_results(all, &results->raft, results->runs);
     cJSON *object = cJSON_GetObjectItemCaseSensitive(all, "convergence");
     cJSON *cold_start = cJSON_AddObjectToObject(object, "cold_start");
-    add_times(cold_start, &results->cold_starts);
-    add_first_terms(cold_start, results->cold_first_terms);
-    add_times(cJSON_AddObjectToObject(cold_start, "client_wait"), &results->cold_waits);
+    add_time_statistics(cold_start, &results->cold_starts);
+    add_first_term_wins(cold_start, results->cold_first_terms);
+    add_time_statistics(cJSON_AddObjectToObject(cold_start, "client_wait"), &results->cold_waits);
     cJSON_AddBoolToObject(object, "followers_seen", !results->followers_unseen);
-    add_first_terms(object, results->first_terms);
+    add_first_term_wins(object, results->first_terms);
     object = cJSON_GetObjectItemCaseSensitive(all, "term_churn");
-    add_count(object, "terms", results->terms, results->runs);
-    add_count(object, "failed_terms", results->failed_terms, results->runs);
+    add_count_statistics(object, "terms", results->terms, results->runs);
+    add_count_statistics(object, "failed_terms", results->failed_terms, results->runs);
     tree_add_value(object, "terms_per_minute", results->terms_per_minute);
     object = cJSON_GetObjectItemCaseSensitive(all, "failover");
     tree_add_value(object, "leaderless_share", results->leaderless_share);
     tree_add_count(object, "skipped_by_total_ms", results->unchecked_failovers);
     object = cJSON_AddObjectToObject(object, "client_wait");
-    add_times(object, &results->waits);
+    add_time_statistics(object, &results->waits);
     tree_add_count(object, "not_ended", results->waits.unended);
     if (results->rates.given)
         add_rates(all, &results->rates);
     if (results->topics)
-        add_leaders(cJSON_AddObjectToObject(all, "partitions"), &results->partitions,
-                    results->runs);
+        add_leader_results(cJSON_AddObjectToObject(all, "partitions"), &results->partitions,
+                           results->runs);
 }

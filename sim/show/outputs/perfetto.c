@@ -82,7 +82,8 @@ static void add_event(struct trace *trace, uint64_t at_us, cJSON *event)
 }
 
 /* Names a thread, or the process if the thread's number is 0, and sets its sort order. */
-static void add_name(struct trace *trace, const struct thread *thread, const char *name)
+static void name_thread_or_process(struct trace *trace, const struct thread *thread,
+                                   const char *name)
 {
     bool process = thread->number == 0;
     cJSON *event = event_new("M", process ? "process_name" : "thread_name", thread);
@@ -110,7 +111,7 @@ static const struct thread *reserve_thread(struct trace *trace, struct track *tr
         text_add(&name, "%s", track->name.text);
         if (at > 0)
             text_add(&name, " %zu", at + 1);
-        add_name(trace, &track->threads[at], text_of(&name));
+        name_thread_or_process(trace, &track->threads[at], text_of(&name));
         text_close(&name);
     }
     track->threads[at].free_us = to_ns / NS_PER_US;
@@ -134,7 +135,8 @@ static void add_track_slice(struct trace *trace, struct track *track, const char
     add_slice(trace, reserve_thread(trace, track, slice.from_ns, slice.to_ns), name, slice);
 }
 
-static void add_instant(struct trace *trace, struct track *track, const char *name, uint64_t at_ns)
+static void add_instant_event(struct trace *trace, struct track *track, const char *name,
+                              uint64_t at_ns)
 {
     cJSON *event = event_new("i", name, reserve_thread(trace, track, at_ns, at_ns));
     cJSON_AddStringToObject(event, "s", "t");
@@ -184,7 +186,7 @@ static void add_faults(struct trace *trace, struct track *track)
     }
 }
 
-static void add_scenario(struct trace *trace)
+static void add_scenario_tracks(struct trace *trace)
 {
     const struct run *run = trace->report->run;
     const struct judge *judge = &run->cluster->stream->judge;
@@ -193,12 +195,13 @@ static void add_scenario(struct trace *trace)
     struct track outages = {.name = {"outages"}, .process = SCENARIO_PROCESS};
     struct track faults = {.name = {"faults"}, .process = SCENARIO_PROCESS};
     struct track broken = {.name = {"broken rule"}, .process = SCENARIO_PROCESS};
-    add_name(trace, &(struct thread){.process = SCENARIO_PROCESS}, trace->scenario->name);
+    name_thread_or_process(trace, &(struct thread){.process = SCENARIO_PROCESS},
+                           trace->scenario->name);
     for (uint32_t i = 0; i < count; i++)
         add_outage(trace, &outages, &episodes[i]);
     add_faults(trace, &faults);
     if (judge->broken)
-        add_instant(trace, &broken, judge->rule, judge->at_ns);
+        add_instant_event(trace, &broken, judge->rule, judge->at_ns);
     free(outages.threads);
     free(faults.threads);
     free(broken.threads);
@@ -206,7 +209,7 @@ static void add_scenario(struct trace *trace)
 
 /* ---- nodes ---- */
 
-static void add_roles(struct trace *trace, struct track *track, uint32_t node)
+static void add_role_slices(struct trace *trace, struct track *track, uint32_t node)
 {
     const struct lane *lane = strip_lane(trace->report->strip, node);
     for (size_t i = 0; i < lane->count; i++) {
@@ -242,8 +245,8 @@ static void add_campaigns(struct trace *trace, struct track *track, uint32_t nod
     }
 }
 
-/* The importance of each record kind. A step's slice is named after its highest-ranking record.
- * Kinds with rank 0 are not shown. */
+/* The importance of each kind of trace event. A step's slice is named after its most important
+ * event. Kinds with rank 0 are not shown. */
 static const uint8_t ranks[RECORD_KINDS] = {
     [RECORD_SENT] = 1,
     [RECORD_DELIVERED] = 2,
@@ -266,14 +269,15 @@ static bool is_message(const struct recorded_event *recorded_event)
            recorded_event->record.kind == RECORD_DELIVERED;
 }
 
-static uint8_t rank_of(const struct recorded_event *recorded_event)
+static uint8_t event_importance(const struct recorded_event *recorded_event)
 {
     return is_message(recorded_event) && !(recorded_event->flags & RECORDED_ARROW)
                ? 0
                : ranks[recorded_event->record.kind];
 }
 
-static void add_sentence(const struct trace *trace, const struct record *record, struct text *text)
+static void describe_trace_event(const struct trace *trace, const struct record *record,
+                                 struct text *text)
 {
     if (record->kind != RECORD_SENT && record->kind != RECORD_DELIVERED) {
         record_sentence(trace->scenario, record, text);
@@ -286,7 +290,8 @@ static void add_sentence(const struct trace *trace, const struct record *record,
              trace->scenario->nodes[record->peer].name);
 }
 
-/* Adds one end of a message's arrow. Both ends use the number of the sending record as their id. */
+/* Adds one end of a message's arrow. Both ends use the number of the send event as their id,
+ * which links them. */
 static void add_arrow(struct trace *trace, const struct thread *thread, size_t at)
 {
     const struct recorded_event *recorded_event = &trace->recording->recorded_events[at];
@@ -302,9 +307,9 @@ static void add_arrow(struct trace *trace, const struct thread *thread, size_t a
     add_event(trace, recorded_event->record.at_ns / NS_PER_US, event);
 }
 
-/* Adds a slice for one step of a node, which begins with record `first`. `next_ns` is the time of
- * the node's next step. */
-static void add_step(struct trace *trace, struct track *track, size_t first, uint64_t next_ns)
+/* Adds a slice for one step of a node. `first` is the index of the step's first trace event, and
+ * `next_ns` is the time of the node's next step. */
+static void add_step_slice(struct trace *trace, struct track *track, size_t first, uint64_t next_ns)
 {
     const struct recorded_event *recorded_events = trace->recording->recorded_events,
                                 *best = &recorded_events[first];
@@ -318,17 +323,17 @@ static void add_step(struct trace *trace, struct track *track, size_t first, uin
            recorded_events[end].event == recorded_events[first].event;
          end++) {
         if (recorded_events[end].record.node != recorded_events[first].record.node ||
-            !rank_of(&recorded_events[end]))
+            !event_importance(&recorded_events[end]))
             continue;
         text_clear(&text);
-        add_sentence(trace, &recorded_events[end].record, &text);
+        describe_trace_event(trace, &recorded_events[end].record, &text);
         cJSON_AddItemToArray(records, cJSON_CreateString(text_of(&text)));
-        if (rank_of(&recorded_events[end]) > rank_of(best))
+        if (event_importance(&recorded_events[end]) > event_importance(best))
             best = &recorded_events[end];
     }
     const struct thread *thread = reserve_thread(trace, track, slice.from_ns, slice.to_ns);
     text_clear(&text);
-    add_sentence(trace, &best->record, &text);
+    describe_trace_event(trace, &best->record, &text);
     add_slice(trace, thread, text_of(&text), slice);
     for (size_t i = first; i < end; i++)
         if (recorded_events[i].record.node == recorded_events[first].record.node)
@@ -336,24 +341,24 @@ static void add_step(struct trace *trace, struct track *track, size_t first, uin
     text_close(&text);
 }
 
-static void add_steps(struct trace *trace, struct track *track, uint32_t node)
+static void add_step_slices(struct trace *trace, struct track *track, uint32_t node)
 {
     const struct recorded_event *recorded_events = trace->recording->recorded_events;
     size_t last = SIZE_MAX;
     for (size_t i = 0; i < trace->recording->count; i++) {
-        if (recorded_events[i].record.node != node || !rank_of(&recorded_events[i]))
+        if (recorded_events[i].record.node != node || !event_importance(&recorded_events[i]))
             continue;
         if (last != SIZE_MAX && recorded_events[last].event == recorded_events[i].event)
             continue;
         if (last != SIZE_MAX)
-            add_step(trace, track, last, recorded_events[i].record.at_ns);
+            add_step_slice(trace, track, last, recorded_events[i].record.at_ns);
         last = i;
     }
     if (last != SIZE_MAX)
-        add_step(trace, track, last, NS_MAX);
+        add_step_slice(trace, track, last, NS_MAX);
 }
 
-static void add_losses(struct trace *trace, struct track *track, uint32_t node)
+static void add_lost_messages(struct trace *trace, struct track *track, uint32_t node)
 {
     for (size_t i = 0; i < trace->recording->count; i++) {
         const struct record *record = &trace->recording->recorded_events[i].record;
@@ -362,12 +367,12 @@ static void add_losses(struct trace *trace, struct track *track, uint32_t node)
         struct text name = {0};
         text_add(&name, "%s to %s lost: %s", raft_message_name(record->message),
                  trace->scenario->nodes[record->peer].name, record_detail_name(record));
-        add_instant(trace, track, text_of(&name), record->at_ns);
+        add_instant_event(trace, track, text_of(&name), record->at_ns);
         text_close(&name);
     }
 }
 
-static void add_connections(struct trace *trace, struct track *track, uint32_t node)
+static void add_connection_events(struct trace *trace, struct track *track, uint32_t node)
 {
     const uint8_t *kinds = KINDS(RECORD_STALLED, RECORD_DISCONNECTED, RECORD_CONNECTED);
     for (size_t i = 0; i < trace->recording->count; i++) {
@@ -380,12 +385,12 @@ static void add_connections(struct trace *trace, struct track *track, uint32_t n
             add_track_slice(trace, track, text_of(&name),
                             (struct slice){record->at_ns - record->value, record->at_ns, NULL});
         else
-            add_instant(trace, track, text_of(&name), record->at_ns);
+            add_instant_event(trace, track, text_of(&name), record->at_ns);
         text_close(&name);
     }
 }
 
-static void add_writes(struct trace *trace, struct track *track, uint32_t node)
+static void add_disk_writes(struct trace *trace, struct track *track, uint32_t node)
 {
     for (size_t i = 0; i < trace->recording->count; i++) {
         const struct recorded_event *recorded_event = &trace->recording->recorded_events[i];
@@ -400,19 +405,20 @@ static void add_writes(struct trace *trace, struct track *track, uint32_t node)
     }
 }
 
-static void add_node(struct trace *trace, uint32_t node)
+static void add_node_tracks(struct trace *trace, uint32_t node)
 {
     static const struct {
         struct short_text name;
         void (*add)(struct trace *trace, struct track *track, uint32_t node);
-    } tracks[] = {{{"role"}, add_roles},
+    } tracks[] = {{{"role"}, add_role_slices},
                   {{"campaigns"}, add_campaigns},
-                  {{"messages"}, add_steps},
-                  {{"lost messages"}, add_losses},
-                  {{"connections"}, add_connections},
-                  {{"disk"}, add_writes}};
+                  {{"messages"}, add_step_slices},
+                  {{"lost messages"}, add_lost_messages},
+                  {{"connections"}, add_connection_events},
+                  {{"disk"}, add_disk_writes}};
     uint32_t process = SCENARIO_PROCESS + node;
-    add_name(trace, &(struct thread){.process = process}, trace->scenario->nodes[node].name);
+    name_thread_or_process(trace, &(struct thread){.process = process},
+                           trace->scenario->nodes[node].name);
     for (size_t i = 0; i < countof(tracks); i++) {
         struct track track = {.name = tracks[i].name, .process = process};
         tracks[i].add(trace, &track, node);
@@ -422,8 +428,8 @@ static void add_node(struct trace *trace, uint32_t node)
 
 /* ---- partitions ---- */
 
-/* Adds the slice in which a broker leads the partition: from the end of the outage `last` to
- * `next_ns`. */
+/* Adds a slice for the time in which one broker leads the partition. It runs from the end of the
+ * outage `last` until `next_ns`. */
 static void add_leader_slice(struct trace *trace, struct track *track,
                              const struct partition_episode *last, uint64_t next_ns)
 {
@@ -435,7 +441,7 @@ static void add_leader_slice(struct trace *trace, struct track *track,
     text_close(&name);
 }
 
-static void add_partitions(struct trace *trace)
+static void add_partition_tracks(struct trace *trace)
 {
     const struct partition_episode *episodes;
     uint32_t count = measures_partitions(trace->report->run->measures, &episodes);
@@ -445,7 +451,7 @@ static void add_partitions(struct trace *trace)
         return;
     const struct partition_episode **last = allocate(partitions, sizeof *last);
     struct track *tracks = allocate(partitions, sizeof *tracks);
-    add_name(trace, &(struct thread){.process = process}, "partitions");
+    name_thread_or_process(trace, &(struct thread){.process = process}, "partitions");
     for (uint32_t i = 0; i < partitions; i++)
         tracks[i] = (struct track){.name = partition_name(trace->scenario, i), .process = process};
     for (uint32_t i = 0; i < count; i++) {
@@ -503,12 +509,12 @@ static void write_trace(const struct report *report, FILE *out)
 {
     struct trace trace = {
         .report = report, .scenario = report->run->scenario, .recording = report->recording};
-    /* keeps thread ids distinct from process ids */
+    /* Number the threads after the last process id, so that the ids never collide. */
     trace.threads = SCENARIO_PROCESS + trace.scenario->node_count + 1;
-    add_scenario(&trace);
+    add_scenario_tracks(&trace);
     for (uint32_t node = 1; node <= trace.scenario->node_count; node++)
-        add_node(&trace, node);
-    add_partitions(&trace);
+        add_node_tracks(&trace, node);
+    add_partition_tracks(&trace);
     stable_sort(trace.lines, trace.count, sizeof *trace.lines, compare_by_time);
     write_header(&trace, out);
     for (size_t i = 0; i < trace.count; i++) {

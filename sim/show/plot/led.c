@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-/* A broker gains or loses one partition. */
+/* A broker gains or loses the leadership of one partition. */
 struct move {
     uint64_t at_ns;
     uint32_t broker;
@@ -28,7 +28,8 @@ static int compare_moves(const void *a, const void *b)
     return x->at_ns == y->at_ns ? y->gains - x->gains : x->at_ns < y->at_ns ? -1 : 1;
 }
 
-static struct moves read_moves(const struct run *run, const struct isr_history *history)
+static struct moves collect_leadership_moves(const struct run *run,
+                                             const struct isr_history *history)
 {
     struct moves moves = {.count = 0};
     for (uint32_t partition = 0; partition < run->scenario->layout.partition_count; partition++) {
@@ -48,8 +49,8 @@ static struct moves read_moves(const struct run *run, const struct isr_history *
     return moves;
 }
 
-static void choose_lanes(struct led *led, const struct moves *moves, uint32_t nodes,
-                         uint32_t lanes_max)
+static void choose_busiest_brokers(struct led *led, const struct moves *moves, uint32_t nodes,
+                                   uint32_t lanes_max)
 {
     size_t *changes = allocate(nodes + 1, sizeof *changes);
     for (size_t i = 0; i < moves->count; i++) {
@@ -69,7 +70,7 @@ static void choose_lanes(struct led *led, const struct moves *moves, uint32_t no
     free(changes);
 }
 
-static void add_stretch(struct led *led, struct led_stretch stretch, uint64_t end_ns)
+static void add_leadership_period(struct led *led, struct led_stretch stretch, uint64_t end_ns)
 {
     enum { LABELS = 9 }; /* the number of labels that fit side by side on a phone */
     if (!stretch.partitions || stretch.to_ns <= stretch.from_ns)
@@ -83,9 +84,9 @@ static void add_stretch(struct led *led, struct led_stretch stretch, uint64_t en
 struct led led_read(const struct run *run, const struct strip *strip, uint32_t lanes_max)
 {
     struct led led = {.count = 0};
-    struct moves moves = read_moves(run, strip_isr(strip));
+    struct moves moves = collect_leadership_moves(run, strip_isr(strip));
     must(lanes_max <= LED_LANES_MAX);
-    choose_lanes(&led, &moves, run->scenario->node_count, lanes_max);
+    choose_busiest_brokers(&led, &moves, run->scenario->node_count, lanes_max);
     for (uint32_t lane = 0; lane < led.lane_count; lane++) {
         struct led_stretch open = {.lane = lane};
         for (size_t i = 0; i < moves.count; i++) {
@@ -93,13 +94,13 @@ struct led led_read(const struct run *run, const struct strip *strip, uint32_t l
             if (move->broker != led.brokers[lane])
                 continue;
             open.to_ns = move->at_ns;
-            add_stretch(&led, open, run->simulated_ns);
+            add_leadership_period(&led, open, run->simulated_ns);
             must(move->gains || open.partitions > 0);
             open.from_ns = move->at_ns;
             open.partitions = move->gains ? open.partitions + 1 : open.partitions - 1;
         }
         open.to_ns = run->simulated_ns;
-        add_stretch(&led, open, run->simulated_ns);
+        add_leadership_period(&led, open, run->simulated_ns);
     }
     free(moves.items);
     return led;

@@ -10,7 +10,7 @@ enum { LED_LANES_MAX = 12 };
 struct led {
     uint32_t brokers[LED_LANES_MAX]; /* the broker id of each lane; ids start at 1 */
     uint32_t lane_count;
-    uint32_t omitted; /* number of leading brokers without a lane (those that changed least) */
+    uint32_t omitted; /* brokers that led partitions but changed too little to get a lane */
     uint32_t most;    /* the most partitions that one broker led at once */
     /* A period in which a broker led a constant, nonzero number of partitions. */
     struct led_stretch {

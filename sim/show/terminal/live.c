@@ -92,7 +92,7 @@ void page_lateness(const struct page *page)
 
 /* Adds the line with extra spaces after commas and inside long words, so that JSON can be
  * wrapped. */
-static void add_breakable(struct text *text, const char *line)
+static void add_with_wrap_points(struct text *text, const char *line)
 {
     enum { WORD_MAX = 40 };
     for (size_t word = 0; *line; line++) {
@@ -115,7 +115,7 @@ static void print_incident(const struct page *page, const struct live_incident *
                  page_node(page, incident->node).text, record_detail_name(&refused));
     else
         text_add(text, "%s ", page_node(page, incident->node).text);
-    add_breakable(text, incident->words);
+    add_with_wrap_points(text, incident->words);
     if (incident->count > 1)
         text_add(text, " (%u times)", incident->count);
 }

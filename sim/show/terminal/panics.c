@@ -1,4 +1,5 @@
-/* Prints the PANICS section. It lists the nodes that panicked, which no scenario item explains. */
+/* Prints the PANICS section, which lists the nodes that panicked by themselves, rather than
+ * being crashed by the scenario. */
 #include "sim/show/terminal/page.h"
 
 static void print_lost_entries_panic(const struct page *page, uint32_t id)

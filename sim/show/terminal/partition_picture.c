@@ -33,14 +33,14 @@ static const struct glyph looks[] = {
 #undef X
 };
 
-static bool node_has_look(const struct page *page, uint32_t node, uint64_t at_ns, enum look look)
+static bool is_node_in_state(const struct page *page, uint32_t node, uint64_t at_ns, enum look look)
 {
     const struct lane *lane = strip_lane(page->report->strip, node);
     size_t at = lane_at(lane, at_ns);
     return (at == SIZE_MAX ? LOOK_ABSENT : lane->items[at].look) == look;
 }
 
-static bool disk_hangs(const struct page *page, uint32_t node, uint64_t at_ns)
+static bool is_disk_hung(const struct page *page, uint32_t node, uint64_t at_ns)
 {
     return fault_find(page->report->run->cluster,
                       (struct fault_query){.during = timespan_at(at_ns),
@@ -48,7 +48,7 @@ static bool disk_hangs(const struct page *page, uint32_t node, uint64_t at_ns)
                                            .effects = EFFECT(HANGS_WRITES)});
 }
 
-static bool is_in_gap(const struct page *page, uint32_t partition, uint64_t at_ns)
+static bool is_partition_unavailable(const struct page *page, uint32_t partition, uint64_t at_ns)
 {
     const struct partition_gap *gaps;
     size_t count = measures_partition_gaps(page->report->run->measures, &gaps);
@@ -64,15 +64,15 @@ static enum replica_look replica_look_at(const struct page *page, uint32_t parti
     const struct metadata_layout *layout = &page->scenario->layout;
     uint32_t broker = metadata_replica(layout, partition, position);
     const struct isr_change *is = isr_at(strip_isr(page->report->strip), partition, at_ns);
-    if (node_has_look(page, broker, at_ns, LOOK_DOWN) ||
-        node_has_look(page, broker, at_ns, LOOK_ABSENT))
+    if (is_node_in_state(page, broker, at_ns, LOOK_DOWN) ||
+        is_node_in_state(page, broker, at_ns, LOOK_ABSENT))
         return REPLICA_DOWN;
-    if (disk_hangs(page, broker, at_ns))
+    if (is_disk_hung(page, broker, at_ns))
         return REPLICA_HUNG;
-    if (node_has_look(page, broker, at_ns, LOOK_HELD))
+    if (is_node_in_state(page, broker, at_ns, LOOK_HELD))
         return REPLICA_HELD;
     if (is && is->leader == broker)
-        return is_in_gap(page, partition, at_ns) ? REPLICA_STUCK : REPLICA_LEADS;
+        return is_partition_unavailable(page, partition, at_ns) ? REPLICA_STUCK : REPLICA_LEADS;
     if (is && (is->leading & metadata_at(position)))
         return REPLICA_DEPOSED;
     return is && (is->isr & metadata_at(position)) ? REPLICA_IN_SYNC : REPLICA_OUT;
@@ -92,7 +92,7 @@ static uint64_t column_ns(const struct page *page, const struct scope *scope, ui
     return end_ns < over_ns ? end_ns : over_ns;
 }
 
-static uint32_t reached_columns(const struct page *page, const struct scope *scope)
+static uint32_t columns_before_run_end(const struct page *page, const struct scope *scope)
 {
     uint32_t columns = 0;
     while (columns < scope->columns && scope_ns(scope, columns) <= page->report->run->simulated_ns)
@@ -108,7 +108,7 @@ static void draw_isr_size(const struct page *page, struct lanes *lanes, uint32_t
     const struct isr_history *history = strip_isr(page->report->strip);
     uint32_t before = UINT32_MAX;
     doc_print(&lanes->body, "  ISR");
-    for (uint32_t i = 0; i < reached_columns(page, &lanes->scope); i++) {
+    for (uint32_t i = 0; i < columns_before_run_end(page, &lanes->scope); i++) {
         uint64_t at_ns = column_ns(page, &lanes->scope, i);
         const struct isr_change *is = isr_at(history, partition, at_ns);
         uint32_t count = is ? metadata_count(is->isr) : before;
@@ -123,7 +123,7 @@ static void draw_replica(const struct page *page, struct lanes *lanes, uint32_t 
 {
     uint32_t broker = metadata_replica(&page->scenario->layout, partition, position);
     lanes_name(lanes, page_node(page, broker).text);
-    for (uint32_t i = 0; i < reached_columns(page, &lanes->scope); i++) {
+    for (uint32_t i = 0; i < columns_before_run_end(page, &lanes->scope); i++) {
         enum replica_look look =
             replica_look_at(page, partition, position, column_ns(page, &lanes->scope, i));
         lanes_glyph(lanes, look, looks[look]);
@@ -155,8 +155,8 @@ static void draw_partition(const struct page *page, struct lanes *lanes,
 
 /* ---- choosing the partitions to draw ---- */
 
-/* Moves the outages to draw to the front, and returns their count: the worst one, and those of
- * other partitions that overlap its window. */
+/* Moves the outages to draw to the front, and returns their count. It picks the worst outage,
+ * and outages of other partitions that fall into the drawn time range. */
 static uint32_t choose_outages(const struct scope *scope, struct partition_outage *outages,
                                uint32_t count)
 {

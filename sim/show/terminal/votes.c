@@ -1,10 +1,11 @@
-/* Writes each voter's replies into its lane, where they replace the dots that mark a follower. */
+/* Writes each voter's replies to vote requests into its line of the text timeline, over the dots
+ * that mark it as a follower. */
 #include <string.h>
 
 #include "sim/scenario/epochs.h"
 #include "sim/show/terminal/picture.h"
 
-/* A node's answers in one term. */
+/* A node's replies to the vote requests of one term. */
 struct ballot {
     uint32_t chosen; /* the candidate that got the vote, or 0 */
     struct raft_set refused;
@@ -12,7 +13,7 @@ struct ballot {
     bool mixed_reasons; /* the refusals had different reasons */
 };
 
-static void count_answer(struct ballot *ballot, const struct vote_answer *answer)
+static void add_reply_to_ballot(struct ballot *ballot, const struct vote_answer *answer)
 {
     if (!answer->refused) {
         ballot->chosen = answer->candidate;
@@ -48,13 +49,14 @@ static void describe_ballot(const struct page *page, const struct ballot *ballot
     text_clear(words);
 }
 
-static bool is_shown(const struct scope *scope, const struct vote_answer *answer, uint32_t node)
+static bool is_visible_reply_of_node(const struct scope *scope, const struct vote_answer *answer,
+                                     uint32_t node)
 {
     return answer->voter == node && answer->at_ns >= scope->from_ns &&
            answer->at_ns < scope_ns(scope, scope->columns);
 }
 
-static uint32_t column_of(const struct scope *scope, const struct vote_answer *answer)
+static uint32_t column_of_reply(const struct scope *scope, const struct vote_answer *answer)
 {
     return (uint32_t)((answer->at_ns - scope->from_ns) / scope->step_ns);
 }
@@ -81,20 +83,20 @@ bool picture_answers(const struct page *page, const struct scope *scope, uint32_
         const struct vote_answer *first = &answers[*next];
         struct ballot ballot = {0};
         uint32_t end = scope->columns;
-        if (!is_shown(scope, first, node)) {
+        if (!is_visible_reply_of_node(scope, first, node)) {
             ++*next;
             continue;
         }
         for (; *next < count; ++*next) {
-            if (!is_shown(scope, &answers[*next], node))
+            if (!is_visible_reply_of_node(scope, &answers[*next], node))
                 continue;
             if (answers[*next].term != first->term) {
-                end = column_of(scope, &answers[*next]);
+                end = column_of_reply(scope, &answers[*next]);
                 break;
             }
-            count_answer(&ballot, &answers[*next]);
+            add_reply_to_ballot(&ballot, &answers[*next]);
         }
-        words->column = column_of(scope, first);
+        words->column = column_of_reply(scope, first);
         describe_ballot(page, &ballot, room_for_text(page, scope, node, words->column, end),
                         &words->text);
         if (!ballot.chosen && strcmp(text_of(&before), text_of(&words->text)) == 0)
