@@ -1,12 +1,13 @@
-/* A full block is packed as runs of entries whose ids rise by the same step. A run is two or three
- * numbers: twice its length, plus 1 if it begins a term; that term; the step. */
+/* A full block is run-length encoded. A run is a series of entries of one term whose ids differ by
+ * a constant step. It is stored as varints: 2 * length (+ 1 if the term changes), the term (only if
+ * it changes), and the step. */
 #include "raft/ledger.h"
 
 #include "raft/must.h"
 #include "raft/room.h"
 #include "raft/varint.h"
 
-static void put_number(struct raft_ledger *ledger, uint64_t number)
+static void append_varint(struct raft_ledger *ledger, uint64_t number)
 {
     ledger->bytes =
         room_for(ledger->bytes, &ledger->byte_room, ledger->byte_count + VARINT_BYTES_MAX, 1);
@@ -14,7 +15,7 @@ static void put_number(struct raft_ledger *ledger, uint64_t number)
     ledger->byte_count = (size_t)(end - ledger->bytes);
 }
 
-static void pack(struct raft_ledger *ledger, const struct raft_entry *entries)
+static void pack_block(struct raft_ledger *ledger, const struct raft_entry *entries)
 {
     struct raft_entry before = {0};
     for (uint32_t from = 0, to = 1; from < LEDGER_BLOCK; from = to++) {
@@ -22,15 +23,15 @@ static void pack(struct raft_ledger *ledger, const struct raft_entry *entries)
         while (to < LEDGER_BLOCK && entries[to].term == term &&
                entries[to].id - entries[to - 1].id == step)
             to++;
-        put_number(ledger, 2 * (uint64_t)(to - from) + (term != before.term));
+        append_varint(ledger, 2 * (uint64_t)(to - from) + (term != before.term));
         if (term != before.term)
-            put_number(ledger, term);
-        put_number(ledger, step >> 63 ? ~(step << 1) : step << 1); /* zigzag encoding */
+            append_varint(ledger, term);
+        append_varint(ledger, step >> 63 ? ~(step << 1) : step << 1); /* zigzag encoding */
         before = entries[to - 1];
     }
 }
 
-static void unpack(const unsigned char *at, struct raft_entry *entries)
+static void unpack_block(const unsigned char *at, struct raft_entry *entries)
 {
     struct raft_entry entry = {0};
     for (const struct raft_entry *end = entries + LEDGER_BLOCK; entries < end;) {
@@ -67,7 +68,7 @@ void ledger_append(struct raft_ledger *ledger, struct raft_entry entry)
     ledger->chain = raft_chain(ledger->chain, entry);
     ledger->last++;
     if (at + 1 == LEDGER_BLOCK)
-        pack(ledger, ledger->pages[LEDGER_PAGES].entries);
+        pack_block(ledger, ledger->pages[LEDGER_PAGES].entries);
     if (!raft_is_change(entry.id))
         return;
     ledger->changes = room_for(ledger->changes, &ledger->change_room, ledger->change_count + 1,
@@ -83,7 +84,7 @@ static struct ledger_page *load_page(struct raft_ledger *ledger, uint64_t index)
         return &ledger->pages[LEDGER_PAGES];
     struct ledger_page *page = &ledger->pages[block % LEDGER_PAGES];
     if (page->number != block + 1) {
-        unpack(ledger->bytes + ledger->blocks[block].offset, page->entries);
+        unpack_block(ledger->bytes + ledger->blocks[block].offset, page->entries);
         page->number = block + 1;
         page->chained = 0;
     }

@@ -34,7 +34,7 @@ struct raft_ledger {
     size_t block_room;
     uint64_t *changes; /* indexes of the membership changes, ascending */
     size_t change_count, change_room;
-    struct ledger_page *pages; /* the blocks last read, then the block that is being filled */
+    struct ledger_page *pages; /* recently read blocks, then the block being filled */
 };
 
 /* Returns an entry's chain hash, which covers the entry and all entries before it. `before` is the

@@ -1,6 +1,7 @@
 /* Chooses a partition's leader and in-sync replicas (ISR), like Kafka's PartitionChangeBuilder. */
 #include "raft/electors/controller.h"
 
+/* Returns a mask of the positions of the partition's replicas whose brokers are alive. */
 uint16_t controller_live(const struct controller *controller, uint32_t partition)
 {
     const struct metadata_layout *layout = controller->ahead.layout;
@@ -18,7 +19,7 @@ uint16_t controller_live(const struct controller *controller, uint32_t partition
 /* The replicas of a partition after a change. */
 struct assignment {
     uint16_t replicas, adding;
-    uint32_t reassignment; /* gives the order of preference */
+    uint32_t reassignment; /* its replica order ranks leader candidates */
     bool complete;         /* this change completes the reassignment */
 };
 
@@ -83,9 +84,10 @@ static uint32_t pick_clean_leader(const struct controller *controller, const str
     return metadata_first(layout, partition, to->reassignment, valid);
 }
 
-/* Picks a leader when no clean one exists, or returns 0. If the ISR and ELR are both empty, which
- * requires the ELR option, it picks the last leader if that is alive (canElectLastKnownLeader).
- * Otherwise it picks any live replica, if unclean elections are allowed. */
+/* Picks a leader when no in-sync or eligible replica is alive, or returns 0. With the ELR option,
+ * and an empty ISR and ELR, the last leader is picked if it is alive (Kafka's
+ * canElectLastKnownLeader). Otherwise any live replica is picked, if unclean elections are
+ * allowed. */
 static uint32_t pick_unclean_leader(const struct controller *controller,
                                     const struct choice *choice, const struct assignment *to,
                                     uint16_t live, uint16_t eligible)
@@ -106,7 +108,8 @@ static bool changes_partition(const struct metadata_partition *is,
            change->isr != is->isr || change->elr != is->elr || change->recovering != is->recovering;
 }
 
-/* Removing a replica starts a new leader epoch, even if the leader stays the same. */
+/* Computes the partition's next leader, ISR and ELR into choice->change, and returns true if
+ * anything changes. Removing a replica starts a new leader epoch, even if the leader stays. */
 bool controller_choose(const struct controller *controller, struct choice *choice)
 {
     const struct metadata_layout *layout = controller->ahead.layout;

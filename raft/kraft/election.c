@@ -39,8 +39,9 @@ static enum raft_note_kind vote_refusal_reason(const struct kraft *kraft,
     return up_to_date ? GRANTED : RAFT_NOTE_REFUSED_LOG;
 }
 
-/* The node adopts a later epoch even if it refuses the vote, and even if its leader is healthy. So
- * without pre-vote, a voter that was cut off deposes the leader when it returns. */
+/* Handles a vote or pre-vote request. The node adopts a later epoch even if it refuses the vote,
+ * and even if its leader is healthy. So without pre-vote, a voter that was cut off deposes the
+ * leader when it returns. */
 void kraft_on_vote(struct kraft *kraft, const struct raft_message *request,
                    const struct kraft_body *body)
 {
@@ -51,35 +52,37 @@ void kraft_on_vote(struct kraft *kraft, const struct raft_message *request,
         refusal = vote_refusal_reason(kraft, request);
     }
     if (refusal != GRANTED) {
-        kraft_note(kraft, (struct raft_note){.kind = (uint8_t)refusal,
-                                             .prevote = prevote,
-                                             .peer = request->from,
-                                             .term = request->term});
+        kraft_emit_note(kraft, (struct raft_note){.kind = (uint8_t)refusal,
+                                                  .prevote = prevote,
+                                                  .peer = request->from,
+                                                  .term = request->term});
     } else if (!prevote && !kraft->view.vote) {
-        kraft_store_election(kraft, body->epoch, request->from);
+        kraft_store_epoch_and_vote(kraft, body->epoch, request->from);
         kraft_set_election_timer(kraft);
     }
     struct raft_message *reply =
-        kraft_reply(kraft, prevote ? RAFT_MSG_PREVOTE_REPLY : RAFT_MSG_VOTE_REPLY, request->from,
-                    body->request, 0);
+        kraft_new_reply(kraft, prevote ? RAFT_MSG_PREVOTE_REPLY : RAFT_MSG_VOTE_REPLY,
+                        request->from, body->request, 0);
     reply->reject = refusal != GRANTED;
     if (!reply->reject)
         reply->term = request->term;
 }
 
-/* If the node already follows this leader, its fetch timeout keeps running: only a successful fetch
- * restarts it. */
+/* Handles BeginQuorumEpoch. The request does not restart the fetch timeout of a node that already
+ * follows this leader: only a successful fetch does. */
 void kraft_on_begin_epoch(struct kraft *kraft, const struct raft_message *request,
                           const struct kraft_body *body)
 {
     bool stale = body->epoch < kraft->view.term;
     if (!stale)
         kraft_observe_epoch(kraft, body->epoch, request->from);
-    kraft_reply(kraft, RAFT_MSG_BEGIN_EPOCH_REPLY, request->from, body->request, 0)->reject = stale;
+    kraft_new_reply(kraft, RAFT_MSG_BEGIN_EPOCH_REPLY, request->from, body->request, 0)->reject =
+        stale;
 }
 
-/* The first successor campaigns at once. Each later one waits twice as long as the one before, and
- * the last one half of the longest back-off. */
+/* Returns how long this voter waits to campaign after the leader resigns. The first-ranked
+ * successor does not wait. From the second rank on, the wait doubles with each rank, up to half of
+ * KRAFT_BACKOFF_MAX_NS. */
 static uint64_t successor_wait_ns(const struct kraft_body *body)
 {
     uint64_t halvings = kraft_min((uint64_t)(body->successors - body->place), 63);
@@ -96,5 +99,6 @@ void kraft_on_end_epoch(struct kraft *kraft, const struct raft_message *request,
         kraft_set_timer(kraft, successor_wait_ns(body));
         kraft->succeeds = true;
     }
-    kraft_reply(kraft, RAFT_MSG_END_EPOCH_REPLY, request->from, body->request, 0)->reject = stale;
+    kraft_new_reply(kraft, RAFT_MSG_END_EPOCH_REPLY, request->from, body->request, 0)->reject =
+        stale;
 }

@@ -2,15 +2,15 @@
  * names it. */
 #include "raft/kraft/kraft.h"
 
-/* Returns a random other voter. It avoids the one whose fetch just failed, unless that is the only
- * one. */
+/* Returns a random voter other than this node. The voter whose fetch just failed is returned only
+ * if there is no alternative. */
 static uint32_t random_voter(struct kraft *kraft)
 {
     uint32_t others[RAFT_VOTERS_MAX], count = 0;
     for (uint32_t i = 0; i < kraft->voter_count; i++)
         if (kraft->voters[i].id != kraft->id && kraft->voters[i].id != kraft->fetch_failed)
             others[count++] = kraft->voters[i].id;
-    return count ? others[kraft_draw(kraft, 0, count - 1)] : kraft->fetch_failed;
+    return count ? others[kraft_random_between(kraft, 0, count - 1)] : kraft->fetch_failed;
 }
 
 /* Returns the node to fetch from. After a failed fetch from the leader, a follower tries another
@@ -24,7 +24,7 @@ static uint32_t fetch_target(struct kraft *kraft)
     return random_voter(kraft);
 }
 
-uint64_t kraft_fetch(struct kraft *kraft)
+uint64_t kraft_fetch_if_due(struct kraft *kraft)
 {
     if (kraft->state != KRAFT_FOLLOWER && kraft->state != KRAFT_UNATTACHED)
         return KRAFT_NEVER;
@@ -47,15 +47,15 @@ uint64_t kraft_fetch(struct kraft *kraft)
     return kraft->fetch.ready_ns;
 }
 
-void kraft_fetch_failed(struct kraft *kraft)
+void kraft_mark_fetch_failed(struct kraft *kraft)
 {
     kraft->fetch_failed = kraft->fetch_to;
     kraft->fetch = (struct kraft_request){.ready_ns = kraft->now_ns + KRAFT_RETRY_NS};
 }
 
-/* Truncates the log where the reply's epoch ends in the leader's log or in this one, whichever is
- * earlier (KIP-279). The next fetch shows whether more must be removed. Kafka exits rather than
- * truncate below the high watermark, which is only needed if a disk has lost records. */
+/* Truncates a diverged log at the end of the reply's epoch, in the leader's log or in this one,
+ * whichever is earlier (KIP-279). The next fetch shows whether more must be removed. If committed
+ * records would be removed, which takes a disk that lost records, the node exits like Kafka. */
 static void truncate_by_epoch(struct kraft *kraft, const struct raft_message *reply)
 {
     uint64_t last = kraft_min(reply->index, kraft_epoch_end(kraft, reply->log_term));
@@ -76,13 +76,14 @@ static void append_fetched_records(struct kraft *kraft, const struct raft_messag
         kraft->view.commit = commit;
 }
 
-/* Kafka repeats a refused fetch at once. This code backs off, to avoid simulating a busy loop. */
+/* Handles a fetch reply. The fetch is first marked as failed, and cleared again if the reply is
+ * usable. So a refused fetch backs off; Kafka retries at once, which would be a busy loop here. */
 void kraft_on_fetch_reply(struct kraft *kraft, const struct raft_message *reply,
                           const struct kraft_body *body)
 {
     if (body->request != kraft->fetch.number || reply->from != kraft->fetch_to)
         return;
-    kraft_fetch_failed(kraft);
+    kraft_mark_fetch_failed(kraft);
     if (body->epoch < kraft->view.term)
         return;
     kraft_observe_epoch(kraft, body->epoch, body->leader);

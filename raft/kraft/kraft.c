@@ -4,12 +4,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-void kraft_note(struct kraft *kraft, struct raft_note note)
+void kraft_emit_note(struct kraft *kraft, struct raft_note note)
 {
     raft_output_note(kraft->output, note);
 }
 
-void kraft_store_election(struct kraft *kraft, uint64_t epoch, uint32_t vote)
+void kraft_store_epoch_and_vote(struct kraft *kraft, uint64_t epoch, uint32_t vote)
 {
     must(epoch > kraft->view.term || (epoch == kraft->view.term && !kraft->view.vote));
     if (epoch > kraft->view.term) {
@@ -76,8 +76,8 @@ static void on_persisted(struct kraft *kraft, const struct raft_write *write)
 
 static void refuse_input(struct kraft *kraft)
 {
-    kraft_note(kraft,
-               (struct raft_note){.kind = RAFT_NOTE_INPUT_REFUSED, .term = kraft->view.term});
+    kraft_emit_note(kraft,
+                    (struct raft_note){.kind = RAFT_NOTE_INPUT_REFUSED, .term = kraft->view.term});
 }
 
 /* Kafka has no leadership transfer, so the leader resigns and ranks `to` as its first successor. */
@@ -134,13 +134,14 @@ static void handle_input(struct kraft *kraft, const struct raft_input *input)
     case RAFT_SNAPSHOT_LOST:
     case RAFT_TIMEOUT:   /* every step checks the timers anyway */
     case RAFT_CONFIGURE: /* a voter change takes effect as soon as it is in the log */
-    case RAFT_READ:      /* this input and the next are unsupported: see raft_kraft.lacks */
+    case RAFT_READ:      /* READ and FORGET_LEADER are unsupported (raft_kraft.lacks) */
     case RAFT_FORGET_LEADER:
         break;
     }
 }
 
-/* Kafka does not store the high watermark: after a restart a node learns it from the leader. */
+/* Outputs this step's disk write. The commit index is left out, because Kafka does not store the
+ * high watermark: a restarted node learns it from the leader. */
 static void issue_write(struct kraft *kraft)
 {
     const struct raft_log *log = &kraft->log;
@@ -167,7 +168,7 @@ static void fire_expired_timers(struct kraft *kraft)
 }
 
 /* An expired timer fires before the input is handled, even if the input is the awaited reply. */
-static void step(void *self, const struct raft_input *input, struct raft_output *output)
+static void step_backend(void *self, const struct raft_input *input, struct raft_output *output)
 {
     struct kraft *kraft = self;
     kraft->input = input;
@@ -178,7 +179,8 @@ static void step(void *self, const struct raft_input *input, struct raft_output 
         fire_expired_timers(kraft);
     handle_input(kraft, input);
     fire_expired_timers(kraft);
-    uint64_t next_ns = kraft->state == KRAFT_LEADER ? kraft_poll_leader(kraft) : kraft_fetch(kraft);
+    uint64_t next_ns =
+        kraft->state == KRAFT_LEADER ? kraft_poll_leader(kraft) : kraft_fetch_if_due(kraft);
     if (kraft->now_ns >= kraft->requests_ns)
         kraft_send_requests(kraft);
     if (kraft->unwritten > kraft->ticket)
@@ -189,8 +191,9 @@ static void step(void *self, const struct raft_input *input, struct raft_output 
         kraft_min(kraft_min(next_ns, kraft->requests_ns), kraft_timer_end_ns(kraft));
 }
 
-/* Returns the current epoch's leader after a restart, or RAFT_NONE. Kafka stores it with the epoch.
- * Here it is read from the epoch's first record, which may be in the snapshot. */
+/* Returns the current epoch's leader after a restart, or RAFT_NONE. Kafka stores the leader on
+ * disk. The simulated disk does not, so the leader is decoded from the epoch's first record, which
+ * may already be compacted. */
 static uint32_t stored_leader(const struct kraft *kraft, struct raft_ledger *ledger)
 {
     const struct raft_log *log = &kraft->log;
@@ -213,8 +216,8 @@ static uint32_t stored_leader(const struct kraft *kraft, struct raft_ledger *led
     return leader <= RAFT_NODES_MAX ? (uint32_t)leader : RAFT_NONE;
 }
 
-static void *open(void *memory, const struct raft_config *config,
-                  const struct raft_durable *durable)
+static void *open_backend(void *memory, const struct raft_config *config,
+                          const struct raft_durable *durable)
 {
     struct kraft *kraft = memory ? memory : calloc(1, sizeof *kraft);
     must(kraft != NULL);
@@ -240,19 +243,19 @@ static void *open(void *memory, const struct raft_config *config,
     return kraft;
 }
 
-static const struct raft_view *view(const void *self)
+static const struct raft_view *get_view(const void *self)
 {
     const struct kraft *kraft = self;
     return &kraft->view;
 }
 
-static struct raft_entry entry(const void *self, uint64_t index)
+static struct raft_entry get_entry(const void *self, uint64_t index)
 {
     const struct kraft *kraft = self;
     return log_entry(&kraft->log, index);
 }
 
-static void share(void *self, struct raft_ledger *ledger, uint64_t index)
+static void move_entries_to_ledger(void *self, struct raft_ledger *ledger, uint64_t index)
 {
     struct kraft *kraft = self;
     log_share(&kraft->log, ledger, index);
@@ -268,7 +271,7 @@ static void close_backend(void *self)
     free(kraft);
 }
 
-static uint64_t election_due(const void *self)
+static uint64_t election_deadline_ns(const void *self)
 {
     return kraft_timer_end_ns(self);
 }
@@ -279,11 +282,11 @@ const struct raft_backend raft_kraft = {
             "KRaft presets",
     .lacks = 1u << RAFT_READ | 1u << RAFT_FORGET_LEADER,
     .fetches = true,
-    .open = open,
-    .step = step,
-    .view = view,
-    .entry = entry,
-    .election_due = election_due,
-    .share = share,
+    .open = open_backend,
+    .step = step_backend,
+    .view = get_view,
+    .entry = get_entry,
+    .election_due = election_deadline_ns,
+    .share = move_entries_to_ledger,
     .close = close_backend,
 };

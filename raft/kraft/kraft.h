@@ -38,7 +38,6 @@ enum kraft_state {
     KRAFT_RESIGNED /* led this epoch, and asks the voters to elect a successor */
 };
 
-/* The kinds of fetch reply. */
 enum kraft_answer {
     KRAFT_RECORDS,
     /* The logs diverge. The message's `log_term` is the leader's last epoch that is not later than
@@ -68,12 +67,12 @@ struct kraft_voter {
     uint32_t id;
     struct kraft_request request;
     uint32_t failures;     /* consecutive failed connections to the voter */
-    bool due;              /* the current state's request is unsent or unanswered */
+    bool due;              /* a request to this voter must be sent or repeated */
     bool granted, refused; /* the voter's answer to a vote or pre-vote request */
     bool fetched;          /* has fetched since check quorum last passed */
     uint16_t place;        /* rank among the successors of a resigned leader */
     uint64_t match;        /* last index of the leader's log that is on the voter's disk */
-    uint64_t active_ns; /* until then the voter needs no BeginQuorumEpoch, as it fetched recently */
+    uint64_t active_ns;    /* it fetched recently: skip BeginQuorumEpoch until then */
 };
 
 /* A fetch that found no records, and waits at the leader. */
@@ -100,30 +99,30 @@ struct kraft {
     uint32_t leader; /* this epoch's leader, even if not followed; RAFT_NONE if unknown */
     bool votes;      /* this node is a voter; otherwise it is an observer */
 
-    /* The current state's timer expires at since_ns + view.timeout. A leader uses it for check
-     * quorum. */
+    /* The current state's timer expires at since_ns + view.timeout. For a leader, this is the
+     * check-quorum timer. */
     uint64_t since_ns;
     uint64_t draws;           /* random draws made in this epoch */
     uint32_t attempts;        /* consecutive elections as a candidate */
-    bool backs_off;           /* the candidate has lost, and its timer measures the back-off */
+    bool backs_off;           /* lost the election; the timer is now the back-off */
     uint64_t election_end_ns; /* when the election timeout ends, saved during a back-off */
     bool has_fetched;         /* a fetch has succeeded since this node became a follower */
     bool succeeds;            /* a follower's timer was set by EndQuorumEpoch */
 
     uint64_t request_number; /* number of the latest request */
-    uint64_t requests_ns;    /* when a request to a voter may be due next */
+    uint64_t requests_ns;    /* earliest time at which a request to a voter is due */
     struct kraft_request fetch;
     uint32_t fetch_to;     /* where the last fetch went */
-    uint32_t fetch_failed; /* target of the last fetch if it failed; the next goes elsewhere */
+    uint32_t fetch_failed; /* voter whose fetch just failed; the next avoids it */
 
     uint64_t snapshot_bytes, snapshot_keep; /* see struct raft_config */
     uint64_t latest_snapshot;               /* index of the latest snapshot, or 0 */
-    uint64_t base_from;                     /* log index at which the members were `base` */
+    uint64_t base_from;                     /* log index from which `base` was the membership */
     struct kraft_download download;
     bool restores; /* this step writes the snapshot `restored` to disk */
 
-    uint64_t ticket;    /* ticket of the last write issued */
-    uint64_t unwritten; /* ticket of the last write (even of this step) until durable, else 0 */
+    uint64_t ticket;             /* sequence number of the last disk write issued */
+    uint64_t unwritten;          /* ticket of the latest write until it is durable, then 0 */
     uint64_t unwritten_election; /* like `unwritten`, but only for writes of a new epoch or vote */
     uint64_t offered;            /* last index handed to the host to apply */
 
@@ -131,7 +130,7 @@ struct kraft {
     uint64_t epoch_start;       /* index of the epoch's first record */
     uint64_t stable;            /* last index that is on the leader's own disk */
     uint64_t begin_ns, idle_ns; /* when the next BeginQuorumEpoch and idle record are due */
-    uint64_t drain_ns;          /* when `batch` is appended to the log, unless it is empty */
+    uint64_t drain_ns;          /* when a non-empty `batch` is appended to the log */
     size_t batch_count, parked_first, parked_count;
     struct raft_set caught_up; /* nodes that have fetched up to the high watermark in this epoch */
 
@@ -152,15 +151,16 @@ static inline uint64_t kraft_min(uint64_t a, uint64_t b)
     return a < b ? a : b;
 }
 
-/* Returns the id of an epoch's first record, which names the leader like Kafka's LeaderChange. */
+/* Returns the entry id for the first record of an epoch. The id encodes the leader, like Kafka's
+ * LeaderChange record. */
 static inline uint64_t kraft_leader_change(uint32_t leader)
 {
     return RAFT_OWN | leader;
 }
 
 /* ---- kraft.c ---- */
-void kraft_note(struct kraft *kraft, struct raft_note note);
-void kraft_store_election(struct kraft *kraft, uint64_t epoch, uint32_t vote);
+void kraft_emit_note(struct kraft *kraft, struct raft_note note);
+void kraft_store_epoch_and_vote(struct kraft *kraft, uint64_t epoch, uint32_t vote);
 void kraft_log_changed(struct kraft *kraft, uint64_t from);
 void kraft_append(struct kraft *kraft, const struct raft_entry *records, uint64_t count);
 void kraft_truncate(struct kraft *kraft, uint64_t last);
@@ -169,14 +169,14 @@ void kraft_truncate(struct kraft *kraft, uint64_t last);
 uint64_t kraft_epoch_end(const struct kraft *kraft, uint64_t epoch);
 
 /* ---- state.c ---- */
-uint64_t kraft_draw(struct kraft *kraft, uint64_t low, uint64_t high);
+uint64_t kraft_random_between(struct kraft *kraft, uint64_t low, uint64_t high);
 void kraft_set_timer(struct kraft *kraft, uint64_t timeout_ns);
 void kraft_set_election_timer(struct kraft *kraft);
 uint64_t kraft_timer_end_ns(const struct kraft *kraft);
 void kraft_on_timeout(struct kraft *kraft);
 void kraft_start(struct kraft *kraft);
-/* Updates this node from the epoch and leader in a message. `epoch` must not be older than the
- * node's own. */
+/* Adopts the epoch and leader that a received message names. `epoch` must not be older than this
+ * node's epoch. */
 void kraft_observe_epoch(struct kraft *kraft, uint64_t epoch, uint32_t leader);
 void kraft_campaign(struct kraft *kraft, enum raft_note_kind why);
 void kraft_count_votes(struct kraft *kraft);
@@ -184,13 +184,13 @@ void kraft_count_votes(struct kraft *kraft);
  * prefer the voter with the longest log. */
 void kraft_resign(struct kraft *kraft, uint32_t first);
 
-/* ---- request.c: a returned message and its body are valid until the next one is sent ---- */
+/* ---- request.c: a returned message stays valid only until the next message is created ---- */
 struct raft_message *kraft_request(struct kraft *kraft, enum raft_message_kind kind, uint32_t to,
                                    struct kraft_request *request);
-struct raft_message *kraft_message(struct kraft *kraft, enum raft_message_kind kind, uint32_t to,
-                                   uint64_t request, size_t payload);
-struct raft_message *kraft_reply(struct kraft *kraft, enum raft_message_kind kind, uint32_t to,
-                                 uint64_t request, uint32_t records);
+struct raft_message *kraft_new_message(struct kraft *kraft, enum raft_message_kind kind,
+                                       uint32_t to, uint64_t request, size_t payload);
+struct raft_message *kraft_new_reply(struct kraft *kraft, enum raft_message_kind kind, uint32_t to,
+                                     uint64_t request, uint32_t records);
 static inline struct kraft_body *kraft_body_of(const struct kraft *kraft,
                                                const struct raft_message *message)
 {
@@ -222,11 +222,11 @@ void kraft_count_fetch(struct kraft *kraft, struct kraft_voter *voter);
 void kraft_update_high_watermark(struct kraft *kraft);
 
 /* ---- follower.c ---- */
-/* Sends a fetch if one is due, and returns when the next one may be. */
-uint64_t kraft_fetch(struct kraft *kraft);
+/* Sends a fetch if one is due. Returns the earliest time for the next fetch, or KRAFT_NEVER. */
+uint64_t kraft_fetch_if_due(struct kraft *kraft);
 void kraft_on_fetch_reply(struct kraft *kraft, const struct raft_message *reply,
                           const struct kraft_body *body);
-void kraft_fetch_failed(struct kraft *kraft);
+void kraft_mark_fetch_failed(struct kraft *kraft);
 
 /* ---- snapshot.c ---- */
 void kraft_compact(struct kraft *kraft, uint64_t index);

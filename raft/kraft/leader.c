@@ -27,13 +27,13 @@ void kraft_count_fetch(struct kraft *kraft, struct kraft_voter *voter)
     kraft_set_timer(kraft, kraft->options.quorum_timeout);
 }
 
-/* ---- answers ---- */
+/* ---- fetch replies ---- */
 
 static struct raft_message *reply_to_fetch(struct kraft *kraft, const struct kraft_parked *fetch,
                                            uint32_t records)
 {
     struct raft_message *reply =
-        kraft_reply(kraft, RAFT_MSG_METADATA_FETCH_REPLY, fetch->from, fetch->request, records);
+        kraft_new_reply(kraft, RAFT_MSG_METADATA_FETCH_REPLY, fetch->from, fetch->request, records);
     reply->index = fetch->index;
     reply->commit = fetch->commit;
     return reply;
@@ -50,8 +50,9 @@ static void send_records(struct kraft *kraft, const struct kraft_parked *fetch)
              (struct raft_entry *)(void *)(kraft_body_of(kraft, reply) + 1));
 }
 
-/* Kafka handles a parked fetch a second time when it wakes, so it counts for check quorum again. */
-static void wake_parked(struct kraft *kraft)
+/* Answers all parked fetches. Each counts for check quorum again, because Kafka handles a parked
+ * fetch a second time when it wakes. */
+static void answer_parked_fetches(struct kraft *kraft)
 {
     for (size_t i = kraft->parked_first; i < kraft->parked_count; i++) {
         struct kraft_voter *voter = kraft_voter(kraft, kraft->parked[i].from);
@@ -76,7 +77,7 @@ static void park_fetch(struct kraft *kraft, const struct kraft_parked *fetch)
 }
 
 /* Answers the parked fetches that have expired, and returns when the next one expires. */
-static uint64_t expire_parked(struct kraft *kraft)
+static uint64_t expire_parked_fetches(struct kraft *kraft)
 {
     for (; kraft->parked_first < kraft->parked_count; kraft->parked_first++) {
         const struct kraft_parked *fetch = &kraft->parked[kraft->parked_first];
@@ -89,9 +90,9 @@ static uint64_t expire_parked(struct kraft *kraft)
 
 /* ---- the high watermark ---- */
 
-/* A record of an earlier epoch is not committed just because a majority holds it (Raft paper,
- * figure 8). Before Kafka 4.3, followers learn of a commit only with the next record, or when their
- * fetch expires. */
+/* Advances the high watermark to the index that a majority holds, but only to a record of this
+ * epoch (Raft paper, figure 8). From Kafka 4.3 on, parked fetches are answered at once, so that
+ * followers learn of the commit. Before, they wait for the next record or for their timeout. */
 void kraft_update_high_watermark(struct kraft *kraft)
 {
     uint64_t matches[RAFT_VOTERS_MAX];
@@ -102,12 +103,13 @@ void kraft_update_high_watermark(struct kraft *kraft)
         return;
     kraft->view.commit = held;
     if (kraft->options.protocol >= RAFT_KRAFT_4_3)
-        wake_parked(kraft);
+        answer_parked_fetches(kraft);
     if (!kraft->votes && held >= kraft->view.configured)
         kraft_resign(kraft, RAFT_NONE);
 }
 
-/* A fetch acknowledges all records before the one that it asks for, if the logs agree there. */
+/* Handles a fetch. If the follower's log matches the leader's at the fetch position, the fetch
+ * acknowledges all records up to there. */
 void kraft_on_fetch(struct kraft *kraft, const struct raft_message *request,
                     const struct kraft_body *body)
 {
@@ -162,15 +164,15 @@ static void append_batch(struct kraft *kraft)
 {
     kraft_append(kraft, kraft->batch, kraft->batch_count);
     kraft->batch_count = 0;
-    wake_parked(kraft);
+    answer_parked_fetches(kraft);
 }
 
 static void drop_proposal(struct kraft *kraft, uint64_t id)
 {
     enum raft_note_kind kind =
         raft_is_change(id) ? RAFT_NOTE_INPUT_REFUSED : RAFT_NOTE_PROPOSAL_DROPPED;
-    kraft_note(kraft,
-               (struct raft_note){.kind = (uint8_t)kind, .term = kraft->view.term, .value = id});
+    kraft_emit_note(
+        kraft, (struct raft_note){.kind = (uint8_t)kind, .term = kraft->view.term, .value = id});
 }
 
 /* Only the leader accepts proposals; followers do not forward them. A voter change is appended at
@@ -188,7 +190,7 @@ void kraft_on_propose(struct kraft *kraft, uint64_t id)
     kraft_set_timer(kraft, kraft->options.quorum_timeout);
 }
 
-/* ---- an epoch ---- */
+/* ---- starting and ending an epoch ---- */
 
 void kraft_begin_epoch(struct kraft *kraft)
 {
@@ -225,7 +227,8 @@ static void announce_epoch(struct kraft *kraft)
     kraft->begin_ns = kraft->now_ns + (kraft->options.election_min + 1) / 2;
 }
 
-/* The controller writes an idle record at a fixed interval, which answers all parked fetches. */
+/* Also appends a no-op record every heartbeat interval, as Kafka's controller does. Appending it
+ * answers all parked fetches. */
 uint64_t kraft_poll_leader(struct kraft *kraft)
 {
     if (kraft->now_ns >= kraft->idle_ns) {
@@ -236,6 +239,7 @@ uint64_t kraft_poll_leader(struct kraft *kraft)
         append_batch(kraft);
     if (kraft->now_ns >= kraft->begin_ns)
         announce_epoch(kraft);
-    uint64_t next_ns = kraft_min(kraft_min(kraft->idle_ns, kraft->begin_ns), expire_parked(kraft));
+    uint64_t next_ns =
+        kraft_min(kraft_min(kraft->idle_ns, kraft->begin_ns), expire_parked_fetches(kraft));
     return kraft->batch_count > 0 ? kraft_min(next_ns, kraft->drain_ns) : next_ns;
 }

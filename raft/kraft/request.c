@@ -4,9 +4,11 @@
 
 enum { WIRE_HEADER = 40 };
 
-/* A leader sends records while it writes them; all other messages wait for the disk. */
-struct raft_message *kraft_message(struct kraft *kraft, enum raft_message_kind kind, uint32_t to,
-                                   uint64_t request, size_t payload)
+/* Adds a message to the step's output. It is sent only once pending disk writes are durable. A
+ * leader waits only for its epoch and vote, so that it can replicate records while it writes
+ * them. */
+struct raft_message *kraft_new_message(struct kraft *kraft, enum raft_message_kind kind,
+                                       uint32_t to, uint64_t request, size_t payload)
 {
     uint32_t size = (uint32_t)(sizeof(struct kraft_body) + payload);
     struct raft_message *message = raft_output_message(kraft->output, size);
@@ -21,11 +23,11 @@ struct raft_message *kraft_message(struct kraft *kraft, enum raft_message_kind k
     return message;
 }
 
-struct raft_message *kraft_reply(struct kraft *kraft, enum raft_message_kind kind, uint32_t to,
-                                 uint64_t request, uint32_t records)
+struct raft_message *kraft_new_reply(struct kraft *kraft, enum raft_message_kind kind, uint32_t to,
+                                     uint64_t request, uint32_t records)
 {
     struct raft_message *message =
-        kraft_message(kraft, kind, to, request, records * sizeof(struct raft_entry));
+        kraft_new_message(kraft, kind, to, request, records * sizeof(struct raft_entry));
     message->entry_count = records;
     return message;
 }
@@ -38,14 +40,14 @@ struct raft_message *kraft_request(struct kraft *kraft, enum raft_message_kind k
     if (++kraft->request_number < kraft->now_ns)
         kraft->request_number = kraft->now_ns;
     *request = (struct kraft_request){kraft->request_number, kraft->now_ns + RAFT_KRAFT_REQUEST_NS};
-    struct raft_message *message = kraft_reply(kraft, kind, to, request->number, 0);
+    struct raft_message *message = kraft_new_reply(kraft, kind, to, request->number, 0);
     message->index = kraft->log.last;
     message->log_term = log_last_term(&kraft->log);
     return message;
 }
 
-/* A leader repeats BeginQuorumEpoch by its own timer; other requests are repeated until answered.
- */
+/* Sends the requests that are due to voters, and repeats each until it is answered. A leader's
+ * BeginQuorumEpoch is not retried here, because it has its own timer. */
 void kraft_send_requests(struct kraft *kraft)
 {
     kraft->requests_ns = KRAFT_NEVER;
@@ -66,7 +68,7 @@ void kraft_on_unreachable(struct kraft *kraft, uint32_t id)
     enum { DOUBLINGS_MAX = 8 };
     struct kraft_voter *voter = kraft_voter(kraft, id);
     if (kraft->fetch.number && kraft->fetch_to == id)
-        kraft_fetch_failed(kraft);
+        kraft_mark_fetch_failed(kraft);
     if (!voter || !voter->request.number)
         return;
     uint64_t wait_ns = KRAFT_RECONNECT_NS << kraft_min(voter->failures++, DOUBLINGS_MAX);

@@ -10,7 +10,7 @@
 
 /* Returns the largest chunk size (controller.quorum.fetch.snapshot.max.bytes, KIP-1219). Before
  * Kafka 4.3 there is no limit, so the whole snapshot must arrive within the request timeout. */
-static uint64_t chunk_max(const struct kraft *kraft)
+static uint64_t max_chunk_bytes(const struct kraft *kraft)
 {
     return kraft->options.protocol >= RAFT_KRAFT_4_3 ? 1 << 20 : INT32_MAX;
 }
@@ -40,7 +40,8 @@ bool kraft_needs_snapshot(const struct kraft *kraft, const struct raft_message *
  * loading that snapshot. */
 void kraft_offer_snapshot(struct kraft *kraft, uint32_t to, uint64_t request)
 {
-    struct raft_message *reply = kraft_reply(kraft, RAFT_MSG_METADATA_FETCH_REPLY, to, request, 0);
+    struct raft_message *reply =
+        kraft_new_reply(kraft, RAFT_MSG_METADATA_FETCH_REPLY, to, request, 0);
     reply->reject = kraft->view.applied < kraft->latest_snapshot;
     reply->index = kraft->latest_snapshot;
     kraft_body_of(kraft, reply)->answer = KRAFT_SNAPSHOT_ID;
@@ -50,10 +51,10 @@ static void send_chunk(struct kraft *kraft, const struct raft_message *request, 
 {
     struct raft_members members = kraft->base;
     uint64_t position = kraft_min(request->commit, kraft->snapshot_bytes);
-    uint64_t size = kraft_min(kraft->snapshot_bytes - position, chunk_max(kraft));
+    uint64_t size = kraft_min(kraft->snapshot_bytes - position, max_chunk_bytes(kraft));
     bool last = position + size == kraft->snapshot_bytes;
-    struct raft_message *chunk =
-        kraft_message(kraft, RAFT_MSG_SNAPSHOT, request->from, number, last ? sizeof members : 0);
+    struct raft_message *chunk = kraft_new_message(kraft, RAFT_MSG_SNAPSHOT, request->from, number,
+                                                   last ? sizeof members : 0);
     chunk->index = position == 0 ? request->index : 0;
     chunk->log_term = log_term(&kraft->log, request->index);
     chunk->commit = position + size;
@@ -71,7 +72,7 @@ void kraft_on_fetch_snapshot(struct kraft *kraft, const struct raft_message *req
     bool leads = kraft->state == KRAFT_LEADER && body->epoch == kraft->view.term;
     if (!leads || !log_knows(&kraft->log, request->index)) {
         struct raft_message *reply =
-            kraft_reply(kraft, RAFT_MSG_METADATA_FETCH_REPLY, request->from, body->request, 0);
+            kraft_new_reply(kraft, RAFT_MSG_METADATA_FETCH_REPLY, request->from, body->request, 0);
         reply->reject = !leads;
         kraft_body_of(kraft, reply)->answer = KRAFT_SNAPSHOT_ID; /* index 0: SNAPSHOT_NOT_FOUND */
         return;
@@ -84,8 +85,9 @@ void kraft_on_fetch_snapshot(struct kraft *kraft, const struct raft_message *req
 
 /* ---- a follower ---- */
 
-/* Receives one chunk. After the last one, the snapshot replaces the whole log. Kafka exits if the
- * snapshot is not ahead of the high watermark, which can only happen if a disk has lost records. */
+/* Receives one snapshot chunk. After the last chunk, the snapshot replaces the whole log. Like
+ * Kafka, the node exits if the snapshot is not ahead of the high watermark, which can only happen
+ * if a disk has lost records. */
 void kraft_on_snapshot_chunk(struct kraft *kraft, const struct raft_message *chunk,
                              const struct kraft_body *body)
 {

@@ -5,7 +5,7 @@
 
 /* ---- the timer ---- */
 
-uint64_t kraft_draw(struct kraft *kraft, uint64_t low, uint64_t high)
+uint64_t kraft_random_between(struct kraft *kraft, uint64_t low, uint64_t high)
 {
     uint64_t stream = chance_draw(kraft->input->chance_key, kraft->view.term);
     return chance_between(chance_draw(stream, kraft->draws++), low, high);
@@ -21,10 +21,12 @@ void kraft_set_timer(struct kraft *kraft, uint64_t timeout_ns)
 void kraft_set_election_timer(struct kraft *kraft)
 {
     const struct raft_options *options = &kraft->options;
-    kraft_set_timer(kraft, kraft_draw(kraft, options->candidate_min, options->candidate_max));
+    kraft_set_timer(kraft,
+                    kraft_random_between(kraft, options->candidate_min, options->candidate_max));
 }
 
-/* Observers never campaign, and the only voter needs no fetches to stay leader. */
+/* Returns when the current state's timer expires. An observer has no timer, because it never
+ * campaigns. A sole voter that leads has none either, because it needs no check quorum. */
 uint64_t kraft_timer_end_ns(const struct kraft *kraft)
 {
     bool runs = kraft->votes || kraft->state == KRAFT_RESIGNED;
@@ -66,7 +68,8 @@ static void enter_state(struct kraft *kraft, enum kraft_state state)
         kraft_end_epoch(kraft);
 }
 
-/* The fetch timeout is not random, so followers that were answered together time out together. */
+/* Follows `leader` and starts the fetch timeout. That timeout is fixed, not random, so followers
+ * that got their last reply together also time out together. */
 static void become_follower(struct kraft *kraft, uint32_t leader)
 {
     kraft->leader = leader;
@@ -98,8 +101,8 @@ static void become_leader(struct kraft *kraft)
 static void become_candidate(struct kraft *kraft, enum raft_note_kind why)
 {
     uint64_t epoch = kraft->view.term + 1;
-    kraft_note(kraft, (struct raft_note){.kind = (uint8_t)why, .term = epoch});
-    kraft_store_election(kraft, epoch, kraft->id);
+    kraft_emit_note(kraft, (struct raft_note){.kind = (uint8_t)why, .term = epoch});
+    kraft_store_epoch_and_vote(kraft, epoch, kraft->id);
     enter_state(kraft, KRAFT_CANDIDATE);
     kraft->attempts++;
     kraft_set_election_timer(kraft);
@@ -107,8 +110,9 @@ static void become_candidate(struct kraft *kraft, enum raft_note_kind why)
 
 static void become_prospective(struct kraft *kraft, enum raft_note_kind why)
 {
-    kraft_note(kraft, (struct raft_note){
-                          .kind = (uint8_t)why, .prevote = true, .term = kraft->view.term + 1});
+    kraft_emit_note(
+        kraft,
+        (struct raft_note){.kind = (uint8_t)why, .prevote = true, .term = kraft->view.term + 1});
     enter_state(kraft, KRAFT_PROSPECTIVE);
     kraft_set_election_timer(kraft);
 }
@@ -135,20 +139,22 @@ void kraft_resign(struct kraft *kraft, uint32_t first)
     kraft_set_election_timer(kraft);
 }
 
-/* After losing its disk, a node may get a message that names it as the leader. It ignores that. */
+/* Ignores a message's claim that this node is the leader, which can arrive after the node has lost
+ * its disk. */
 void kraft_observe_epoch(struct kraft *kraft, uint64_t epoch, uint32_t leader)
 {
     bool later = epoch > kraft->view.term;
     if (later)
-        kraft_store_election(kraft, epoch, RAFT_NONE);
+        kraft_store_epoch_and_vote(kraft, epoch, RAFT_NONE);
     if (leader && leader != kraft->id && !kraft->leader)
         become_follower(kraft, leader);
     else if (later)
         become_unattached(kraft);
 }
 
-/* A restarted leader must resign: it may have lost records that its followers hold, and would write
- * others in their place. It ranks no successors, so all of them campaign at once. */
+/* Enters the first state after a start. A former leader resigns: it may have lost records that its
+ * followers hold, and would write others in their place. It ranks no successors, so all voters
+ * campaign at once. */
 void kraft_start(struct kraft *kraft)
 {
     if (kraft->leader && kraft->leader != kraft->id) {
@@ -175,11 +181,11 @@ static enum quorum_verdict vote_result(const struct kraft *kraft)
 
 /* Starts a random wait before the next election. Its range doubles with each consecutive
  * attempt. */
-static void back_off(struct kraft *kraft)
+static void begin_election_backoff(struct kraft *kraft)
 {
     enum { DOUBLINGS_MAX = 21 };
     uint64_t range = UINT64_C(1) << kraft_min(kraft->attempts, DOUBLINGS_MAX);
-    uint64_t wait_ns = KRAFT_BACKOFF_STEP_NS * kraft_draw(kraft, 0, range - 1);
+    uint64_t wait_ns = KRAFT_BACKOFF_STEP_NS * kraft_random_between(kraft, 0, range - 1);
     kraft->backs_off = true;
     kraft->election_end_ns = kraft_timer_end_ns(kraft);
     kraft_set_timer(kraft, kraft_min(wait_ns, KRAFT_BACKOFF_MAX_NS));
@@ -191,8 +197,9 @@ static void stop_vote_requests(struct kraft *kraft)
         kraft->voters[i].due = false;
 }
 
-/* Ends a failed pre-vote, and follows the known leader again. If there is none and the pre-vote
- * timed out, the timer stays expired, so the node retries at once. */
+/* Ends a failed pre-vote: the node follows its known leader again, or else becomes unattached. A
+ * refused pre-vote restarts the election timer. A timed-out one leaves the timer expired, so an
+ * unattached node retries at once. */
 static void give_up_prevote(struct kraft *kraft, bool refused)
 {
     if (kraft->leader && kraft->leader != kraft->id) {
@@ -218,7 +225,7 @@ void kraft_count_votes(struct kraft *kraft)
     } else if (result == QUORUM_LOST && !kraft->backs_off) {
         stop_vote_requests(kraft);
         if (kraft->options.protocol < RAFT_KRAFT_4_3)
-            back_off(kraft);
+            begin_election_backoff(kraft);
     }
 }
 
@@ -234,18 +241,18 @@ void kraft_campaign(struct kraft *kraft, enum raft_note_kind why)
 void kraft_on_timeout(struct kraft *kraft)
 {
     if (kraft->state == KRAFT_LEADER) {
-        kraft_note(kraft,
-                   (struct raft_note){.kind = RAFT_NOTE_QUORUM_LOST, .term = kraft->view.term});
+        kraft_emit_note(
+            kraft, (struct raft_note){.kind = RAFT_NOTE_QUORUM_LOST, .term = kraft->view.term});
         kraft_resign(kraft, RAFT_NONE);
     } else if (kraft->state == KRAFT_PROSPECTIVE) {
         give_up_prevote(kraft, false);
     } else if (kraft->state == KRAFT_RESIGNED && (kraft->options.pre_vote || !kraft->votes)) {
         /* A resigned leader cannot follow itself, so it first moves to the next epoch. */
-        kraft_store_election(kraft, kraft->view.term + 1, RAFT_NONE);
+        kraft_store_epoch_and_vote(kraft, kraft->view.term + 1, RAFT_NONE);
         enter_state(kraft, KRAFT_UNATTACHED);
     } else if (kraft->state == KRAFT_CANDIDATE && !kraft->options.pre_vote && !kraft->backs_off) {
         stop_vote_requests(kraft);
-        back_off(kraft);
+        begin_election_backoff(kraft);
     } else {
         kraft_campaign(kraft,
                        kraft->succeeds ? RAFT_NOTE_CAMPAIGN_TRANSFER : RAFT_NOTE_CAMPAIGN_TIMEOUT);
