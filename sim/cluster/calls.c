@@ -2,7 +2,7 @@
 
 /* Clears the unneeded fields of ended calls, so that a page packs better. A timed-out call keeps
  * more, because it may still reach its node and be answered. */
-static void erase_ended(void *rows)
+static void clear_fields_of_ended_calls(void *rows)
 {
     for (struct call *call = rows; call < (struct call *)rows + PACKED_PAGE; call++) {
         if (call->outcome == CALL_OK || call->outcome == CALL_REFUSED)
@@ -12,7 +12,7 @@ static void erase_ended(void *rows)
     }
 }
 
-const struct row_type call_type = {sizeof(struct call), erase_ended, NULL};
+const struct row_type call_type = {sizeof(struct call), clear_fields_of_ended_calls, NULL};
 
 uint64_t call_value(const struct cluster_state *cluster, const struct call *call)
 {

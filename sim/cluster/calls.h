@@ -12,7 +12,7 @@ struct call {
     uint32_t to;         /* the node that the call was sent to */
     uint32_t sequence;   /* position among the client's calls of this kind, from 0 */
     uint32_t node, incarnation; /* the process that accepted the call, or 0 if none has yet */
-    uint32_t prefix;            /* the commands that this node had applied when it answered */
+    uint32_t prefix;            /* id of the command sequence applied when it answered */
     uint32_t hint;              /* the leader that this node knew when it answered */
     uint32_t key;               /* the register that is read or written */
     uint8_t kind;               /* enum call_kind */
@@ -20,9 +20,10 @@ struct call {
     uint8_t answer; /* enum call_outcome, as answered by the node; CALL_OPEN until then */
 };
 
-/* The calls of one client. They expire in the order they were sent, so open calls form a queue. */
+/* The calls of one client. They time out in the order in which they were sent, so the unanswered
+ * ones are kept in a queue. */
 struct client_calls {
-    uint64_t keys[2]; /* random keys for commands and for reads, by enum call_kind */
+    uint64_t keys[2]; /* random seeds, indexed by enum call_kind */
     uint32_t counts[2];
     uint64_t *open; /* call ids in [first, count); some may have ended already */
     size_t first, count, room;
@@ -31,7 +32,7 @@ struct client_calls {
 
 /* A node's state machine, reads that wait for it, and commands that wait for a leader. */
 struct machine {
-    uint32_t prefix; /* the commands that it has applied */
+    uint32_t prefix; /* id of the command sequence that it has applied */
     uint64_t *waiting, *leaderless;
     size_t count, room;
     size_t leaderless_count, leaderless_room;
@@ -40,8 +41,8 @@ struct machine {
 struct calls {
     struct prefixes prefixes;
     struct packed items; /* all calls; access them with call_at */
-    /* At [index - 1], the prefix of the first node that applied this log index. A snapshot at that
-     * index holds this prefix. */
+    /* For each log index, at [index - 1], the id of the command sequence that the first node to
+     * apply that index had then. A snapshot at that index restores this sequence. */
     struct packed applied;
     uint64_t arriving;            /* the command being delivered to its node now, or 0 */
     struct client_calls *callers; /* indexed by client */

@@ -27,7 +27,7 @@ struct disk {
     size_t lied_count, lied_room;
     uint64_t writes;         /* total number of writes issued */
     uint64_t batch;          /* how many of the oldest writes the current sync covers; 0 if idle */
-    uint64_t sync;           /* identifies the current sync by the number of its event */
+    uint64_t sync;           /* event number of the sync in progress */
     uint8_t syncs_left;      /* further syncs that the batch needs after the current one */
     bool overdue;            /* the current sync is due to finish, but the disk is stalled */
     uint64_t durable_ticket; /* all writes up to this ticket were reported as durable */

@@ -6,8 +6,8 @@
 #include "sim/base/escape.h"
 #include "sim/base/text.h"
 
-static void add_change(const struct metadata_layout *layout, const struct metadata_change *change,
-                       struct text *text)
+static void add_change_json(const struct metadata_layout *layout,
+                            const struct metadata_change *change, struct text *text)
 {
     text_add(text, "{\"partition\":%u,\"partition_epoch\":%u,\"leader\":%u,\"isr\":[",
              change->partition, change->expected_epoch, change->leader);
@@ -18,8 +18,8 @@ static void add_change(const struct metadata_layout *layout, const struct metada
     text_add(text, "],\"new_leader_epoch\":%s}", change->sets_leader ? "true" : "false");
 }
 
-static void add_changes(const struct metadata_layout *layout, const struct exchange_source *source,
-                        struct text *text)
+static void add_changes_json(const struct metadata_layout *layout,
+                             const struct exchange_source *source, struct text *text)
 {
     enum { CHANGES_SHOWN = 2 };
     const struct metadata_command *command = source->command;
@@ -29,7 +29,7 @@ static void add_changes(const struct metadata_layout *layout, const struct excha
         if (source->partition != ELECTOR_ALL && source->partition != command->changes[i].partition)
             continue;
         text_add(text, "%s", shown++ ? "," : "");
-        add_change(layout, &command->changes[i], text);
+        add_change_json(layout, &command->changes[i], text);
     }
     if (shown < command->change_count)
         text_add(text, "%s%u %s", shown ? ", and " : "", command->change_count - shown,
@@ -37,8 +37,8 @@ static void add_changes(const struct metadata_layout *layout, const struct excha
     text_add(text, "]");
 }
 
-static void add_command(const struct metadata_layout *layout, const struct exchange_source *source,
-                        struct text *text)
+static void add_command_json(const struct metadata_layout *layout,
+                             const struct exchange_source *source, struct text *text)
 {
     static const char *const names[] = {[METADATA_CHANGE] = "change",
                                         [METADATA_REGISTER] = "register",
@@ -52,13 +52,13 @@ static void add_command(const struct metadata_layout *layout, const struct excha
     if (command->kind == METADATA_REGISTER)
         text_add(text, ",\"incarnation\":%" PRIu64, command->incarnation);
     else
-        add_changes(layout, source, text);
+        add_changes_json(layout, source, text);
     text_add(text, "}");
 }
 
 /* Copies one line of JSON, escaped and truncated. It adds spaces after commas so that reports can
  * wrap the line. */
-static void copy_json(char *to, size_t size, const char *json)
+static void copy_json_for_display(char *to, size_t size, const char *json)
 {
     static const char cut[] = " ...";
     struct text spaced = {0};
@@ -73,9 +73,10 @@ static void copy_json(char *to, size_t size, const char *json)
     text_close(&spaced);
 }
 
-/* Appends the call without "node" and "now", because the report shows both itself. "now" is kept if
- * the answer has a "wake", which refers to it. */
-static void add_call(const char *call, const char *answer, struct text *text)
+/* Appends the call's JSON without the keys "node" and "now", because the report prints those
+ * separately. "now" is kept if the answer has a "wake" time, so that the reader can compare the
+ * two. */
+static void add_shortened_call(const char *call, const char *answer, struct text *text)
 {
     const char *node = strstr(call, ",\"node\":");
     const char *now = strstr(call, ",\"now\":");
@@ -94,12 +95,12 @@ struct exchange_text exchange_describe(const struct cluster_state *cluster,
     struct text call = {0};
     struct text answer = {0};
     if (source->command)
-        add_command(&cluster->scenario->layout, source, &answer);
+        add_command_json(&cluster->scenario->layout, source, &answer);
     else
         text_bytes(&answer, source->answer, min_u64(source->answer_size, sizeof exchange.answer));
-    add_call(source->call, text_of(&answer), &call);
-    copy_json(exchange.call, sizeof exchange.call, text_of(&call));
-    copy_json(exchange.answer, sizeof exchange.answer, text_of(&answer));
+    add_shortened_call(source->call, text_of(&answer), &call);
+    copy_json_for_display(exchange.call, sizeof exchange.call, text_of(&call));
+    copy_json_for_display(exchange.answer, sizeof exchange.answer, text_of(&answer));
     text_close(&call);
     text_close(&answer);
     return exchange;

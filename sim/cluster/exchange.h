@@ -5,13 +5,14 @@
 #include "raft/electors/elector.h"
 #include "sim/cluster/state.h"
 
-/* The first change of an answer or command that had no effect, because its epoch was stale. */
+/* The first partition change in an elector's answer that was ignored because its partition epoch
+ * was stale. */
 struct void_change {
     bool exists;
     uint32_t partition, epoch; /* the epoch that the partition had */
 };
 
-/* An exchange as text, escaped and truncated to fit. */
+/* A call to the elector and its answer as text, escaped and truncated to fit. */
 struct exchange_text {
     uint64_t at_ns;
     uint32_t node; /* 0 if there is no exchange */
@@ -19,7 +20,7 @@ struct exchange_text {
     struct void_change void_change;
 };
 
-/* The caller owns what the pointers refer to. */
+/* The raw call and answer to format. The caller keeps ownership of all pointers. */
 struct exchange_source {
     uint64_t at_ns;
     uint32_t node;

@@ -4,10 +4,10 @@
 
 #include "sim/cluster/sets.h"
 
-/* Returns when heals had freed both nodes from the deed, or NS_MAX if they have not. Heals add up:
- * the link between two nodes that were healed one after the other is healed too. */
-static uint64_t healed_ns(const struct cluster_state *cluster, const struct deed *deed, uint32_t a,
-                          uint32_t b)
+/* Returns when the fault had been healed for both nodes, or NS_MAX if it has not. Separate heals
+ * count: the link between two nodes that were healed one after the other is healed too. */
+static uint64_t pair_healed_ns(const struct cluster_state *cluster, const struct deed *deed,
+                               uint32_t a, uint32_t b)
 {
     if (!raft_set_has(&deed->healed, a) || !raft_set_has(&deed->healed, b))
         return NS_MAX;
@@ -24,33 +24,34 @@ static uint64_t healed_ns(const struct cluster_state *cluster, const struct deed
     }
 }
 
-/* Tells whether a deed affected the node or link of a query, and until when. */
+/* Whether a fault affected the queried node or link, and until when. */
 struct reach {
     bool hits;
-    uint64_t healed_ns; /* when heals had freed all affected parts, or NS_MAX */
+    uint64_t healed_ns; /* when all queried parts were healed, or NS_MAX */
 };
 
-static void add_link(const struct cluster_state *cluster, const struct deed *deed, uint32_t from,
-                     uint32_t to, struct reach *reach)
+static void add_link_to_reach(const struct cluster_state *cluster, const struct deed *deed,
+                              uint32_t from, uint32_t to, struct reach *reach)
 {
     if (!deed_aimed_at(deed, from, to))
         return;
     reach->hits = true;
-    reach->healed_ns = max_u64(reach->healed_ns, healed_ns(cluster, deed, from, to));
+    reach->healed_ns = max_u64(reach->healed_ns, pair_healed_ns(cluster, deed, from, to));
 }
 
-/* A node that is cut off stays so until all its links are healed. */
-static void add_node(const struct cluster_state *cluster, const struct deed *deed, uint32_t node,
-                     struct reach *reach)
+/* Adds the fault's effect on `node` to `reach`. A node whose links are cut counts as affected until
+ * all its incoming links are healed. */
+static void add_node_to_reach(const struct cluster_state *cluster, const struct deed *deed,
+                              uint32_t node, struct reach *reach)
 {
     if (!raft_set_has(&deed->hit, node))
         return;
     reach->hits = true;
-    reach->healed_ns = max_u64(reach->healed_ns, healed_ns(cluster, deed, node, node));
+    reach->healed_ns = max_u64(reach->healed_ns, pair_healed_ns(cluster, deed, node, node));
     if (set_empty(&deed->from))
         return;
     for (uint32_t peer = 1; peer <= cluster->node_count && reach->healed_ns < NS_MAX; peer++)
-        add_link(cluster, deed, peer, node, reach);
+        add_link_to_reach(cluster, deed, peer, node, reach);
 }
 
 static struct reach fault_reach(const struct cluster_state *cluster, const struct deed *deed,
@@ -61,11 +62,11 @@ static struct reach fault_reach(const struct cluster_state *cluster, const struc
     if (!query->node && !of_link)
         return (struct reach){.hits = true, .healed_ns = NS_MAX};
     if (query->node)
-        add_node(cluster, deed, query->node, &reach);
+        add_node_to_reach(cluster, deed, query->node, &reach);
     if (of_link)
-        add_link(cluster, deed, query->from, query->to, &reach);
+        add_link_to_reach(cluster, deed, query->from, query->to, &reach);
     if (of_link && query->both)
-        add_link(cluster, deed, query->to, query->from, &reach);
+        add_link_to_reach(cluster, deed, query->to, query->from, &reach);
     return reach;
 }
 
@@ -163,10 +164,10 @@ uint64_t fault_partly_healed_ns(const struct cluster_state *cluster, const struc
     uint64_t first_ns = NS_MAX;
     for (uint32_t a = raft_set_next(healed, 0); a; a = raft_set_next(healed, a)) {
         if (raft_set_has(&deed->hit, a) && set_empty(&deed->from))
-            first_ns = min_u64(first_ns, healed_ns(cluster, deed, a, a));
+            first_ns = min_u64(first_ns, pair_healed_ns(cluster, deed, a, a));
         for (uint32_t b = raft_set_next(healed, 0); b; b = raft_set_next(healed, b))
             if (deed_aimed_at(deed, a, b))
-                first_ns = min_u64(first_ns, healed_ns(cluster, deed, a, b));
+                first_ns = min_u64(first_ns, pair_healed_ns(cluster, deed, a, b));
     }
     return first_ns < fault_end_ns(deed) ? first_ns : NS_MAX;
 }

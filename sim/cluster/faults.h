@@ -32,21 +32,22 @@ static inline struct timespan timespan_until(uint64_t to_ns)
     return timespan(0, to_ns);
 }
 
-/* Selects deeds (actions that took effect). A field that is left zero matches every deed. */
+/* A filter for injected faults and operator actions. A field that is left zero matches
+ * everything. */
 struct fault_query {
-    /* The deed must be in effect at some time in this interval. A deed's start is inclusive and its
-     * end exclusive; a deed without a duration is in effect only at its start. */
+    /* The fault must be active at some time in this interval. A fault's start is inclusive and its
+     * end exclusive; a fault without a duration is active only at its start. */
     struct timespan during;
-    bool running; /* the deed must be in effect now */
-    /* The deed must affect `node`, or the link from `from` to `to` (in either direction, if
+    bool running; /* the fault must be active now */
+    /* The fault must affect `node`, or the link from `from` to `to` (in either direction, if
      * `both`). If both a node and a link are given, one match is enough. */
     uint32_t node, from, to;
     bool both;
-    uint64_t effects; /* the deed must have one of these effects; see EFFECT */
-    uint64_t kinds;   /* the deed must apply to one of these message kinds; see RAFT_MSG_BIT */
-    uint32_t causes;  /* the deed must have one of these causes; see CAUSE_BIT */
-    uint32_t item;    /* 1 + the position of the deed's item in the scenario */
-    bool lasting;     /* the deed's action must have a duration */
+    uint64_t effects; /* the fault must have one of these effects; see EFFECT */
+    uint64_t kinds;   /* it must apply to one of these message kinds; see RAFT_MSG_BIT */
+    uint32_t causes;  /* it must have one of these causes; see CAUSE_BIT */
+    uint32_t item;    /* 1 + the position of its timeline entry in the scenario */
+    bool lasting;     /* it must be a kind of fault that has a duration */
 };
 
 /* Returns a mask of the message kinds that Raft nodes exchange, without broker or client
@@ -59,27 +60,28 @@ uint64_t raft_message_kinds(void);
 bool deed_applies_to_kinds(const struct deed *deed, uint64_t kinds);
 bool fault_matches(const struct cluster_state *cluster, const struct deed *deed,
                    const struct fault_query *query);
-/* Refines a match for a query with both a node and a link. Returns false if the deed is a network
- * partition that does not cut that link: an isolated node may have been reconnected to some
- * peers. */
+/* Call this after a fault has matched a query by node or link. Returns false if the fault is a
+ * network partition that does not cut the query's link, such as when an isolated node has been
+ * reconnected to that peer. */
 bool fault_affects_link(const struct cluster_state *cluster, const struct deed *deed,
                         struct fault_query query);
-/* Returns the matching deed that began last, or NULL. */
+/* Returns the matching fault that began last, or NULL. */
 const struct deed *fault_find(const struct cluster_state *cluster, struct fault_query query);
-/* These two iterate over the matching deeds by start time, forwards or backwards. Pass NULL to
- * start; they return NULL at the end. */
+/* fault_next and fault_previous iterate over the matching faults by start time. Pass NULL to start;
+ * they return NULL at the end. */
 const struct deed *fault_next(const struct cluster_state *cluster, const struct fault_query *query,
                               const struct deed *after);
 const struct deed *fault_previous(const struct cluster_state *cluster,
                                   const struct fault_query *query, const struct deed *before);
 
-/* Returns when the deed ended. For a running deed, returns its planned end, or NS_MAX. */
+/* Returns when the fault ended. For an active fault, returns its planned end, or NS_MAX. */
 uint64_t fault_end_ns(const struct deed *deed);
-/* Returns when the deed ended for the query's node or link, which the deed must have affected. */
+/* Returns when the fault ended for the query's node or link, which a heal may have freed early. The
+ * fault must have affected that node or link. */
 uint64_t fault_end_for_ns(const struct cluster_state *cluster, const struct deed *deed,
                           const struct fault_query *query);
-/* Returns when a heal first freed some of the deed's nodes or links without ending it, or
- * NS_MAX. */
+/* Returns when a heal first lifted the fault from only some of its nodes or links, or NS_MAX if
+ * that never happened. */
 uint64_t fault_partly_healed_ns(const struct cluster_state *cluster, const struct deed *deed);
 
 /* Returns true if the node's disk was erased and has stored no entry since. Needs KNOWS_DISKS. */

@@ -44,8 +44,8 @@ bool members_changed(const struct cluster_state *cluster, uint64_t *seen)
     return true;
 }
 
-/* Returns the nodes that a network partition separates from `from`. A link is cut if each end is in
- * some side, but no side contains both. */
+/* Returns the nodes that a network partition separates from `from`. Groups may overlap: a link is
+ * cut if both its nodes are in some group, but no group contains both. */
 static struct raft_set nodes_across_partition(const struct deed *deed, uint32_t from)
 {
     struct raft_set far = {0}, near = {0};

@@ -8,8 +8,9 @@
 #include "sim/cluster/disk.h"
 #include "sim/scenario/scenario.h"
 
-/* Flags for what a driver can observe beyond terms, roles and the faults that it injects. A rule
- * that needs a missing flag is not checked, and a metric that needs one is null. */
+/* What can be observed in a run besides terms, roles and injected faults. The simulation has all
+ * flags; a run on real processes has fewer. A rule that needs a missing flag is not checked, and a
+ * metric that needs one is null. */
 enum knowledge {
     KNOWS_GRANTS = 1 << 0,   /* which votes and pre-votes reached a candidate */
     KNOWS_MESSAGES = 1 << 1, /* every message */
@@ -17,9 +18,9 @@ enum knowledge {
     KNOWS_DISKS = 1 << 3,    /* what is durable */
     KNOWS_REPLICAS = 1 << 4, /* the logs of partitions, and each broker's metadata */
     KNOWS_START = 1 << 5,    /* how long the first election took */
-    KNOWS_EVENTS = 1 << 6,   /* the events of a simulation, and so the hash that repeats it */
+    KNOWS_EVENTS = 1 << 6,   /* simulation events, and so the trace hash */
     KNOWS_ANSWERS = 1 << 7,  /* which commands a node had applied when it answered a client */
-    KNOWS_SNAPSHOTS = 1 << 8, /* which were sent, and which restored */
+    KNOWS_SNAPSHOTS = 1 << 8, /* which snapshots were sent and restored */
     KNOWS_ALL = (1 << 9) - 1
 };
 
@@ -27,9 +28,9 @@ enum knowledge {
 struct clock {
     uint64_t base_ns, base_own_ns;
     int64_t ppm;
-    uint64_t highest_own_ns;  /* a clock that is set back waits at this value */
+    uint64_t highest_own_ns;  /* a clock that was set back stands still at this value */
     uint64_t stands_until_ns; /* when the clock catches up, or 0 if it was never set back */
-    uint64_t skipped_ns;      /* time lost to missed ticks; the machine's clock is ahead by this */
+    uint64_t skipped_ns;      /* time lost to missed ticks; the machine's clock includes it */
 };
 
 /* The reason for a node's pending or most recent removal from the cluster. */
@@ -42,14 +43,14 @@ enum departure {
 struct node_state {
     uint32_t id;
     bool running;           /* started and not crashed, though possibly blocked */
-    bool held;              /* last reported as blocked; see node_runs */
+    bool held;              /* paused, or blocked for long; see node_runs */
     bool hands_over;        /* it has begun to transfer its leadership before it stops */
     bool leaves;            /* it waits for its removal from the cluster before it stops */
     uint8_t departure;      /* enum departure */
     uint32_t incarnation;   /* how many times the node has started */
     uint64_t held_since_ns; /* when the blocking began, which may be before it was reported */
     const struct raft_view *view;
-    /* The role, term and applied index as last reported in the record stream. */
+    /* The role, term and applied index as last reported to observers. */
     enum raft_role role;
     uint64_t term, applied;
     struct raft_options options; /* the current Raft options */
@@ -66,9 +67,9 @@ struct node_state {
     bool applies_late;     /* a slow disk can delay its state machine: see world/database.h */
     struct packet *queued; /* messages that the host is about to send, in order */
     uint64_t busy_since_ns, busy_until_ns; /* a slow node's latest unbroken busy period */
-    uint64_t overloaded_until_ns;          /* when the node's last long queue of steps ends, or 0 */
-    uint64_t step_from_ns;  /* since when steps above the shortest timeout block the node */
-    uint64_t step_until_ns; /* end of that blocking, or 0 if there was none */
+    uint64_t overloaded_until_ns;          /* when its backlog of slow steps clears, or 0 */
+    uint64_t step_from_ns;  /* start of a stall in steps longer than an election timeout */
+    uint64_t step_until_ns; /* end of that stall, or 0 if there was none */
     struct clock clock;
     struct disk disk; /* valid only with KNOWS_DISKS */
 };
@@ -83,16 +84,16 @@ static inline bool syncs_may_be_slow(const struct scenario *scenario)
     return scenario->delays_writes || distribution_high(&scenario->fsync) > FAST_COMMIT_NS / 2;
 }
 
-/* A deed is an action from the scenario that took effect, usually a fault. */
+/* One fault or operator action from the scenario that has taken effect. */
 struct deed {
     uint32_t number; /* position in cluster_state.deeds */
-    uint32_t item;   /* position in the scenario's items */
+    uint32_t item;   /* position of its timeline entry in the scenario */
     const struct action *action;
-    const void *params; /* the item's parameters */
-    uint64_t key;       /* key for the deed's random draws */
+    const void *params; /* the timeline entry's parameters */
+    uint64_t key;       /* seed for this fault's random draws */
     uint64_t began_ns;
-    uint64_t planned_end_ns;  /* NS_MAX if none; a heal may end the deed earlier, so use faults.h */
-    uint64_t ended_ns;        /* valid once the deed has ended; began_ns if it has no duration */
+    uint64_t planned_end_ns;  /* NS_MAX if none; see faults.h for the actual end */
+    uint64_t ended_ns;        /* valid once it has ended; began_ns if it has no duration */
     bool running;             /* begun and not ended */
     struct raft_set hit;      /* the nodes affected at the start; never changes */
     struct raft_set nodes;    /* the nodes still affected; a heal removes nodes */
@@ -112,8 +113,8 @@ struct deed {
 
 struct cluster_state {
     const struct scenario *scenario;
-    /* If not NULL, outages are measured by this scenario's election timeouts where those are
-     * shorter. */
+    /* Another scenario, or NULL. Outages are measured against its election timeouts if they are
+     * shorter than this scenario's. */
     const struct scenario *yardstick;
     uint64_t now_ns, end_ns;
     uint64_t shortest_timeout_ns; /* shortest election timeout of any node; see node_runs */
@@ -127,13 +128,13 @@ struct cluster_state {
     uint32_t stride;
     uint32_t *cuts; /* per link, the number of faults that drop all traffic; 0 means up */
     bool tcp;       /* the scenario uses the TCP transport */
-    /* The actions that took effect. */
-    struct deed *deeds; /* all deeds that have begun; their positions never change */
+    /* The faults and operator actions that took effect. */
+    struct deed *deeds; /* in order of start; their positions never change */
     uint32_t deed_count;
-    uint32_t *senders, *writers, *steppers; /* running deeds with on_send, on_write, on_step */
+    uint32_t *senders, *writers, *steppers; /* active faults with on_send, on_write, on_step */
     uint32_t sender_count, writer_count, stepper_count;
-    uint64_t snapshot_sync_ns; /* the most that a snapshot has added to a sync of the log so far */
-    uint32_t missed_item;      /* 1 + the item whose required target was not found, or 0 */
+    uint64_t snapshot_sync_ns; /* longest delay that a snapshot has added to a log sync */
+    uint32_t missed_item;      /* 1 + the timeline entry that found no required target, or 0 */
     /* Clients. */
     uint64_t commands;       /* how many command ids have been assigned */
     struct calls *calls;     /* sim/cluster/calls.h; NULL: no client waits for answers */
@@ -141,7 +142,7 @@ struct cluster_state {
     /* Counters of simulation work. */
     uint64_t events;              /* events that stepped a node or changed the world */
     uint64_t popped, event_limit; /* driver steps taken so far, and the most allowed */
-    /* Observers may modify only these two. */
+    /* Observers may modify only `stream` and `observers`. */
     struct stream *stream;
     struct observers *observers; /* sim/observe/judge/observers.h */
 };
@@ -194,18 +195,19 @@ uint32_t cluster_leader(const struct cluster_state *cluster);
 /* Returns true if the node is a voter in the latest committed configuration. */
 bool is_voter(const struct cluster_state *cluster, uint32_t id);
 
-/* The kinds of record after which the committed membership may have changed. */
+/* The kinds of trace event after which the committed membership may have changed. */
 #define MEMBERS_RECORDS (KINDS(RECORD_COMMITTED, RECORD_MEMBERS))
-/* Returns true, and updates *seen, if the committed membership has changed since the log index
- * *seen, which starts at 0. A joint configuration counts as a change only once it has ended. */
+/* Returns true if the committed membership has changed since the previous call. `*seen` holds the
+ * log index of the last change reported, and must start at 0. A joint configuration is reported
+ * only once it has ended. */
 bool members_changed(const struct cluster_state *cluster, uint64_t *seen);
 
-/* Returns true if the deed affected this link when it began. */
+/* Returns true if the fault affected this link when it began. */
 bool deed_aimed_at(const struct deed *deed, uint32_t from, uint32_t to);
-/* Returns true if the deed affects this link and no heal has freed it. For past times, use
+/* Returns true if the fault affects this link and has not been healed for it. For past times, use
  * faults.h. */
 bool deed_covers(const struct deed *deed, uint32_t from, uint32_t to);
-/* Returns the nodes to which the deed affects the link from `from`. */
+/* Returns each node whose link from `from` the fault still affects. */
 struct raft_set deed_peers(const struct deed *deed, uint32_t from);
 
 #endif

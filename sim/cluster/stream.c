@@ -7,7 +7,7 @@
 
 #include "sim/scenario/epochs.h"
 
-enum { FORWARDER = GROUP_SIZE - 1 }; /* the subscription that passes records to the next group */
+enum { FORWARDER = GROUP_SIZE - 1 }; /* the slot that forwards to the next group */
 
 static void clear_group(struct subscription_group *group)
 {
@@ -55,9 +55,10 @@ void stream_notify(const struct cluster_state *cluster, const struct record *rec
     notify_group(&cluster->stream->first, cluster, record);
 }
 
-/* Subscribes the group's subscription at `position` to these kinds of record and message. */
-static inline void join_audiences(struct subscription_group *group, uint32_t position,
-                                  const uint8_t *kinds, uint64_t messages)
+/* Makes the subscription at `position` receive these kinds of trace event. Events about messages
+ * are limited to the message kinds in `messages`. */
+static inline void subscribe_slot_to_kinds(struct subscription_group *group, uint32_t position,
+                                           const uint8_t *kinds, uint64_t messages)
 {
     const uint64_t bit = UINT64_C(1) << position;
     for (; kinds && *kinds != RECORD_KINDS; kinds++) {
@@ -70,7 +71,8 @@ static inline void join_audiences(struct subscription_group *group, uint32_t pos
     }
 }
 
-/* Returns the first group with a free slot, and makes all earlier groups forward these records. */
+/* Returns the first subscription group with a free slot. Each full group before it is set to
+ * forward these kinds of trace event to the next group. */
 __attribute__((cold)) static struct subscription_group *
 group_with_room(struct subscription_group *group, const uint8_t *kinds, uint64_t messages)
 {
@@ -82,7 +84,7 @@ group_with_room(struct subscription_group *group, const uint8_t *kinds, uint64_t
             group->subscriptions[group->count++] =
                 (struct subscription){.observe = notify_group, .state = group->next};
         }
-        join_audiences(group, FORWARDER, kinds, messages);
+        subscribe_slot_to_kinds(group, FORWARDER, kinds, messages);
     }
     return group;
 }
@@ -97,7 +99,7 @@ void cluster_subscribe(const struct cluster_state *cluster, const uint8_t *kinds
         group = group_with_room(group, kinds, messages);
     const uint32_t position = group->count++;
     group->subscriptions[position] = subscription;
-    join_audiences(group, position, kinds, messages);
+    subscribe_slot_to_kinds(group, position, kinds, messages);
 }
 
 static bool shows_data_loss(const char *rule)
@@ -147,7 +149,8 @@ static bool accepts_rule(const struct scenario *scenario, const char *rule)
     return false;
 }
 
-static struct judge *add_accepted(struct stream *stream, const char *rule)
+/* Returns a new slot for a broken rule that the scenario accepts, or NULL if it already has one. */
+static struct judge *add_accepted_violation(struct stream *stream, const char *rule)
 {
     for (uint32_t i = 0; i < stream->accepted_count; i++)
         if (strcmp(stream->accepted[i].rule, rule) == 0)
@@ -157,13 +160,14 @@ static struct judge *add_accepted(struct stream *stream, const char *rule)
     return &stream->accepted[stream->accepted_count++];
 }
 
-/* Returns the slot in which to record a broken rule. Returns NULL if the rule is already recorded
- * or an earlier one has stopped the run. */
+/* Returns the slot for a newly broken rule, and stops the run unless the scenario accepts the rule
+ * or continues after it. Returns NULL if the rule is already stored, or if an earlier rule has
+ * stopped the run. */
 static struct judge *add_violation(const struct cluster_state *cluster, const char *rule)
 {
     struct stream *stream = cluster->stream;
     if (accepts_rule(cluster->scenario, rule))
-        return add_accepted(stream, rule);
+        return add_accepted_violation(stream, rule);
     if (stream->judge.broken && (stream->stopped || stream_find_break(stream, rule)))
         return NULL;
     if (!continues_after(cluster->scenario, rule))

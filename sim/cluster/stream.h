@@ -1,5 +1,5 @@
-/* Delivers the records of a run to its observers, and stores the broken rules that they report.
- * Observers run synchronously, in the order in which they subscribed. */
+/* Delivers a run's trace events (struct record) to its observers, and stores the broken rules that
+ * they report. Observers run synchronously, in the order in which they subscribed. */
 #ifndef SIM_CLUSTER_STREAM_H
 #define SIM_CLUSTER_STREAM_H
 
@@ -8,16 +8,18 @@
 #include "sim/cluster/unanswered.h"
 #include "sim/record.h"
 
-/* The name of the rule that breaks when a user's code reports RAFT_FAILED. It comes from the node's
- * output, not from an invariant check. */
+/* The pseudo-rule under which a failure of the user's code (RAFT_FAILED) is reported. No invariant
+ * check produces it. */
 #define LIBRARY_FAILED "library-failed"
 
-/* Returns true if the elector is the only user code, so that LIBRARY_FAILED must refer to it. */
+/* Returns true if the elector is the scenario's only user code. A LIBRARY_FAILED report is then
+ * about the elector. */
 bool only_elector_is_user_code(const struct scenario *scenario);
 /* Returns the headline for a broken rule: "SAFETY BROKEN", "LIBRARY FAILED" or "ELECTOR FAILED". */
 const char *rule_headline(const struct scenario *scenario, const char *rule);
 
-/* This name in `continue_after` stands for every rule except those that show data loss. */
+/* With this name in a scenario's `continue_after`, the run continues after any broken rule, until
+ * data is lost or the user's code fails. */
 #define UNTIL_LOSS "until-loss"
 
 /* Describes a broken rule. The first one ends the run, unless the scenario continues after it. */
@@ -28,7 +30,7 @@ struct judge {
     struct raft_set nodes;
     char detail[240];
     char sentence[240]; /* `detail` as shown to users, with "epoch" instead of "term" for KRaft */
-    uint16_t own_from, own_to; /* the part of `detail` that a failed library wrote, or 0 and 0 */
+    uint16_t own_from, own_to; /* range of `detail` quoted from the user's code, if any */
 };
 
 /* True if the run stopped because the user's code failed, rather than at a safety rule. */
@@ -38,13 +40,13 @@ bool judge_library_failed(const struct judge *judge);
 struct subscription {
     void (*observe)(void *state, const struct cluster_state *cluster, const struct record *record);
     void *state;
-    /* Mask of the message kinds whose sent, delivered, lost and duplicated records are wanted; 0
-     * means all. */
+    /* Limits trace events about messages (sent, delivered, lost, duplicated) to this mask of
+     * message kinds; 0 means all kinds. */
     uint64_t messages;
 };
 
-/* An audience is the set of subscribers to one kind of record. Records about messages, which come
- * first in enum record_kind, have a separate audience for each message kind. */
+/* An audience is the set of subscribers to one kind of trace event. Events about messages, which
+ * come first in enum record_kind, have a separate audience for each message kind. */
 enum {
     MESSAGE_RECORDS = RECORD_DUPLICATED + 1,
     AUDIENCES = MESSAGE_RECORDS * (RAFT_MSG_KINDS - 1) + RECORD_KINDS
@@ -55,9 +57,9 @@ static inline size_t audience_of(uint8_t kind, uint8_t message)
                                   : (size_t)MESSAGE_RECORDS * (RAFT_MSG_KINDS - 1) + kind;
 }
 
-/* A group holds up to 64 subscriptions in order, one per bit of a mask. If there are more, its last
- * subscription forwards records to the next group, so a run with few observers pays nothing
- * extra. */
+/* Up to 64 subscriptions, so that a set of them fits in one bit mask. If a run needs more, the last
+ * subscription forwards trace events to the next group. A run with few observers pays nothing for
+ * that. */
 enum { GROUP_SIZE = 64 };
 struct subscription_group {
     uint64_t audience[AUDIENCES]; /* a mask of subscriptions for each audience_of() index */
@@ -68,9 +70,10 @@ struct subscription_group {
 
 struct stream {
     bool stopped; /* the run must end: a rule broke, `until` is met or a target was missed */
-    uint64_t deadline_ns; /* see cluster_wake_by */
+    uint64_t deadline_ns; /* observers are rechecked at the first step from then on */
     struct trace_hash hash;
-    /* Counts the records about messages, at [message kind * MESSAGE_RECORDS + record kind]. */
+    /* Counts sent, delivered, lost and duplicated messages, at [message kind * MESSAGE_RECORDS +
+     * record kind]. */
     uint64_t fates[RAFT_MSG_KINDS * MESSAGE_RECORDS];
     struct unanswered unanswered; /* for sim/observe/judge/stall.h */
     struct subscription_group first;
@@ -95,9 +98,9 @@ void stream_open(struct stream *stream);
 void stream_free(struct stream *stream);
 void stream_notify(const struct cluster_state *cluster, const struct record *record);
 
-/* Stamps the record with the current time, hashes it, and passes it to all its observers before
- * returning. It is always inlined, so that a record without observers, as most message records are,
- * costs only its hash. `stream` must be cluster->stream; passing it saves a load. */
+/* Stamps the trace event with the current time, hashes it, and passes it to its observers before
+ * returning. Most message events have no observer, so this is always inlined to make them cheap.
+ * `stream` must be cluster->stream; passing it saves a load. */
 __attribute__((always_inline)) static inline void
 stream_emit(struct stream *stream, const struct cluster_state *cluster, struct record record)
 {
@@ -106,7 +109,7 @@ stream_emit(struct stream *stream, const struct cluster_state *cluster, struct r
         trace_hash_add(&stream->hash, &record);
     if (record.kind < MESSAGE_RECORDS) /* counted here because most messages have no observer */
         stream->fates[record.message * MESSAGE_RECORDS + record.kind]++;
-    unanswered_add(&stream->unanswered, &record);
+    track_unanswered_messages(&stream->unanswered, &record);
     bool wanted = stream->first.audience[audience_of(record.kind, record.message)] != 0;
     if (__builtin_expect(wanted, record.kind >= MESSAGE_RECORDS)) {
         struct record kept = record; /* the copy lets the compiler keep `record` in registers */
@@ -114,7 +117,7 @@ stream_emit(struct stream *stream, const struct cluster_state *cluster, struct r
     }
 }
 
-/* Subscribes an observer to the record kinds in `kinds` (see KINDS), or to none if that is NULL.
+/* Subscribes an observer to the kinds of trace event in `kinds` (see KINDS); NULL means none.
  * Observers are called in the order in which they subscribed, and their number is unlimited. */
 void cluster_subscribe(const struct cluster_state *cluster, const uint8_t *kinds,
                        struct subscription subscription);
@@ -131,7 +134,8 @@ const struct judge *stream_find_break(const struct stream *stream, const char *r
 /* Returns the first broken rule that shows a loss of committed or acknowledged data, or NULL. */
 const struct judge *stream_find_loss(const struct stream *stream);
 
-/* Asks that observers check the cluster again after the first step at or after `at_ns`. */
+/* Has the observers check the cluster again after the first step at or after `at_ns`. Unlike
+ * cluster_alarm, this does not cause a step. */
 static inline void cluster_wake_by(const struct cluster_state *cluster, uint64_t at_ns)
 {
     cluster->stream->deadline_ns = min_u64(cluster->stream->deadline_ns, at_ns);

@@ -16,8 +16,8 @@ struct unanswered {
     uint64_t since_ns[RAFT_NODES_MAX + 1];
 };
 
-__attribute__((always_inline)) static inline void unanswered_add(struct unanswered *unanswered,
-                                                                 const struct record *record)
+__attribute__((always_inline)) static inline void
+track_unanswered_messages(struct unanswered *unanswered, const struct record *record)
 {
     if (record->node != unanswered->leader)
         return;

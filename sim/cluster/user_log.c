@@ -12,7 +12,8 @@ void cluster_log(const struct cluster_state *cluster, uint32_t node, const char 
     struct stream *stream = cluster->stream;
     if (!stream->user_lines)
         stream->user_lines = allocate(KEPT, sizeof *stream->user_lines);
-    /* A run that continues after a broken rule must not replace the lines before it. */
+    /* After a broken rule, stop storing at half of the ring, so that the lines that led up to it
+     * are not overwritten. */
     if (!stream->judge.broken)
         stream->user_lines_unbroken = stream->user_line_count;
     else if (stream->user_line_count - stream->user_lines_unbroken >= KEPT / 2)
@@ -36,8 +37,8 @@ const struct user_line *user_log_line(const struct cluster_state *cluster, uint6
     return stream->user_line_count - number <= KEPT ? &stream->user_lines[number % KEPT] : NULL;
 }
 
-static size_t find_last(const struct cluster_state *cluster, const struct raft_set *nodes,
-                        const struct user_line *found[USER_LINES_SHOWN])
+static size_t collect_last_lines(const struct cluster_state *cluster, const struct raft_set *nodes,
+                                 const struct user_line *found[USER_LINES_SHOWN])
 {
     const struct judge *judge = &cluster->stream->judge;
     size_t count = 0;
@@ -58,6 +59,6 @@ size_t user_log_last(const struct cluster_state *cluster,
                      const struct user_line *found[USER_LINES_SHOWN])
 {
     const struct judge *judge = &cluster->stream->judge;
-    size_t count = judge->broken ? find_last(cluster, &judge->nodes, found) : 0;
-    return count ? count : find_last(cluster, NULL, found);
+    size_t count = judge->broken ? collect_last_lines(cluster, &judge->nodes, found) : 0;
+    return count ? count : collect_last_lines(cluster, NULL, found);
 }

@@ -1,5 +1,5 @@
-/* Stores the lines that a user's code logs during a run. They are not printed immediately: reports
- * show the last ones next to a failure and in the picture. */
+/* Stores the lines that a user's code logs during a run. They are not printed immediately: failure
+ * reports and the run's diagram show them later. */
 #ifndef SIM_CLUSTER_USER_LOG_H
 #define SIM_CLUSTER_USER_LOG_H
 
@@ -17,9 +17,9 @@ struct user_line {
 void cluster_log(const struct cluster_state *cluster, uint32_t node, const char *text);
 /* Returns the line with this number, or NULL if later lines have overwritten it. */
 const struct user_line *user_log_line(const struct cluster_state *cluster, uint64_t number);
-/* Fills `found` with the last lines before the first broken rule, oldest first, and returns their
- * count. It uses the lines of the nodes that the rule names, or of all nodes if those logged
- * nothing. If no rule broke, it uses the last lines of the run. */
+/* Fills `found` with the last log lines before the first broken rule, or before the end of the run.
+ * Returns their count; the oldest comes first. Only the nodes involved in the broken rule are
+ * included, unless they logged nothing. */
 size_t user_log_last(const struct cluster_state *cluster,
                      const struct user_line *found[USER_LINES_SHOWN]);
 

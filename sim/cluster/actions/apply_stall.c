@@ -10,7 +10,7 @@ static const struct field fields[] = {
     {0},
 };
 
-static bool begin(struct world *world, struct deed *deed)
+static bool begin_apply_stall(struct world *world, struct deed *deed)
 {
     const struct apply_stall *stall = deed->params;
     if (!deed_aim(world, deed, &stall->node) || !deed_begin(world, deed, HARMS_NOBODY))
@@ -19,7 +19,7 @@ static bool begin(struct world *world, struct deed *deed)
     return true;
 }
 
-static void end(struct world *world, struct deed *deed)
+static void end_apply_stall(struct world *world, struct deed *deed)
 {
     deed_each(world, deed, node_resume_apply);
 }
@@ -35,6 +35,6 @@ const struct action action_apply_stall = {
     .traits = ACTION_BACKGROUND,
     .fields = fields,
     .params_size = sizeof(struct apply_stall),
-    .begin = begin,
-    .end = end,
+    .begin = begin_apply_stall,
+    .end = end_apply_stall,
 };

@@ -23,13 +23,14 @@ static const struct field fields[] = {
     {0},
 };
 
-static bool begin(struct world *world, struct deed *deed)
+static bool begin_blocking_dials(struct world *world, struct deed *deed)
 {
     const struct block_dial *block = deed->params;
     return deed_aim_links(world, deed, &block->link) && deed_begin(world, deed, HARMS_NOBODY);
 }
 
-static void on_send(const struct deed *deed, const struct raft_message *message, struct fate *fate)
+static void fail_dial(const struct deed *deed, const struct raft_message *message,
+                      struct fate *fate)
 {
     const struct block_dial *block = deed->params;
     (void)message;
@@ -39,7 +40,7 @@ static void on_send(const struct deed *deed, const struct raft_message *message,
     fate->refusal = (uint8_t)refusals[block->by];
 }
 
-static struct link_effect link_effect(const void *params)
+static struct link_effect dial_blocking_effect(const void *params)
 {
     const struct block_dial *block = params;
     return (struct link_effect){.blocks_dials = true, .refusal = (uint8_t)refusals[block->by]};
@@ -56,7 +57,7 @@ const struct action action_block_dial = {
     .traits = ACTION_LIVE | ACTION_NEEDS_TCP,
     .fields = fields,
     .params_size = sizeof(struct block_dial),
-    .begin = begin,
-    .on_send = on_send,
-    .link_effect = link_effect,
+    .begin = begin_blocking_dials,
+    .on_send = fail_dial,
+    .link_effect = dial_blocking_effect,
 };

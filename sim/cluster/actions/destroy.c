@@ -10,7 +10,7 @@ static const struct field fields[] = {
 };
 
 /* The machine loses power first, because a destroyed machine sends no TCP resets. */
-static void lose_machine(struct world *world, uint32_t id)
+static void destroy_machine(struct world *world, uint32_t id)
 {
     world->nodes[id].unpowered++;
     node_take_down(world, id);
@@ -23,16 +23,16 @@ static void replace_machine(struct world *world, uint32_t id)
     node_let_up(world, id);
 }
 
-static bool begin(struct world *world, struct deed *deed)
+static bool destroy_machines(struct world *world, struct deed *deed)
 {
     const struct destroy *destroy = deed->params;
     if (!deed_aim(world, deed, &destroy->node) || !deed_begin(world, deed, STOPS_NODES))
         return false;
-    deed_each(world, deed, lose_machine);
+    deed_each(world, deed, destroy_machine);
     return true;
 }
 
-static void end(struct world *world, struct deed *deed)
+static void start_replacements(struct world *world, struct deed *deed)
 {
     deed_each(world, deed, replace_machine);
 }
@@ -47,6 +47,6 @@ const struct action action_destroy = {
     .traits = ACTION_LIVE,
     .fields = fields,
     .params_size = sizeof(struct destroy),
-    .begin = begin,
-    .end = end,
+    .begin = destroy_machines,
+    .end = start_replacements,
 };

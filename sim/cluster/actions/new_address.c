@@ -7,7 +7,7 @@ struct new_address {
 
 static const struct field fields[] = {NODE_FIELD(struct new_address), {0}};
 
-static bool begin(struct world *world, struct deed *deed)
+static bool restart_with_new_address(struct world *world, struct deed *deed)
 {
     const struct new_address *address = deed->params;
     if (!deed_aim(world, deed, &address->node))
@@ -18,13 +18,14 @@ static bool begin(struct world *world, struct deed *deed)
     if (!deed_begin(world, deed, STOPS_NODES))
         return false;
     deed_each(world, deed, node_take_down);
-    deed_each(world, deed, transport_move);
+    deed_each(world, deed, transport_change_address);
     deed_each(world, deed, node_let_up);
     return true;
 }
 
 /* Drops connection attempts, because nothing listens at the old address. */
-static void on_send(const struct deed *deed, const struct raft_message *message, struct fate *fate)
+static void drop_dial_to_old_address(const struct deed *deed, const struct raft_message *message,
+                                     struct fate *fate)
 {
     (void)deed;
     (void)message;
@@ -43,6 +44,6 @@ const struct action action_new_address = {
     .traits = ACTION_NEEDS_TCP,
     .fields = fields,
     .params_size = sizeof(struct new_address),
-    .begin = begin,
-    .on_send = on_send,
+    .begin = restart_with_new_address,
+    .on_send = drop_dial_to_old_address,
 };

@@ -13,14 +13,14 @@ static const struct field fields[] = {
     {0},
 };
 
-static bool check(const struct reader *reader, const cJSON *item, const void *params)
+static bool check_reassignment(const struct reader *reader, const cJSON *item, const void *params)
 {
     return bind_partitions(reader, item, &((const struct reassignment *)params)->partitions) &&
            bind_has_epochs(reader, json_member(item, "do"));
 }
 
-static const struct metadata_partition *controller_partition(const struct world *world,
-                                                             uint32_t partition)
+static const struct metadata_partition *partition_seen_by_controller(const struct world *world,
+                                                                     uint32_t partition)
 {
     uint32_t controller = cluster_leader(&world->state);
     return controller ? &brokers_of(&world->state)->items[controller].metadata.partitions[partition]
@@ -34,7 +34,7 @@ static void request_reassignments(struct world *world, struct deed *deed, uint8_
 {
     for (size_t i = deed->turns; i < deed->partition_count; i++) {
         uint32_t partition = deed->partitions[i];
-        const struct metadata_partition *is = controller_partition(world, partition);
+        const struct metadata_partition *is = partition_seen_by_controller(world, partition);
         if (is && is->reassignment == number) {
             deed->partitions[i] = deed->partitions[deed->turns];
             deed->partitions[deed->turns++] = partition;
@@ -53,14 +53,14 @@ static bool is_in_progress(const struct world *world, const struct deed *deed, u
         return true;
     for (size_t i = 0; i < deed->partition_count; i++) {
         uint32_t partition = deed->partitions[i];
-        const struct metadata_partition *is = controller_partition(world, partition);
+        const struct metadata_partition *is = partition_seen_by_controller(world, partition);
         if (!is || is->replicas != metadata_target(layout, partition, number))
             return true;
     }
     return false;
 }
 
-static void wake(struct world *world, struct deed *deed)
+static void poll_reassignment(struct world *world, struct deed *deed)
 {
     uint8_t number = ((const struct reassignment *)deed->params)->number;
     request_reassignments(world, deed, number);
@@ -79,7 +79,8 @@ static bool includes_partition(const struct world *world, const struct partition
            (!partitions->number_given || partitions->number == number);
 }
 
-/* Removes these partitions from an earlier reassignment, because the new one replaces it. */
+/* Removes `partitions` from the earlier reassignment `before`, because the new reassignment takes
+ * them over. */
 static void cancel_earlier_moves(const struct world *world, struct deed *before,
                                  const struct partitions *partitions)
 {
@@ -95,7 +96,7 @@ static void cancel_earlier_moves(const struct world *world, struct deed *before,
     before->turns = turns;
 }
 
-static bool begin(struct world *world, struct deed *deed)
+static bool begin_reassignment(struct world *world, struct deed *deed)
 {
     const struct reassignment *reassignment = deed->params;
     deed_aim_topic(world, deed, &reassignment->partitions);
@@ -118,7 +119,7 @@ const struct action action_reassign = {
     .traits = ACTION_ON_BROKERS,
     .fields = fields,
     .params_size = sizeof(struct reassignment),
-    .check = check,
-    .begin = begin,
-    .wake = wake,
+    .check = check_reassignment,
+    .begin = begin_reassignment,
+    .wake = poll_reassignment,
 };

@@ -15,7 +15,7 @@ static const struct field fields[] = {
     {0},
 };
 
-static bool begin(struct world *world, struct deed *deed)
+static bool reset_connections(struct world *world, struct deed *deed)
 {
     const struct reset_connection *reset = deed->params;
     if (!deed_aim_links(world, deed, &reset->link) || !deed_begin(world, deed, HARMS_NOBODY))
@@ -36,5 +36,5 @@ const struct action action_reset_connection = {
     .traits = ACTION_NEEDS_TCP | ACTION_BACKGROUND,
     .fields = fields,
     .params_size = sizeof(struct reset_connection),
-    .begin = begin,
+    .begin = reset_connections,
 };

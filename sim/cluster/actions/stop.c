@@ -14,7 +14,7 @@ static const struct field fields[] = {
     {0},
 };
 
-static bool begin(struct world *world, struct deed *deed)
+static bool shut_down_nodes(struct world *world, struct deed *deed)
 {
     const struct stop *stop = deed->params;
     if (!deed_aim(world, deed, &stop->node) || !deed_begin(world, deed, STOPS_NODES))
@@ -23,7 +23,7 @@ static bool begin(struct world *world, struct deed *deed)
     return true;
 }
 
-static void end(struct world *world, struct deed *deed)
+static void restart_nodes(struct world *world, struct deed *deed)
 {
     const struct stop *stop = deed->params;
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
@@ -42,6 +42,6 @@ const struct action action_stop = {
     .traits = ACTION_LIVE,
     .fields = fields,
     .params_size = sizeof(struct stop),
-    .begin = begin,
-    .end = end,
+    .begin = shut_down_nodes,
+    .end = restart_nodes,
 };

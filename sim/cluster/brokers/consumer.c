@@ -11,7 +11,8 @@
 
 /* ---- positions ---- */
 
-static void set_valid(struct consumer *consumer, struct assigned_partition *assigned, bool valid)
+static void set_position_valid(struct consumer *consumer, struct assigned_partition *assigned,
+                               bool valid)
 {
     consumer->invalid = consumer->invalid + assigned->valid - valid;
     assigned->valid = valid;
@@ -29,7 +30,7 @@ static bool update_leader(const struct world *world, struct consumer *consumer,
     assigned->known = news;
     assigned->request = 0;
     if (world->state.brokers->rules->epochs && assigned->position.offset > 0)
-        set_valid(consumer, assigned, false);
+        set_position_valid(consumer, assigned, false);
     return true;
 }
 
@@ -47,8 +48,8 @@ static void group_by_leader(const struct world *world, struct consumer *consumer
 
 /* ---- the poll loop ---- */
 
-/* Sends API_FETCH for the broker's partitions with a valid position, or API_VALIDATE for the
- * others. */
+/* Sends a request of kind `api` to a leader, unless one is in flight or backing off. API_FETCH
+ * covers the partitions whose position is validated; API_VALIDATE covers the others. */
 static void send_leader_request(struct world *world, struct consumer *consumer, uint32_t broker,
                                 enum consumer_api api)
 {
@@ -66,7 +67,8 @@ static void send_leader_request(struct world *world, struct consumer *consumer, 
     }
 }
 
-static uint64_t deadline_ns(const struct consumer *consumer, const struct consumer_request *request)
+static uint64_t request_deadline_ns(const struct consumer *consumer,
+                                    const struct consumer_request *request)
 {
     if (request->api < API_JOIN)
         return link_deadline_ns(&consumer->client, request->to, request->sent_ns);
@@ -92,17 +94,19 @@ static void poll_soon(struct world *world, struct consumer *consumer)
     consumer_due_or_schedule(world, consumer, world->state.now_ns + 1);
 }
 
-static void check_timeout(struct world *world, struct consumer *consumer,
-                          struct consumer_request *request)
+static void disconnect_if_timed_out(struct world *world, struct consumer *consumer,
+                                    struct consumer_request *request)
 {
-    if (!request->to || !consumer_due_or_schedule(world, consumer, deadline_ns(consumer, request)))
+    if (!request->to ||
+        !consumer_due_or_schedule(world, consumer, request_deadline_ns(consumer, request)))
         return;
     close_connection(world, consumer, request);
     poll_soon(world, consumer);
 }
 
-/* Without a coordinator, updateAssignmentMetadataIfNeeded returns before it validates positions.
- * Fetching continues, so only the partitions whose leader changes come to a stop. */
+/* Runs one iteration of the consumer's poll(). Positions are not validated while the coordinator is
+ * unknown, as in Kafka's updateAssignmentMetadataIfNeeded. So a partition whose leader changes then
+ * stalls, while the others are still fetched. */
 static void poll_once(struct world *world, struct consumer *consumer)
 {
     struct group_member *member = &consumer->member;
@@ -110,15 +114,15 @@ static void poll_once(struct world *world, struct consumer *consumer)
         consumer_due_or_schedule(world, consumer, consumer->client.refresh.stale_ns))
         request_metadata_refresh(world, &consumer->client);
     member_poll(world, consumer);
-    check_timeout(world, consumer, &member->find);
-    check_timeout(world, consumer, &member->request);
+    disconnect_if_timed_out(world, consumer, &member->find);
+    disconnect_if_timed_out(world, consumer, &member->request);
     for (uint32_t broker = 1; broker <= world->state.node_count; broker++) {
         if (consumer->invalid > 0 && !consumer->blocked)
             send_leader_request(world, consumer, broker, API_VALIDATE);
         if (member_has_joined(member))
             send_leader_request(world, consumer, broker, API_FETCH);
-        check_timeout(world, consumer, &consumer->sources[broker].validate);
-        check_timeout(world, consumer, &consumer->sources[broker].fetch);
+        disconnect_if_timed_out(world, consumer, &consumer->sources[broker].validate);
+        disconnect_if_timed_out(world, consumer, &consumer->sources[broker].fetch);
     }
 }
 
@@ -153,7 +157,7 @@ static void apply_partition_replies(struct world *world, struct consumer *consum
             continue;
         }
         each->position = each->reply.position;
-        set_valid(consumer, each, each->reply.answer == ANSWER_ACKED);
+        set_position_valid(consumer, each, each->reply.answer == ANSWER_ACKED);
         received |= each->reply.record != 0;
         if (each->reply.record)
             world_emit(world, (struct record){.kind = RECORD_CONSUMED,
@@ -171,7 +175,7 @@ static void on_answer(struct world *world, struct consumer *consumer,
                       struct consumer_request *request)
 {
     uint32_t broker = request->to;
-    world_emit(world, request_record(RECORD_DELIVERED, consumer, request, request->answer));
+    world_emit(world, request_trace_record(RECORD_DELIVERED, consumer, request, request->answer));
     request_end(consumer, request);
     if (request->api >= API_JOIN)
         member_on_reply(world, consumer, request->answer);
@@ -206,7 +210,7 @@ void consumer_event(struct world *world, struct event *event)
     if (until_ns && world->state.now_ns >= until_ns)
         return;
     if (event->node) {
-        struct consumer_requests all = requests_for(consumer, event->node);
+        struct consumer_requests all = requests_to_broker(consumer, event->node);
         for (size_t i = 0; i < countof(all.items); i++)
             if (all.items[i]->to && all.items[i]->number == event->number >> 32)
                 on_request_event(world, consumer, all.items[i], event);
@@ -221,7 +225,7 @@ void consumer_event(struct world *world, struct event *event)
 static void on_disconnected(struct world *world, uint32_t number, uint32_t broker)
 {
     struct consumer *consumer = consumer_of(world, number);
-    struct consumer_requests all = requests_for(consumer, broker);
+    struct consumer_requests all = requests_to_broker(consumer, broker);
     for (size_t i = 0; i < countof(all.items); i++) {
         struct consumer_request *request = all.items[i];
         if (request->to != broker || request->api >= API_JOIN)

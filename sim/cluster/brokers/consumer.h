@@ -45,7 +45,7 @@ struct log_position {
     uint32_t epoch;
 };
 
-/* A partition that the consumer reads (SubscriptionState). */
+/* A partition that the consumer reads, as in Kafka's SubscriptionState. */
 struct assigned_partition {
     uint32_t partition;
     struct leader_and_epoch known;
@@ -67,7 +67,7 @@ struct consumer_source {
     struct consumer_request fetch, validate;
 };
 
-/* The group as its member sees it. */
+/* The consumer's own view of its consumer group. */
 struct group_member {
     uint32_t coordinator;             /* the coordinator's broker, or 0 if unknown */
     uint32_t named;                   /* the coordinator named in the answer to `find` */
@@ -83,7 +83,7 @@ struct group_member {
 struct coordinated_group {
     bool has_member;
     uint64_t session_ends_ns;
-    uint64_t written; /* the offset that a parked write waits for */
+    uint64_t written; /* a parked write is answered once this offset is replicated */
 };
 
 struct consumer {
@@ -108,7 +108,8 @@ struct consumer_requests {
     struct consumer_request *items[4];
 };
 
-static inline struct consumer_requests requests_for(struct consumer *consumer, uint32_t broker)
+static inline struct consumer_requests requests_to_broker(struct consumer *consumer,
+                                                          uint32_t broker)
 {
     struct consumer_source *source = &consumer->sources[broker];
     return (struct consumer_requests){
@@ -130,13 +131,15 @@ void request_send(struct world *world, struct consumer *consumer, struct consume
                   enum consumer_api api, uint32_t broker);
 /* Marks the request as no longer in flight. */
 void request_end(struct consumer *consumer, struct consumer_request *request);
-/* Sends the request (ANSWER_REQUEST), its answer, or the reset of a broker that is down. */
+/* Sends one message of this request: the request itself (ANSWER_REQUEST), a connection reset
+ * (ANSWER_NOTHING), or else the broker's answer. */
 void request_transmit(struct world *world, struct consumer *consumer,
                       const struct consumer_request *request, enum produce_answer what);
 struct event request_event(const struct consumer *consumer, const struct consumer_request *request,
                            enum produce_answer what);
-struct record request_record(enum record_kind kind, const struct consumer *consumer,
-                             const struct consumer_request *request, enum produce_answer what);
+struct record request_trace_record(enum record_kind kind, const struct consumer *consumer,
+                                   const struct consumer_request *request,
+                                   enum produce_answer what);
 
 /* ---- consumer_group.c ---- */
 
@@ -145,8 +148,8 @@ static inline bool member_has_joined(const struct group_member *member)
     return member->next_step == API_HEARTBEAT;
 }
 
-/* Sends the group request that is due, and records whether a partition waits for the
- * coordinator. */
+/* Sends the consumer-group request that is due, if any. Also updates consumer->blocked, which is
+ * set while some partition cannot be read without the coordinator. */
 void member_poll(struct world *world, struct consumer *consumer);
 /* Handles the answer to the FindCoordinator request, member.find. */
 void member_on_coordinator_found(struct world *world, struct consumer *consumer);

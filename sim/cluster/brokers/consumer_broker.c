@@ -8,7 +8,8 @@
 #define SESSION_NS (45 * NS_PER_S)        /* session.timeout.ms */
 #define WRITE_TIMEOUT_NS (5 * NS_PER_S)   /* offsets.commit.timeout.ms */
 
-static struct replica *led_replica(const struct world *world, uint32_t broker, uint32_t partition)
+static struct replica *replica_if_leader(const struct world *world, uint32_t broker,
+                                         uint32_t partition)
 {
     struct replica *replica = broker_replica(&world->state, broker, partition);
     return replica && replica->leads ? replica : NULL;
@@ -52,11 +53,12 @@ static bool has_parked_fetch(const struct consumer *consumer, uint32_t broker)
 
 /* ---- the leader of partitions ---- */
 
-/* Fills in the partition's reply. Returns true if that has records or an error. */
+/* Fills in the reply for one partition. Returns true if the reply has records or an error, so that
+ * the fetch need not wait. */
 static bool read_partition(const struct world *world, struct consumer_request *request,
                            struct assigned_partition *assigned)
 {
-    const struct replica *replica = led_replica(world, request->to, assigned->partition);
+    const struct replica *replica = replica_if_leader(world, request->to, assigned->partition);
     uint64_t from = assigned->position.offset, to = from;
     assigned->reply.answer = ANSWER_ACKED;
     assigned->reply.record = 0;
@@ -78,7 +80,7 @@ static bool read_partition(const struct world *world, struct consumer_request *r
             request->bytes + records_bytes(world, replica, from, &count), UINT32_MAX);
         to += count;
     }
-    /* Chronik's logs may hold empty records. */
+    /* Find the last real record: Chronik fills gaps in its logs with empty ones. */
     for (uint64_t end = to; end > from && !assigned->reply.record; end--)
         assigned->reply.record = replica_record_at(replica, end - 1)->record;
     if (to != from)
@@ -86,8 +88,8 @@ static bool read_partition(const struct world *world, struct consumer_request *r
     return to != from;
 }
 
-static void serve_partitions(struct world *world, struct consumer *consumer,
-                             struct consumer_request *request)
+static void serve_fetch_or_validation(struct world *world, struct consumer *consumer,
+                                      struct consumer_request *request)
 {
     const struct consumer_source *source = &consumer->sources[request->to];
     bool ready = request->api == API_VALIDATE;
@@ -99,22 +101,22 @@ static void serve_partitions(struct world *world, struct consumer *consumer,
     send_reply(world, consumer, request, ANSWER_ACKED);
     if (request->api != API_FETCH)
         return;
-    link_answered(world, &consumer->client, request->to);
+    link_count_answer(world, &consumer->client, request->to);
     wake_request(world, consumer, &source->validate, request->to);
     wake_request(world, consumer, &consumer->member.find, request->to);
 }
 
 /* ---- the coordinator ---- */
 
-static void expire_session(struct coordinated_group *group, uint64_t now_ns)
+static void drop_member_if_expired(struct coordinated_group *group, uint64_t now_ns)
 {
     group->has_member &= now_ns < group->session_ends_ns;
 }
 
-/* Assignments and commits are written with acks=all. A write that is refused or times out makes
- * the member look for its coordinator again (COORDINATOR_NOT_AVAILABLE). */
-static void serve_write(struct world *world, struct consumer *consumer,
-                        struct consumer_request *request, struct replica *offsets)
+/* Writes a group assignment or offset commit with acks=all. If the write is refused or times out,
+ * the consumer is told to find its coordinator again (COORDINATOR_NOT_AVAILABLE). */
+static void serve_group_write(struct world *world, struct consumer *consumer,
+                              struct consumer_request *request, struct replica *offsets)
 {
     struct coordinated_group *group = &consumer->group;
     if (request->stage != STAGE_PARKED)
@@ -127,17 +129,17 @@ static void serve_write(struct world *world, struct consumer *consumer,
 
 /* Serves a request to the group coordinator. The group's writes are replicated only if the brokers
  * have leader epochs. */
-static void serve_group(struct world *world, struct consumer *consumer,
-                        struct consumer_request *request)
+static void serve_group_request(struct world *world, struct consumer *consumer,
+                                struct consumer_request *request)
 {
     struct coordinated_group *group = &consumer->group;
     struct replica *offsets =
-        led_replica(world, request->to, consumer->client.plan->coordinator_partition);
+        replica_if_leader(world, request->to, consumer->client.plan->coordinator_partition);
     if (!offsets) {
         send_reply(world, consumer, request, ANSWER_NOT_LEADER);
         return;
     }
-    expire_session(group, world->state.now_ns);
+    drop_member_if_expired(group, world->state.now_ns);
     group->session_ends_ns = world->state.now_ns + SESSION_NS;
     if (request->api == API_JOIN && !group->has_member) {
         if (!park_until_timeout(world, consumer, request, REBALANCE_DELAY_NS))
@@ -146,7 +148,7 @@ static void serve_group(struct world *world, struct consumer *consumer,
     }
     bool writes = request->api == API_SYNC || request->api == API_COMMIT;
     if (group->has_member && writes && world->state.brokers->rules->epochs)
-        serve_write(world, consumer, request, offsets);
+        serve_group_write(world, consumer, request, offsets);
     else
         send_reply(world, consumer, request, group->has_member ? ANSWER_ACKED : ANSWER_REFUSED);
 }
@@ -160,7 +162,7 @@ static bool receive_request(struct world *world, struct consumer *consumer,
 {
     struct node *node = &world->nodes[request->to];
     if (!node->state.running || broker_is_starting(world, &consumer->client, request->to)) {
-        struct record lost = request_record(RECORD_LOST, consumer, request, ANSWER_REQUEST);
+        struct record lost = request_trace_record(RECORD_LOST, consumer, request, ANSWER_REQUEST);
         lost.detail = LOSS_DOWN;
         world_emit(world, lost);
         request_transmit(world, consumer, request, ANSWER_NOTHING);
@@ -172,7 +174,7 @@ static bool receive_request(struct world *world, struct consumer *consumer,
         link_mark_ready(&consumer->client, request->to);
     else
         consumer->member.connected = true;
-    world_emit(world, request_record(RECORD_DELIVERED, consumer, request, ANSWER_REQUEST));
+    world_emit(world, request_trace_record(RECORD_DELIVERED, consumer, request, ANSWER_REQUEST));
     return true;
 }
 
@@ -187,7 +189,7 @@ void consumer_serve(struct world *world, struct consumer *consumer,
         return;
     world->state.events++;
     if (request->api >= API_JOIN) {
-        serve_group(world, consumer, request);
+        serve_group_request(world, consumer, request);
     } else if (arrives && has_parked_fetch(consumer, request->to)) {
         request->stage = STAGE_QUEUED;
     } else if (request->api == API_FIND_COORDINATOR) {
@@ -196,12 +198,12 @@ void consumer_serve(struct world *world, struct consumer *consumer,
                 .leader;
         send_reply(world, consumer, request, ANSWER_ACKED);
     } else {
-        serve_partitions(world, consumer, request);
+        serve_fetch_or_validation(world, consumer, request);
     }
 }
 
-/* Wakes the requests that are parked on a changed partition. A group's session runs only while it
- * has a coordinator, and restarts with the next one. */
+/* Wakes the requests that are parked on a changed partition. If that partition holds a group's
+ * offsets, a new leader is a new coordinator, so the group's session timeout restarts. */
 static void on_partition_change(void *state, const struct cluster_state *cluster,
                                 const struct record *record)
 {
@@ -216,7 +218,7 @@ static void on_partition_change(void *state, const struct cluster_state *cluster
             continue;
         wake_request(world, consumer, &consumer->member.request, record->node);
         if (record->kind == RECORD_PARTITION_LEFT)
-            expire_session(&consumer->group, cluster->now_ns);
+            drop_member_if_expired(&consumer->group, cluster->now_ns);
         if (record->kind == RECORD_PARTITION_LED)
             consumer->group.session_ends_ns = cluster->now_ns + SESSION_NS;
     }
@@ -229,12 +231,12 @@ void consumers_watch(struct world *world)
                       (struct subscription){.observe = on_partition_change, .state = world});
 }
 
-/* Resets the consumer's requests to a stopped broker. An immediate heartbeat simulates the reset of
- * an idle connection to the coordinator. */
+/* Resets the consumer's connections to a stopped broker. An idle connection to the coordinator has
+ * no request to fail, so the consumer sends a heartbeat at once to notice the reset. */
 static void reset_connections(struct world *world, struct consumer *consumer, uint32_t broker)
 {
-    struct consumer_requests all = requests_for(consumer, broker);
-    refresh_reset(world, &consumer->client, broker);
+    struct consumer_requests all = requests_to_broker(consumer, broker);
+    reset_metadata_request(world, &consumer->client, broker);
     for (size_t i = 0; i < countof(all.items); i++) {
         if (all.items[i]->to != broker)
             continue;

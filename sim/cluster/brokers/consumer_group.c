@@ -22,7 +22,7 @@ static void find_coordinator(struct world *world, struct consumer *consumer)
     if (find->to || !consumer_due_or_schedule(world, consumer, find->retry_ns))
         return;
     uint32_t first = (uint32_t)(client_draw(&consumer->client) % world->state.node_count);
-    uint32_t broker = least_loaded_from(world, &consumer->client, first);
+    uint32_t broker = least_loaded_broker_from(world, &consumer->client, first);
     if (broker)
         request_send(world, consumer, find, API_FIND_COORDINATOR, broker);
     else
@@ -61,7 +61,8 @@ void member_poll(struct world *world, struct consumer *consumer)
     consumer->blocked = blocked;
 }
 
-/* The back-off between coordinator lookups does not grow, because each poll restarts it. */
+/* Adopts the coordinator that the answer names, or retries the lookup later. The back-off between
+ * lookups does not grow, because Kafka restarts it at each poll. */
 void member_on_coordinator_found(struct world *world, struct consumer *consumer)
 {
     struct group_member *member = &consumer->member;
@@ -95,8 +96,8 @@ static void lose_coordinator(struct world *world, struct consumer *consumer)
     emit_coordinator_change(world, consumer, COORDINATOR_LOST);
 }
 
-/* A member that rejoins keeps its positions. A real consumer would reread its uncommitted records,
- * but in the same fetch as the new ones. */
+/* A consumer that rejoins keeps its positions. A real one would go back to its committed offsets,
+ * but would get the old records in the same fetch as the new ones. */
 void member_on_reply(struct world *world, struct consumer *consumer, enum produce_answer answer)
 {
     struct group_member *member = &consumer->member;

@@ -19,8 +19,8 @@ struct event request_event(const struct consumer *consumer, const struct consume
                           .number = consumer->client.number | (uint64_t)request->number << 32};
 }
 
-struct record request_record(enum record_kind kind, const struct consumer *consumer,
-                             const struct consumer_request *request, enum produce_answer what)
+struct record request_trace_record(enum record_kind kind, const struct consumer *consumer,
+                                   const struct consumer_request *request, enum produce_answer what)
 {
     static const uint8_t messages[2][2] = {{RAFT_MSG_CONSUME, RAFT_MSG_CONSUME_REPLY},
                                            {RAFT_MSG_GROUP, RAFT_MSG_GROUP_REPLY}};
@@ -37,7 +37,7 @@ struct record request_record(enum record_kind kind, const struct consumer *consu
 void request_transmit(struct world *world, struct consumer *consumer,
                       const struct consumer_request *request, enum produce_answer what)
 {
-    struct record sent = request_record(RECORD_SENT, consumer, request, what);
+    struct record sent = request_trace_record(RECORD_SENT, consumer, request, what);
     struct client_message message = {.client = consumer->client.number,
                                      .label = {.kind = sent.message,
                                                .from = sent.node,
@@ -47,7 +47,7 @@ void request_transmit(struct world *world, struct consumer *consumer,
                                      .fails = request_event(consumer, request, ANSWER_NOTHING)};
     if (what != ANSWER_NOTHING) {
         world_emit(world, sent);
-        message.lost = request_record(RECORD_LOST, consumer, request, what);
+        message.lost = request_trace_record(RECORD_LOST, consumer, request, what);
     }
     link_send(world, &message, client_draw(&consumer->client), request->losses);
 }

@@ -84,7 +84,7 @@ static struct view_permit new_permit(const struct controller_view *view)
     return (struct view_permit){view->idle_ns + view_grace_ns(view) + 1};
 }
 
-static void renew_permits(struct controller_view *view)
+static void renew_fencing_permits(struct controller_view *view)
 {
     for (uint32_t id = 1; view->active && id <= view->applied->layout->broker_count; id++) {
         struct view_broker *broker = &view->brokers[id];
@@ -154,9 +154,9 @@ static void receive_isr_request(struct controller_view *view, const struct elect
     requests[0] = request;
 }
 
-/* Extends the permits for operators' election requests, because an elector whose commands are
- * dropped cannot work through its queue. */
-static void renew_requests(struct controller_view *view)
+/* Gives the elector more time for the elections that operators have requested. Called when its
+ * commands were dropped, because it then cannot work through its queue. */
+static void renew_election_permits(struct controller_view *view)
 {
     for (uint32_t i = 0; i < view->applied->layout->partition_count; i++) {
         struct view_partition *partition = &view->partitions[i];
@@ -169,8 +169,9 @@ static void renew_requests(struct controller_view *view)
 
 /* ---- calls and commands ---- */
 
-/* Advances the clock and the idle time. At most one heartbeat interval between two calls counts as
- * idle, because a longer gap may be a pause. */
+/* Advances the clock, and counts the time in which the elector was free to act as idle time. A gap
+ * between two calls counts for at most one heartbeat interval, because the node may have been
+ * paused. */
 static void advance_clock(struct controller_view *view, uint64_t now_ns)
 {
     uint64_t end_ns =
@@ -216,13 +217,13 @@ void view_receive(struct controller_view *view, const struct elector_input *inpu
     } else if (input->kind ==
                ELECTOR_DROPPED) { /* the elector may start over, as after an election */
         view->sessions_ns = view->now_ns + view_grace_ns(view);
-        renew_requests(view);
+        renew_election_permits(view);
     }
     sync_with_applied_metadata(view);
-    renew_permits(view);
+    renew_fencing_permits(view);
     if (input->kind == ELECTOR_HEARTBEAT) {
         receive_heartbeat(view, input);
-        renew_permits(view);
+        renew_fencing_permits(view);
     } else if (input->kind == ELECTOR_ALTER_ISR) {
         receive_isr_request(view, input);
     } else if (input->kind == ELECTOR_ELECT) {
@@ -238,7 +239,8 @@ static uint32_t apply_to_intended(struct controller_view *view,
     return metadata_apply(&view->intended, command, view->intended.applied + 1, NULL, NULL);
 }
 
-/* A fence cancels the permit to unfence, and the reverse. A registration cancels both. */
+/* Fencing a broker revokes the elector's permission to unfence it, and vice versa. Registering the
+ * broker revokes both permissions. */
 void view_apply_broker(struct controller_view *view, const struct metadata_command *command)
 {
     if (command->kind == METADATA_CHANGE)

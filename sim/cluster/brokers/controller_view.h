@@ -1,5 +1,5 @@
-/* Tracks the inputs and proposed commands of a user's elector on one node. The rules judge its
- * commands by this view, because a correct elector has no other information.
+/* Tracks what a user's elector on one node has been told and has proposed. The safety rules judge
+ * its commands by this view alone, because a correct elector has no other information.
  *
  * Deadlines count *idle* time on the node's clock: time in which the node is the active controller
  * and waits neither for Raft nor for an overdue timer. Slow commits and pauses do not count. */
@@ -21,8 +21,9 @@ struct view_session {
     bool has_stopped;     /* some heartbeat asked for a shutdown */
 };
 
-/* An elector may queue its commands, so a command stays allowed for a while after its reason has
- * gone. A permit holds the idle time at which the command stops being allowed. */
+/* Allows the elector to propose a command until its idle time (controller_view.idle_ns) reaches
+ * `until_ns`. A permit outlasts the reason for the command, because an elector may queue
+ * commands. */
 struct view_permit {
     uint64_t until_ns;
 };
@@ -54,7 +55,7 @@ struct controller_view {
     struct view_partition *partitions; /* indexed by partition */
     uint64_t now_ns, wake_ns, idle_ns;
     uint64_t index;                   /* the index that the leader must apply before it is active */
-    uint64_t elected_ns, sessions_ns; /* the earliest and latest time to start all sessions */
+    uint64_t elected_ns, sessions_ns; /* earliest and latest allowed start of broker sessions */
     uint64_t in_flight;               /* the last command that is not applied yet, or 0 */
     uint32_t round;                   /* rises whenever the elector must discard its proposals */
     bool has_landed;                  /* set by the host when the command `in_flight` is applied */
@@ -68,8 +69,9 @@ void view_open(struct controller_view *view, const struct metadata *applied,
 void view_close(struct controller_view *view);
 /* Updates the view with an input. Call it before adding the elector's commands for that input. */
 void view_receive(struct controller_view *view, const struct elector_input *input);
-/* These two apply a proposed command to `intended`: first the broker's part, then each change.
- * view_apply_change returns false if the change has no effect. */
+/* To apply a proposed command to view->intended, call view_apply_broker once, then
+ * view_apply_change for each partition change. The latter returns false if the change has no
+ * effect. */
 void view_apply_broker(struct controller_view *view, const struct metadata_command *command);
 bool view_apply_change(struct controller_view *view, const struct metadata_change *change);
 
@@ -97,14 +99,15 @@ static inline bool view_is_unfenced(const struct controller_view *view, uint32_t
 
 /* Returns the heartbeats of the broker's registered incarnation; {0} if there were none. */
 struct view_session view_session_of(const struct controller_view *view, uint32_t broker);
-/* These two return the upper and lower bound on how long the broker's registered incarnation has
- * been silent. Electors differ in which heartbeats they count and in when they start sessions. */
+/* The longest and the shortest time for which a correct elector may consider the broker silent.
+ * There is a range, because electors differ in which heartbeats they count and in when they start
+ * sessions. */
 uint64_t view_longest_silence_ns(const struct controller_view *view, uint32_t broker);
 uint64_t view_shortest_silence_ns(const struct controller_view *view, uint32_t broker);
 bool view_may_fence(const struct controller_view *view, uint32_t broker);
 bool view_may_unfence(const struct controller_view *view, uint32_t broker);
-/* These two return masks of replica positions. A replica is healthy if its broker is unfenced and
- * the elector has no reason to fence it. */
+/* Both return masks of replica positions. A replica is healthy if its broker is unfenced and the
+ * elector has no reason to fence it. */
 uint16_t view_unfenced_replicas(const struct controller_view *view, uint32_t partition);
 uint16_t view_healthy_replicas(const struct controller_view *view, uint32_t partition);
 

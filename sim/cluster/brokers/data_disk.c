@@ -60,18 +60,19 @@ static void end_write(struct world *world, struct node *node)
     begin_write(world, node);
 }
 
-static bool is_idle(const struct world *world, const struct node *node)
+static bool is_disk_idle_and_healthy(const struct world *world, const struct node *node)
 {
     return broker_of(world, node->state.id)->disk.count == 0 && node->state.disk.stalls == 0 &&
            node->state.disk.full == 0;
 }
 
-/* Slow path of data_disk_holds. It is not inlined, to keep the fast path short. */
+/* Queues the write and returns true if it must wait for the disk. This is the slow path of
+ * data_disk_defers_write, and is not inlined so that the fast path stays short. */
 __attribute__((noinline)) static bool queue_write(struct world *world, struct node *node,
                                                   uint32_t record, const struct packet *packet)
 {
     struct data_disk *disk = &broker_of(world, node->state.id)->disk;
-    if (is_idle(world, node) && write_duration_ns(world, node, disk->writes) == 0)
+    if (is_disk_idle_and_healthy(world, node) && write_duration_ns(world, node, disk->writes) == 0)
         return false;
     const struct replica *replica =
         packet ? NULL
@@ -95,11 +96,12 @@ __attribute__((noinline)) static bool queue_write(struct world *world, struct no
     return true;
 }
 
-bool data_disk_holds(struct world *world, struct node *node, uint32_t record,
-                     const struct packet *packet)
+bool data_disk_defers_write(struct world *world, struct node *node, uint32_t record,
+                            const struct packet *packet)
 {
     bool takes_time = world->state.brokers->flushes || world->state.writer_count > 0;
-    return (takes_time || !is_idle(world, node)) && queue_write(world, node, record, packet);
+    return (takes_time || !is_disk_idle_and_healthy(world, node)) &&
+           queue_write(world, node, record, packet);
 }
 
 void data_disk_written(struct world *world, struct node *node, uint64_t number)
@@ -139,7 +141,7 @@ void data_disk_forget(struct world *world, uint32_t id)
  * checked only when a record arrives, so a record is synced 30 to 60 s after it was stored. */
 #define DIRTY_NS (30 * NS_PER_S)
 
-static void write_back(struct replica *replica, uint64_t now_ns)
+static void sync_old_dirty_records(struct replica *replica, uint64_t now_ns)
 {
     struct page_cache *cache = &replica->cache;
     if (now_ns - cache->aged_ns >= DIRTY_NS) {
@@ -153,7 +155,7 @@ static void write_back(struct replica *replica, uint64_t now_ns)
 
 void page_cache_store(struct replica *replica, uint64_t now_ns)
 {
-    write_back(replica, now_ns);
+    sync_old_dirty_records(replica, now_ns);
     replica->cache.stored_ns = now_ns;
 }
 
@@ -164,7 +166,6 @@ void page_cache_flush(struct world *world, struct replica *replica, uint32_t par
         replica->cache.synced = replica->cache.aged = replica->end;
 }
 
-/* Returns where the log ends after the power failure. */
 static uint64_t log_end_after_power_loss(const struct world *world, const struct node *node,
                                          uint32_t partition, enum cache_loss loss)
 {
@@ -183,7 +184,7 @@ void broker_lose_cache(struct world *world, uint32_t id, enum cache_loss loss)
     for (size_t i = 0; world->state.brokers->rules->epochs && i < held->count; i++) {
         struct replica *replica = held->items[i];
         uint32_t partition = replica->partition;
-        write_back(replica, world->state.now_ns);
+        sync_old_dirty_records(replica, world->state.now_ns);
         uint64_t was = replica->end, end = log_end_after_power_loss(world, node, partition, loss);
         if (end == was)
             continue;

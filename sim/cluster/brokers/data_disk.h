@@ -1,15 +1,16 @@
-/* Simulates the disk and page cache that hold a broker's partition logs. Ask data_disk_holds before
- * storing records, because the disk may delay them. */
+/* Simulates the disk and page cache that hold a broker's partition logs. Ask data_disk_defers_write
+ * before storing records, because the disk may delay them. */
 #ifndef SIM_CLUSTER_BROKERS_DATA_DISK_H
 #define SIM_CLUSTER_BROKERS_DATA_DISK_H
 
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/world/broker_hooks.h"
 
-/* Returns true if a client's record, or the answer to a fetch (packet), has to wait for the data
- * disk. It is stored when the disk has written it, or lost if the broker stops before. */
-bool data_disk_holds(struct world *world, struct node *node, uint32_t record,
-                     const struct packet *packet);
+/* Call this before storing a client's `record` or a fetch reply (`packet`). Returns true if the
+ * write must wait for the disk. The disk then stores the data later, or loses it if the broker
+ * stops first. */
+bool data_disk_defers_write(struct world *world, struct node *node, uint32_t record,
+                            const struct packet *packet);
 /* Handles BROKER_WRITTEN, the timer that ends a write. */
 void data_disk_written(struct world *world, struct node *node, uint64_t number);
 /* Drops the broker's pending writes. */

@@ -99,7 +99,7 @@ static struct fetcher *fetcher_of(struct world *world, const struct node *node, 
     return &broker_of(world, node->state.id)->fetchers[leader];
 }
 
-static inline void mention(struct fetcher *fetcher, struct replica *replica)
+static inline void include_in_next_fetch(struct fetcher *fetcher, struct replica *replica)
 {
     if (replica->mention)
         return;
@@ -155,7 +155,7 @@ void fetch_follow(struct world *world, struct node *node, struct replica *replic
     struct fetcher *fetcher = fetcher_of(world, node, source);
     fetcher->following++;
     replica_list_add(&fetcher->followed, replica);
-    mention(fetcher, replica);
+    include_in_next_fetch(fetcher, replica);
     broker_of(world, node->state.id)->fetches_more = true;
 }
 
@@ -182,7 +182,7 @@ static void send_full_fetch(struct world *world, struct node *node, uint32_t lea
         struct replica *replica = fetcher->followed.items[i];
         if (replica->source != leader || replica->mention)
             continue;
-        mention(fetcher, replica);
+        include_in_next_fetch(fetcher, replica);
         fetcher->followed.items[kept++] = replica;
     }
     fetcher->followed.count = kept;
@@ -190,8 +190,8 @@ static void send_full_fetch(struct world *world, struct node *node, uint32_t lea
     send_fetch(world, node, leader, fetcher);
 }
 
-/* Returns true if TCP still holds the fetch or its reply. It then needs no resending, because over
- * TCP a fetch fails only with its connection. */
+/* Returns true if the fetch or its reply is still in a TCP connection. Such a fetch is not resent,
+ * because TCP delivers it unless the connection fails. */
 static bool is_fetch_in_flight(const struct world *world, uint32_t follower, uint32_t leader)
 {
     return world->state.tcp &&
@@ -264,7 +264,7 @@ void fetch_take(struct world *world, struct node *node, const struct packet *pac
             replica_at(world->state.brokers, fetched->partition, fetched->position);
         if (replica->source == leader && replica->epoch == fetched->leader_epoch &&
             apply_partition_reply(world, node, replica, fetched))
-            mention(fetcher, replica);
+            include_in_next_fetch(fetcher, replica);
         at += sizeof *fetched + fetched->count * sizeof(struct replica_record);
     }
     fetcher->waiting = false;
@@ -284,8 +284,9 @@ uint64_t fetch_incarnation(const struct world *world, const struct node *node, u
     return session_of(world, node, follower)->incarnation;
 }
 
-/* Records a follower's fetch, like Kafka's Replica.updateFetchStateOrThrow. A follower that has all
- * that the leader had at its previous fetch counts as caught up at that earlier time. */
+/* Updates the leader's state for a follower after a fetch, like Kafka's
+ * Replica.updateFetchStateOrThrow. A follower that has reached the log end that the leader had at
+ * the previous fetch counts as caught up as of that previous fetch. */
 static void update_fetch_state(struct follower *follower, uint64_t end, uint64_t at_ns,
                                uint64_t leader_end)
 {
@@ -312,8 +313,8 @@ static inline void queue_partition_for_reply(struct fetch_session *session, stru
     session->news[session->news_count++] = news;
 }
 
-static void add_partition(struct world *world, struct draft *draft,
-                          const struct fetch_session *session, struct news news)
+static void add_partition_to_reply(struct world *world, struct draft *draft,
+                                   const struct fetch_session *session, struct news news)
 {
     const struct replica *replica = news.replica;
     struct follower *follower = news.follower;
@@ -341,14 +342,15 @@ static void add_partition(struct world *world, struct draft *draft,
         records[i] = *replica_record_at(replica, follower->end + i);
 }
 
-/* Answers the follower's fetch. `rejections` is a partly built reply to continue, or NULL. */
+/* Answers the follower's fetch. `rejections` is a reply that already holds per-partition errors, or
+ * NULL. */
 static void send_fetch_reply(struct world *world, struct node *node, uint32_t follower,
                              struct fetch_session *session, const struct draft *rejections)
 {
     struct draft draft =
         rejections ? *rejections : begin_message(world, session->number, session->incarnation);
     for (size_t i = 0, end = session->news_count; i < end; i++)
-        add_partition(world, &draft, session, session->news[i]);
+        add_partition_to_reply(world, &draft, session, session->news[i]);
     session->news_count = 0;
     session->due = session->parked = false;
     send_message(world, node, follower, RAFT_MSG_FETCH_REPLY, draft);
@@ -368,7 +370,7 @@ static inline struct parked_fetch *parked_at(const struct parked_fetches *all, s
     return &all->items[number & (all->room - 1)];
 }
 
-static void schedule_next_parked(struct world *world)
+static void schedule_next_fetch_expiry(struct world *world)
 {
     struct parked_fetches *all = &world->state.brokers->parked;
     size_t first = all->first;
@@ -381,7 +383,7 @@ static void schedule_next_parked(struct world *world)
                       (struct event){.kind = EVENT_BROKER, .input = BROKER_PARKED});
 }
 
-__attribute__((noinline)) static void double_ring(struct parked_fetches *all)
+__attribute__((noinline)) static void grow_parked_fetch_ring(struct parked_fetches *all)
 {
     struct parked_fetches old = *all;
     all->room = max_u64(old.room * 2, 16);
@@ -395,13 +397,13 @@ static void park_fetch(struct world *world, struct node *node, uint32_t follower
 {
     struct parked_fetches *all = &world->state.brokers->parked;
     if (all->end - all->first == all->room)
-        double_ring(all);
+        grow_parked_fetch_ring(all);
     *parked_at(all, all->end++) =
         (struct parked_fetch){{world->state.now_ns + WAIT_MAX_NS, queue_order(&world->queue)},
                               (uint16_t)node->state.id,
                               (uint16_t)follower};
     if (!all->planned)
-        schedule_next_parked(world);
+        schedule_next_fetch_expiry(world);
 }
 
 void fetch_take_parked(struct world *world, struct event *event)
@@ -410,7 +412,7 @@ void fetch_take_parked(struct world *world, struct event *event)
     const struct parked_fetch *first = parked_at(all, all->first++);
     event->node = first->leader;
     event->number = first->follower;
-    schedule_next_parked(world);
+    schedule_next_fetch_expiry(world);
 }
 
 void fetch_parked(struct world *world, struct node *node, uint32_t follower)
@@ -468,9 +470,9 @@ static inline bool is_leader_for_fetch(const struct world *world, const struct n
                metadata_at(asked->position);
 }
 
-/* Adds an error for this partition to `rejections` and returns true, or returns false if the fetch
- * is valid. `led` is the leader's replica, or NULL if this broker is not the follower's leader. Not
- * inlined, to keep fetch_serve short. */
+/* If the fetch of this partition is invalid, adds a not-leader or diverged-log error to
+ * `rejections` and returns true. `led` is the leader's replica, or NULL if this broker is not the
+ * follower's leader. Not inlined, to keep fetch_serve short. */
 __attribute__((noinline)) static bool reject_if_invalid(struct world *world,
                                                         const struct fetch_session *session,
                                                         const struct replica *led,
@@ -543,7 +545,7 @@ void fetch_answered(struct world *world, struct node *node, const struct packet 
     if (!fetcher->waiting || fetcher->sent_ns == NS_MAX || head->number != fetcher->number ||
         head->incarnation != node->state.incarnation)
         return;
-    if (packet->label.entry_count == 0 || !data_disk_holds(world, node, 0, packet))
+    if (packet->label.entry_count == 0 || !data_disk_defers_write(world, node, 0, packet))
         fetch_take(world, node, packet);
     else if (node->state.running)
         fetcher->sent_ns = NS_MAX;

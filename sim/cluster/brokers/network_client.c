@@ -127,7 +127,8 @@ struct leader_and_epoch leader_reported_by(const struct world *world, uint32_t b
 }
 
 /* Returns an event for the client's latest metadata request. */
-static struct event refresh_event_of(const struct network_client *client, enum produce_answer what)
+static struct event metadata_request_event(const struct network_client *client,
+                                           enum produce_answer what)
 {
     return (struct event){.kind = EVENT_METADATA,
                           .input = (uint8_t)what,
@@ -135,8 +136,9 @@ static struct event refresh_event_of(const struct network_client *client, enum p
                           .number = client->number | (uint64_t)client->refresh.number << 32};
 }
 
-static struct record message_record(enum record_kind kind, const struct network_client *client,
-                                    enum produce_answer what)
+static struct record metadata_trace_record(enum record_kind kind,
+                                           const struct network_client *client,
+                                           enum produce_answer what)
 {
     bool request = what == ANSWER_REQUEST, at_broker = request == (kind == RECORD_DELIVERED);
     return (struct record){.kind = (uint8_t)kind,
@@ -147,7 +149,8 @@ static struct record message_record(enum record_kind kind, const struct network_
                            .value = client->refresh.number};
 }
 
-/* Sends the request (ANSWER_REQUEST), its answer, or the reset of a broker that is down. */
+/* Sends the metadata request (ANSWER_REQUEST), the broker's answer (ANSWER_ACKED), or a connection
+ * reset (ANSWER_NOTHING). */
 static void send_metadata_message(struct world *world, struct network_client *client,
                                   enum produce_answer what)
 {
@@ -157,11 +160,11 @@ static void send_metadata_message(struct world *world, struct network_client *cl
         .label = what == ANSWER_REQUEST
                      ? (struct raft_message){.kind = RAFT_MSG_METADATA, .to = broker}
                      : (struct raft_message){.kind = RAFT_MSG_METADATA_REPLY, .from = broker},
-        .arrives = refresh_event_of(client, what),
-        .fails = refresh_event_of(client, ANSWER_NOTHING)};
+        .arrives = metadata_request_event(client, what),
+        .fails = metadata_request_event(client, ANSWER_NOTHING)};
     if (what != ANSWER_NOTHING) {
-        world_emit(world, message_record(RECORD_SENT, client, what));
-        message.lost = message_record(RECORD_LOST, client, what);
+        world_emit(world, metadata_trace_record(RECORD_SENT, client, what));
+        message.lost = metadata_trace_record(RECORD_LOST, client, what);
     }
     link_send(world, &message, client_draw(client), client->refresh.losses);
 }
@@ -173,8 +176,9 @@ bool broker_is_starting(const struct world *world, const struct network_client *
            !world->state.brokers->rules->local_fallback;
 }
 
-/* Fills client->listed from the broker's metadata. The work is skipped if the metadata is
- * unchanged, except for brokers that name themselves when they know no leader. */
+/* Copies the leaders that the broker knows into client->listed. This is skipped if the metadata is
+ * the same as last time, unless the answer depends on the broker: with local_fallback, a broker
+ * names itself when it knows no leader. */
 static void list_leaders(const struct world *world, struct network_client *client, uint32_t broker)
 {
     uint64_t digest = broker_of(world, broker)->metadata.digest;
@@ -191,7 +195,7 @@ static void serve_metadata(struct world *world, struct network_client *client, s
 {
     struct node *node = &world->nodes[event->node];
     if (!node->state.running || broker_is_starting(world, client, event->node)) {
-        struct record lost = message_record(RECORD_LOST, client, ANSWER_REQUEST);
+        struct record lost = metadata_trace_record(RECORD_LOST, client, ANSWER_REQUEST);
         lost.detail = LOSS_DOWN;
         world_emit(world, lost);
         send_metadata_message(world, client, ANSWER_NOTHING);
@@ -202,21 +206,22 @@ static void serve_metadata(struct world *world, struct network_client *client, s
     if (client->refresh.queued || node_defers(world, node, event))
         return;
     link_mark_ready(client, event->node);
-    world_emit(world, message_record(RECORD_DELIVERED, client, ANSWER_REQUEST));
+    world_emit(world, metadata_trace_record(RECORD_DELIVERED, client, ANSWER_REQUEST));
     world->state.events++;
     list_leaders(world, client, event->node);
     send_metadata_message(world, client, ANSWER_ACKED);
 }
 
-void link_answered(struct world *world, struct network_client *client, uint32_t broker)
+void link_count_answer(struct world *world, struct network_client *client, uint32_t broker)
 {
     struct refresh *refresh = &client->refresh;
     if (++client->links[broker].answered == refresh->turn && refresh->to == broker &&
         refresh->queued)
-        queue_push(&world->queue, world->state.now_ns, refresh_event_of(client, ANSWER_REQUEST));
+        queue_push(&world->queue, world->state.now_ns,
+                   metadata_request_event(client, ANSWER_REQUEST));
 }
 
-void refresh_reset(struct world *world, struct network_client *client, uint32_t broker)
+void reset_metadata_request(struct world *world, struct network_client *client, uint32_t broker)
 {
     if (client->refresh.to == broker)
         send_metadata_message(world, client, ANSWER_NOTHING);
@@ -227,7 +232,7 @@ void refresh_reset(struct world *world, struct network_client *client, uint32_t 
 /* Ranks a link like Kafka's leastLoadedNode; lower is better. Connections with the fewest requests
  * in flight come first, then the broker that was disconnected longest ago. Returns UINT64_MAX if
  * the link cannot take a request now. */
-static uint64_t link_load(const struct broker_link *link, uint64_t now_ns)
+static uint64_t link_load_rank(const struct broker_link *link, uint64_t now_ns)
 {
     if (link->connected && link->requests >= REQUESTS_MAX)
         return UINT64_MAX;
@@ -236,15 +241,15 @@ static uint64_t link_load(const struct broker_link *link, uint64_t now_ns)
     return link->retry_ns <= now_ns ? REQUESTS_MAX + link->closed_ns : UINT64_MAX;
 }
 
-uint32_t least_loaded_from(const struct world *world, const struct network_client *client,
-                           uint32_t first)
+uint32_t least_loaded_broker_from(const struct world *world, const struct network_client *client,
+                                  uint32_t first)
 {
     const struct raft_set *brokers = &world->state.scenario->brokers;
     uint32_t count = world->state.node_count, best = RAFT_NONE;
     uint64_t least = UINT64_MAX;
     for (uint32_t i = 0; i < count; i++) {
         uint32_t id = (first + i) % count + 1;
-        uint64_t load = link_load(&client->links[id], world->state.now_ns);
+        uint64_t load = link_load_rank(&client->links[id], world->state.now_ns);
         if (raft_set_has(brokers, id) && load < least) {
             least = load;
             best = id;
@@ -254,9 +259,9 @@ uint32_t least_loaded_from(const struct world *world, const struct network_clien
 }
 
 /* Returns the least loaded broker. Ties rotate with each request, and differ between clients. */
-static uint32_t least_loaded(const struct world *world, const struct network_client *client)
+static uint32_t least_loaded_broker(const struct world *world, const struct network_client *client)
 {
-    return least_loaded_from(world, client, client->number - 1 + client->refresh.number);
+    return least_loaded_broker_from(world, client, client->number - 1 + client->refresh.number);
 }
 
 static uint64_t refresh_due_ns(const struct network_client *client)
@@ -267,22 +272,22 @@ static uint64_t refresh_due_ns(const struct network_client *client)
     return refresh->wanted ? refresh->retry_ns : NS_MAX;
 }
 
-static void refresh_arm(struct world *world, struct network_client *client)
+static void arm_refresh_timer(struct world *world, struct network_client *client)
 {
     client_arm_timer(world, &client->refresh.timer_ns, refresh_due_ns(client),
-                     refresh_event_of(client, ANSWER_DUE));
+                     metadata_request_event(client, ANSWER_DUE));
 }
 
 void request_metadata_refresh(struct world *world, struct network_client *client)
 {
     client->refresh.wanted = true;
-    refresh_arm(world, client);
+    arm_refresh_timer(world, client);
 }
 
 static void send_metadata_request(struct world *world, struct network_client *client)
 {
     struct refresh *refresh = &client->refresh;
-    refresh->to = least_loaded(world, client);
+    refresh->to = least_loaded_broker(world, client);
     refresh->crowded_out = !refresh->to;
     if (!refresh->to) {
         refresh->retry_ns = world->state.now_ns + RECONNECT_BACKOFF_NS;
@@ -296,16 +301,17 @@ static void send_metadata_request(struct world *world, struct network_client *cl
     send_metadata_message(world, client, ANSWER_REQUEST);
 }
 
-/* A refresh is not bound to a broker that is still being dialed (DefaultMetadataUpdater). */
-void refresh_use_free_slot(struct world *world, struct network_client *client)
+/* A request that waits for a connection to open is moved to a ready connection too, as in Kafka's
+ * DefaultMetadataUpdater. */
+void send_waiting_metadata_request(struct world *world, struct network_client *client)
 {
     const struct refresh *refresh = &client->refresh;
     bool waits = refresh->to ? !client->links[refresh->to].greeted
                              : refresh->crowded_out || refresh->retry_ns <= world->state.now_ns;
-    if (!waits || !client->links[least_loaded(world, client)].greeted)
+    if (!waits || !client->links[least_loaded_broker(world, client)].greeted)
         return;
     send_metadata_request(world, client);
-    refresh_arm(world, client);
+    arm_refresh_timer(world, client);
 }
 
 static void on_refresh_timer(struct world *world, struct network_client *client)
@@ -319,7 +325,7 @@ static void on_refresh_timer(struct world *world, struct network_client *client)
         link_close(world, client, refresh->to);
     else if (due)
         send_metadata_request(world, client);
-    refresh_arm(world, client);
+    arm_refresh_timer(world, client);
 }
 
 /* The back-off grows with each answer that changes nothing. So while a dead broker is still the
@@ -328,7 +334,7 @@ static void on_refresh_timer(struct world *world, struct network_client *client)
 static void on_metadata_reply(struct world *world, struct network_client *client)
 {
     struct refresh *refresh = &client->refresh;
-    world_emit(world, message_record(RECORD_DELIVERED, client, ANSWER_ACKED));
+    world_emit(world, metadata_trace_record(RECORD_DELIVERED, client, ANSWER_ACKED));
     refresh->wanted = false;
     refresh->failures = 0;
     refresh->repeats = client->hooks->on_metadata(world, client->number) ? 0 : refresh->repeats + 1;
@@ -336,7 +342,7 @@ static void on_metadata_reply(struct world *world, struct network_client *client
     refresh->retry_ns =
         world->state.now_ns + client_backoff_ns(client, RETRY_BACKOFF_NS, refresh->repeats);
     refresh->stale_ns = world->state.now_ns + METADATA_AGE_NS;
-    refresh_arm(world, client);
+    arm_refresh_timer(world, client);
 }
 
 void refresh_event(struct world *world, struct event *event)

@@ -12,7 +12,8 @@
 
 enum { REQUESTS_MAX = 5 }; /* max.in.flight.requests.per.connection */
 
-/* The leader of a partition according to one broker. Chronik's brokers give no epoch: 0. */
+/* The leader of a partition according to one broker. The epoch is 0 for Chronik, which has no
+ * leader epochs. */
 struct leader_and_epoch {
     uint32_t leader, epoch;
 };
@@ -21,7 +22,7 @@ struct leader_and_epoch {
 struct broker_link {
     bool connected; /* a request has reached the broker since the last disconnect */
     bool greeted;   /* the broker's process has read a request, so it has answered ApiVersions */
-    uint32_t sent, answered; /* count the requests that a metadata refresh queues behind */
+    uint32_t sent, answered; /* requests sent and answered, to order metadata requests */
     uint32_t requests;       /* number of requests in flight, for all partitions */
     uint32_t failures;       /* disconnects since the last successful connection */
     uint64_t closed_ns;      /* time of the last disconnect */
@@ -32,14 +33,14 @@ struct broker_link {
 /* A client's requests for metadata: one is in flight at a time. */
 struct refresh {
     bool wanted;
-    bool crowded_out; /* the request is due, but no connection had room for it */
-    bool queued;      /* the request has arrived, and waits for earlier ones */
-    uint32_t turn;    /* the broker reads the request when broker_link.answered reaches this */
-    uint32_t number;  /* number of the latest request */
-    uint32_t to;      /* the broker asked, or 0 if no request is in flight */
+    bool crowded_out;           /* due, but every connection is full or backing off */
+    bool queued;                /* the request has arrived, and waits for earlier ones */
+    uint32_t turn;              /* it is served once broker_link.answered reaches this */
+    uint32_t number;            /* number of the latest request */
+    uint32_t to;                /* the broker asked, or 0 if no request is in flight */
     uint32_t failures, repeats; /* consecutive failed requests, and answers without a change */
     uint32_t losses;            /* how often the latest request or its answer was lost */
-    uint64_t listed;            /* digest of the metadata that client.listed was built from, or 0 */
+    uint64_t listed;            /* digest of the metadata in client.listed, or 0 */
     bool unread;                /* the client has not processed client.listed yet */
     uint64_t sent_ns;
     uint64_t retry_ns; /* end of the back-off */
@@ -71,7 +72,8 @@ static inline struct network_client *network_client_of(const struct world *world
     return world->state.brokers->clients[number - 1];
 }
 
-/* Prepares the client for a run. The struct is zeroed, or left by a run of the same scenario. */
+/* Prepares the client for a run. `client` must be zeroed, or reused from a run of the same
+ * scenario. */
 void network_client_open(struct world *world, struct network_client *client, uint32_t number,
                          const struct client_hooks *hooks);
 uint64_t client_draw(struct network_client *client);
@@ -81,15 +83,15 @@ bool broker_is_starting(const struct world *world, const struct network_client *
                         uint32_t broker);
 /* Returns the least loaded broker, for a request that any broker can answer, or 0 if none can be
  * asked now. Ties go to the next broker after `first`. */
-uint32_t least_loaded_from(const struct world *world, const struct network_client *client,
-                           uint32_t first);
+uint32_t least_loaded_broker_from(const struct world *world, const struct network_client *client,
+                                  uint32_t first);
 /* Returns the back-off after this many failures: `first_ns` after one, then doubling, with 20 %
  * jitter, and at most 1 s (retry.backoff.max.ms, reconnect.backoff.max.ms). */
 uint64_t client_backoff_ns(struct network_client *client, uint64_t first_ns, uint32_t failures);
 /* Schedules the event for `at_ns` and updates *timer_ns, unless the timer already fires by then. */
 void client_arm_timer(struct world *world, uint64_t *timer_ns, uint64_t at_ns, struct event event);
-/* Sends a message between a client and a broker; message->fails identifies the request. If it is
- * lost and TCP is not simulated, ANSWER_LOST follows when TCP would retransmit it. */
+/* Sends a message between a client and a broker. If the message is lost and TCP is not simulated,
+ * an ANSWER_LOST event for the request (message->fails) fires when TCP would retransmit. */
 void link_send(struct world *world, struct client_message *message, uint64_t bits, uint32_t losses);
 /* Returns when a request that was sent at `sent_ns` times out. */
 uint64_t link_deadline_ns(const struct network_client *client, uint32_t broker, uint64_t sent_ns);
@@ -97,8 +99,9 @@ uint64_t link_deadline_ns(const struct network_client *client, uint32_t broker, 
 void link_mark_connected(struct network_client *client, uint32_t broker);
 /* Marks the link as ready, because the broker's process has read a request. */
 void link_mark_ready(struct network_client *client, uint32_t broker);
-/* Counts an answer to a request in broker_link.sent, and wakes a metadata request that is next. */
-void link_answered(struct world *world, struct network_client *client, uint32_t broker);
+/* Counts one more answered request on the connection. If a metadata request was queued behind that
+ * request, the broker now serves it. */
+void link_count_answer(struct world *world, struct network_client *client, uint32_t broker);
 /* Closes the connection after a failure or timeout, fails its requests, and starts the back-off. */
 void link_close(struct world *world, struct network_client *client, uint32_t broker);
 /* Returns the partition's leader and epoch as this broker reports them to clients. */
@@ -106,10 +109,12 @@ struct leader_and_epoch leader_reported_by(const struct world *world, uint32_t b
                                            uint32_t partition);
 /* Requests a metadata refresh, which is sent as soon as the back-off allows. */
 void request_metadata_refresh(struct world *world, struct network_client *client);
-/* Call it when an answer frees a slot on a connection: a waiting metadata request gets it first. */
-void refresh_use_free_slot(struct world *world, struct network_client *client);
-/* Sends a reset if the broker, which has stopped, holds the client's metadata request. */
-void refresh_reset(struct world *world, struct network_client *client, uint32_t broker);
+/* Sends a waiting metadata request, if there is one. Call it when an answer frees a slot on a
+ * connection, so that metadata goes before other requests. */
+void send_waiting_metadata_request(struct world *world, struct network_client *client);
+/* Call it when a broker stops. If the client's metadata request is at that broker, the client gets
+ * a connection reset. */
+void reset_metadata_request(struct world *world, struct network_client *client, uint32_t broker);
 /* Handles EVENT_METADATA. */
 void refresh_event(struct world *world, struct event *event);
 

@@ -52,8 +52,8 @@ void own_elector_blame(const struct world *world, bool was_broken, uint64_t id, 
                               .partition = partition, .void_change = origin->void_change});
 }
 
-/* Emits the record to the contract rules, and blames the current exchange if one breaks. A deadline
- * rule may already have blamed an earlier call, which is then kept. */
+/* Emits the trace event so that the rules check it. If a rule breaks, the failure report quotes the
+ * current elector call, unless a rule about deadlines has already picked an earlier call. */
 static void emit_to_rules(struct world *world, struct record record)
 {
     const struct exchange_source *source = &world->state.brokers->own->source;
@@ -65,8 +65,8 @@ static void emit_to_rules(struct world *world, struct record record)
 
 /* ---- reasons: inferred here, so that an elector cannot justify its own commands ---- */
 
-static enum metadata_reason reason_of_broker(const struct controller_view *view,
-                                             const struct metadata_command *command)
+static enum metadata_reason infer_command_reason(const struct controller_view *view,
+                                                 const struct metadata_command *command)
 {
     if (command->kind == METADATA_FENCE)
         return view_session_of(view, command->broker).stops ? METADATA_SHUTDOWN : METADATA_FENCED;
@@ -75,11 +75,11 @@ static enum metadata_reason reason_of_broker(const struct controller_view *view,
                                                : METADATA_ISR_KEPT;
 }
 
-/* Infers the reason for a change. The view must already include the command's effect on its broker,
- * but not this change. */
-static enum metadata_reason reason_of_change(const struct controller_view *view,
-                                             const struct metadata_command *command,
-                                             const struct metadata_change *change)
+/* Infers why the elector changes this partition. Call it after applying the command's broker part
+ * to the view, and before applying this change. */
+static enum metadata_reason infer_change_reason(const struct controller_view *view,
+                                                const struct metadata_command *command,
+                                                const struct metadata_change *change)
 {
     const struct metadata_layout *layout = view->applied->layout;
     const struct metadata_partition *is = &view->intended.partitions[change->partition];
@@ -96,7 +96,7 @@ static enum metadata_reason reason_of_change(const struct controller_view *view,
         command->kind != METADATA_CHANGE &&
         metadata_bit(layout, change->partition, command->broker) & (is->isr | change->isr);
     if (affects_broker)
-        return reason_of_broker(view, command);
+        return infer_command_reason(view, command);
     if (change->leader == is->leader)
         return change->isr & ~is->isr   ? METADATA_ISR_EXPAND
                : change->isr == is->isr ? METADATA_ISR_KEPT
@@ -118,14 +118,14 @@ enum metadata_reason own_elector_reason(const struct own_elector *own, uint64_t 
 
 /* ---- an answer ---- */
 
-/* Records one partition change and passes it to the rules. A new leader epoch with the same leader
- * does not count as an election. */
-static void add_change(struct world *world, const struct metadata_command *command,
-                       const struct metadata_change *change)
+/* Stores the reason for one partition change, and has the rules check the change. It is reported as
+ * an election only for a new leader or a first assignment, not for a new epoch alone. */
+static void record_and_check_change(struct world *world, const struct metadata_command *command,
+                                    const struct metadata_change *change)
 {
     struct own_elector *own = world->state.brokers->own;
     struct controller_view *view = &own->views[own->source.node];
-    enum metadata_reason reason = reason_of_change(view, command, change);
+    enum metadata_reason reason = infer_change_reason(view, command, change);
     own->reasons = make_room(own->reasons, &own->reason_room, own->reason_count + 1, 1);
     own->reasons[own->reason_count++] = (uint8_t)reason;
     own->before = view->intended.partitions[change->partition];
@@ -146,7 +146,8 @@ static void add_change(struct world *world, const struct metadata_command *comma
                                           .detail = (uint8_t)reason});
 }
 
-static void add_command(struct world *world, struct metadata_command *command, size_t call)
+static void record_and_check_command(struct world *world, struct metadata_command *command,
+                                     size_t call)
 {
     struct own_elector *own = world->state.brokers->own;
     struct controller_view *view = &own->views[own->source.node];
@@ -157,7 +158,7 @@ static void add_command(struct world *world, struct metadata_command *command, s
         (struct command_origin){own->source.at_ns, own->source.node, call, .reasons = reasons};
     own->source.command = command;
     own->source.partition = ELECTOR_ALL;
-    command->reason = reason_of_broker(view, command);
+    command->reason = infer_command_reason(view, command);
     if (view->leads)
         emit_to_rules(world, (struct record){.kind = RECORD_ELECTOR_COMMAND,
                                              .peer = command->broker,
@@ -167,7 +168,7 @@ static void add_command(struct world *world, struct metadata_command *command, s
         view_apply_broker(view, command);
     }
     for (uint32_t i = 0; i < command->change_count; i++)
-        add_change(world, command, &command->changes[i]);
+        record_and_check_change(world, command, &command->changes[i]);
     if (command->kind == METADATA_CHANGE && command->change_count)
         command->reason = own->reasons[reasons];
 }
@@ -193,7 +194,7 @@ void own_elector_answered(struct world *world, struct node *node, const struct e
     if (output->command_count)
         text_bytes(&own->calls, output->call, strlen(output->call) + 1);
     for (uint32_t i = 0; i < output->command_count; i++)
-        add_command(world, &output->commands[i], call);
+        record_and_check_command(world, &output->commands[i], call);
     own->source.command = NULL;
     for (size_t i = brokers->command_count;
          i < own->origin_count && !own->source.void_change.exists; i++)

@@ -1,6 +1,6 @@
-/* Hosts a user's elector that has broker sessions. It keeps each node's controller_view, passes
- * every call, command and change to the contract rules, and records where each command came
- * from. */
+/* Checks a user's elector that tracks brokers by heartbeats. This module keeps each node's
+ * controller_view, passes every call, command and partition change to the rules for electors, and
+ * remembers which call produced each command. */
 #ifndef SIM_CLUSTER_BROKERS_OWN_ELECTOR_H
 #define SIM_CLUSTER_BROKERS_OWN_ELECTOR_H
 
@@ -19,8 +19,8 @@ struct command_origin {
 struct own_elector {
     struct controller_view *views; /* indexed by node */
     uint32_t node_count;
-    /* The input and exchange that the current ELECTOR_ record refers to. source.command is set if
-     * the record is about a command or a change. */
+    /* The elector call and answer that the current RECORD_ELECTOR_* trace event is about.
+     * source.command is set if the event is about one command or partition change. */
     const struct elector_input *input;
     struct exchange_source source;
     struct metadata_partition before; /* the partition before the current change */
@@ -46,8 +46,9 @@ void own_elector_answered(struct world *world, struct node *node, const struct e
 /* Returns the reason for this command's change at `position`. */
 enum metadata_reason own_elector_reason(const struct own_elector *own, uint64_t id,
                                         uint32_t position);
-/* If a rule broke since `was_broken` was read, blames this command and its change of `partition`,
- * which may be ELECTOR_ALL. */
+/* Call this after checking command `id`; `was_broken` tells whether a rule was broken before the
+ * check. If the check broke the first rule, the failure report will quote the command's change to
+ * `partition`, which may be ELECTOR_ALL. */
 void own_elector_blame(const struct world *world, bool was_broken, uint64_t id, uint32_t partition);
 
 #endif

@@ -86,8 +86,8 @@ static void prefetch_lists(const struct brokers *brokers, uint32_t partition)
     }
 }
 
-/* Prefetches the first partition already queued for each fetch reply, because the reply that
- * carries a record also reports the previous record's high watermark. */
+/* For each follower of `partition`, prefetches the first partition already queued for its next
+ * fetch reply. That reply will read it too, to report the previous record's high watermark. */
 static void prefetch_pending_reply(const struct brokers *brokers, uint32_t partition)
 {
     for (uint32_t position = 0; position < brokers->layout->stride; position++) {

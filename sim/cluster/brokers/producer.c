@@ -5,18 +5,17 @@
 #include <stdlib.h>
 
 #define BLOCK_MAX_NS (60 * NS_PER_S) /* max.block.ms */
-#define BLOCKED_TIMER                                                                              \
-    UINT32_MAX /* marks the blocked records' timer, in place of a backlog index                    \
-                */
+/* Used in place of a partition's index for the timer of the records that wait for buffer space. */
+#define BLOCKED_TIMER UINT32_MAX
 
 enum { REQUEST_BYTES_MAX = 1 << 20 }; /* max.request.size */
 
-static void backlogs_disconnect(struct world *world, uint32_t number, uint32_t broker);
-static bool backlogs_apply_metadata(struct world *world, uint32_t number);
+static void on_broker_disconnected(struct world *world, uint32_t number, uint32_t broker);
+static bool apply_new_metadata(struct world *world, uint32_t number);
 
 static void producer_open(struct world *world, uint32_t number)
 {
-    static const struct client_hooks hooks = {backlogs_disconnect, backlogs_apply_metadata};
+    static const struct client_hooks hooks = {on_broker_disconnected, apply_new_metadata};
     struct producer *producer = producer_of(world, number);
     network_client_open(world, &producer->client, number, &hooks);
     const struct metadata_topic *topic = producer->client.topic;
@@ -37,8 +36,9 @@ static void producer_open(struct world *world, uint32_t number)
         producer->backlogs[i] = (struct record_queue){.timer_ns = NS_MAX};
 }
 
-/* Returns the size that all records share, or UINT64_MAX if sizes differ, as with Chronik's empty
- * records. Returns 0 without TCP or bandwidth limits, where sizes do not matter. */
+/* Returns the size in bytes of every record, or UINT64_MAX if sizes differ, such as when Chronik
+ * adds empty records. Returns 0 if sizes do not matter, because neither TCP nor bandwidth is
+ * simulated. */
 static uint64_t uniform_record_bytes(const struct scenario *scenario)
 {
     uint64_t least = scenario->elector->epochs ? UINT64_MAX : 0, most = 0;
@@ -91,8 +91,9 @@ uint64_t records_bytes(const struct world *world, const struct replica *replica,
     return bytes;
 }
 
-/* Returns the timer event for a broker's pipeline or, if `broker` is 0, for the backlog with this
- * index or BLOCKED_TIMER. */
+/* Returns a producer timer event. If `broker` is not 0, the timer is for the requests to that
+ * broker. Otherwise `backlog` is a partition's index, or BLOCKED_TIMER for the records that wait
+ * for buffer space. */
 static struct event timer_event(const struct producer *producer, uint32_t broker, uint64_t backlog)
 {
     return (struct event){.kind = EVENT_PRODUCE,
@@ -117,15 +118,15 @@ static void set_outcome(struct world *world, uint32_t record, enum produce_outco
                                    .value = record});
 }
 
-static uint32_t first_unsent(const struct world *world, uint32_t record)
+static uint32_t first_unsent_record(const struct world *world, uint32_t record)
 {
     while (record && record_of(world, record)->broker)
         record = record_of(world, record)->next;
     return record;
 }
 
-/* Removes the backlog's oldest record and sets its outcome. A batch's last record frees the
- * batch. */
+/* Removes the partition's oldest queued record and sets its outcome. If it was the last record of
+ * its batch, the batch's buffer space is freed. */
 static void finish_oldest_record(struct world *world, struct producer *producer,
                                  struct record_queue *backlog, enum produce_outcome outcome,
                                  uint32_t broker)
@@ -133,15 +134,15 @@ static void finish_oldest_record(struct world *world, struct producer *producer,
     uint32_t record = backlog->oldest, next = record_of(world, record)->next;
     backlog->oldest = next;
     if (backlog->unsent == record)
-        backlog->unsent = first_unsent(world, next);
+        backlog->unsent = first_unsent_record(world, next);
     if (!next)
         backlog->batch_room = 0;
     producer->free_batches += !next || record_of(world, next)->opens_batch;
     set_outcome(world, record, outcome, broker);
 }
 
-static uint64_t expiry_ns(const struct world *world, const struct producer *producer,
-                          const struct record_queue *backlog)
+static uint64_t oldest_record_expiry_ns(const struct world *world, const struct producer *producer,
+                                        const struct record_queue *backlog)
 {
     if (!backlog->oldest)
         return NS_MAX;
@@ -168,29 +169,32 @@ static void remove_from_ready_list(struct pipeline *pipeline, struct record_queu
     backlog->ready = false;
 }
 
-/* Returns true if the next batch is a retry that must wait until it is the oldest of its
- * partition. */
-static bool is_out_of_turn(const struct world *world, const struct record_queue *backlog)
+/* Returns true if the partition's next batch is a retry, and an older batch is still in flight. The
+ * retry must then wait, to keep the order. */
+static bool is_retry_behind_older_batch(const struct world *world,
+                                        const struct record_queue *backlog)
 {
     return backlog->unsent != backlog->oldest && record_of(world, backlog->unsent)->tries > 0;
 }
 
-/* Returns true if the backlog belongs in its leader's ready list. An idempotent producer, which
- * needs acks=all, stops at a batch that is out of turn and sends that broker nothing else
- * (shouldStopDrainBatchesForPartition), so such a batch stays in the list. */
-static bool is_ready(const struct world *world, const struct producer *producer,
-                     const struct record_queue *backlog)
+/* Returns true if the partition belongs in its leader's list of partitions ready to send. With
+ * acks=all (an idempotent producer), a retry that waits for an older batch stays in the list, and
+ * so blocks all other partitions of that broker (Kafka's shouldStopDrainBatchesForPartition). */
+static bool is_ready_to_send(const struct world *world, const struct producer *producer,
+                             const struct record_queue *backlog)
 {
     return backlog->unsent && backlog->known.leader && backlog->retry_ns <= world->state.now_ns &&
-           (producer->client.plan->acks == ACKS_ALL || !is_out_of_turn(world, backlog));
+           (producer->client.plan->acks == ACKS_ALL ||
+            !is_retry_behind_older_batch(world, backlog));
 }
 
-/* Updates the backlog's place in the ready list and its timer. Call it after each change. */
+/* Updates whether the partition is listed as ready to send, and rearms its timer. Call it after
+ * each change to the partition's queue. */
 static void reschedule_backlog(struct world *world, struct producer *producer,
                                struct record_queue *backlog)
 {
     uint32_t leader = backlog->known.leader;
-    bool ready = is_ready(world, producer, backlog);
+    bool ready = is_ready_to_send(world, producer, backlog);
     if (ready || backlog->ready)
         raft_set_add(&producer->changed, leader);
     if (ready && !backlog->ready)
@@ -199,7 +203,7 @@ static void reschedule_backlog(struct world *world, struct producer *producer,
         remove_from_ready_list(&producer->pipelines[leader], backlog);
     if (backlog->unsent && !leader)
         request_metadata_refresh(world, &producer->client);
-    uint64_t due_ns = expiry_ns(world, producer, backlog);
+    uint64_t due_ns = oldest_record_expiry_ns(world, producer, backlog);
     if (backlog->retry_ns > world->state.now_ns)
         due_ns = min_u64(due_ns, backlog->retry_ns);
     if (due_ns < backlog->timer_ns)
@@ -300,13 +304,14 @@ static uint64_t add_batch_to_request(struct world *world, struct producer *produ
     } while (record && !record_of(world, record)->opens_batch);
     if (!record)
         backlog->batch_room = 0;
-    backlog->unsent = first_unsent(world, record);
+    backlog->unsent = first_unsent_record(world, record);
     while (producer->client.plan->acks == ACKS_NONE && backlog->oldest != record)
         finish_oldest_record(world, producer, backlog, PRODUCE_ACKED, backlog->known.leader);
     return bytes;
 }
 
-/* A request takes one batch from each ready partition (drainBatchesForOneNode). */
+/* Sends a produce request with one batch from each ready partition, as far as they fit (Kafka's
+ * drainBatchesForOneNode). */
 static void send_request(struct world *world, struct producer *producer, uint32_t broker)
 {
     struct pipeline *pipeline = &producer->pipelines[broker];
@@ -318,9 +323,9 @@ static void send_request(struct world *world, struct producer *producer, uint32_
         backlog = pipeline->first_ready;
         remove_from_ready_list(pipeline, backlog);
         bytes += add_batch_to_request(world, producer, backlog, &last);
-        if (is_ready(world, producer, backlog))
+        if (is_ready_to_send(world, producer, backlog))
             add_to_ready_list(pipeline, backlog);
-    } while (backlog != end && !is_out_of_turn(world, pipeline->first_ready) &&
+    } while (backlog != end && !is_retry_behind_older_batch(world, pipeline->first_ready) &&
              bytes + batch_buffer_bytes(producer->client.plan) <= REQUEST_BYTES_MAX);
     struct request request = {.first = first,
                               .tries = record_of(world, first)->tries,
@@ -335,14 +340,14 @@ static void send_request(struct world *world, struct producer *producer, uint32_
 
 /* Returns true if another request may be sent. After a disconnect, one request simulates the dial,
  * and the others wait until it succeeds. */
-static bool has_room(const struct network_client *client, uint32_t broker)
+static bool can_send_request(const struct network_client *client, uint32_t broker)
 {
     const struct broker_link *link = &client->links[broker];
     return link->failures > 0 ? link->requests == 0
                               : link->requests + (client->refresh.to == broker) < REQUESTS_MAX;
 }
 
-static uint64_t timeout_ns(const struct producer *producer, uint32_t broker)
+static uint64_t oldest_request_deadline_ns(const struct producer *producer, uint32_t broker)
 {
     uint64_t sent_ns = producer->pipelines[broker].requests[0].sent_ns;
     return producer->client.links[broker].requests
@@ -355,10 +360,10 @@ static void send_ready_batches(struct world *world, struct producer *producer, u
     struct pipeline *pipeline = &producer->pipelines[broker];
     uint64_t due_ns = producer->client.links[broker].retry_ns;
     if (due_ns <= world->state.now_ns) {
-        while (pipeline->first_ready && has_room(&producer->client, broker) &&
-               !is_out_of_turn(world, pipeline->first_ready))
+        while (pipeline->first_ready && can_send_request(&producer->client, broker) &&
+               !is_retry_behind_older_batch(world, pipeline->first_ready))
             send_request(world, producer, broker);
-        due_ns = timeout_ns(producer, broker);
+        due_ns = oldest_request_deadline_ns(producer, broker);
     }
     if (due_ns < pipeline->timer_ns)
         client_arm_timer(world, &pipeline->timer_ns, due_ns, timer_event(producer, broker, 0));
@@ -385,7 +390,7 @@ struct blockage producer_blockage(const struct world *world, uint32_t record)
         return (struct blockage){.buffer_full = true};
     if (!broker && backlog->ready) {
         const struct record_queue *head = producer->pipelines[backlog->known.leader].first_ready;
-        broker = head->unsent && is_out_of_turn(world, head)
+        broker = head->unsent && is_retry_behind_older_batch(world, head)
                      ? record_of(world, head->oldest)->broker
                      : backlog->known.leader;
     }
@@ -396,10 +401,11 @@ struct blockage producer_blockage(const struct world *world, uint32_t record)
 
 /* ---- answers ---- */
 
-/* Queues the record for a retry. Only a NOT_LEADER answer triggers a metadata refresh here. After a
- * failed dial only the connection backs off, not the partition. */
-static void on_failed(struct world *world, struct producer *producer, uint32_t record,
-                      uint32_t broker, enum produce_answer answer)
+/* Queues the record for a retry. The partition backs off only if the broker had accepted the
+ * connection; a failed dial has its own back-off. A NOT_LEADER answer also triggers a metadata
+ * refresh. */
+static void queue_record_for_retry(struct world *world, struct producer *producer, uint32_t record,
+                                   uint32_t broker, enum produce_answer answer)
 {
     struct record_queue *backlog = backlog_of(producer, record_of(world, record)->partition);
     if (!backlog->unsent || record < backlog->unsent)
@@ -416,7 +422,8 @@ static void on_failed(struct world *world, struct producer *producer, uint32_t r
     request_metadata_refresh(world, &producer->client);
 }
 
-/* A broker stores records in order, so an acknowledgement covers the earlier ones too. */
+/* Handles the answer for one record. An acknowledgement also completes the partition's earlier
+ * records, because a broker stores records in order. */
 static void complete_record(struct world *world, struct producer *producer, uint32_t record,
                             enum produce_answer answer)
 {
@@ -438,7 +445,7 @@ static void complete_record(struct world *world, struct producer *producer, uint
             finish_oldest_record(world, producer, backlog, PRODUCE_ACKED, broker);
         backlog->failures = 0;
     } else if (pending) {
-        on_failed(world, producer, record, broker, answer);
+        queue_record_for_retry(world, producer, record, broker, answer);
     }
     reschedule_backlog(world, producer, backlog);
 }
@@ -466,29 +473,29 @@ static void fail_all_requests(struct world *world, struct producer *producer, ui
     while (link->requests > 0)
         complete_request(world, producer, broker, false);
     while (link->answered < link->sent)
-        link_answered(world, &producer->client, broker);
+        link_count_answer(world, &producer->client, broker);
 }
 
-static void backlogs_disconnect(struct world *world, uint32_t number, uint32_t broker)
+static void on_broker_disconnected(struct world *world, uint32_t number, uint32_t broker)
 {
     struct producer *producer = producer_of(world, number);
-    if (timeout_ns(producer, broker) <= world->state.now_ns)
+    if (oldest_request_deadline_ns(producer, broker) <= world->state.now_ns)
         pipeline_time_out(world, producer, broker);
     fail_all_requests(world, producer, broker);
     run_sender(world, producer);
 }
 
-/* Takes back requests that still wait for a connection to the old leader. A real producer keeps its
- * batches until the connection is ready, so they can still go to a new leader. */
-static void abandon_old_leader_dial(struct world *world, struct producer *producer,
-                                    const struct record_queue *backlog)
+/* Requeues the requests that wait for a connection to the partition's old leader. A real producer
+ * would not have sent them yet, so they can still go to the new leader. */
+static void requeue_if_dialing_old_leader(struct world *world, struct producer *producer,
+                                          const struct record_queue *backlog)
 {
     uint32_t broker = backlog->oldest ? record_of(world, backlog->oldest)->broker : RAFT_NONE;
     if (broker && broker != backlog->known.leader && !producer->client.links[broker].greeted)
         fail_all_requests(world, producer, broker);
 }
 
-static bool backlogs_apply_metadata(struct world *world, uint32_t number)
+static bool apply_new_metadata(struct world *world, uint32_t number)
 {
     struct producer *producer = producer_of(world, number);
     struct refresh *refresh = &producer->client.refresh;
@@ -500,7 +507,7 @@ static bool backlogs_apply_metadata(struct world *world, uint32_t number)
         struct record_queue *backlog = &producer->backlogs[i];
         if (unread && update_leader(producer, backlog, producer->client.listed[i])) {
             news = true;
-            abandon_old_leader_dial(world, producer, backlog);
+            requeue_if_dialing_old_leader(world, producer, backlog);
         }
         if (backlog->unsent && !backlog->ready)
             reschedule_backlog(world, producer, backlog);
@@ -552,14 +559,14 @@ static void on_timer(struct world *world, struct producer *producer, uint32_t br
 {
     if (broker) {
         clear_timer_if_due(world, &producer->pipelines[broker].timer_ns);
-        if (timeout_ns(producer, broker) <= world->state.now_ns)
+        if (oldest_request_deadline_ns(producer, broker) <= world->state.now_ns)
             link_close(world, &producer->client, broker);
         raft_set_add(&producer->changed, broker);
     } else if (index == BLOCKED_TIMER) {
         clear_timer_if_due(world, &producer->blocked.timer_ns);
     } else if (clear_timer_if_due(world, &producer->backlogs[index].timer_ns)) {
         struct record_queue *backlog = &producer->backlogs[index];
-        while (expiry_ns(world, producer, backlog) <= world->state.now_ns)
+        while (oldest_record_expiry_ns(world, producer, backlog) <= world->state.now_ns)
             finish_oldest_record(world, producer, backlog, PRODUCE_UNKNOWN, RAFT_NONE);
         reschedule_backlog(world, producer, backlog);
     }
@@ -584,7 +591,7 @@ static void on_answer(struct world *world, struct producer *producer, const stru
         while (link->requests && producer->pipelines[broker].requests[0].stage == REQUEST_RETURNED)
             complete_request(world, producer, broker, true);
         if (producer->client.refresh.wanted)
-            refresh_use_free_slot(world, &producer->client);
+            send_waiting_metadata_request(world, &producer->client);
     }
     run_sender(world, producer);
 }
@@ -595,7 +602,7 @@ void producer_event(struct world *world, struct event *event)
     struct producer *producer =
         producer_of(world, event->input == ANSWER_DUE ? number : record_of(world, number)->client);
     if (event->input == ANSWER_REQUEST)
-        pipeline_arrive(world, producer, event);
+        pipeline_on_request_arrival(world, producer, event);
     else if (event->input == ANSWER_DUE)
         on_timer(world, producer, event->node, event->number >> 32);
     else

@@ -20,8 +20,8 @@ enum produce_stage {
 /* A produce request, with one batch from each of several partitions. Its records are linked by
  * produced.with. */
 struct request {
-    uint32_t first, tries; /* the first record and its try count identify the request in events */
-    uint32_t awaited;      /* the first record that the broker has no answer for */
+    uint32_t first, tries; /* first record and its attempt count; identify the request */
+    uint32_t awaited;      /* first record whose result the broker has not decided */
     uint32_t losses;       /* how often the request, or later its answer, was lost */
     enum produce_stage stage;
     uint64_t sent_ns;
@@ -38,7 +38,7 @@ struct record_queue {
     uint64_t retry_ns;              /* end of the back-off */
     uint64_t timer_ns;              /* time of the next ANSWER_DUE event, or NS_MAX */
     struct leader_and_epoch known;  /* the leader in the producer's metadata */
-    struct leader_and_epoch hinted; /* the leader named in a refusal that is in flight */
+    struct leader_and_epoch hinted; /* leader named in a NOT_LEADER reply in flight */
 };
 
 /* A producer's requests in flight to one broker, and the partitions that are ready to send to
@@ -47,7 +47,7 @@ struct pipeline {
     struct request requests[REQUESTS_MAX]; /* oldest first; broker_link.requests is the count */
     struct record_queue *first_ready, *last_ready; /* partitions with a batch to send, in turn */
     uint64_t timer_ns; /* time of the next ANSWER_DUE event, or NS_MAX */
-    bool broken;       /* the process that had the requests has ended */
+    bool broken;       /* the broker's process exited with these requests in flight */
 };
 
 /* The records that wait for room in the buffer, linked by produced.next. The application has one
@@ -86,7 +86,8 @@ static inline struct record_queue *backlog_of(const struct producer *producer, u
 
 /* ---- producer.c ---- */
 
-/* Tells which request a partition's oldest record waits for. It may be the record's own request. */
+/* What a partition's oldest unacknowledged record is waiting for: its own request, another request
+ * ahead of it, or room in the buffer. */
 struct blockage {
     const struct request *request; /* NULL if the record waits for no request */
     uint32_t broker;
@@ -102,7 +103,8 @@ void pipeline_transmit(struct world *world, const struct request *request, uint3
 /* Returns the request that the event refers to, or NULL if it is no longer in flight. */
 struct request *pipeline_find(const struct producer *producer, const struct event *event);
 /* Handles a request's arrival at its broker (ANSWER_REQUEST). */
-void pipeline_arrive(struct world *world, struct producer *producer, struct event *event);
+void pipeline_on_request_arrival(struct world *world, struct producer *producer,
+                                 struct event *event);
 /* Simulates the broker's side when the oldest request times out and the producer disconnects. */
 void pipeline_time_out(struct world *world, const struct producer *producer, uint32_t broker);
 /* Resends a lost request or answer (ANSWER_LOST). The request's timeout keeps running. */

@@ -83,7 +83,7 @@ void pipeline_retransmit(struct world *world, const struct producer *producer,
 }
 
 /* Returns the stage that a request must reach before the broker reads the next one. */
-static enum produce_stage unmuting_stage(const struct world *world)
+static enum produce_stage stage_that_unblocks_next(const struct world *world)
 {
     return world->state.brokers->rules->epochs ? REQUEST_ANSWERED : REQUEST_HANDLED;
 }
@@ -94,7 +94,7 @@ static void set_request_stage(struct world *world, const struct producer *produc
     const struct request *next = request + 1;
     request->stage = stage;
     request->losses = 0;
-    if (stage == unmuting_stage(world) && next < requests_end(producer, broker) &&
+    if (stage == stage_that_unblocks_next(world) && next < requests_end(producer, broker) &&
         next->stage == REQUEST_QUEUED)
         queue_push(&world->queue, world->state.now_ns, produce_event(next, broker, ANSWER_REQUEST));
 }
@@ -111,14 +111,16 @@ static void handle_produce_request(struct world *world, struct node *node, uint3
                                           .index = produced->partition,
                                           .value = record});
         world->state.events++;
-        if (!data_disk_holds(world, node, record, NULL))
+        if (!data_disk_defers_write(world, node, record, NULL))
             replica_produce(world, node, record);
     }
     fetch_wake(world, node);
 }
 
-/* A request with acks 0 is not kept in the pipeline, because it gets no answer. */
-void pipeline_arrive(struct world *world, struct producer *producer, struct event *event)
+/* A request with acks=0 gets no answer, so the producer does not track it. A temporary struct
+ * stands in for it here. */
+void pipeline_on_request_arrival(struct world *world, struct producer *producer,
+                                 struct event *event)
 {
     struct node *node = &world->nodes[event->node];
     const struct pipeline *pipeline = &producer->pipelines[event->node];
@@ -137,7 +139,7 @@ void pipeline_arrive(struct world *world, struct producer *producer, struct even
     link_mark_connected(&producer->client, event->node);
     request->stage = REQUEST_ARRIVED;
     if (request != &unkept && request != pipeline->requests &&
-        request[-1].stage < unmuting_stage(world)) {
+        request[-1].stage < stage_that_unblocks_next(world)) {
         request->stage = REQUEST_QUEUED;
         if (world->state.tcp && request[-1].stage == REQUEST_SENT)
             pipeline_transmit(world, request, event->node, ANSWER_NOTHING);
@@ -151,9 +153,9 @@ void pipeline_arrive(struct world *world, struct producer *producer, struct even
     handle_produce_request(world, node, request->first);
 }
 
-/* A request carries its timeout, so the broker stops waiting at about the same time
- * (DelayedProduce). The broker then reads the next request from its socket, and notices that the
- * connection is closed only when it answers that one. */
+/* Lets the broker handle the next queued request when the oldest one times out. A request carries
+ * its timeout, so a real broker stops waiting at about the same time (DelayedProduce). It reads the
+ * next request, and notices the closed connection only when it answers. */
 void pipeline_time_out(struct world *world, const struct producer *producer, uint32_t broker)
 {
     const struct pipeline *pipeline = &producer->pipelines[broker];
@@ -164,7 +166,8 @@ void pipeline_time_out(struct world *world, const struct producer *producer, uin
         handle_produce_request(world, node, next->first);
 }
 
-static void answer_if_done(struct world *world, struct producer *producer, uint32_t broker)
+static void answer_finished_requests(struct world *world, struct producer *producer,
+                                     uint32_t broker)
 {
     struct request *request = producer->pipelines[broker].requests;
     while (request->stage > REQUEST_HANDLED)
@@ -178,13 +181,14 @@ static void answer_if_done(struct world *world, struct producer *producer, uint3
             request->awaited = produced->with;
         }
         pipeline_transmit(world, request, broker, ANSWER_ACKED);
-        link_answered(world, &producer->client, broker);
+        link_count_answer(world, &producer->client, broker);
         set_request_stage(world, producer, broker, request, REQUEST_ANSWERED);
     }
 }
 
-/* With acks 0 a broker answers nothing, and closes the connection if it refuses a record.
- * The trace shows a record's answer when it is decided, since the safety rules judge that state. */
+/* Sets the broker's result for one record, and answers the request once all its records have one.
+ * The result is traced now, because the safety rules must check the broker's state at this moment.
+ * With acks=0 there is no answer, and a refusal closes the connection. */
 void producer_answer(struct world *world, uint32_t record, uint32_t broker,
                      enum produce_answer answer)
 {
@@ -205,7 +209,7 @@ void producer_answer(struct world *world, uint32_t record, uint32_t broker,
                                       .reject = answer != ANSWER_ACKED,
                                       .index = produced->partition,
                                       .value = record});
-    answer_if_done(world, producer, broker);
+    answer_finished_requests(world, producer, broker);
 }
 
 void producers_reset(struct world *world, uint32_t broker)
@@ -214,7 +218,7 @@ void producers_reset(struct world *world, uint32_t broker)
         struct producer *producer = producer_of(world, number);
         if (!producer->client.links || !producer->client.links[broker].connected)
             continue;
-        refresh_reset(world, &producer->client, broker);
+        reset_metadata_request(world, &producer->client, broker);
         struct pipeline *pipeline = &producer->pipelines[broker];
         uint32_t count = producer->client.links[broker].requests;
         if (count == 0)

@@ -1,26 +1,26 @@
 #include "sim/cluster/brokers/state.h"
 
 /* Erases a page's chain hashes before it is packed: they can be recomputed from the first one. */
-static void erase_chains(void *rows)
+static void erase_chain_hashes(void *rows)
 {
     struct replica_record *records = rows;
     for (size_t i = 1; i < PACKED_PAGE; i++)
         records[i].chain = records[0].chain;
 }
 
-static void restore_chains(void *rows)
+static void recompute_chain_hashes(void *rows)
 {
     struct replica_record *records = rows;
     for (size_t i = 1; i < PACKED_PAGE; i++)
         records[i].chain = chain_extend(records[i - 1].chain, records[i].record);
 }
 
-const struct row_type replica_record_type = {sizeof(struct replica_record), erase_chains,
-                                             restore_chains};
+const struct row_type replica_record_type = {sizeof(struct replica_record), erase_chain_hashes,
+                                             recompute_chain_hashes};
 
 /* Clears the fields that finished records no longer need, so that a page packs better. A late
  * request or answer may still read the other fields. */
-static void erase_finished(void *rows)
+static void clear_finished_record_fields(void *rows)
 {
     struct produced *records = rows;
     for (size_t i = 0; i < PACKED_PAGE; i++)
@@ -30,7 +30,7 @@ static void erase_finished(void *rows)
         }
 }
 
-const struct row_type produced_type = {sizeof(struct produced), erase_finished, NULL};
+const struct row_type produced_type = {sizeof(struct produced), clear_finished_record_fields, NULL};
 
 uint32_t produced_add(struct brokers *brokers, struct produced produced)
 {

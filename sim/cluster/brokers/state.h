@@ -9,7 +9,7 @@
 #include "sim/cluster/state.h"
 #include "sim/cluster/world/queue.h"
 
-/* Chronik waits for this many followers, regardless of the topic's settings
+/* Chronik acknowledges a write once this many followers have it, regardless of the topic's settings
  * (produce_handler.rs). */
 enum { CHRONIK_QUORUM = 2 };
 
@@ -41,15 +41,15 @@ struct replica_list {
 
 /* A follower's state for fetching from one other broker. One fetch is in flight at a time. */
 struct fetcher {
-    uint64_t number; /* the latest fetch; never reset in a run, so late replies are detected */
+    uint64_t number; /* number of the latest fetch, to detect late replies */
     uint64_t sent_ns;
     uint32_t following;           /* number of partitions fetched from that broker */
     bool waiting;                 /* the latest fetch is unanswered */
     struct replica_list mention;  /* replicas whose offsets the next fetch reports */
-    struct replica_list followed; /* replicas fetched from that broker; some may have moved */
+    struct replica_list followed; /* replicas fetched from that broker; may be stale */
 };
 
-/* A partition that the next answer to a follower includes. */
+/* A partition to include in the leader's next fetch reply to one follower. */
 struct news {
     const struct replica *replica; /* the leader's replica */
     struct follower *follower;
@@ -72,8 +72,8 @@ struct parked_fetch {
 };
 
 /* The parked fetches of all brokers. All have the same maximum wait, so they expire in arrival
- * order and only the first needs an event. That event costs a slow broker one step even if the
- * fetch was already answered, so removing it would change the trace hash. */
+ * order and only the first needs a timer event. Do not cancel that event when the fetch is answered
+ * early: it costs a slow broker one step, so cancelling would change the trace hash. */
 struct parked_fetches {
     struct parked_fetch *items; /* a ring: [number % room], from `first` up to `end` */
     size_t first, end, room;    /* room is a power of two */
@@ -100,10 +100,10 @@ struct leadership {
     struct follower followers[]; /* [layout->stride], by position among the replicas */
 };
 
-/* How much of a log has left the page cache of its machine for the disk. */
+/* Tracks how much of a log has been written from the page cache to the disk. */
 struct page_cache {
     uint64_t synced; /* the disk holds the log up to this offset */
-    uint64_t aged;   /* the log end offset at aged_ns, which is synced 30 s later */
+    uint64_t aged;   /* log end offset at aged_ns; synced 30 s after that time */
     uint64_t aged_ns;
     uint64_t stored_ns; /* when the latest record was appended */
 };
@@ -148,11 +148,11 @@ struct broker {
     struct metadata metadata;
     void *elector;
     uint64_t deadline_own_ns;    /* the elector's deadline by the node's clock, or UINT64_MAX */
-    uint64_t timer;              /* number of the live elector timer: older ones are stale */
-    uint64_t beat, sweep;        /* numbers of the live heartbeat timer and retry timer */
+    uint64_t timer;              /* number of the current elector timer; others are ignored */
+    uint64_t beat, sweep;        /* numbers of the current heartbeat and retry timers */
     bool sweeping;               /* a retry is scheduled */
     struct replica_list touched; /* replicas changed by the metadata being applied */
-    bool knows_any;              /* it has applied metadata of a partition that it holds */
+    bool knows_any;              /* has applied metadata for one of its own partitions */
     uint32_t *busy;              /* partitions that it leads with unfinished work */
     size_t busy_count, busy_room;
     bool fetches_more;        /* the broker follows new partitions that no fetch has included yet */
@@ -161,8 +161,8 @@ struct broker {
     struct data_disk disk;
     uint64_t *decided; /* the elector's commands not yet proposed to Raft, oldest first */
     size_t decided_count, decided_room;
-    /* If not 0, a user's elector is notified of a dropped command only once this index is
-     * applied. */
+    /* If not 0, a user's elector is told that its command was dropped only after the node has
+     * applied this log index. */
     uint64_t dropped_index;
     uint64_t proposes_ns; /* the elector's commands are not proposed before this time */
     uint32_t silenced;    /* number of active faults that stop the broker's heartbeats */
@@ -184,7 +184,7 @@ struct produced {
     uint32_t sequence;          /* position among the client's records, from 0 */
     uint32_t tries;
     uint32_t next;       /* its client's next record for this partition; 0: none yet */
-    uint32_t after;      /* the previous record if it was still pending at the latest try, else 0 */
+    uint32_t after;      /* its predecessor, if still pending at the last send; else 0 */
     uint32_t with;       /* the next record of the same request; 0: none */
     uint32_t blocked_ms; /* how long it waited for room in the producer's buffer */
     uint16_t broker;     /* the broker that the record is in flight to, or 0 */
@@ -194,8 +194,8 @@ struct produced {
     uint64_t first_ns; /* when the producer got the record; valid until the outcome is recorded */
 };
 
-/* The position of a metadata command in the Raft log. The list of these stands in for the contents
- * of snapshots. */
+/* The position of a metadata command in the Raft log. Simulated snapshots have no content, so the
+ * list of these positions takes its place. */
 struct logged_command {
     uint64_t index, id;
 };
@@ -271,7 +271,7 @@ static inline struct produced *produced_at(const struct brokers *brokers, uint64
     return packed_at(&brokers->records, &produced_type, number - 1);
 }
 
-/* Returns the number of the new record. */
+/* Appends a produced record, and returns its number. */
 uint32_t produced_add(struct brokers *brokers, struct produced produced);
 
 /* Returns the running broker that leads the partition in the highest epoch, or 0. */
@@ -291,8 +291,9 @@ static inline uint32_t broker_position(const struct cluster_state *cluster, uint
     return cluster->brokers->items[broker].positions[partition] - 1u;
 }
 
-/* Returns how many of the latest rows stay unpacked in an array with one row per record. The more
- * partitions a failover stalls, the older the records that are still in use. */
+/* Returns how many of the newest elements to leave uncompressed in an array that has one element
+ * per produced record. It grows with the partition count, because a failover that stalls more
+ * partitions keeps older records in use. */
 static inline uint32_t unpacked_record_count(const struct metadata_layout *layout)
 {
     return layout->partition_count;

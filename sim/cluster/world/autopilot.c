@@ -46,7 +46,7 @@ static void mark_for_removal(struct world *world, uint32_t id, enum departure wh
     seat->stable = false;
 }
 
-static void observe_members(struct world *world, uint32_t leader, bool elected)
+static void update_member_health(struct world *world, uint32_t leader, bool elected)
 {
     const struct cluster_state *cluster = &world->state;
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
@@ -64,7 +64,7 @@ static void observe_members(struct world *world, uint32_t leader, bool elected)
 
 /* Marks dead members for removal. One round removes fewer than half of the voters, and leaves at
  * least min_voters (raft-autopilot, adjudicateRemoval). */
-static void reconcile(struct world *world, const struct host_options *host)
+static void mark_dead_members(struct world *world, const struct host_options *host)
 {
     const struct cluster_state *cluster = &world->state;
     uint32_t voters = raft_set_count(&cluster->members.voters), removable = (voters - 1) / 2;
@@ -85,7 +85,7 @@ static void reconcile(struct world *world, const struct host_options *host)
 
 /* Returns the membership change that the node needs. A returning node is added as a learner first,
  * so that it does not count for the quorum while it catches up. */
-static enum raft_change_kind needed_change(const struct world *world, uint32_t id)
+static enum raft_change_kind needed_membership_change(const struct world *world, uint32_t id)
 {
     const struct raft_members *members = &world->state.members;
     const struct node *node = &world->nodes[id];
@@ -105,9 +105,9 @@ static enum raft_change_kind needed_change(const struct world *world, uint32_t i
 static struct raft_step next_membership_step(const struct world *world, uint32_t leader)
 {
     for (uint32_t id = 1; id <= world->state.node_count; id++)
-        if (id != leader && needed_change(world, id) != RAFT_KEEP)
-            return (struct raft_step){(uint8_t)needed_change(world, id), id};
-    return (struct raft_step){(uint8_t)needed_change(world, leader), leader};
+        if (id != leader && needed_membership_change(world, id) != RAFT_KEEP)
+            return (struct raft_step){(uint8_t)needed_membership_change(world, id), id};
+    return (struct raft_step){(uint8_t)needed_membership_change(world, leader), leader};
 }
 
 static void run_autopilot(struct world *world, const struct node *leader)
@@ -120,10 +120,10 @@ static void run_autopilot(struct world *world, const struct node *leader)
         autopilot->reconcile_ns = cluster->now_ns + RECONCILE_NS;
         autopilot->retry_ns = 0;
     }
-    observe_members(world, leader->state.id, elected);
+    update_member_health(world, leader->state.id, elected);
     if (cluster->now_ns >= autopilot->reconcile_ns) {
         autopilot->reconcile_ns = cluster->now_ns + RECONCILE_NS;
-        reconcile(world, &leader->state.host);
+        mark_dead_members(world, &leader->state.host);
     }
     struct raft_change change = {.count = 1,
                                  .steps = {next_membership_step(world, leader->state.id)}};

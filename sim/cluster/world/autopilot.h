@@ -6,7 +6,8 @@
 
 #include "sim/cluster/world/world.h"
 
-/* Schedules EVENT_AUTOPILOT, unless one is scheduled. It repeats while any node runs. */
+/* Starts the periodic membership check (EVENT_AUTOPILOT), unless it is already scheduled. The check
+ * repeats while any node runs. */
 void autopilot_start(struct world *world);
 void autopilot_event(struct world *world);
 

@@ -33,7 +33,8 @@ void set_command_size(struct world *world, uint64_t bytes)
     *size = (uint32_t)bytes;
 }
 
-/* Only a backend can read a body, so the entries are looked up in the sender's log. */
+/* The commands' sizes come from the sender's log, because only the Raft backend can decode the
+ * message body. */
 uint64_t message_bytes(const struct world *world, const struct raft_message *label)
 {
     const struct bandwidth *bandwidth = &world->bandwidth;
@@ -67,7 +68,8 @@ static uint64_t sending_ns(uint64_t bytes, uint64_t rate)
     return seconds * NS_PER_S + rest / rate * NS_PER_MS + rest % rate * NS_PER_MS / rate;
 }
 
-/* The bytes flow through all three queues at once, so the slowest one decides. */
+/* The message passes the sender's, the link's and the receiver's queue in parallel, so its delay is
+ * the longest of the three, not their sum. */
 bool bandwidth_enqueue(struct world *world, const struct raft_message *label, uint64_t bytes,
                        struct fate *fate)
 {

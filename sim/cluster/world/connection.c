@@ -31,8 +31,8 @@ struct packet *messages_pop(struct message_list *list)
     return message;
 }
 
-/* Records that the message was stalled, unless it waited less than a tenth of the shortest election
- * timeout. */
+/* Emits a trace event that says why the message was delayed. Delays below a tenth of the shortest
+ * election timeout are not reported. */
 static void emit_stall(struct world *world, const struct packet *message)
 {
     uint64_t waited_ns = world->state.now_ns - message->sent_ns;
@@ -40,6 +40,7 @@ static void emit_stall(struct world *world, const struct packet *message)
         world_emit(world, stall_record(world, message));
 }
 
+/* Returns true, and fills `client`, if the message is to or from a client. */
 static bool read_client_message(const struct packet *message, struct client_message *client)
 {
     if (message->label.from && message->label.to)
@@ -68,7 +69,7 @@ void message_lose(struct world *world, struct packet *message, enum loss_reason 
     net_lose(world, message, reason);
 }
 
-static void deliver(struct world *world, struct packet *message)
+static void deliver_message(struct world *world, struct packet *message)
 {
     struct client_message client;
     if (read_client_message(message, &client)) {
@@ -82,7 +83,8 @@ static void deliver(struct world *world, struct packet *message)
                (struct event){.kind = EVENT_DELIVER, .node = message->label.to, .packet = message});
 }
 
-/* Stores the stall in the message, unless the message has already waited through a worse one. */
+/* Stores `stall` as the reason for the message's delay, unless the message already has a reason
+ * with at least as many lost packets. */
 static void keep_worst_stall(struct packet *message, struct holdup stall)
 {
     if (stall.losses > message->stall.losses || message->stall.reason == STALL_NONE)
@@ -112,7 +114,7 @@ static void mark_messages_stalled(struct connection_end *end, enum stall_reason 
 }
 
 /* Returns true if all that the end sent has arrived, but it still waits for an acknowledgement. */
-static bool lacks_ack(const struct connection_end *end, const struct connection_end *peer)
+static bool awaits_only_ack(const struct connection_end *end, const struct connection_end *peer)
 {
     return end->tcp.acked < peer->tcp.received && end->tcp.sent == peer->tcp.received;
 }
@@ -137,12 +139,12 @@ static void record_packet_loss(struct connection *connection, const struct wire 
                                         : STALL_PACKET);
     else if (data.to > 0 && from->stall.reason == STALL_NONE)
         mark_stalled_after_gap(from, data);
-    if (wire->tcp.kind == TCP_DATA && lacks_ack(to, from))
+    if (wire->tcp.kind == TCP_DATA && awaits_only_ack(to, from))
         mark_messages_stalled(to, STALL_ACK);
 }
 
-/* Returns the kind of the first message in this byte range, or RAFT_MSG_KINDS if there is none.
- * Actions with `kinds` match packets by it. */
+/* Returns the kind of the first message in this byte range, or RAFT_MSG_KINDS if there is none. A
+ * fault that targets certain message kinds uses this to decide whether it hits the packet. */
 static uint8_t first_message_kind(const struct connection_end *end, struct tcp_range data)
 {
     const struct packet *message = end->messages.first;
@@ -155,7 +157,8 @@ static uint8_t first_message_kind(const struct connection_end *end, struct tcp_r
 static struct packet *build_packet(struct world *world, const struct connection *connection,
                                    const struct wire *wire, struct fate *fate)
 {
-    /* Draws are keyed by the kind, so this number must stay when kinds of message are added. */
+    /* The kind given to packets without a message. It seeds random draws, so changing it would
+     * change results: keep it when message kinds are added. */
     enum { KIND_OF_BARE_PACKETS = 25 };
     const struct connection_end *from = &connection->ends[!wire->to];
     uint8_t kind =
@@ -173,7 +176,8 @@ static struct packet *build_packet(struct world *world, const struct connection 
     return packet;
 }
 
-static void transmit(struct world *world, struct connection *connection, const struct wire *wire)
+static void transmit_packet(struct world *world, struct connection *connection,
+                            const struct wire *wire)
 {
     struct connection_end *from = &connection->ends[!wire->to];
     struct fate fate = {.copies = 1,
@@ -207,12 +211,13 @@ static void record_first_failure(struct connection *connection, enum disconnect 
 
 /* Sends one end's packets. Returns its next deadline, or the current time if it has just timed
  * out. */
-static uint64_t flush_end(struct world *world, struct connection *connection, enum end_name name)
+static uint64_t send_due_packets(struct world *world, struct connection *connection,
+                                 enum end_name name)
 {
     struct tcp *tcp = &connection->ends[name].tcp;
     struct wire wire = {.to = !name};
     while (tcp_output(tcp, world->state.now_ns, &wire.tcp))
-        transmit(world, connection, &wire);
+        transmit_packet(world, connection, &wire);
     if (tcp->state != TCP_CLOSED)
         return tcp_deadline_ns(tcp);
     record_first_failure(connection, DISCONNECT_TIMEOUT);
@@ -226,7 +231,7 @@ uint64_t connection_flush(struct world *world, struct connection *connection)
         const struct tcp *tcp = &connection->ends[name].tcp;
         uint64_t due_ns = tcp_deadline_ns(tcp);
         if (due_ns <= world->state.now_ns || tcp_has_unsent(tcp))
-            due_ns = flush_end(world, connection, name);
+            due_ns = send_due_packets(world, connection, name);
         next_ns = min_u64(next_ns, due_ns);
     }
     return next_ns;
@@ -240,8 +245,8 @@ static bool is_unreachable(const struct world *world, const struct connection_en
 static void send_reset(struct world *world, struct connection *connection, enum end_name from,
                        enum disconnect failure)
 {
-    transmit(world, connection,
-             &(struct wire){.to = !from, .failure = failure, .tcp.kind = TCP_RESET});
+    transmit_packet(world, connection,
+                    &(struct wire){.to = !from, .failure = failure, .tcp.kind = TCP_RESET});
 }
 
 void connection_receive(struct world *world, struct connection *connection, const struct wire *wire)
@@ -266,7 +271,7 @@ void connection_receive(struct world *world, struct connection *connection, cons
         return;
     end->read_ns = world->state.now_ns;
     while (peer->messages.first && peer->messages.first->stream_end <= end->tcp.received)
-        deliver(world, messages_pop(&peer->messages));
+        deliver_message(world, messages_pop(&peer->messages));
     if (peer->stall.reason != STALL_BANDWIDTH || !peer->messages.first)
         peer->stall = (struct holdup){0};
 }

@@ -14,11 +14,12 @@ struct message_list {
 
 void messages_push(struct message_list *list, struct packet *message);
 struct packet *messages_pop(struct message_list *list);
-/* Records the message as lost and takes ownership of it. LOSS_CONNECTION is replaced by the
- * underlying fault, if there is one. */
+/* Reports the message as lost and takes ownership of it. The reason LOSS_CONNECTION becomes
+ * LOSS_DOWN or LOSS_CUT if the receiver is down or the link is cut. */
 void message_lose(struct world *world, struct packet *message, enum loss_reason reason);
 
-/* Requests go from the sender to the receiver, replies back. Either may be the one that dials. */
+/* The two ends of a connection. SENDER sends requests, and RECEIVER sends replies. Either end may
+ * be the one that dials. */
 enum end_name { SENDER, RECEIVER };
 
 struct connection_end {
@@ -35,13 +36,13 @@ struct connection_end {
 
 struct connection {
     uint64_t id;                 /* unique in the run, and not 0 */
-    const struct raft_set *near; /* where the client is, if an end is one */
+    const struct raft_set *near; /* if one end is a client, the nodes that it is close to */
     struct connection_end ends[2];
     enum end_name dialer;
     enum disconnect failure; /* the reason why the first end closed */
 };
 
-/* The body of a packet. */
+/* The TCP-level content of a simulated packet. */
 struct wire {
     enum end_name to;
     enum disconnect failure; /* for a reset, its reason */

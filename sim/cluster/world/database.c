@@ -10,8 +10,8 @@ enum { COMMIT_SYNCS = 2 };
 #define DATABASE_DRAWS (UINT64_C(1) << 42)
 #define SELECT_DRAWS (UINT64_C(1) << 43)
 
-/* The delay does not apply to real processes, users' libraries and brokers, which have their own
- * state machines. */
+/* Decides whether a slow disk can delay this node's state machine. It never does for real
+ * processes, users' libraries and brokers, which have their own state machines. */
 void database_start(struct world *world, struct node *node)
 {
     const struct host_options *host = &node->state.host;
@@ -25,7 +25,7 @@ void database_start(struct world *world, struct node *node)
         (struct database){.timer_from_ns = world->state.now_ns, .syncs = node->database.syncs};
 }
 
-static void wake_after(struct world *world, const struct node *node, uint64_t ns)
+static void schedule_database_event(struct world *world, const struct node *node, uint64_t ns)
 {
     queue_push(&world->queue, add_ns(world->state.now_ns, ns),
                (struct event){.kind = EVENT_DATABASE,
@@ -43,8 +43,8 @@ static bool changes_data(const struct node *node, uint64_t to)
     return false;
 }
 
-/* Draws the duration of a database sync. These syncs delay no heartbeat, so they bypass the
- * sampling hook that makes rare elections more likely. */
+/* Draws the duration of a database sync. It skips the sampling hook that makes rare elections more
+ * likely, because a database sync delays no heartbeat and so causes no election. */
 static uint64_t draw_sync_ns(struct world *world, const struct node *node, uint32_t sync)
 {
     const struct distribution *fsync = &world->state.scenario->fsync;
@@ -67,12 +67,13 @@ static void begin_commit(struct world *world, struct node *node)
         return;
     }
     database->syncs_left = COMMIT_SYNCS;
-    wake_after(world, node, first_ns);
+    schedule_database_event(world, node, first_ns);
 }
 
-/* Returns true if the leader's loop is busy with a slow log write, so that it cannot pass on
- * committed entries. When a write ends and new commands wait too, Go's select picks at random. */
-static bool loop_is_writing(const struct world *world, const struct node *node)
+/* Returns true if the leader's main loop is busy with a slow log write, so that it cannot hand
+ * committed entries to the state machine. If the write begins just now, the order is random, as in
+ * Go's select. */
+static bool is_leader_loop_writing(const struct world *world, const struct node *node)
 {
     const struct disk *disk = &node->state.disk;
     uint64_t fast_ns = FAST_COMMIT_NS / (disk->syncs_left + 1U); /* for the syncs begun so far */
@@ -83,7 +84,8 @@ static bool loop_is_writing(const struct world *world, const struct node *node)
     return disk->began_ns < world->state.now_ns || chance_draw(key, SELECT_DRAWS + disk->sync) & 1;
 }
 
-/* Returns the last entry up to `index` that the database has committed. */
+/* Commits the entries up to `index` to the database before they are applied. Returns the last index
+ * that may be applied now, or 0 while the commit is in progress. */
 static uint64_t commit_before_apply(struct world *world, struct node *node, uint64_t index)
 {
     struct database *database = &node->database;
@@ -100,7 +102,7 @@ uint64_t database_offer_entries(struct world *world, struct node *node, uint64_t
     struct database *database = &node->database;
     uint64_t interval_ns = node->state.host.batch_interval_ns;
     database->apply_to = max_u64(database->apply_to, index);
-    if (loop_is_writing(world, node)) {
+    if (is_leader_loop_writing(world, node)) {
         node->apply_later = max_u64(node->apply_later, index);
         index = min_u64(index, database->released_to);
     }
@@ -111,8 +113,9 @@ uint64_t database_offer_entries(struct world *world, struct node *node, uint64_t
         return commit_before_apply(world, node, index);
     if (interval_ns > 0 && !database->dirty && changes_data(node, index)) {
         database->dirty = true;
-        wake_after(world, node,
-                   interval_ns - (world->state.now_ns - database->timer_from_ns) % interval_ns);
+        schedule_database_event(world, node,
+                                interval_ns -
+                                    (world->state.now_ns - database->timer_from_ns) % interval_ns);
     }
     return index;
 }
@@ -130,7 +133,7 @@ void database_event(struct world *world, struct event *event)
     } else if (node->state.disk.stalls > 0) {
         database->overdue = true;
     } else if (--database->syncs_left > 0) {
-        wake_after(world, node, draw_sync_ns(world, node, database->syncs++));
+        schedule_database_event(world, node, draw_sync_ns(world, node, database->syncs++));
     } else {
         database->timer_from_ns = world->state.now_ns;
         node_continue_apply(world, node, database->apply_to);
@@ -142,5 +145,5 @@ void database_disk_changed(struct world *world, struct node *node)
     if (!node->database.overdue || node->state.disk.stalls > 0)
         return;
     node->database.overdue = false;
-    wake_after(world, node, 0);
+    schedule_database_event(world, node, 0);
 }

@@ -10,8 +10,8 @@
 /* The size of a write that is not a Raft message: a stream request, keep-alive or empty answer. */
 enum { CONTROL_BYTES = 40 };
 
-/* After a loss has left a small congestion window, packets are simulated for this long, because
- * only they make the window grow again. */
+/* If a loss leaves a small congestion window, keep simulating packets for this long after the last
+ * retransmission: the window cannot grow on the fast path. */
 #define REGROW_NS NS_PER_S
 #define SEGMENT_LIFETIME_NS (120 * NS_PER_S) /* maximum segment lifetime, RFC 9293 */
 
@@ -23,13 +23,13 @@ struct socket {
     bool opened;         /* the dial has succeeded */
     bool retired;        /* the dialer has abandoned the socket; the other end may not know */
     bool attached;       /* for a stream, the sender has received the request to open it */
-    bool pipelines;      /* taken from the pool as a pipeline; closes when its leader is deposed */
+    bool pipelines;      /* used as a leader's pipeline; closed when it is deposed */
     bool calling;        /* a call is in flight */
     uint64_t term;       /* the term in which the call was made */
-    bool followed;       /* a second call is pipelined behind it, and one answer ends both */
+    bool followed;       /* a second call is pipelined; one answer ends both */
     bool owes_answer;    /* the receiver has handled the call but not answered it */
     uint64_t answer_end; /* stream offset at which the answer ends, or 0 if unanswered */
-    uint64_t behind_ns;  /* a call made at this time is pipelined behind a fast-path call */
+    uint64_t behind_ns;  /* a call made at this instant follows a fast-path call */
     uint64_t since_ns;   /* earliest time from which the socket's timeout counts */
     uint64_t extra_ns;   /* extra timeout for a call that carries a snapshot */
 };
@@ -50,20 +50,20 @@ struct awake {
     const struct client_plan *client; /* the sending client, or NULL if the sender is a node */
     struct socket *sockets;           /* most recently used first */
     struct socket *handling;          /* the socket whose request the receiver is handling now */
-    uint64_t timer_ns;                /* time of the valid EVENT_ROUTE, or NS_MAX */
+    uint64_t timer_ns;                /* time of the pending EVENT_ROUTE, or NS_MAX */
     uint64_t uptime_ns[2];            /* uptime of the two machines at time 0 */
-    uint64_t calmed_ns;               /* when the route last became calm */
+    uint64_t calmed_ns;               /* when the route last entered the fast path */
     struct channel channels[CHANNELS_MAX];
 };
 
-static const struct channel_rule *rule_of(const struct world *world, uint32_t channel)
+static const struct channel_rule *channel_rule_of(const struct world *world, uint32_t channel)
 {
     return &world->state.scenario->connections.channels[channel];
 }
 
 static enum end_name dialer_of(const struct world *world, uint32_t channel)
 {
-    return rule_of(world, channel)->receiver_dials ? RECEIVER : SENDER;
+    return channel_rule_of(world, channel)->receiver_dials ? RECEIVER : SENDER;
 }
 
 static const struct client_plan *client_of(const struct world *world, const struct route *route)
@@ -73,8 +73,8 @@ static const struct client_plan *client_of(const struct world *world, const stru
                                      : &world->state.scenario->clients[row - world->state.stride];
 }
 
-static uint64_t channel_draw(const struct world *world, const struct route *route, uint32_t channel,
-                             uint64_t number)
+static uint64_t draw_for_channel(const struct world *world, const struct route *route,
+                                 uint32_t channel, uint64_t number)
 {
     uint64_t from = route->number / world->state.stride, to = route->number % world->state.stride;
     return chance_draw(rng_key(world->seed, RNG_CHANNEL, from << 8 | channel, to), number);
@@ -121,8 +121,9 @@ static struct socket *socket_new(struct world *world, struct route *route, uint3
     return socket;
 }
 
-/* Returns the time for a new connection's negotiation: a round trip and a step at each end. It is
- * simulated before the handshake instead of after it, so the SYN's one-way latency is added. */
+/* Returns the delay for protocol negotiation on a new connection: one round trip, and one
+ * processing step at each end. The delay is applied as the SYN's arrival time, so it also includes
+ * the SYN's own half round trip. */
 static uint64_t negotiation_ns(const struct world *world, const struct route *route,
                                uint32_t channel)
 {
@@ -130,18 +131,18 @@ static uint64_t negotiation_ns(const struct world *world, const struct route *ro
     const struct distribution *step =
         scenario->has_election_step ? &scenario->election_step : &scenario->step_time;
     const uint32_t *nodes = route->awake->nodes;
-    uint64_t key = channel_draw(world, route, channel, world->state.now_ns);
+    uint64_t key = draw_for_channel(world, route, channel, world->state.now_ns);
     return round_trip_ns(scenario, nodes[SENDER], nodes[RECEIVER]) * 3 / 2 +
            distribution_sample(step, chance_draw(key, 0)) +
            distribution_sample(step, chance_draw(key, 1));
 }
 
-static struct socket *dial(struct world *world, struct route *route, uint32_t channel)
+static struct socket *dial_new_socket(struct world *world, struct route *route, uint32_t channel)
 {
     struct socket *socket = socket_new(world, route, channel);
     tcp_dial(tcp_of(socket, socket->connection.dialer), world->state.now_ns);
     tcp_listen(tcp_of(socket, !socket->connection.dialer));
-    if (rule_of(world, channel)->negotiates)
+    if (channel_rule_of(world, channel)->negotiates)
         socket->connection.ends[SENDER].arrives_ns =
             world->state.now_ns + negotiation_ns(world, route, channel);
     return socket;
@@ -203,9 +204,9 @@ static bool holds_messages(const struct socket *socket)
     return ends[SENDER].messages.count > 0 || ends[RECEIVER].messages.count > 0;
 }
 
-/* Returns true if the queue is at its limit. Bytes are limited too, because each simulated append
- * copies its entries, while real ones share them. */
-static bool is_full(const struct channel_rule *rule, const struct message_list *queue)
+/* Returns true if the queue has reached its limit of messages or bytes. The byte limit bounds the
+ * simulator's memory: each simulated append copies its entries, while real ones share them. */
+static bool is_queue_full(const struct channel_rule *rule, const struct message_list *queue)
 {
     enum { BODY_BYTES_MAX = 16 << 20 };
     return queue->count >= rule->queue || queue->body_bytes >= BODY_BYTES_MAX;
@@ -214,11 +215,11 @@ static bool is_full(const struct channel_rule *rule, const struct message_list *
 static void write_message(struct world *world, struct socket *socket, enum end_name name,
                           struct packet *message)
 {
-    const struct channel_rule *rule = rule_of(world, socket->channel);
+    const struct channel_rule *rule = channel_rule_of(world, socket->channel);
     const struct connection_end *end = &socket->connection.ends[name];
     if (end->tcp.state == TCP_CLOSED) {
         message_lose(world, message, LOSS_CONNECTION);
-    } else if (is_full(rule, &end->messages) && end->tcp.sent < end->tcp.written) {
+    } else if (is_queue_full(rule, &end->messages) && end->tcp.sent < end->tcp.written) {
         message_lose(world, message, LOSS_QUEUE);
     } else {
         if (rule->mode == CHANNEL_PLAIN && socket->opened && !holds_messages(socket))
@@ -234,8 +235,7 @@ static void write_message(struct world *world, struct socket *socket, enum end_n
 
 /* ---- the life of a socket ---- */
 
-/* Records that the channel has disconnected or reconnected. Repeats of the same state are
- * skipped. */
+/* Emits a trace event when the channel disconnects or reconnects, unless its state is unchanged. */
 static void emit_connection_change(struct world *world, struct awake *awake, uint32_t index,
                                    enum disconnect failure)
 {
@@ -266,9 +266,9 @@ static bool is_current_call(const struct awake *awake, const struct socket *sock
     return socket->calling && socket->term == awake->channels[socket->channel].term;
 }
 
-static void retire_socket(struct world *world, struct awake *awake, struct socket *socket)
+static void abandon_failed_socket(struct world *world, struct awake *awake, struct socket *socket)
 {
-    const struct channel_rule *rule = rule_of(world, socket->channel);
+    const struct channel_rule *rule = channel_rule_of(world, socket->channel);
     struct channel *channel = &awake->channels[socket->channel];
     if (rule->mode == CHANNEL_PLAIN || is_current_call(awake, socket)) {
         uint64_t wait_ns = rule->retry_min_ns;
@@ -286,9 +286,9 @@ static void retire_socket(struct world *world, struct awake *awake, struct socke
 
 /* Returns when the dialer times the socket out, or NS_MAX if it waits for nothing. */
 __attribute__((always_inline)) static inline uint64_t
-expires_ns(const struct world *world, const struct awake *awake, const struct socket *socket)
+socket_timeout_ns(const struct world *world, const struct awake *awake, const struct socket *socket)
 {
-    const struct channel_rule *rule = rule_of(world, socket->channel);
+    const struct channel_rule *rule = channel_rule_of(world, socket->channel);
     const struct connection_end *ends = socket->connection.ends;
     uint64_t timeout_ns = awake->client ? awake->client->timeout_ns : rule->timeout_ns;
     uint64_t read_ns = max_u64(socket->since_ns, ends[RECEIVER].read_ns);
@@ -305,11 +305,13 @@ expires_ns(const struct world *world, const struct awake *awake, const struct so
 }
 
 /* Returns true if the channel can use this socket for its next message. */
-static bool is_free_for(const struct world *world, const struct socket *socket, uint32_t channel)
+static bool is_socket_free_for(const struct world *world, const struct socket *socket,
+                               uint32_t channel)
 {
     return !socket->retired && !socket->calling &&
-           (socket->channel == channel || (!socket->pipelines && rule_of(world, channel)->pooled &&
-                                           rule_of(world, socket->channel)->pooled));
+           (socket->channel == channel ||
+            (!socket->pipelines && channel_rule_of(world, channel)->pooled &&
+             channel_rule_of(world, socket->channel)->pooled));
 }
 
 static struct socket *find_idle_socket(const struct world *world, const struct awake *awake,
@@ -317,7 +319,7 @@ static struct socket *find_idle_socket(const struct world *world, const struct a
 {
     struct socket *found = NULL;
     for (struct socket *socket = awake->sockets; socket; socket = socket->next)
-        if (is_free_for(world, socket, channel) && (!found || socket->pipelines))
+        if (is_socket_free_for(world, socket, channel) && (!found || socket->pipelines))
             found = socket;
     return found;
 }
@@ -334,9 +336,9 @@ static void end_call(struct world *world, struct awake *awake, struct socket *so
 {
     uint32_t idle = 0;
     for (const struct socket *other = awake->sockets; other; other = other->next)
-        idle += is_free_for(world, other, socket->channel);
+        idle += is_socket_free_for(world, other, socket->channel);
     socket->pipelines |=
-        rule_of(world, socket->channel)->pipelined && is_current_call(awake, socket);
+        channel_rule_of(world, socket->channel)->pipelined && is_current_call(awake, socket);
     socket->calling = false;
     awake->channels[socket->channel].failures = 0;
     emit_connection_change(world, awake, socket->channel, DISCONNECT_NONE);
@@ -344,9 +346,10 @@ static void end_call(struct world *world, struct awake *awake, struct socket *so
         discard_socket(world, socket);
 }
 
-/* Closes a deposed leader's pipeline. If it is full, the leader sees the stop signal only when an
- * answer comes. If new entries wait too, Go's select picks at random: half of the time it sends one
- * more append, which the follower treats as leader contact (replication.go, pipelineReplicate). */
+/* Closes a deposed leader's append pipeline, as hashicorp/raft does (replication.go,
+ * pipelineReplicate). A full pipeline stays open until an answer comes. If new entries are waiting
+ * by then, Go's select picks at random: half of the time one more append is sent, which the
+ * follower treats as leader contact. */
 static void end_pipeline(struct world *world, struct awake *awake, struct socket *socket)
 {
     struct channel *channel = &awake->channels[socket->channel];
@@ -358,7 +361,7 @@ static void end_pipeline(struct world *world, struct awake *awake, struct socket
         has_entries |= append->label.entry_count > 0;
     const struct route *route = route_of_connection(world, socket->connection.id);
     if (!was_full || !has_entries ||
-        channel_draw(world, route, socket->channel, world->state.now_ns) & 1) {
+        draw_for_channel(world, route, socket->channel, world->state.now_ns) & 1) {
         discard_socket(world, socket);
         return;
     }
@@ -380,12 +383,12 @@ static void attach_stream(struct world *world, struct channel *channel, struct s
     tcp_write(tcp_of(socket, SENDER), CONTROL_BYTES);
 }
 
-/* Updates the socket after TCP state changes and timeouts: opens it, ends its call, or retires
- * it. */
+/* Reacts to the socket's TCP state and timeouts: marks it as open, ends its answered call, or
+ * abandons it after a failure. */
 __attribute__((always_inline)) static inline void
 update_socket(struct world *world, struct awake *awake, struct socket *socket)
 {
-    const struct channel_rule *rule = rule_of(world, socket->channel);
+    const struct channel_rule *rule = channel_rule_of(world, socket->channel);
     struct channel *channel = &awake->channels[socket->channel];
     struct connection *connection = &socket->connection;
     const struct tcp *sender = tcp_of(socket, SENDER);
@@ -402,7 +405,7 @@ update_socket(struct world *world, struct awake *awake, struct socket *socket)
         end_call(world, awake, socket);
     if (socket->pipelines && !sender_leads_in_term(world, awake, socket->term))
         end_pipeline(world, awake, socket);
-    if (expires_ns(world, awake, socket) <= world->state.now_ns)
+    if (socket_timeout_ns(world, awake, socket) <= world->state.now_ns)
         connection_close(world, connection, connection->dialer,
                          socket->opened ? DISCONNECT_TIMEOUT : DISCONNECT_DIAL_TIMEOUT);
     if (channel->writing == socket && sender->state == TCP_CLOSED)
@@ -411,12 +414,12 @@ update_socket(struct world *world, struct awake *awake, struct socket *socket)
                   (rule->mode == CHANNEL_PLAIN && sender->state == TCP_CLOSED);
     /* An idle pooled connection is not read, so only its next call notices a reset, and fails. */
     if (closed && !socket->retired && (socket->calling || !rule->pooled))
-        retire_socket(world, awake, socket);
+        abandon_failed_socket(world, awake, socket);
 }
 
-/* Returns when the socket may be freed, or NS_MAX. A retired socket stays while a packet from its
- * dialer is in flight, or the sender writes to it. A failed dial stays at most one segment
- * lifetime, or thousands would pile up on a link with an hour of latency. */
+/* Returns when the socket may be freed, or NS_MAX while it is in use. An abandoned socket is kept
+ * until its dialer's last packet has arrived. For a failed dial that wait is capped at
+ * SEGMENT_LIFETIME_NS, or thousands would pile up on a link with an hour of latency. */
 static uint64_t socket_release_ns(const struct awake *awake, const struct socket *socket)
 {
     if (!socket->retired || awake->channels[socket->channel].writing == socket)
@@ -425,24 +428,25 @@ static uint64_t socket_release_ns(const struct awake *awake, const struct socket
     return socket->opened ? ns : min_u64(ns, socket->since_ns + SEGMENT_LIFETIME_NS);
 }
 
-/* ---- channels: a returned time is when the channel next has work, or NS_MAX ---- */
+/* ---- channels: these functions return when the channel next has work, or NS_MAX ---- */
 
-/* Returns the time of the next keep-alive. The times are on a fixed grid, so the fast path can skip
- * keep-alives. */
-static uint64_t keepalive_ns(const struct world *world, const struct route *route, uint32_t channel)
+/* Returns the time of the next keep-alive. Keep-alives fall on fixed multiples of their period, so
+ * skipping some on the fast path does not shift the later ones. */
+static uint64_t next_keepalive_ns(const struct world *world, const struct route *route,
+                                  uint32_t channel)
 {
-    uint64_t period_ns = rule_of(world, channel)->keepalive_ns;
-    uint64_t phase_ns = channel_draw(world, route, channel, 0) % period_ns;
+    uint64_t period_ns = channel_rule_of(world, channel)->keepalive_ns;
+    uint64_t phase_ns = draw_for_channel(world, route, channel, 0) % period_ns;
     return world->state.now_ns + period_ns - (world->state.now_ns + phase_ns) % period_ns;
 }
 
-static uint64_t maintain_stream(struct world *world, struct route *route, uint32_t index)
+static uint64_t keep_alive_or_redial(struct world *world, struct route *route, uint32_t index)
 {
     struct awake *awake = route->awake;
     struct channel *channel = &awake->channels[index];
     if (channel->writing && channel->beat_ns <= world->state.now_ns) {
         tcp_write(tcp_of(channel->writing, SENDER), CONTROL_BYTES);
-        channel->beat_ns = keepalive_ns(world, route, index);
+        channel->beat_ns = next_keepalive_ns(world, route, index);
     }
     uint64_t next_ns = channel->writing ? channel->beat_ns : NS_MAX;
     if (find_idle_socket(world, awake, index) ||
@@ -450,14 +454,15 @@ static uint64_t maintain_stream(struct world *world, struct route *route, uint32
         return next_ns;
     if (world->state.now_ns < channel->retry_ns)
         return min_u64(next_ns, channel->retry_ns);
-    tcp_write(tcp_of(dial(world, route, index), RECEIVER), CONTROL_BYTES);
-    channel->retry_ns = world->state.now_ns + rule_of(world, index)->retry_min_ns;
+    tcp_write(tcp_of(dial_new_socket(world, route, index), RECEIVER), CONTROL_BYTES);
+    channel->retry_ns = world->state.now_ns + channel_rule_of(world, index)->retry_min_ns;
     return next_ns;
 }
 
-static bool may_call(const struct world *world, const struct awake *awake, uint32_t channel)
+static bool is_below_call_limit(const struct world *world, const struct awake *awake,
+                                uint32_t channel)
 {
-    uint32_t calls = 0, limit = rule_of(world, channel)->calls;
+    uint32_t calls = 0, limit = channel_rule_of(world, channel)->calls;
     for (const struct socket *socket = awake->sockets; socket; socket = socket->next)
         calls += socket->channel == channel && is_current_call(awake, socket);
     return limit == 0 || calls < limit;
@@ -479,7 +484,7 @@ static void begin_call(const struct world *world, struct awake *awake, struct so
 
 /* Sends the waiting appends behind the call in flight. A leader pipelines only to a follower that
  * has answered in this term. */
-static void send_pipelined(struct world *world, struct awake *awake, uint32_t index)
+static void send_pipelined_appends(struct world *world, struct awake *awake, uint32_t index)
 {
     struct channel *channel = &awake->channels[index];
     struct socket *socket = awake->sockets;
@@ -494,14 +499,14 @@ static void send_pipelined(struct world *world, struct awake *awake, uint32_t in
         write_message(world, socket, SENDER, messages_pop(&channel->waiting));
 }
 
-static uint64_t send_waiting(struct world *world, struct route *route, uint32_t index)
+static uint64_t send_waiting_messages(struct world *world, struct route *route, uint32_t index)
 {
-    const struct channel_rule *rule = rule_of(world, index);
+    const struct channel_rule *rule = channel_rule_of(world, index);
     struct awake *awake = route->awake;
     struct channel *channel = &awake->channels[index];
     if (rule->pipelined && channel->waiting.count > 0)
-        send_pipelined(world, awake, index);
-    while (channel->waiting.count > 0 && may_call(world, awake, index)) {
+        send_pipelined_appends(world, awake, index);
+    while (channel->waiting.count > 0 && is_below_call_limit(world, awake, index)) {
         if (world->state.now_ns < channel->retry_ns)
             return channel->retry_ns;
         struct socket *socket = find_idle_socket(world, awake, index);
@@ -513,7 +518,7 @@ static uint64_t send_waiting(struct world *world, struct route *route, uint32_t 
             lose_all_messages(world, &channel->waiting);
             break;
         }
-        socket = socket ? socket : dial(world, route, index);
+        socket = socket ? socket : dial_new_socket(world, route, index);
         if (rule->mode == CHANNEL_CALLS)
             begin_call(world, awake, socket, index);
         do
@@ -527,14 +532,14 @@ static uint64_t send_waiting(struct world *world, struct route *route, uint32_t 
 static uint64_t next_heartbeat_ns(const struct world *world, const struct route *route,
                                   uint32_t index, uint64_t from_ns)
 {
-    uint64_t beat_ns = rule_of(world, index)->beat_ns;
+    uint64_t beat_ns = channel_rule_of(world, index)->beat_ns;
     return from_ns +
-           chance_between(channel_draw(world, route, index, from_ns), beat_ns, 2 * beat_ns);
+           chance_between(draw_for_channel(world, route, index, from_ns), beat_ns, 2 * beat_ns);
 }
 
-/* Sends the heartbeats that hashicorp/raft sends in addition to appends. They change nothing while
- * appends are answered, so the fast path carries only those that the core sends to a silent
- * follower. */
+/* Sends the separate heartbeats that hashicorp/raft sends besides appends. They matter only when
+ * appends go unanswered, so the fast path omits them. There, the Raft core still sends heartbeats
+ * to a silent follower. */
 static uint64_t send_due_heartbeat(struct world *world, struct route *route, uint32_t index)
 {
     struct awake *awake = route->awake;
@@ -542,7 +547,7 @@ static uint64_t send_due_heartbeat(struct world *world, struct route *route, uin
     const struct node *node = &world->nodes[awake->nodes[SENDER]];
     if (!sender_leads_in_term(world, awake, channel->term) || node->state.holds > 0 ||
         node->state.blocked || !members_have(node->state.view->members, awake->nodes[RECEIVER]) ||
-        channel->waiting.count > 0 || !may_call(world, awake, index))
+        channel->waiting.count > 0 || !is_below_call_limit(world, awake, index))
         return NS_MAX;
     if (channel->beat_ns == 0)
         channel->beat_ns =
@@ -566,19 +571,21 @@ bool route_has_heartbeat(const struct world *world, const struct route *route)
     const struct channel *channel = &route->awake->channels[index];
     bool planned =
         channel->beat_ns > 0 && world->nodes[route->awake->nodes[SENDER]].state.role == RAFT_LEADER;
-    return rule_of(world, index)->beat_ns > 0 &&
-           (planned || channel->waiting.count > 0 || !may_call(world, route->awake, index));
+    return channel_rule_of(world, index)->beat_ns > 0 &&
+           (planned || channel->waiting.count > 0 ||
+            !is_below_call_limit(world, route->awake, index));
 }
 
 /* ---- entering and leaving the fast path ---- */
 
 /* Returns true if the round trip is so close to a timeout that the route may fail without a
  * fault. */
-static bool is_too_slow(const struct world *world, uint32_t from, uint32_t to)
+static bool is_rtt_near_timeout(const struct world *world, uint32_t from, uint32_t to)
 {
     uint64_t rtt_ns = round_trip_ns(world->state.scenario, from, to);
     for (uint32_t i = COMMON_CHANNELS; i < world->state.scenario->connections.count; i++)
-        if (2 * rtt_ns > min_u64(rule_of(world, i)->dial_ns, rule_of(world, i)->timeout_ns))
+        if (2 * rtt_ns >
+            min_u64(channel_rule_of(world, i)->dial_ns, channel_rule_of(world, i)->timeout_ns))
             return true;
     return false;
 }
@@ -591,7 +598,7 @@ static bool is_healthy(const struct world *world, const struct route *route)
         return world->nodes[to].unpowered == 0 && net_is_clean_for_client(world, &client->near, to);
     return world->nodes[from].state.running && world->nodes[to].state.running &&
            net_is_clean(world, from, to) && net_is_clean(world, to, from) &&
-           !is_too_slow(world, from, to);
+           !is_rtt_near_timeout(world, from, to);
 }
 
 /* Creates the open socket for a connection that the fast path only assumed to exist. */
@@ -603,7 +610,7 @@ static void create_assumed_socket(struct world *world, struct route *route, uint
     tcp_establish(tcp_of(socket, SENDER), rtt_ns);
     tcp_establish(tcp_of(socket, RECEIVER), rtt_ns);
     route->awake->channels[index].answering = socket;
-    if (rule_of(world, index)->mode == CHANNEL_STREAM) {
+    if (channel_rule_of(world, index)->mode == CHANNEL_STREAM) {
         route->awake->channels[index].writing = socket;
         socket->attached = true;
     }
@@ -619,11 +626,12 @@ static uint64_t last_arrival_ns(const struct world *world, const struct route *r
                : world->links[(size_t)nodes[name] * world->state.stride + nodes[!name]].last_ns;
 }
 
-/* Brings TCP up to date with what a connection carried while its route was calm. */
+/* Updates both ends' TCP state, such as round-trip estimates, as if the messages sent on the fast
+ * path had been simulated as packets. */
 static void replay_fast_path_traffic(struct world *world, struct route *route, uint32_t index,
                                      uint64_t rtt_ns)
 {
-    const struct channel_rule *rule = rule_of(world, index);
+    const struct channel_rule *rule = channel_rule_of(world, index);
     const struct calm_traffic *sent = route->traffic[index];
     struct awake *awake = route->awake;
     struct socket *socket = find_idle_socket(world, awake, index);
@@ -662,10 +670,10 @@ static void replay_fast_path_traffic(struct world *world, struct route *route, u
 static void resume_heartbeats(struct world *world, struct route *route, uint32_t index,
                               uint64_t rtt_ns)
 {
-    const struct channel_rule *rule = rule_of(world, index);
+    const struct channel_rule *rule = channel_rule_of(world, index);
     struct channel *channel = &route->awake->channels[index];
     if (channel->writing) {
-        channel->beat_ns = keepalive_ns(world, route, index);
+        channel->beat_ns = next_keepalive_ns(world, route, index);
         uint64_t before_ns = channel->beat_ns - min_u64(channel->beat_ns, rule->keepalive_ns);
         channel->writing->since_ns = max_u64(route->traffic[index][SENDER].last_ns, before_ns);
     }
@@ -673,7 +681,7 @@ static void resume_heartbeats(struct world *world, struct route *route, uint32_t
         channel->beat_ns = next_heartbeat_ns(world, route, index, channel->beat_ns + rtt_ns);
 }
 
-static struct awake *awake_new(const struct world *world, const struct route *route)
+static struct awake *new_packet_level_state(const struct world *world, const struct route *route)
 {
     struct awake *awake = allocate(1, sizeof *awake);
     awake->client = client_of(world, route);
@@ -684,12 +692,13 @@ static struct awake *awake_new(const struct world *world, const struct route *ro
     return awake;
 }
 
-void route_wake(struct world *world, struct route *route)
+void route_start_packet_simulation(struct world *world, struct route *route)
 {
     if (route->awake)
         return;
     route->number = (uint32_t)(route - world->routes);
-    struct awake *awake = route->awake = route->asleep ? route->asleep : awake_new(world, route);
+    struct awake *awake = route->awake =
+        route->asleep ? route->asleep : new_packet_level_state(world, route);
     route->asleep = NULL;
     route->calm = false;
     awake->timer_ns = NS_MAX;
@@ -703,7 +712,7 @@ void route_wake(struct world *world, struct route *route)
         resume_heartbeats(world, route, i, rtt_ns);
     }
     route->calling = false;
-    /* No packet may overtake a message that left while the route was calm. */
+    /* No packet may overtake a message that was sent on the fast path. */
     for (struct socket *socket = awake->sockets; socket; socket = socket->next)
         for (enum end_name name = SENDER; name <= RECEIVER; name++)
             socket->connection.ends[name].arrives_ns = last_arrival_ns(world, route, name);
@@ -713,7 +722,7 @@ void route_wake(struct world *world, struct route *route)
 bool route_try_fast_path(const struct world *world, struct route *route, uint32_t channel,
                          const struct raft_message *label)
 {
-    const struct channel_rule *rule = rule_of(world, channel);
+    const struct channel_rule *rule = channel_rule_of(world, channel);
     const struct awake *asleep = route->asleep;
     if (rule->mode == CHANNEL_CALLS && (route->calling || world->state.stepper_count > 0))
         return false;
@@ -735,13 +744,13 @@ bool route_is_recovering(const struct world *world, const struct route *route)
     return route->awake && is_healthy(world, route);
 }
 
-void route_check_health(struct world *world, struct route *route)
+void route_choose_mode(struct world *world, struct route *route)
 {
     if (route->awake)
         return;
     route->number = (uint32_t)(route - world->routes);
     if (!is_healthy(world, route)) {
-        route_wake(world, route);
+        route_start_packet_simulation(world, route);
     } else if (!route->calm) {
         route->calm = true;
         memset(route->traffic, 0, sizeof route->traffic);
@@ -765,7 +774,7 @@ void route_clear(struct world *world, struct route *route)
 
 /* Returns true if all that this end wrote has arrived, and its window has recovered from any
  * loss. */
-static bool is_idle(const struct world *world, struct socket *socket, enum end_name name)
+static bool is_end_idle(const struct world *world, struct socket *socket, enum end_name name)
 {
     const struct tcp *tcp = tcp_of(socket, name);
     return tcp->state == TCP_OPEN && tcp->timeouts == 0 && !tcp_is_recovering(tcp) &&
@@ -774,23 +783,23 @@ static bool is_idle(const struct world *world, struct socket *socket, enum end_n
            tcp->written == tcp_of(socket, !name)->received;
 }
 
-/* Returns true if the channel's next message would be sent at once, without changing other
- * state. */
+/* Returns true if the channel has an idle connection that can send the next message at once, and
+ * has no failure count to reset or pipeline to set up. */
 static bool channel_is_ready(const struct world *world, const struct awake *awake, uint32_t index)
 {
-    const struct channel_rule *rule = rule_of(world, index);
+    const struct channel_rule *rule = channel_rule_of(world, index);
     const struct socket *socket = find_idle_socket(world, awake, index);
     return socket && (rule->mode == CHANNEL_STREAM || awake->channels[index].failures == 0) &&
            (!rule->pipelined || socket->pipelines);
 }
 
-/* Returns true if the channel's heartbeats must be simulated. The fast path omits them, which is
- * safe only if the core's appends are more frequent, the heartbeats have a connection, and handling
- * them keeps no node busy. */
+/* Returns true if the channel's heartbeats must be simulated, which keeps the route off the fast
+ * path. Omitting them is safe only if the leader sends appends at least as often, the heartbeats
+ * have a ready connection, and handling one takes almost no time. */
 static bool needs_heartbeats(const struct world *world, const struct awake *awake, uint32_t index)
 {
     const struct raft_options *options = &world->nodes[awake->nodes[SENDER]].state.options;
-    uint64_t beat_ns = rule_of(world, index)->beat_ns;
+    uint64_t beat_ns = channel_rule_of(world, index)->beat_ns;
     if (!beat_ns || awake->client ||
         !sender_leads_in_term(world, awake, awake->channels[index].term))
         return false;
@@ -799,9 +808,7 @@ static bool needs_heartbeats(const struct world *world, const struct awake *awak
            distribution_high(&world->state.scenario->step_time) > beat_ns / 100;
 }
 
-/* A stopped node is the usual reason why a route cannot take the fast path, so it is checked
- * first. */
-static bool both_ends_run(const struct world *world, const struct awake *awake)
+static bool are_both_ends_running(const struct world *world, const struct awake *awake)
 {
     return awake->client || (world->nodes[awake->nodes[SENDER]].state.running &&
                              world->nodes[awake->nodes[RECEIVER]].state.running);
@@ -810,14 +817,15 @@ static bool both_ends_run(const struct world *world, const struct awake *awake)
 static bool can_enter_fast_path(const struct world *world, const struct route *route)
 {
     const struct awake *awake = route->awake;
-    if (!both_ends_run(world, awake))
+    if (!are_both_ends_running(world, awake))
         return false;
     for (struct socket *socket = awake->sockets; socket; socket = socket->next)
-        if (socket->calling || !is_idle(world, socket, SENDER) || !is_idle(world, socket, RECEIVER))
+        if (socket->calling || !is_end_idle(world, socket, SENDER) ||
+            !is_end_idle(world, socket, RECEIVER))
             return false;
     for (uint32_t i = 0; i < CHANNELS_MAX; i++) {
         const struct channel *channel = &awake->channels[i];
-        bool streams = !awake->client && rule_of(world, i)->mode == CHANNEL_STREAM;
+        bool streams = !awake->client && channel_rule_of(world, i)->mode == CHANNEL_STREAM;
         if (channel->waiting.count > 0 || needs_heartbeats(world, awake, i) ||
             (streams ? !channel->writing : channel->retry_ns > world->state.now_ns))
             return false;
@@ -849,7 +857,8 @@ static void enter_fast_path(struct world *world, struct route *route)
     route->calm = true;
 }
 
-/* Services only the channels with waiting messages or timers, and returns when one is next due. */
+/* Sends what is due on each channel that has waiting messages or a timer. Returns when a channel
+ * next has work. */
 static uint64_t service_channels(struct world *world, struct route *route)
 {
     const struct connections *connections = &world->state.scenario->connections;
@@ -861,11 +870,11 @@ static uint64_t service_channels(struct world *world, struct route *route)
     for (; busy; busy &= busy - 1) {
         uint32_t i = (uint32_t)__builtin_ctz(busy);
         if ((timed & connections->streams) >> i & 1)
-            next_ns = min_u64(next_ns, maintain_stream(world, route, i));
+            next_ns = min_u64(next_ns, keep_alive_or_redial(world, route, i));
         if ((timed & connections->beating) >> i & 1)
             next_ns = min_u64(next_ns, send_due_heartbeat(world, route, i));
         if (awake->channels[i].waiting.count > 0)
-            next_ns = min_u64(next_ns, send_waiting(world, route, i));
+            next_ns = min_u64(next_ns, send_waiting_messages(world, route, i));
     }
     return next_ns;
 }
@@ -887,7 +896,7 @@ static void service_route(struct world *world, struct route *route)
             continue;
         }
         next_ns = min_u64(next_ns, connection_flush(world, &socket->connection));
-        next_ns = min_u64(next_ns, expires_ns(world, awake, socket));
+        next_ns = min_u64(next_ns, socket_timeout_ns(world, awake, socket));
         next_ns = min_u64(next_ns, socket_release_ns(awake, socket));
     }
     if (can_enter_fast_path(world, route))
@@ -896,7 +905,7 @@ static void service_route(struct world *world, struct route *route)
         arm_timer(world, route, next_ns);
 }
 
-void route_timer(struct world *world, struct route *route)
+void route_on_timer(struct world *world, struct route *route)
 {
     if (route->awake->timer_ns != world->state.now_ns)
         return;
@@ -906,18 +915,18 @@ void route_timer(struct world *world, struct route *route)
 
 /* ---- messages ---- */
 
-static void answer_call(struct socket *socket)
+static void mark_call_answered(struct socket *socket)
 {
     if (socket->owes_answer)
         socket->answer_end = tcp_of(socket, RECEIVER)->written;
     socket->owes_answer = false;
 }
 
-static void begin_term(struct world *world, struct awake *awake, uint64_t term)
+static void reset_channels_for_term(struct world *world, struct awake *awake, uint64_t term)
 {
     for (uint32_t i = 0; i < CHANNELS_MAX; i++) {
         struct channel *channel = &awake->channels[i];
-        if (!rule_of(world, i)->of_leader)
+        if (!channel_rule_of(world, i)->of_leader)
             continue;
         lose_all_messages(world, &channel->waiting);
         *channel = (struct channel){
@@ -925,9 +934,11 @@ static void begin_term(struct world *world, struct awake *awake, uint64_t term)
     }
 }
 
-/* The real leader builds an append only when it can send it. So an append replaces a waiting one
- * that begins at the same entry, and takes over its wait. */
-static void drop_outdated(struct world *world, struct message_list *waiting, struct packet *newer)
+/* Drops the waiting appends that `newer` supersedes, because a real leader builds an append only
+ * when it can send it. `newer` inherits their earliest send time, so that the wait is still
+ * counted. */
+static void drop_superseded_appends(struct world *world, struct message_list *waiting,
+                                    struct packet *newer)
 {
     if (waiting->count == 0 || waiting->last->label.index < newer->label.index)
         return;
@@ -946,23 +957,23 @@ static void drop_outdated(struct world *world, struct message_list *waiting, str
 static void send_request(struct world *world, struct awake *awake, struct packet *message)
 {
     uint32_t index = world->state.scenario->connections.channel_of[message->label.kind];
-    while (rule_of(world, index)->mode == CHANNEL_STREAM && !awake->channels[index].writing)
+    while (channel_rule_of(world, index)->mode == CHANNEL_STREAM && !awake->channels[index].writing)
         index++;
-    const struct channel_rule *rule = rule_of(world, index);
+    const struct channel_rule *rule = channel_rule_of(world, index);
     struct channel *channel = &awake->channels[index];
     if (rule->mode == CHANNEL_STREAM) {
         write_message(world, channel->writing, SENDER, message);
         return;
     }
     if (rule->of_leader && message->label.term != channel->term)
-        begin_term(world, awake, message->label.term);
+        reset_channels_for_term(world, awake, message->label.term);
     if (rule->of_leader)
-        drop_outdated(world, &channel->waiting, message);
+        drop_superseded_appends(world, &channel->waiting, message);
     if (world->state.now_ns < channel->retry_ns)
         message->stall.reason = STALL_BACKOFF;
-    else if (!may_call(world, awake, index))
+    else if (!is_below_call_limit(world, awake, index))
         message->stall.reason = STALL_CALL;
-    if (is_full(rule, &channel->waiting))
+    if (is_queue_full(rule, &channel->waiting))
         message_lose(world, message, LOSS_QUEUE);
     else
         messages_push(&channel->waiting, message);
@@ -972,17 +983,17 @@ static void send_reply(struct world *world, struct awake *awake, struct packet *
 {
     uint32_t index = world->state.scenario->connections.channel_of[message->label.kind];
     struct socket *socket = awake->channels[index].answering;
-    if (awake->handling && rule_of(world, index)->pooled)
+    if (awake->handling && channel_rule_of(world, index)->pooled)
         socket = awake->handling;
     if (!socket) {
         message_lose(world, message, LOSS_CONNECTION);
         return;
     }
     write_message(world, socket, RECEIVER, message);
-    answer_call(socket);
+    mark_call_answered(socket);
 }
 
-/* Sending is deferred to route_timer, so that messages of the same instant share a packet. */
+/* Sending is deferred to route_on_timer, so that messages of the same instant share a packet. */
 void route_send(struct world *world, struct route *route, struct packet *message)
 {
     if (world->state.scenario->connections.replies >> message->label.kind & 1)
@@ -1006,7 +1017,7 @@ void route_receive(struct world *world, struct route *route, const struct packet
     service_route(world, route);
 }
 
-void route_handling(struct route *route, const struct packet *request)
+void route_before_request(struct route *route, const struct packet *request)
 {
     struct socket *socket = socket_find(route->awake, request->connection);
     if (!socket || !socket->calling)
@@ -1015,25 +1026,25 @@ void route_handling(struct route *route, const struct packet *request)
     socket->owes_answer = request->stream_end == tcp_of(socket, SENDER)->written;
 }
 
-/* A real server answers each call, also one that the core ignores. */
-void route_handled(struct world *world, struct route *route, const struct packet *request)
+/* Sends an empty answer to a call that Raft ignored, because a real server answers every call. */
+void route_after_request(struct world *world, struct route *route, const struct packet *request)
 {
     struct socket *socket = route->awake->handling;
     const struct node *node = &world->nodes[request->label.to];
     route->awake->handling = NULL;
     if (!socket || !socket->owes_answer)
         return;
-    if (rule_of(world, socket->channel)->replies &&
+    if (channel_rule_of(world, socket->channel)->replies &&
         (node->state.disk.count > 0 || node->state.queued))
         return; /* the reply waits for the disk or the host */
     tcp_write(tcp_of(socket, RECEIVER), CONTROL_BYTES);
-    answer_call(socket);
+    mark_call_answered(socket);
     route_schedule_service(world, route);
 }
 
 /* ---- faults ---- */
 
-void route_stop(struct world *world, struct route *route, enum end_name name)
+void route_on_process_exit(struct world *world, struct route *route, enum end_name name)
 {
     struct awake *awake = route->awake;
     for (struct socket *socket = awake->sockets; socket; socket = socket->next) {
@@ -1057,7 +1068,7 @@ void route_stop(struct world *world, struct route *route, enum end_name name)
     route_schedule_service(world, route);
 }
 
-void route_move(struct route *route, enum end_name name)
+void route_mark_address_changed(struct route *route, enum end_name name)
 {
     for (struct socket *socket = route->awake->sockets; socket; socket = socket->next)
         socket->connection.ends[name].moved = true;
@@ -1087,8 +1098,8 @@ void route_reset(struct world *world, struct route *route, enum end_name name, u
     route_schedule_service(world, route);
 }
 
-static const struct packet *older(const struct packet *oldest, const struct message_list *list,
-                                  uint64_t kinds)
+static const struct packet *oldest_matching_message(const struct packet *oldest,
+                                                    const struct message_list *list, uint64_t kinds)
 {
     const struct packet *message = list->first;
     while (message && !(kinds >> message->label.kind & 1))
@@ -1096,13 +1107,14 @@ static const struct packet *older(const struct packet *oldest, const struct mess
     return message && (!oldest || message->sent_ns < oldest->sent_ns) ? message : oldest;
 }
 
-const struct packet *route_oldest(const struct route *route, uint64_t kinds)
+const struct packet *route_oldest_undelivered(const struct route *route, uint64_t kinds)
 {
     const struct packet *oldest = NULL;
     for (const struct socket *socket = route->awake->sockets; socket; socket = socket->next)
         for (enum end_name name = SENDER; name <= RECEIVER; name++)
-            oldest = older(oldest, &socket->connection.ends[name].messages, kinds);
+            oldest =
+                oldest_matching_message(oldest, &socket->connection.ends[name].messages, kinds);
     for (uint32_t i = 0; i < CHANNELS_MAX; i++)
-        oldest = older(oldest, &route->awake->channels[i].waiting, kinds);
+        oldest = oldest_matching_message(oldest, &route->awake->channels[i].waiting, kinds);
     return oldest;
 }

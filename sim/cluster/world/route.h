@@ -10,7 +10,7 @@
 
 #include "sim/cluster/world/connection.h"
 
-/* What one end of a channel has sent while its route was calm. */
+/* What one end of a channel has sent on the fast path, where no packets are simulated. */
 struct calm_traffic {
     uint64_t count, last_ns;
     uint64_t gap_ns; /* time from the other end's previous message to this end's last one */
@@ -22,14 +22,14 @@ struct route {
     bool calm;
     bool calling;           /* a call is unanswered (fast path only) */
     uint8_t open;           /* mask of the channels with an idle connection (fast path only) */
-    uint8_t assumed;        /* mask of the open channels whose socket is created only on waking */
+    uint8_t assumed;        /* mask of open channels that have no socket yet */
     uint32_t number;        /* position in world->routes */
     uint32_t dials;         /* connections made so far */
     uint64_t arrives_ns[2]; /* arrival of the last message from and to a client (fast path only) */
-    struct awake *awake;    /* packet-level state; NULL if the route is calm or unused */
-    struct awake *asleep;   /* packet-level state saved while the route is calm, or NULL */
-    /* Traffic on the fast path, by channel and end. It must be the last field, because it is
-     * cleared only when needed. */
+    struct awake *awake;    /* packet-level state; NULL on the fast path or if unused */
+    struct awake *asleep;   /* packet-level state saved while on the fast path, or NULL */
+    /* Traffic on the fast path, by channel and end. Keep this field last: transport_open clears
+     * only the fields before it. */
     struct calm_traffic traffic[CHANNELS_MAX][2];
 };
 
@@ -51,13 +51,14 @@ static inline void route_count_fast_message(struct route *route, uint32_t channe
     ends[from] = (struct calm_traffic){ends[from].count + 1, now_ns, now_ns - ends[!from].last_ns};
 }
 
-/* Puts a route that is not awake on the fast path if it is healthy, and wakes it otherwise. */
-void route_check_health(struct world *world, struct route *route);
+/* Puts a healthy route on the fast path, and starts packet simulation on an unhealthy one. Does
+ * nothing if the route already simulates packets. */
+void route_choose_mode(struct world *world, struct route *route);
 /* Returns true if the route still simulates packets although no fault is left on it. */
 bool route_is_recovering(const struct world *world, const struct route *route);
-void route_wake(struct world *world, struct route *route);
-/* Returns true if this open channel would send the request at once, within one congestion window,
- * so that it can take the fast path. A call then counts as in flight. */
+void route_start_packet_simulation(struct world *world, struct route *route);
+/* Returns true if the request may skip packet simulation: the open channel would send it at once,
+ * within one congestion window. On a channel of RPC calls, the call is then marked as in flight. */
 bool route_try_fast_path(const struct world *world, struct route *route, uint32_t channel,
                          const struct raft_message *label);
 /* Frees the route's connections and messages without emitting records. */
@@ -65,28 +66,28 @@ void route_clear(struct world *world, struct route *route);
 /* Frees the sockets that are kept for later connections. */
 void route_free_spares(struct world *world);
 
-/* ---- functions that require an awake route ---- */
+/* ---- functions for a route that simulates packets ---- */
 
 bool route_has_heartbeat(const struct world *world, const struct route *route);
 /* Queues a request or a reply, and takes ownership of it. */
 void route_send(struct world *world, struct route *route, struct packet *message);
 void route_receive(struct world *world, struct route *route, const struct packet *packet);
 /* Call these two before and after a node handles a request that arrived on this route. */
-void route_handling(struct route *route, const struct packet *request);
-void route_handled(struct world *world, struct route *route, const struct packet *request);
-/* Schedules route_timer for this instant, after the events that are already due. */
+void route_before_request(struct route *route, const struct packet *request);
+void route_after_request(struct world *world, struct route *route, const struct packet *request);
+/* Schedules route_on_timer for this instant, after the events that are already due. */
 void route_schedule_service(struct world *world, struct route *route);
 /* Handles EVENT_ROUTE. */
-void route_timer(struct world *world, struct route *route);
+void route_on_timer(struct world *world, struct route *route);
 
 /* Closes the connections at one end, because its process has exited. */
-void route_stop(struct world *world, struct route *route, enum end_name name);
+void route_on_process_exit(struct world *world, struct route *route, enum end_name name);
 /* Makes packets to one end vanish, because its node has changed its address. */
-void route_move(struct route *route, enum end_name name);
-/* Resets the connections on which that end sends one of these kinds of message. */
+void route_mark_address_changed(struct route *route, enum end_name name);
+/* Resets the connections on which the end `name` sends any of these message kinds. */
 void route_reset(struct world *world, struct route *route, enum end_name name, uint64_t kinds);
 /* Returns the oldest undelivered message of these kinds, or NULL. */
-const struct packet *route_oldest(const struct route *route, uint64_t kinds);
+const struct packet *route_oldest_undelivered(const struct route *route, uint64_t kinds);
 
 /* Closes the channel's idle connection from the sender's side, without counting a failure. */
 void route_hang_up(struct world *world, struct route *route, uint32_t channel);

@@ -3,8 +3,9 @@
 #include "sim/cluster/world/bandwidth.h"
 #include "sim/cluster/world/disk.h"
 
-/* A node moves entries to the ledger each time it has applied SHARE_EVERY more. The last SHARE_LAG
- * entries stay in its log, where slow followers get them without unpacking. */
+/* Each time a node has applied SHARE_EVERY more entries, it moves them to the cluster's shared,
+ * compressed log (the ledger). The last SHARE_LAG entries stay in its own log, where slow followers
+ * get them without decompression. */
 enum { SHARE_EVERY = 4096, SHARE_LAG = 1024 };
 
 /* Reports to a leader whether its snapshot arrived, like etcd's ReportSnapshot. Backends whose
@@ -19,9 +20,9 @@ static void report_snapshot_status(struct world *world, uint32_t from, uint32_t 
                        .kind = EVENT_INPUT, .input = (uint8_t)outcome, .node = from, .number = to});
 }
 
-/* Ends a snapshot transfer and, if it arrived, postpones compaction by the `hold` option. A
- * duplicate may arrive too, so the count stops at 0. */
-static void end_transfer(struct world *world, struct node *leader, bool arrived)
+/* Ends a snapshot transfer. If the snapshot arrived, log compaction is postponed for the time in
+ * the `hold` option. `sending` never drops below 0, because a duplicate may arrive too. */
+static void end_snapshot_transfer(struct world *world, struct node *leader, bool arrived)
 {
     leader->snapshots.sending -= leader->snapshots.sending > 0;
     if (arrived)
@@ -34,8 +35,8 @@ static bool postpones_compaction(const struct world *world, const struct node *n
            (node->snapshots.sending > 0 || world->state.now_ns < node->snapshots.held_ns);
 }
 
-static void observe_transfer(void *state, const struct cluster_state *cluster,
-                             const struct record *record)
+static void on_snapshot_message(void *state, const struct cluster_state *cluster,
+                                const struct record *record)
 {
     struct world *world = state;
     bool arrived = record->kind == RECORD_DELIVERED;
@@ -46,7 +47,7 @@ static void observe_transfer(void *state, const struct cluster_state *cluster,
     if (cluster->nodes[from]->backend.lacks >> RAFT_COMPACT & 1 || record->index == 0)
         return; /* index 0 marks a later chunk of a KRaft snapshot */
     if (record->kind != RECORD_SENT)
-        end_transfer(world, &world->nodes[from], arrived);
+        end_snapshot_transfer(world, &world->nodes[from], arrived);
     if (record->kind == RECORD_SENT) {
         world->nodes[from].snapshots.sending++;
         transfer_record.kind = RECORD_SNAPSHOT_SENT;
@@ -61,15 +62,15 @@ static void observe_transfer(void *state, const struct cluster_state *cluster,
     }
 }
 
-/* Subscribes to snapshot messages. This waits until the first snapshot is stored, because none is
- * sent earlier and shorter runs then avoid the cost. */
-static void watch_transfers(struct world *world)
+/* Subscribes to snapshot messages. It is called only once a snapshot is stored: none can be sent
+ * earlier, and runs without snapshots avoid the cost. */
+static void watch_snapshot_transfers(struct world *world)
 {
     if (world->any_snapshots)
         return;
     world->any_snapshots = true;
     cluster_subscribe(&world->state, KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST),
-                      (struct subscription){.observe = observe_transfer,
+                      (struct subscription){.observe = on_snapshot_message,
                                             .state = world,
                                             .messages = RAFT_MSG_BIT(SNAPSHOT)});
 }
@@ -82,8 +83,9 @@ static uint64_t next_snapshot_index(const struct node *node)
                                                                      : UINT64_MAX;
 }
 
-/* Sets the applied index at which snapshots_applied must next run. A node that has a snapshot may
- * send all that it has applied at any time, so the ledger must then follow every entry. */
+/* Sets the applied index at which snapshots_applied must next run. Once the node has a snapshot,
+ * that is after every entry: the node may then send its applied state at any time, and the receiver
+ * restores it from the shared ledger. */
 static void update_due_index(struct node *node)
 {
     struct snapshots *snapshots = &node->snapshots;
@@ -113,7 +115,7 @@ uint64_t snapshots_sync_ns(const struct world *world, const struct node *node)
                    max_u64(node->snapshots.loads_until_ns, now_ns) - now_ns);
 }
 
-static void wake_after(struct world *world, struct node *node, uint64_t takes_ns)
+static void begin_snapshot_io(struct world *world, struct node *node, uint64_t takes_ns)
 {
     mark_disk_busy(world, node, takes_ns);
     node->snapshots.ready_ns = world->state.now_ns + takes_ns;
@@ -139,7 +141,7 @@ void snapshots_applied(struct world *world, struct node *node)
         snapshots->begun_ns = world->state.now_ns;
         snapshots->making = true;
         snapshots->index = applied;
-        wake_after(world, node, node->state.host.snapshot.make_ns);
+        begin_snapshot_io(world, node, node->state.host.snapshot.make_ns);
     }
     update_due_index(node);
 }
@@ -152,7 +154,7 @@ bool snapshots_store(struct world *world, struct node *node, struct raft_input *
         !disk_compact(world, node, index, node_entry(&node->state, index).term))
         return false;
     snapshots->making = false;
-    watch_transfers(world);
+    watch_snapshot_transfers(world);
     uint64_t keep = postpones_compaction(world, node) ? index : node->state.host.snapshot.keep;
     uint64_t forgotten = index - min_u64(index, keep);
     world_emit(world, (struct record){.kind = RECORD_SNAPSHOT_MADE,
@@ -184,8 +186,8 @@ void snapshots_receive(struct world *world, struct node *node, const struct raft
     snapshots->restoring = write->ticket;
     node->apply_waits = true;
     snapshots->index = write->snapshot->index;
-    wake_after(world, node,
-               node->state.host.restore_blocks ? 0 : node->state.host.snapshot.restore_ns);
+    begin_snapshot_io(world, node,
+                      node->state.host.restore_blocks ? 0 : node->state.host.snapshot.restore_ns);
     update_due_index(node);
 }
 

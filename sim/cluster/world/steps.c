@@ -5,9 +5,10 @@
      RAFT_MSG_BIT(VOTE_REPLY) | RAFT_MSG_BIT(TIMEOUT_NOW) | RAFT_MSG_BIT(BEGIN_EPOCH) |            \
      RAFT_MSG_BIT(END_EPOCH))
 
-/* Turns on step costs for one election timeout from now, so that the rest of the run stays fast. */
-static void observe_election(void *state, const struct cluster_state *cluster,
-                             const struct record *record)
+/* When an election begins, turns on the simulation of processing time for one election timeout. It
+ * stays off otherwise, to keep the run fast. */
+static void enable_step_costs(void *state, const struct cluster_state *cluster,
+                              const struct record *record)
 {
     struct world *world = state;
     (void)record;
@@ -19,7 +20,7 @@ void steps_watch_elections(struct world *world)
 {
     world->costly_until_ns = 0;
     cluster_subscribe(&world->state, KINDS(RECORD_CAMPAIGN, RECORD_TRANSFERRING),
-                      (struct subscription){.observe = observe_election, .state = world});
+                      (struct subscription){.observe = enable_step_costs, .state = world});
 }
 
 uint64_t step_cost_ns(struct world *world, const struct event *event, uint64_t bits)

@@ -11,8 +11,8 @@ static bool can_reach(const struct cluster_state *cluster, uint32_t own, uint32_
     return node_runs(cluster, id) && link_up(cluster, own, id) && link_up(cluster, id, own);
 }
 
-/* Returns true if the commands that the node has forwarded hang. They do not if their target's
- * process has exited, because that resets the connection. */
+/* Returns true if the commands that the node forwarded to a leader hang, because that leader is
+ * unreachable. If the leader's process has exited, the connection is reset and nothing hangs. */
 static bool forwarded_commands_hang(const struct world *world, const struct node *node)
 {
     uint32_t id = node->takeover.proxied_to;
@@ -20,8 +20,8 @@ static bool forwarded_commands_hang(const struct world *world, const struct node
            (world->nodes[id].state.running || world->nodes[id].unpowered > 0);
 }
 
-/* Returns true if the member has restarted since the node last used its connection to it. Nodes
- * that start within a second of each other have no connection yet. */
+/* Returns true if member `id` has restarted since the node last used its connection to it. A member
+ * that started within a second of the node does not count: they had no connection yet. */
 static bool has_stale_connection(const struct world *world, const struct node *node, uint32_t id)
 {
     const struct node *member = &world->nodes[id];
@@ -35,7 +35,7 @@ static bool has_stale_connection(const struct world *world, const struct node *n
 /* Returns how long a new leader waits for the statistics of all members. It skips members that
  * gossip has declared dead. An error, such as a refused connection or a closed stream to a
  * restarted member, makes it wait for the full limit. */
-static uint64_t member_poll_ns(const struct world *world, const struct node *leader)
+static uint64_t member_polling_duration_ns(const struct world *world, const struct node *leader)
 {
     const struct cluster_state *cluster = &world->state;
     uint64_t limit_ns = leader->state.host.takeover_ns, longest_ns = 0;
@@ -51,10 +51,10 @@ static uint64_t member_poll_ns(const struct world *world, const struct node *lea
     return min_u64(longest_ns, limit_ns);
 }
 
-/* Sets when a new leader accepts commands. If it commits nothing, it holds them only for HOLD_NS,
- * because they cannot succeed anyway. */
-static void observe_leader(void *state, const struct cluster_state *cluster,
-                           const struct record *record)
+/* Sets when a new leader starts to accept commands. Until its first commit, it delays them for at
+ * most HOLD_NS: if it commits nothing, they cannot succeed anyway. */
+static void update_leader_ready_time(void *state, const struct cluster_state *cluster,
+                                     const struct record *record)
 {
     struct world *world = state;
     struct node *node = &world->nodes[record->node];
@@ -67,7 +67,7 @@ static void observe_leader(void *state, const struct cluster_state *cluster,
     } else if (node->state.role == RAFT_LEADER && !takeover->committed) {
         takeover->committed = true;
         takeover->ready_ns =
-            max_u64(cluster->now_ns + member_poll_ns(world, node),
+            max_u64(cluster->now_ns + member_polling_duration_ns(world, node),
                     forwarded_commands_hang(world, node) ? takeover->proxied_ns : 0);
         takeover->proxied_to = RAFT_NONE;
     }
@@ -80,8 +80,9 @@ void takeover_start(struct world *world, struct node *node)
 {
     node->takeover = (struct takeover){.committed = false};
     if (!world->any_takeover)
-        cluster_subscribe(&world->state, KINDS(RECORD_BECAME_LEADER, RECORD_COMMITTED),
-                          (struct subscription){.observe = observe_leader, .state = world});
+        cluster_subscribe(
+            &world->state, KINDS(RECORD_BECAME_LEADER, RECORD_COMMITTED),
+            (struct subscription){.observe = update_leader_ready_time, .state = world});
     world->any_takeover = true;
 }
 

@@ -17,7 +17,7 @@ enum {
     WINDOW_MAX = (4 << 20) / TCP_PAYLOAD_MAX, /* tcp_wmem */
 };
 
-static void init_end(struct tcp *tcp, enum tcp_state state)
+static void init_connection_end(struct tcp *tcp, enum tcp_state state)
 {
     must(tcp->state == TCP_CLOSED);
     *tcp = (struct tcp){.state = state,
@@ -32,18 +32,18 @@ static void init_end(struct tcp *tcp, enum tcp_state state)
 
 void tcp_dial(struct tcp *tcp, uint64_t now_ns)
 {
-    init_end(tcp, TCP_DIALING);
+    init_connection_end(tcp, TCP_DIALING);
     tcp->timeout_ns = now_ns;
 }
 
 void tcp_listen(struct tcp *tcp)
 {
-    init_end(tcp, TCP_LISTENING);
+    init_connection_end(tcp, TCP_LISTENING);
 }
 
 void tcp_establish(struct tcp *tcp, uint64_t rtt_ns)
 {
-    init_end(tcp, TCP_OPEN);
+    init_connection_end(tcp, TCP_OPEN);
     tcp->rtt_ns = rtt_ns;
 }
 
@@ -59,7 +59,7 @@ void tcp_close(struct tcp *tcp)
 /* Updates the round-trip estimate like Linux's tcp_rtt_estimator (RFC 6298, section 2). A shorter
  * sample hardly raises the deviation. The margin rises at once, but falls by only a quarter per
  * round trip. */
-static void measure_rtt(struct tcp *tcp, uint64_t sample_ns)
+static void update_rtt_estimate(struct tcp *tcp, uint64_t sample_ns)
 {
     bool shorter = sample_ns < tcp->rtt_ns;
     uint64_t error_ns = shorter ? tcp->rtt_ns - sample_ns : sample_ns - tcp->rtt_ns;
@@ -133,7 +133,7 @@ void tcp_skip_round_trips(struct tcp *tcp, uint64_t count, uint64_t rtt_ns)
         return;
     for (uint64_t i = 0; i < min_u64(count, REMEMBERED); i++) {
         tcp->margin_end = 0;
-        measure_rtt(tcp, rtt_ns);
+        update_rtt_estimate(tcp, rtt_ns);
     }
 }
 
@@ -154,7 +154,8 @@ static void set_segment_state(struct tcp *tcp, struct tcp_segment *segment, unsi
     segment->state = state;
 }
 
-/* CUBIC keeps seven tenths of the window (RFC 9438), once for all losses of one flight. */
+/* Starts loss recovery, and cuts the congestion window to 70 % like CUBIC (RFC 9438). Further
+ * losses during the same recovery do not cut it again. */
 static void begin_recovery(struct tcp *tcp)
 {
     if (tcp_is_recovering(tcp))
@@ -165,8 +166,9 @@ static void begin_recovery(struct tcp *tcp)
     tcp->send_now = tcp->fast_recovery = true;
 }
 
-/* While it repairs a loss, the sender sends about as many packets as have arrived (RFC 6937). A
- * window that it does not fill does not grow (RFC 7661). */
+/* Updates the congestion window after `packets` were acknowledged. During loss recovery, the sender
+ * may send about as many packets as were acknowledged (RFC 6937). Otherwise the window grows, but
+ * only if it was full (RFC 7661). */
 static void adjust_window(struct tcp *tcp, uint32_t packets, bool advances)
 {
     if (tcp->fast_recovery) {
@@ -182,7 +184,8 @@ static void adjust_window(struct tcp *tcp, uint32_t packets, bool advances)
     }
 }
 
-/* RFC 8985, section 6.2: a packet is lost if one that was sent after it has arrived. */
+/* Marks each packet in flight as lost if it was sent before transmission number `arrived`, which is
+ * known to have arrived (RFC 8985, section 6.2). */
 static void detect_losses(struct tcp *tcp, uint64_t arrived)
 {
     for (size_t i = tcp->first; i < tcp->end; i++) {
@@ -197,7 +200,7 @@ static void detect_losses(struct tcp *tcp, uint64_t arrived)
 }
 
 /* RFC 6298, section 5: only the oldest packet is sent again, and the timeout doubles. */
-static void on_timeout(struct tcp *tcp, uint64_t now_ns)
+static void on_retransmission_timeout(struct tcp *tcp, uint64_t now_ns)
 {
     if (++tcp->timeouts > RETRIES) {
         tcp_close(tcp);
@@ -213,7 +216,7 @@ static void on_timeout(struct tcp *tcp, uint64_t now_ns)
 /* Sends a tail loss probe: new data if there is any, else the last packet again (RFC 8985, section
  * 7.3; tcp_send_loss_probe). During another probe or loss recovery, it only rearms the
  * retransmission timeout. */
-static void on_probe(struct tcp *tcp, uint64_t now_ns)
+static void on_probe_timer(struct tcp *tcp, uint64_t now_ns)
 {
     if (tcp->acked < tcp->probe_end || tcp_is_recovering(tcp)) {
         tcp->timeout_ns = timer_expiry_ns(tcp, now_ns, max_u64(rto_left_ns(tcp, now_ns), 1));
@@ -229,7 +232,7 @@ static void on_probe(struct tcp *tcp, uint64_t now_ns)
 
 /* ---- receiving ---- */
 
-static bool acknowledges(const struct tcp_packet *packet, struct tcp_range data)
+static bool is_range_acknowledged(const struct tcp_packet *packet, struct tcp_range data)
 {
     for (size_t i = 0; i < TCP_SACKS_MAX; i++)
         if (packet->sacks[i].from <= data.from && data.to <= packet->sacks[i].to)
@@ -246,24 +249,25 @@ static void receive_ack(struct tcp *tcp, uint64_t now_ns, const struct tcp_packe
         highest = max_u64(highest, packet->sacks[i].to);
     for (size_t i = tcp->first; i < tcp->end && tcp->segments[i].data.to <= highest; i++) {
         struct tcp_segment *segment = &tcp->segments[i];
-        if (segment->state == SEGMENT_SACKED || !acknowledges(packet, segment->data))
+        if (segment->state == SEGMENT_SACKED || !is_range_acknowledged(packet, segment->data))
             continue;
         set_segment_state(tcp, segment, SEGMENT_SACKED);
         packets++;
         any_resent |= segment->resent;
         oldest_ns = min_u64(oldest_ns, segment->sent_ns);
-        /* An older echo shows that the first transmission arrived, not the last. */
+        /* If the echoed timestamp predates the retransmission, only the original has arrived, so do
+         * not count the retransmission. */
         if (!segment->resent || !advances || packet->echo_ns >= segment->sent_ns)
             arrived = max_u64(arrived, segment->number);
     }
     for (; tcp->first < tcp->end && tcp->segments[tcp->first].data.to <= packet->ack; tcp->first++)
         tcp->counts[SEGMENT_SACKED]--;
     tcp->acked = max_u64(tcp->acked, packet->ack);
-    /* The time spent waiting because of a lost acknowledgement counts as round-trip time. */
+    /* As in Linux, a wait that a lost acknowledgement caused counts as round-trip time. */
     if (packets > 0 && !any_resent)
-        measure_rtt(tcp, now_ns - oldest_ns);
+        update_rtt_estimate(tcp, now_ns - oldest_ns);
     else if (advances)
-        measure_rtt(tcp, now_ns - packet->echo_ns);
+        update_rtt_estimate(tcp, now_ns - packet->echo_ns);
     detect_losses(tcp, arrived);
     if (packets > 0)
         adjust_window(tcp, packets, advances);
@@ -293,11 +297,13 @@ static void add_received_range(struct tcp *tcp, struct tcp_range data)
     tcp->ahead[tcp->ahead_count++] = data;
 }
 
-/* RFC 5681, section 4.2: a gap, a duplicate and each second packet are acknowledged at once. */
+/* Receives data. An out-of-order packet, a duplicate and every second packet are acknowledged at
+ * once; other acknowledgements may be delayed (RFC 5681, section 4.2). */
 static void receive_data(struct tcp *tcp, uint64_t now_ns, const struct tcp_packet *packet)
 {
     bool expected = packet->data.from == tcp->received && tcp->ahead_count == 0;
-    /* Linux also echoes a duplicate of the very last bytes, but not one of earlier bytes. */
+    /* Choose the timestamp to echo. Like Linux, accept that of a duplicate only if it ends at the
+     * last byte received. */
     if (packet->data.from <= tcp->received && tcp->received <= packet->data.to)
         tcp->echo_ns = max_u64(tcp->echo_ns, packet->sent_ns);
     add_received_range(tcp, packet->data);
@@ -371,7 +377,7 @@ static bool output_handshake(struct tcp *tcp, uint64_t now_ns, struct tcp_packet
 }
 
 /* Resends the oldest lost segment, merged with the small ones after it (tcp_retrans_collapse). */
-static struct tcp_segment *resend(struct tcp *tcp, uint64_t now_ns)
+static struct tcp_segment *resend_lost_segment(struct tcp *tcp, uint64_t now_ns)
 {
     size_t at = tcp->first;
     while (tcp->segments[at].state != SEGMENT_LOST)
@@ -392,7 +398,7 @@ static struct tcp_segment *resend(struct tcp *tcp, uint64_t now_ns)
     return segment;
 }
 
-static struct tcp_segment *send_new(struct tcp *tcp, uint64_t now_ns)
+static struct tcp_segment *send_new_segment(struct tcp *tcp, uint64_t now_ns)
 {
     size_t out = tcp->end - tcp->first;
     if (tcp->first > out) {
@@ -418,14 +424,15 @@ static struct tcp_segment *send_new(struct tcp *tcp, uint64_t now_ns)
 
 /* Sends the next segment, lost ones first, and returns its bytes. The range is empty if nothing may
  * be sent. */
-static struct tcp_range transmit(struct tcp *tcp, uint64_t now_ns)
+static struct tcp_range send_next_segment(struct tcp *tcp, uint64_t now_ns)
 {
     bool any_lost = tcp->counts[SEGMENT_LOST] > 0;
     bool any_new = tcp->sent < tcp->written && tcp->end - tcp->first < WINDOW_MAX;
     bool has_room = tcp->counts[SEGMENT_IN_FLIGHT] < tcp->window || tcp->send_now;
     if (!has_room || !(any_lost || any_new))
         return (struct tcp_range){0};
-    struct tcp_segment *segment = any_lost ? resend(tcp, now_ns) : send_new(tcp, now_ns);
+    struct tcp_segment *segment =
+        any_lost ? resend_lost_segment(tcp, now_ns) : send_new_segment(tcp, now_ns);
     segment->sent_ns = now_ns;
     segment->number = ++tcp->transmissions;
     tcp->window_was_full |= tcp->counts[SEGMENT_IN_FLIGHT] >= tcp->window;
@@ -438,12 +445,12 @@ bool tcp_output(struct tcp *tcp, uint64_t now_ns, struct tcp_packet *packet)
     if (tcp->state != TCP_OPEN)
         return output_handshake(tcp, now_ns, packet);
     if (tcp->probe_ns <= now_ns)
-        on_probe(tcp, now_ns);
+        on_probe_timer(tcp, now_ns);
     else if (tcp->timeout_ns <= now_ns)
-        on_timeout(tcp, now_ns);
+        on_retransmission_timeout(tcp, now_ns);
     if (tcp->state == TCP_CLOSED)
         return false;
-    struct tcp_range data = transmit(tcp, now_ns);
+    struct tcp_range data = send_next_segment(tcp, now_ns);
     if (data.to == 0 && now_ns < tcp->ack_ns)
         return false;
     if (data.to == 0 && now_ns >= tcp->reply_by_ns)

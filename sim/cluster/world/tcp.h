@@ -42,7 +42,7 @@ struct tcp_segment {
 /* One end of a connection. A zeroed value is closed. */
 struct tcp {
     enum tcp_state state;
-    uint64_t uptime_ns; /* the machine's uptime at time 0, which sets the phase of timers */
+    uint64_t uptime_ns; /* machine uptime at time 0; aligns the kernel's timer wheel */
 
     /* Sending: acked <= sent <= written. */
     uint64_t acked, sent, written;
@@ -73,7 +73,7 @@ struct tcp {
     uint64_t echo_ns;
     uint64_t ack_ns;      /* when an acknowledgement must be sent, or NS_MAX */
     uint64_t reply_by_ns; /* data sent before this time counts as a reply */
-    bool replies;         /* this end sends replies, so it delays acknowledgements to join them */
+    bool replies;         /* this end usually replies, so ACKs wait to ride on a reply */
 };
 
 /* tcp_dial, tcp_listen and tcp_establish each require a closed end. */
@@ -103,8 +103,8 @@ static inline void tcp_write(struct tcp *tcp, uint64_t bytes)
 }
 
 void tcp_receive(struct tcp *tcp, uint64_t now_ns, const struct tcp_packet *packet);
-/* Fills in the next packet to send now, or returns false if there is none. Call it until it returns
- * false after every other call, and at the deadline. The end closes after too many
+/* Fills in the next packet to send now, or returns false if there is none. Call it in a loop after
+ * any other tcp_ function, and at tcp_deadline_ns. It closes this end after too many
  * retransmissions. */
 bool tcp_output(struct tcp *tcp, uint64_t now_ns, struct tcp_packet *packet);
 

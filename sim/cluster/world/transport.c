@@ -23,7 +23,7 @@ static void wake_unhealthy_routes(void *state, const struct cluster_state *clust
         return;
     for (size_t i = 0; i < world->route_count; i++)
         if (world->routes[i].calm)
-            route_check_health(world, &world->routes[i]);
+            route_choose_mode(world, &world->routes[i]);
 }
 
 void transport_open(struct world *world)
@@ -55,7 +55,7 @@ static bool is_reply(const struct world *world, const struct raft_message *label
     return world->state.scenario->connections.replies >> label->kind & 1;
 }
 
-static struct route *route_for(const struct world *world, const struct raft_message *label)
+static struct route *route_of_message(const struct world *world, const struct raft_message *label)
 {
     return is_reply(world, label) ? route_of(world, label->to, label->from)
                                   : route_of(world, label->from, label->to);
@@ -64,11 +64,11 @@ static struct route *route_for(const struct world *world, const struct raft_mess
 bool transport_try_fast_path(struct world *world, const struct raft_message *label)
 {
     const struct connections *connections = &world->state.scenario->connections;
-    struct route *route = route_for(world, label);
+    struct route *route = route_of_message(world, label);
     uint32_t channel = connections->channel_of[label->kind];
     bool reply = is_reply(world, label);
     if (!route->calm)
-        route_check_health(world, route);
+        route_choose_mode(world, route);
     if (!route->calm || !(route->open >> channel & 1))
         return false;
     if (reply)
@@ -82,7 +82,7 @@ bool transport_try_fast_path(struct world *world, const struct raft_message *lab
 
 bool transport_has_heartbeat(const struct world *world, const struct raft_message *label)
 {
-    const struct route *route = route_for(world, label);
+    const struct route *route = route_of_message(world, label);
     const struct raft_options *options = &world->nodes[label->from].state.options;
     bool separate =
         options->separate_heartbeats && options->flavor == RAFT_PAPER && !label->body_size;
@@ -92,7 +92,7 @@ bool transport_has_heartbeat(const struct world *world, const struct raft_messag
 static void send_as_packets(struct world *world, struct route *route, struct packet *message,
                             bool lost)
 {
-    route_wake(world, route);
+    route_start_packet_simulation(world, route);
     message->first_packet_lost = lost;
     message->sent_ns = world->state.now_ns;
     message->bytes = max_u64(message_bytes(world, &message->label), 1);
@@ -102,7 +102,7 @@ static void send_as_packets(struct world *world, struct route *route, struct pac
 
 void transport_send(struct world *world, struct packet *message, bool lost)
 {
-    send_as_packets(world, route_for(world, &message->label), message, lost);
+    send_as_packets(world, route_of_message(world, &message->label), message, lost);
 }
 
 void transport_send_client(struct world *world, const struct client_message *message,
@@ -114,7 +114,7 @@ void transport_send_client(struct world *world, const struct client_message *mes
     enum end_name from = label->to ? SENDER : RECEIVER;
     uint32_t channel = world->state.scenario->connections.channel_of[label->kind];
     if (!route->calm)
-        route_check_health(world, route);
+        route_choose_mode(world, route);
     if (route->calm) {
         /* The first request waits for the handshake, which a node that is down refuses. */
         if (from == SENDER && !(route->open >> channel & 1) && net_listens(world, node)) {
@@ -132,7 +132,8 @@ void transport_send_client(struct world *world, const struct client_message *mes
     send_as_packets(world, route, packet_new(world, &with_body, message), false);
 }
 
-/* This and the next two are not inlined, which keeps the delivery over a calm route short. */
+/* transport_receive, transport_handling and transport_handled are not inlined, which keeps the code
+ * for delivery on the fast path short. */
 __attribute__((noinline)) void transport_receive(struct world *world, struct packet *packet)
 {
     struct route *route = route_of_connection(world, packet->connection);
@@ -145,20 +146,20 @@ __attribute__((noinline)) void transport_handling(struct world *world, const str
 {
     struct route *route = route_of_connection(world, message->connection);
     if (route->awake && !is_reply(world, &message->label))
-        route_handling(route, message);
+        route_before_request(route, message);
 }
 
 __attribute__((noinline)) void transport_handled(struct world *world, const struct packet *message)
 {
     struct route *route = route_of_connection(world, message->connection);
     if (route->awake)
-        route_handled(world, route, message);
+        route_after_request(world, route, message);
 }
 
 void transport_event(struct world *world, const struct event *event)
 {
     if (world->routes[event->number].awake)
-        route_timer(world, &world->routes[event->number]);
+        route_on_timer(world, &world->routes[event->number]);
 }
 
 const struct packet *transport_oldest(const struct world *world, uint32_t from, uint32_t to,
@@ -166,8 +167,10 @@ const struct packet *transport_oldest(const struct world *world, uint32_t from, 
 {
     uint64_t replies = world->state.scenario->connections.replies;
     const struct route *there = route_of(world, from, to), *back = route_of(world, to, from);
-    const struct packet *request = there->awake ? route_oldest(there, kinds & ~replies) : NULL;
-    const struct packet *reply = back->awake ? route_oldest(back, kinds & replies) : NULL;
+    const struct packet *request =
+        there->awake ? route_oldest_undelivered(there, kinds & ~replies) : NULL;
+    const struct packet *reply =
+        back->awake ? route_oldest_undelivered(back, kinds & replies) : NULL;
     return !request || (reply && reply->sent_ns < request->sent_ns) ? reply : request;
 }
 
@@ -181,15 +184,15 @@ bool transport_is_recovering(const struct world *world)
 
 /* ---- processes and faults ---- */
 
-/* Dials the node's streams, which open before any message is sent. Peers that have never started
- * are skipped. */
+/* Dials the node's long-lived streams to and from its peers, which open before any message is sent.
+ * Peers that have never started are skipped. */
 void transport_start(struct world *world, uint32_t id)
 {
     for (uint32_t peer = 1;
          world->state.scenario->connections.streams && peer < world->state.stride; peer++) {
         struct route *routes[] = {route_of(world, id, peer), route_of(world, peer, id)};
         for (size_t i = 0; i < 2 && peer != id && world->nodes[peer].state.incarnation > 0; i++) {
-            route_check_health(world, routes[i]);
+            route_choose_mode(world, routes[i]);
             if (routes[i]->awake)
                 route_schedule_service(world, routes[i]);
         }
@@ -197,10 +200,10 @@ void transport_start(struct world *world, uint32_t id)
 }
 
 /* Starts packet simulation on the route. Returns false if the route was never used. */
-static bool wake_if_used(struct world *world, struct route *route)
+static bool simulate_packets_if_used(struct world *world, struct route *route)
 {
     if (route->calm)
-        route_wake(world, route);
+        route_start_packet_simulation(world, route);
     return route->awake != NULL;
 }
 
@@ -208,20 +211,20 @@ void transport_stop(struct world *world, uint32_t id)
 {
     world->nodes[id].exits++;
     for (uint32_t row = 1; row < world->route_count / world->state.stride; row++) {
-        if (wake_if_used(world, route_of(world, row, id)))
-            route_stop(world, route_of(world, row, id), RECEIVER);
-        if (row < world->state.stride && wake_if_used(world, route_of(world, id, row)))
-            route_stop(world, route_of(world, id, row), SENDER);
+        if (simulate_packets_if_used(world, route_of(world, row, id)))
+            route_on_process_exit(world, route_of(world, row, id), RECEIVER);
+        if (row < world->state.stride && simulate_packets_if_used(world, route_of(world, id, row)))
+            route_on_process_exit(world, route_of(world, id, row), SENDER);
     }
 }
 
-void transport_move(struct world *world, uint32_t id)
+void transport_change_address(struct world *world, uint32_t id)
 {
     for (uint32_t row = 1; row < world->route_count / world->state.stride; row++) {
         if (route_of(world, row, id)->awake)
-            route_move(route_of(world, row, id), RECEIVER);
+            route_mark_address_changed(route_of(world, row, id), RECEIVER);
         if (row < world->state.stride && route_of(world, id, row)->awake)
-            route_move(route_of(world, id, row), SENDER);
+            route_mark_address_changed(route_of(world, id, row), SENDER);
     }
 }
 
@@ -232,15 +235,15 @@ void transport_unanswered(struct world *world, const struct raft_message *label,
     const struct channel_rule *rule = &connections->channels[channel];
     if (!rule->negotiates || ns < rule->timeout_ns || is_reply(world, label))
         return;
-    struct route *route = route_for(world, label);
-    if (wake_if_used(world, route))
+    struct route *route = route_of_message(world, label);
+    if (simulate_packets_if_used(world, route))
         route_hang_up(world, route, channel);
 }
 
 void transport_reset(struct world *world, uint32_t from, uint32_t to, uint64_t kinds)
 {
-    if (wake_if_used(world, route_of(world, from, to)))
+    if (simulate_packets_if_used(world, route_of(world, from, to)))
         route_reset(world, route_of(world, from, to), SENDER, kinds);
-    if (wake_if_used(world, route_of(world, to, from)))
+    if (simulate_packets_if_used(world, route_of(world, to, from)))
         route_reset(world, route_of(world, to, from), RECEIVER, kinds);
 }

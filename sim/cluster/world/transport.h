@@ -12,8 +12,8 @@ void transport_free(struct world *world);
 /* Returns true if the message can skip packet simulation. The caller must then deliver it in
  * order. */
 bool transport_try_fast_path(struct world *world, const struct raft_message *label);
-/* Returns true if the message is a heartbeat under `separate_heartbeats`, and its route already has
- * a heartbeat scheduled or in flight. */
+/* Returns true if this heartbeat would be redundant: `separate_heartbeats` is on, and the route
+ * already has a heartbeat scheduled or in flight. */
 bool transport_has_heartbeat(const struct world *world, const struct raft_message *label);
 /* Sends a message with packet simulation, and takes ownership of it. Use it if the message cannot
  * take the fast path, or if its first packet is `lost`. */
@@ -33,9 +33,9 @@ void transport_event(struct world *world, const struct event *event);
 void transport_start(struct world *world, uint32_t id);
 void transport_stop(struct world *world, uint32_t id);
 /* Changes the address of a node that is down, so that its old connections get no more resets. */
-void transport_move(struct world *world, uint32_t id);
-/* Closes the message's connection if the message has waited at its receiver for `ns`, and that
- * reaches the timeout of a channel with channel_rule.negotiates. */
+void transport_change_address(struct world *world, uint32_t id);
+/* Call it when a request has waited `ns` at its receiver. On a channel that negotiates its protocol
+ * (channel_rule.negotiates), the sender closes the connection if that wait reaches the timeout. */
 void transport_unanswered(struct world *world, const struct raft_message *label, uint64_t ns);
 /* Resets the connections that carry these kinds of message from one node to the other. */
 void transport_reset(struct world *world, uint32_t from, uint32_t to, uint64_t kinds);
@@ -43,8 +43,8 @@ void transport_reset(struct world *world, uint32_t from, uint32_t to, uint64_t k
 /* Returns true if some route is still recovering from a fault that has ended. */
 bool transport_is_recovering(const struct world *world);
 
-/* Returns the oldest message of these kinds from one node to the other that is in a connection or
- * waits for one, or NULL. The pointer is valid until the next event. See stall_record. */
+/* Returns the oldest undelivered message of these kinds from `from` to `to`, or NULL. It may be in
+ * a connection or waiting for one. The pointer is valid until the next event. See stall_record. */
 const struct packet *transport_oldest(const struct world *world, uint32_t from, uint32_t to,
                                       uint64_t kinds);
 

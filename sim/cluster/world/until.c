@@ -1,14 +1,15 @@
 #include "sim/cluster/world/until.h"
 #include "sim/cluster/faults.h"
 
-static void end_run(struct world *world)
+static void end_run_unless_extended(struct world *world)
 {
     if (!world->run_on_ns)
         world->until_met = world->stream.stopped = true;
 }
 
-/* Returns true if every timeline item has begun, ignoring those with an effect in `except`. */
-static bool timeline_has_begun(const struct world *world, uint64_t except)
+/* Returns true if every timeline entry has begun as often as planned. Chaos entries, and entries
+ * with an effect in `except`, are ignored. */
+static bool has_whole_timeline_begun(const struct world *world, uint64_t except)
 {
     const struct scenario *scenario = world->state.scenario;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
@@ -22,15 +23,15 @@ static bool timeline_has_begun(const struct world *world, uint64_t except)
 
 /* Ends the run when a working leader returns after the timeline's last fault has begun. An earlier
  * outage is not the failover that the scenario is about. */
-static void observe_failover(void *state, const struct cluster_state *cluster,
-                             const struct record *record)
+static void end_run_after_failover(void *state, const struct cluster_state *cluster,
+                                   const struct record *record)
 {
     struct world *world = state;
     (void)cluster;
     if (!record->node)
         return;
-    if (world->until.served && timeline_has_begun(world, EFFECT(HEALS)))
-        end_run(world);
+    if (world->until.served && has_whole_timeline_begun(world, EFFECT(HEALS)))
+        end_run_unless_extended(world);
     world->until.served = true;
 }
 
@@ -55,8 +56,9 @@ void until_begin(struct world *world)
     world->until = (struct until){0};
     if (scenario->until_failover)
         cluster_subscribe(&world->state, KINDS(RECORD_SERVING),
-                          (struct subscription){.observe = observe_failover, .state = world});
-    /* A run cannot recover if it has no actions, or if it has chaos, whose actions never stop. */
+                          (struct subscription){.observe = end_run_after_failover, .state = world});
+    /* Wait for recovery only if the scenario has actions, and none of them is chaos, which never
+     * stops. */
     bool ends = scenario->recovered_ns > 0 && scenario->item_count > 0;
     for (uint32_t i = 0; ends && i < scenario->item_count; i++)
         ends = !scenario->items[i].chaos;
@@ -70,8 +72,8 @@ void until_begin(struct world *world)
 void until_event(struct world *world)
 {
     bool recovered = world->until.served && world->state.now_ns == world->until.at_ns &&
-                     timeline_has_begun(world, 0) &&
+                     has_whole_timeline_begun(world, 0) &&
                      !fault_find(&world->state, (struct fault_query){.running = true});
     if (recovered)
-        end_run(world);
+        end_run_unless_extended(world);
 }

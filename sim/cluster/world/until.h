@@ -4,8 +4,8 @@
 
 #include "sim/cluster/world/world.h"
 
-/* Subscribes to the records that "failover" and "recovered" wait for. plan.c handles conditions
- * that count records. */
+/* Subscribes to the trace events that "until": "failover" and "until": "recovered" wait for.
+ * Conditions that count events are handled in plan.c. */
 void until_begin(struct world *world);
 /* Handles EVENT_UNTIL: ends the run if no action or leader change came since it was scheduled. */
 void until_event(struct world *world);
