@@ -1,11 +1,11 @@
-/* Features that a backend may lack. Each is a bit number in raft_backend.lacks, above the bits that
- * stand for inputs. */
+/* Optional features of a Raft backend. Each is a bit number in the mask raft_backend.lacks, whose
+ * lower bits stand for unsupported input kinds. */
 #ifndef SIM_BACKENDS_ABILITY_H
 #define SIM_BACKENDS_ABILITY_H
 
 enum ability {
     ABILITY_JOINT_CHANGES = 20, /* several members in one change */
-    /* The backend supports the Raft option of the same name. */
+    /* Each of the next three is the Raft option of the same name. */
     ABILITY_PRE_VOTE,
     ABILITY_CHECK_QUORUM,
     ABILITY_STEP_DOWN_ON_REMOVAL,
@@ -13,7 +13,7 @@ enum ability {
     ABILITY_INPUT_WHILE_WRITING, /* accepts inputs before its last write is durable */
     ABILITY_SNAPSHOTS, /* compacts its log by the options snapshot.every and snapshot.keep */
     ABILITY_DISORDER,  /* tolerates reordered and duplicated messages */
-    ABILITY_LATE_APPLY /* its host decides when committed entries are applied */
+    ABILITY_LATE_APPLY /* the simulator can delay applying committed entries */
 };
 
 #endif

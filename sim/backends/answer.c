@@ -17,7 +17,7 @@ struct cursor {
     struct error *error;
 };
 
-/* A part of the line. */
+/* A substring of the answer line. */
 struct piece {
     const char *at;
     size_t size;
@@ -43,7 +43,8 @@ const char *call_name(uint32_t input)
     return input < countof(calls) ? calls[input] : NULL;
 }
 
-/* Returns the name of an optional feature, or NULL. Inputs are numbered first, then settings. */
+/* Returns the name of optional feature `number`, or NULL past the last one. Optional calls such as
+ * "campaign" come first, then settings such as "pre_vote". */
 static const char *ability_name(uint32_t number)
 {
     enum { INPUTS = RAFTSIM_JOINT_CHANGE + 1 - RAFTSIM_CAMPAIGN };
@@ -62,7 +63,7 @@ static uint32_t ability_bit(uint32_t number)
                       : input - RAFTSIM_JOINT_CHANGE - 1 + RAFTSIM_PRE_VOTE);
 }
 
-static const char *need_name(uint32_t need)
+static const char *requirement_name(uint32_t need)
 {
     static const char *const needs[] = {
         [RAFTSIM_TCP] = "tcp", [RAFTSIM_WAIT_FOR_DISK] = "wait_for_disk"};
@@ -107,7 +108,7 @@ static void skip_space(struct cursor *cursor)
 }
 
 /* Skips white space and returns the next character without consuming it, or 0 at the end. */
-static char peek(struct cursor *cursor)
+static char peek_char(struct cursor *cursor)
 {
     skip_space(cursor);
     return cursor->at < cursor->end ? *cursor->at : '\0';
@@ -115,7 +116,7 @@ static char peek(struct cursor *cursor)
 
 static bool skip_char(struct cursor *cursor, char character)
 {
-    if (peek(cursor) != character)
+    if (peek_char(cursor) != character)
         return false;
     cursor->at++;
     return true;
@@ -198,7 +199,7 @@ static bool skip_container(struct cursor *cursor, int depth)
     if (skip_char(cursor, end))
         return true;
     do {
-        if (object && (peek(cursor) != '"' || !skip_string(cursor) || !skip_char(cursor, ':')))
+        if (object && (peek_char(cursor) != '"' || !skip_string(cursor) || !skip_char(cursor, ':')))
             return syntax_error(cursor, "expected a key and a colon");
         if (!skip_value(cursor, depth + 1))
             return false;
@@ -209,7 +210,7 @@ static bool skip_container(struct cursor *cursor, int depth)
 
 static bool skip_value(struct cursor *cursor, int depth)
 {
-    char next = peek(cursor);
+    char next = peek_char(cursor);
     if (depth > DEPTH_MAX)
         return syntax_error(cursor, "nested too deeply");
     if (next == '{' || next == '[')
@@ -219,9 +220,9 @@ static bool skip_value(struct cursor *cursor, int depth)
     return next == '-' || (next >= '0' && next <= '9') ? skip_number(cursor) : skip_literal(cursor);
 }
 
-static bool read_value(struct cursor *cursor, struct piece *piece)
+static bool read_raw_value(struct cursor *cursor, struct piece *piece)
 {
-    peek(cursor);
+    peek_char(cursor);
     piece->at = cursor->at;
     if (!skip_value(cursor, 0))
         return false;
@@ -235,7 +236,7 @@ static bool read_value(struct cursor *cursor, struct piece *piece)
 static bool type_error(struct cursor *cursor, const char *key, const char *expected)
 {
     struct piece got;
-    return read_value(cursor, &got) &&
+    return read_raw_value(cursor, &got) &&
            refuse(cursor->error, "answered with \"%s\": expected %s, got %.*s%s", key, expected,
                   got.size > 60 ? 60 : (int)got.size, got.at, got.size > 60 ? "..." : "");
 }
@@ -257,9 +258,9 @@ static bool parse_u64(struct piece piece, uint64_t *whole)
 static bool read_u64(struct cursor *cursor, const char *key, uint64_t *whole)
 {
     struct piece piece;
-    peek(cursor);
+    peek_char(cursor);
     struct cursor before = *cursor;
-    if (!read_value(cursor, &piece))
+    if (!read_raw_value(cursor, &piece))
         return false;
     if (*piece.at == 't' || *piece.at == 'f')
         *whole = *piece.at == 't';
@@ -283,18 +284,17 @@ static bool piece_equals(struct piece piece, const char *name)
     return strlen(name) == piece.size && memcmp(name, piece.at, piece.size) == 0;
 }
 
-/* Returns the string without its quotes. */
 static struct piece strip_quotes(struct piece string)
 {
     return (struct piece){string.at + 1, string.size - 2};
 }
 
-static bool read_name(struct cursor *cursor, const char *key, name_of *name, uint32_t *number)
+static bool read_enum_name(struct cursor *cursor, const char *key, name_of *name, uint32_t *number)
 {
     struct piece piece;
-    if (peek(cursor) != '"')
+    if (peek_char(cursor) != '"')
         return type_error(cursor, key, "a name");
-    if (!read_value(cursor, &piece))
+    if (!read_raw_value(cursor, &piece))
         return false;
     piece = strip_quotes(piece);
     for (uint32_t i = 0; name(i); i++)
@@ -340,9 +340,9 @@ static bool read_object(struct cursor *cursor, const char *const *keys, key_read
     do {
         struct piece key;
         uint32_t number = 0;
-        if (peek(cursor) != '"')
+        if (peek_char(cursor) != '"')
             return syntax_error(cursor, "expected a key");
-        if (!read_value(cursor, &key))
+        if (!read_raw_value(cursor, &key))
             return false;
         key = strip_quotes(key);
         while (keys[number] && !piece_equals(key, keys[number]))
@@ -376,11 +376,11 @@ static bool read_list(struct cursor *cursor, const char *key,
 }
 
 /* Reads a line that must consist of exactly one object. */
-static bool read_line(struct cursor *cursor, const char *const *keys, key_reader *read_key,
-                      void *context)
+static bool read_object_line(struct cursor *cursor, const char *const *keys, key_reader *read_key,
+                             void *context)
 {
     return read_object(cursor, keys, read_key, context) &&
-           (peek(cursor) == '\0' || syntax_error(cursor, "expected the end of the line"));
+           (peek_char(cursor) == '\0' || syntax_error(cursor, "expected the end of the line"));
 }
 
 /* ---- the greeting ---- */
@@ -389,17 +389,17 @@ static bool read_ability(struct cursor *cursor, void *context)
 {
     struct program_greeting *greeting = context;
     uint32_t number = 0;
-    if (!read_name(cursor, "takes", ability_name, &number))
+    if (!read_enum_name(cursor, "takes", ability_name, &number))
         return false;
     greeting->takes |= ability_bit(number);
     return true;
 }
 
-static bool read_need(struct cursor *cursor, void *context)
+static bool read_requirement(struct cursor *cursor, void *context)
 {
     struct program_greeting *greeting = context;
     uint32_t need = 0;
-    if (!read_name(cursor, "needs", need_name, &need))
+    if (!read_enum_name(cursor, "needs", requirement_name, &need))
         return false;
     greeting->needs |= 1u << need;
     return true;
@@ -416,10 +416,10 @@ static bool read_greeting_field(struct cursor *cursor, uint32_t key, void *conte
     if (key == 3)
         return read_u32(cursor, "one_node", &greeting->one_node);
     if (key == 4)
-        return read_list(cursor, "needs", read_need, greeting);
-    if (peek(cursor) != '"')
+        return read_list(cursor, "needs", read_requirement, greeting);
+    if (peek_char(cursor) != '"')
         return type_error(cursor, "name", "a name");
-    if (!read_value(cursor, &name))
+    if (!read_raw_value(cursor, &name))
         return false;
     name = strip_quotes(name);
     snprintf(greeting->name, sizeof greeting->name, "%.*s", name.size < 63 ? (int)name.size : 63,
@@ -434,7 +434,7 @@ bool greeting_read(struct program_greeting *greeting, const char *line, size_t s
     static const char *const keys[] = {"version", "name", "takes", "one_node", "needs", NULL};
     struct cursor cursor = {line, line, line + size, error};
     *greeting = (struct program_greeting){0};
-    return read_line(&cursor, keys, read_greeting_field, greeting);
+    return read_object_line(&cursor, keys, read_greeting_field, greeting);
 }
 
 /* ---- an answer ---- */
@@ -444,17 +444,18 @@ struct reading {
     struct raftsim_state *state;
 };
 
-static bool read_save(struct cursor *cursor, struct program_answer *answer)
+static bool read_term_and_vote(struct cursor *cursor, struct program_answer *answer)
 {
     struct piece save;
     uint64_t vote = 0;
-    peek(cursor);
+    peek_char(cursor);
     struct cursor before = *cursor, inner = *cursor;
-    if (!read_value(cursor, &save))
+    if (!read_raw_value(cursor, &save))
         return false;
     struct piece numbers[2];
-    bool two = skip_char(&inner, '[') && read_value(&inner, &numbers[0]) &&
-               skip_char(&inner, ',') && read_value(&inner, &numbers[1]) && skip_char(&inner, ']');
+    bool two = skip_char(&inner, '[') && read_raw_value(&inner, &numbers[0]) &&
+               skip_char(&inner, ',') && read_raw_value(&inner, &numbers[1]) &&
+               skip_char(&inner, ']');
     answer->saves = true;
     if (!two || !parse_u64(numbers[0], &answer->term) || !parse_u64(numbers[1], &vote) ||
         vote > UINT32_MAX)
@@ -472,14 +473,14 @@ static bool read_change(struct cursor *cursor, void *context)
         make_room(answer->changes, &answer->change_room, number + 1, sizeof *answer->changes);
     struct raftsim_change *change = &answer->changes[number];
     return (skip_char(cursor, '[') || type_error(cursor, "members", "[\"add_voter\", 4]")) &&
-           read_name(cursor, "members", change_name, &change->kind) &&
+           read_enum_name(cursor, "members", change_name, &change->kind) &&
            (skip_char(cursor, ',') || syntax_error(cursor, "expected a node")) &&
            read_u32(cursor, "members", &change->node) &&
            (skip_char(cursor, ']') || syntax_error(cursor, "expected ]"));
 }
 
-/* Reads the membership changes of entry `number` into `changes`, and stores the position of the
- * first in commands[number]. */
+/* Appends the membership changes of entry `number` to answer->changes. It stores their start
+ * position in commands[number], not a pointer, because the array may still be reallocated. */
 static bool read_members(struct cursor *cursor, struct program_answer *answer, uint32_t number)
 {
     uint32_t before = answer->change_count;
@@ -505,10 +506,11 @@ static bool read_entry(struct cursor *cursor, void *context)
         make_room(answer->commands, &answer->command_room, number + 1, sizeof *answer->commands);
     struct raftsim_entry *entry = &answer->entries[number];
     *entry = (struct raftsim_entry){.kind = RAFTSIM_OWN};
-    peek(cursor);
+    peek_char(cursor);
     struct cursor before = *cursor;
-    if (!skip_char(cursor, '[') || !read_value(cursor, &term) || !parse_u64(term, &entry->term) ||
-        !skip_char(cursor, ',') || !read_value(cursor, &value))
+    if (!skip_char(cursor, '[') || !read_raw_value(cursor, &term) ||
+        !parse_u64(term, &entry->term) || !skip_char(cursor, ',') ||
+        !read_raw_value(cursor, &value))
         return type_error(&before, "append", "[term, value]");
     if (piece_equals(value, "\"members\"") && skip_char(cursor, ',')) {
         if (!read_members(cursor, answer, number))
@@ -527,7 +529,7 @@ static bool read_entry(struct cursor *cursor, void *context)
 }
 
 /* Reads the answer to one read request: [read, index]. */
-static bool read_read_index(struct cursor *cursor, void *context)
+static bool read_read_result(struct cursor *cursor, void *context)
 {
     struct program_answer *answer = context;
     uint32_t number = answer->read_count++;
@@ -567,8 +569,8 @@ static bool read_applied_entry(struct cursor *cursor, void *context)
     return (skip_char(cursor, '[') || type_error(cursor, "apply", "[index, value]")) &&
            read_u64(cursor, "apply", &entry->index) &&
            (skip_char(cursor, ',') || syntax_error(cursor, "expected a command or null")) &&
-           (peek(cursor) == 'n' ? skip_literal(cursor)
-                                : read_u64(cursor, "apply", &entry->value)) &&
+           (peek_char(cursor) == 'n' ? skip_literal(cursor)
+                                     : read_u64(cursor, "apply", &entry->value)) &&
            (skip_char(cursor, ']') || syntax_error(cursor, "expected ]"));
 }
 
@@ -586,9 +588,9 @@ static bool read_log_line(struct cursor *cursor, void *context)
 {
     struct text *lines = context;
     struct piece string;
-    if (peek(cursor) != '"')
+    if (peek_char(cursor) != '"')
         return type_error(cursor, "log", "a string");
-    if (!read_value(cursor, &string))
+    if (!read_raw_value(cursor, &string))
         return false;
     cJSON *decoded = cJSON_ParseWithLength(string.at, string.size);
     if (decoded)
@@ -617,7 +619,7 @@ static bool read_message_field(struct cursor *cursor, uint32_t key, void *contex
     case TO:
         return read_u32(cursor, "to", &message->peer);
     case KIND:
-        return read_name(cursor, "kind", message_name, &message->kind);
+        return read_enum_name(cursor, "kind", message_name, &message->kind);
     case TERM:
         return read_u64(cursor, "term", &message->term);
     case INDEX:
@@ -629,7 +631,7 @@ static bool read_message_field(struct cursor *cursor, uint32_t key, void *contex
     case ENTRIES:
         return read_u32(cursor, "entries", &message->entry_count);
     default:
-        if (!read_value(cursor, &body))
+        if (!read_raw_value(cursor, &body))
             return false;
         message->body = body.at;
         message->size = (uint32_t)body.size;
@@ -686,7 +688,7 @@ static bool read_answer_field(struct cursor *cursor, uint32_t key, void *context
     struct raftsim_state *state = reading->state;
     switch (key) {
     case SAVE:
-        return read_save(cursor, answer);
+        return read_term_and_vote(cursor, answer);
     case APPEND:
         answer->appends = true;
         return read_object(cursor, append_keys, read_append_field, answer);
@@ -695,7 +697,7 @@ static bool read_answer_field(struct cursor *cursor, uint32_t key, void *context
     case WAKE:
         return read_u64(cursor, "wake", &answer->wake);
     case ROLE:
-        return read_name(cursor, "role", role_name, &state->role);
+        return read_enum_name(cursor, "role", role_name, &state->role);
     case STATE_TERM:
         return read_u64(cursor, "term", &state->term);
     case VOTE:
@@ -716,7 +718,7 @@ static bool read_answer_field(struct cursor *cursor, uint32_t key, void *context
     case TRANSFEREE:
         return read_u32(cursor, "transferee", &state->transferee);
     case READS:
-        return read_list(cursor, "reads", read_read_index, answer);
+        return read_list(cursor, "reads", read_read_result, answer);
     case COMPACT:
         return read_u64(cursor, "compact", &answer->compact);
     case SAVE_COMMIT:
@@ -772,7 +774,7 @@ bool answer_read(struct program_answer *answer, const char *line, size_t size,
     answer->shows_applied = answer->shows_voters = false;
     text_clear(&answer->lines);
     state->refused = 0;
-    if (!read_line(&cursor, keys, read_answer_field, &reading))
+    if (!read_object_line(&cursor, keys, read_answer_field, &reading))
         return false;
     for (uint32_t i = 0; i < answer->entry_count; i++) {
         struct raftsim_entry *entry = &answer->entries[i];

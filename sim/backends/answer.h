@@ -37,7 +37,7 @@ struct program_answer {
     uint32_t apply_count, voter_count;
     size_t apply_room, voter_room;
     struct text lines;      /* lines to log, each terminated by NUL */
-    uint64_t wake, compact; /* 0: no request */
+    uint64_t wake, compact; /* 0 if the answer does not set them */
 };
 
 /* Parses the line into `answer`, and updates the fields of `state` that the line contains. Returns

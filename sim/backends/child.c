@@ -18,10 +18,12 @@
 
 enum { GRACE_MS = 1000, LOOK_MS = 2, TAIL_SIZE = 8192, PIPE_SIZE = 65536 };
 
-/* One-byte requests to the keeper on the `life` socket. It answers the last two with its `tail`. */
+/* One-byte requests to the keeper process. SEND_TAIL asks for the end of the program's standard
+ * error; SEND_TAIL_AFTER_EXIT first waits for the program to exit. */
 enum request { KILL, SEND_TAIL, SEND_TAIL_AFTER_EXIT };
 
-/* The keeper forwards the program's standard error to raftsim's, and stores its end. */
+/* State of the keeper, the process that supervises the program. It forwards the program's standard
+ * error to raftsim's, and keeps the last bytes for failure reports. */
 struct keeper {
     pid_t program; /* 0: it has exited */
     int errors;    /* -1: closed */
@@ -41,8 +43,8 @@ static void append_to_tail(struct keeper *keeper, const char *bytes, size_t size
     keeper->tail[keeper->size] = '\0';
 }
 
-/* Forwards any pending standard error of the program without blocking. One read empties the
- * pipe. */
+/* Forwards the program's pending standard error without blocking. One read is enough, because the
+ * buffer is as large as the pipe. */
 static void forward_stderr(struct keeper *keeper)
 {
     char bytes[PIPE_SIZE];
@@ -69,7 +71,8 @@ static void await_exit(struct keeper *keeper)
     }
 }
 
-/* The keeper's main loop. Reading `life` returns end-of-file when the owner closes it or exits. */
+/* The supervisor's main loop: forwards the program's standard error and serves raftsim's requests
+ * on the `life` socket. It kills the program when raftsim closes that socket or exits. */
 _Noreturn static void run_keeper(int life, struct keeper *keeper)
 {
     for (;;) {
@@ -103,8 +106,8 @@ _Noreturn static void exec_program(const char *file, const int ends[3])
     _exit(127);
 }
 
-/* Starts the program and becomes its keeper. Both run in a new session, so that Ctrl-C reaches only
- * the owner. */
+/* Starts the program, and turns this process into its supervisor. Both run in a new session, so
+ * that Ctrl-C reaches only raftsim. */
 _Noreturn static void start_keeper(const char *file, int life, const int ends[2])
 {
     int errors[2];

@@ -1,5 +1,5 @@
-/* Runs a user's program as a child process, with pipes to its standard input and output. A keeper
- * process makes sure that no process is left behind. */
+/* Runs a user's program as a child process, with pipes to its standard input and output. A small
+ * supervisor process, the keeper, kills the program and its children when raftsim exits. */
 #ifndef SIM_BACKENDS_CHILD_H
 #define SIM_BACKENDS_CHILD_H
 
@@ -11,16 +11,16 @@
 /* A child process. {0} means that no process is running. */
 struct child {
     pid_t owner;  /* the process that started it */
-    pid_t keeper; /* outlives the owner, and ends the child with all that it started */
-    int life;     /* a socket to the keeper; closing its last copy ends the child */
+    pid_t keeper; /* supervisor that kills the child and its descendants */
+    int life;     /* socket to the keeper; the child is killed once it is closed */
     int to, from;
 };
 
 /* Starts the program. The keeper ends it when this process exits or is killed. Returns false and
  * sets errno on failure. */
 bool child_start(struct child *child, const char *file);
-/* Closes the child's input, and kills the child unless it exits within a second. In a forked
- * process, this only closes the descriptors of the parent's child. */
+/* Closes the child's input, and kills the child unless it exits within a second. In a fork of the
+ * process that started the child, this only closes the inherited descriptors. */
 void child_end(struct child *child);
 /* Copies the end of the child's standard error into `output`. If `exits` is set, first waits up to
  * a second for the child to finish printing and exit. */

@@ -54,8 +54,8 @@ static bool value_error(const char *key, const cJSON *value, const char *expecte
                   expected);
 }
 
-static bool read_whole(const char *key, const cJSON *value, uint64_t most, uint64_t *number,
-                       struct error *error)
+static bool read_whole_number(const char *key, const cJSON *value, uint64_t most, uint64_t *number,
+                              struct error *error)
 {
     const char *digits = value ? json_number(value) : NULL;
     char expected[64];
@@ -66,10 +66,10 @@ static bool read_whole(const char *key, const cJSON *value, uint64_t most, uint6
     return value_error(key, value, expected, error);
 }
 
-static bool read_whole_member(const cJSON *object, const char *key, uint64_t most, uint64_t *number,
-                              struct error *error)
+static bool read_number_member(const cJSON *object, const char *key, uint64_t most,
+                               uint64_t *number, struct error *error)
 {
-    return read_whole(key, optional_member(object, key), most, number, error);
+    return read_whole_number(key, optional_member(object, key), most, number, error);
 }
 
 static bool read_bool(const cJSON *object, const char *key, bool *truth, struct error *error)
@@ -81,8 +81,8 @@ static bool read_bool(const cJSON *object, const char *key, bool *truth, struct 
 
 /* Sets `first` to the first item of an optional list, or to NULL if the list is missing or
  * empty. */
-static bool read_list(const cJSON *object, const char *key, const cJSON **first,
-                      struct error *error)
+static bool first_of_optional_list(const cJSON *object, const char *key, const cJSON **first,
+                                   struct error *error)
 {
     const cJSON *value = optional_member(object, key);
     *first = value ? value->child : NULL;
@@ -99,9 +99,10 @@ static bool parse_line(struct json *json, const struct answer_line *line, struct
                why.text);
 }
 
-/* ---- hello ---- */
+/* ---- the greeting ---- */
 
-static bool read_times(struct elector_options *options, const cJSON *root, struct error *error)
+static bool read_time_options(struct elector_options *options, const cJSON *root,
+                              struct error *error)
 {
     const struct {
         const char *key;
@@ -111,7 +112,7 @@ static bool read_times(struct elector_options *options, const cJSON *root, struc
                  {"check", &options->check_ns}};
     for (size_t i = 0; i < countof(times); i++) {
         const cJSON *value = optional_member(root, times[i].key);
-        if (value && !read_whole(times[i].key, value, 3600 * NS_PER_S, times[i].ns, error))
+        if (value && !read_whole_number(times[i].key, value, 3600 * NS_PER_S, times[i].ns, error))
             return false;
         if (value && *times[i].ns < NS_PER_MS)
             return value_error(times[i].key, value, "nanoseconds, at least 1000000", error);
@@ -122,7 +123,7 @@ static bool read_times(struct elector_options *options, const cJSON *root, struc
     return true;
 }
 
-static bool is_plain_name(const char *name, size_t size)
+static bool is_short_printable_name(const char *name, size_t size)
 {
     for (const char *at = name; at && *at; at++)
         if (*at < ' ' || *at > '~')
@@ -140,7 +141,7 @@ static bool read_greeting(struct elector_greeting *greeting, const cJSON *root, 
                 *liveness = optional_member(root, "liveness"), *takes;
     uint32_t style = ELECTOR_BY_HEARTBEAT, taken, all_taken = 0;
     uint64_t version;
-    if (!read_whole_member(root, "elector", UINT32_MAX, &version, error))
+    if (!read_number_member(root, "elector", UINT32_MAX, &version, error))
         return false;
     if (version != ELECTOR_PROTOCOL)
         return refuse(error, "needs protocol %" PRIu64 " for electors; this raftsim has %d",
@@ -152,7 +153,7 @@ static bool read_greeting(struct elector_greeting *greeting, const cJSON *root, 
         (liveness &&
          !find_name(cJSON_GetStringValue(liveness), NAMES("produce", "stream", "heartbeat"),
                     "liveness", &style, error)) ||
-        !read_list(root, "takes", &takes, error))
+        !first_of_optional_list(root, "takes", &takes, error))
         return false;
     for (; takes; takes = takes->next) {
         if (!find_name(cJSON_GetStringValue(takes), NAMES("elect", "log_ends"), "ability", &taken,
@@ -160,7 +161,7 @@ static bool read_greeting(struct elector_greeting *greeting, const cJSON *root, 
             return false;
         all_taken |= 1U << taken;
     }
-    if (!is_plain_name(cJSON_GetStringValue(name), sizeof greeting->name))
+    if (!is_short_printable_name(cJSON_GetStringValue(name), sizeof greeting->name))
         return value_error("name", name, "up to 39 printable ASCII characters", error);
     snprintf(greeting->name, sizeof greeting->name, "%s", name->valuestring);
     greeting->takes_log_ends = all_taken & 2;
@@ -177,7 +178,7 @@ static bool read_greeting(struct elector_greeting *greeting, const cJSON *root, 
         return refuse(
             error,
             "asked for \"local_fallback\", which needs the liveness \"produce\" or \"stream\"");
-    return read_times(&greeting->rules.options, root, error);
+    return read_time_options(&greeting->rules.options, root, error);
 }
 
 bool elector_greeting_read(struct elector_greeting *greeting, const struct answer_line *line,
@@ -200,8 +201,9 @@ struct reading {
 static bool read_partition(const struct reading *reading, const cJSON *object, uint32_t *partition)
 {
     uint64_t number = 0;
-    bool ok = read_whole_member(object, "partition", reading->metadata->layout->partition_count - 1,
-                                &number, reading->error);
+    bool ok =
+        read_number_member(object, "partition", reading->metadata->layout->partition_count - 1,
+                           &number, reading->error);
     *partition = (uint32_t)number;
     return ok;
 }
@@ -212,7 +214,7 @@ static bool read_replica(const struct reading *reading, const char *key, const c
                          uint32_t partition, uint16_t *broker)
 {
     uint64_t id = 0;
-    if (!read_whole(key, value, UINT16_MAX, &id, reading->error))
+    if (!read_whole_number(key, value, UINT16_MAX, &id, reading->error))
         return false;
     *broker = (uint16_t)id;
     return (id == 0 && strcmp(key, "leader") == 0) ||
@@ -247,7 +249,7 @@ static bool read_change(const struct reading *reading, const cJSON *object,
                       NAMES("partition", "partition_epoch", "leader", "isr", "new_leader_epoch"),
                       reading->error) &&
         read_partition(reading, object, &change->partition) &&
-        read_whole_member(object, "partition_epoch", UINT32_MAX, &epoch, reading->error) &&
+        read_number_member(object, "partition_epoch", UINT32_MAX, &epoch, reading->error) &&
         read_replica(reading, "leader", json_member(object, "leader"), change->partition,
                      &change->leader) &&
         read_isr(reading, object, change->partition, &change->isr) &&
@@ -261,7 +263,7 @@ static bool read_changes(const struct reading *reading, const cJSON *object,
                          struct metadata_command *command)
 {
     const cJSON *item;
-    if (!read_list(object, "changes", &item, reading->error))
+    if (!first_of_optional_list(object, "changes", &item, reading->error))
         return false;
     if (item)
         command->changes = allocate((size_t)cJSON_GetArraySize(optional_member(object, "changes")),
@@ -275,15 +277,15 @@ static bool read_changes(const struct reading *reading, const cJSON *object,
 static bool read_broker(const struct reading *reading, const cJSON *object, uint32_t *broker)
 {
     uint64_t id = 0;
-    bool ok = read_whole_member(object, "broker", reading->metadata->layout->broker_count, &id,
-                                reading->error);
+    bool ok = read_number_member(object, "broker", reading->metadata->layout->broker_count, &id,
+                                 reading->error);
     *broker = (uint32_t)id;
     return ok && (id || value_error("broker", optional_member(object, "broker"),
                                     "a broker's id, from 1", reading->error));
 }
 
-static bool read_fields(const struct reading *reading, const cJSON *object,
-                        struct metadata_command *command)
+static bool read_command_fields(const struct reading *reading, const cJSON *object,
+                                struct metadata_command *command)
 {
     struct error *error = reading->error;
     switch (command->kind) {
@@ -293,7 +295,7 @@ static bool read_fields(const struct reading *reading, const cJSON *object,
     case METADATA_REGISTER:
         return has_only_keys(object, NAMES("do", "broker", "incarnation"), error) &&
                read_broker(reading, object, &command->broker) &&
-               read_whole_member(object, "incarnation", UINT32_MAX, &command->incarnation, error);
+               read_number_member(object, "incarnation", UINT32_MAX, &command->incarnation, error);
     case METADATA_FENCE:
     case METADATA_UNFENCE:
         return has_only_keys(object, NAMES("do", "broker", "changes"), error) &&
@@ -315,8 +317,8 @@ static bool read_fields(const struct reading *reading, const cJSON *object,
     must(false);
 }
 
-/* Infers why the elector proposed the command. Not used for an elector with broker sessions, whose
- * host supplies the reasons. */
+/* Infers from the current input why the elector proposed the command. For electors that track
+ * broker heartbeats, own_elector.c infers the reason instead. */
 static enum metadata_reason infer_reason(const struct reading *reading,
                                          const struct metadata_command *command)
 {
@@ -347,7 +349,7 @@ static bool read_command(const struct reading *reading, const cJSON *object)
                       names[kind], epochs ? "not for" : "only for");
     struct metadata_command *command =
         elector_output_command(reading->answer->output, kind, METADATA_INITIAL);
-    if (!read_fields(reading, object, command))
+    if (!read_command_fields(reading, object, command))
         return false;
     if (!epochs)
         command->reason = infer_reason(reading, command);
@@ -359,7 +361,7 @@ static bool read_answer(const struct reading *reading, const cJSON *root)
     const struct elector_answer *answer = reading->answer;
     const cJSON *item;
     if (!has_only_keys(root, NAMES("propose", "wake", "log"), reading->error) ||
-        !read_list(root, "log", &item, reading->error))
+        !first_of_optional_list(root, "log", &item, reading->error))
         return false;
     for (; item; item = item->next) {
         if (!cJSON_IsString(item))
@@ -367,8 +369,8 @@ static bool read_answer(const struct reading *reading, const cJSON *root)
         text_bytes(answer->log, item->valuestring, strlen(item->valuestring) + 1);
     }
     if ((optional_member(root, "wake") &&
-         !read_whole_member(root, "wake", NS_MAX, answer->wake_ns, reading->error)) ||
-        !read_list(root, "propose", &item, reading->error))
+         !read_number_member(root, "wake", NS_MAX, answer->wake_ns, reading->error)) ||
+        !first_of_optional_list(root, "propose", &item, reading->error))
         return false;
     for (; item; item = item->next)
         if (!read_command(reading, item))

@@ -8,12 +8,13 @@
 #include "sim/backends/guard.h"
 #include "sim/base/quantity.h"
 
-/* Limits the calls that an elector may trigger itself within OWN_CALLS_NS. More indicate an endless
- * loop, which would stop the simulated clock. */
+/* An elector triggers calls to itself through timers and proposals. More than about OWN_CALLS_MAX
+ * of them within OWN_CALLS_NS count as an endless loop, which would stop the simulated clock. */
 enum { OWN_CALLS_MAX = 1000 };
 #define OWN_CALLS_NS (10 * NS_PER_MS)
 enum { RESTARTS_MAX = 30 };
-/* The id for guard_call. Elector calls are never rehearsed, so they can all share one. */
+/* The id for guard_call. It only matters for calls that are first tried in a fork, and elector
+ * calls never are, so they all share one id. */
 #define CALL_ID UINT64_C(0xe1ec)
 
 struct program {
@@ -29,7 +30,7 @@ struct program {
     bool answered;
     bool hung, skips_after_hang;
     uint32_t restarts; /* process restarts, one per failed run */
-    pid_t suite;       /* the process that runs the suite, and shrinks its failure */
+    pid_t suite;       /* the test suite's main process, which never skips for restarts */
 };
 
 struct node {
@@ -44,8 +45,8 @@ struct node {
 
 /* ---- questions ---- */
 
-static void add_brokers(struct text *text, const char *before, const struct metadata_layout *layout,
-                        uint32_t partition, uint16_t set)
+static void add_broker_list(struct text *text, const char *before,
+                            const struct metadata_layout *layout, uint32_t partition, uint16_t set)
 {
     question_add(text, before);
     for (uint32_t i = 0, count = 0; i < layout->stride; i++)
@@ -54,7 +55,7 @@ static void add_brokers(struct text *text, const char *before, const struct meta
     question_add(text, "]");
 }
 
-static void add_start(struct text *text, const struct elector_config *config)
+static void add_start_fields(struct text *text, const struct elector_config *config)
 {
     const struct metadata_layout *layout = config->metadata->layout;
     question_add_number(text, ",\"id\":", config->id);
@@ -65,7 +66,7 @@ static void add_start(struct text *text, const struct elector_config *config)
     question_add(text, ",\"partitions\":[");
     for (uint32_t i = 0; i < layout->partition_count; i++) {
         question_add_number(text, i ? ",{\"partition\":" : "{\"partition\":", i);
-        add_brokers(text, ",\"replicas\":[", layout, i, metadata_all(layout, i));
+        add_broker_list(text, ",\"replicas\":[", layout, i, metadata_all(layout, i));
         question_add_number(text, ",\"min_insync\":", metadata_topic(layout, i)->min_insync);
         question_add_bool(text, ",\"unclean\":", metadata_topic(layout, i)->unclean);
         question_add(text, "}");
@@ -73,8 +74,8 @@ static void add_start(struct text *text, const struct elector_config *config)
     question_add(text, "]");
 }
 
-/* Adds the partitions that changed since the last call. Every write except the first assignment
- * increments the partition epoch, so comparing these two fields is enough. */
+/* Adds the partitions that changed since the last call. Comparing `assigned` and `partition_epoch`
+ * is enough, because every change after the first assignment increments the epoch. */
 static void add_changed_partitions(struct text *text, const struct metadata *sent_metadata,
                                    const struct metadata *now)
 {
@@ -85,7 +86,7 @@ static void add_changed_partitions(struct text *text, const struct metadata *sen
             continue;
         question_add_number(text, count++ ? ",{\"partition\":" : "{\"partition\":", i);
         question_add_number(text, ",\"leader\":", is->leader);
-        add_brokers(text, ",\"isr\":[", now->layout, i, is->isr);
+        add_broker_list(text, ",\"isr\":[", now->layout, i, is->isr);
         question_add_number(text, ",\"leader_epoch\":", is->leader_epoch);
         question_add_number(text, ",\"partition_epoch\":", is->partition_epoch);
         question_add(text, "}");
@@ -107,7 +108,7 @@ static void add_changed_brokers(struct text *text, const struct metadata *sent_m
     }
 }
 
-static void add_applied(struct text *text, struct node *node)
+static void add_applied_metadata(struct text *text, struct node *node)
 {
     const struct metadata *now = node->config.metadata;
     bool changed = now->digest != node->sent_metadata.digest;
@@ -136,7 +137,8 @@ static void add_log_ends(struct text *text, const struct elector_config *config,
     question_add(text, "]");
 }
 
-static void add_fields(struct text *text, struct node *node, const struct elector_input *input)
+static void add_input_fields(struct text *text, struct node *node,
+                             const struct elector_input *input)
 {
     bool of_partition = input->kind == ELECTOR_ALTER_ISR || input->kind == ELECTOR_ELECT ||
                         input->kind == ELECTOR_PRODUCED || input->kind == ELECTOR_STREAM;
@@ -145,14 +147,14 @@ static void add_fields(struct text *text, struct node *node, const struct electo
     if (of_partition && input->partition != ELECTOR_ALL)
         question_add_number(text, ",\"partition\":", input->partition);
     if (input->kind == ELECTOR_START) {
-        add_start(text, &node->config);
+        add_start_fields(text, &node->config);
     } else if (input->kind == ELECTOR_ROLE) {
         question_add_bool(text, ",\"leads\":", input->leads);
         question_add_number(text, ",\"leader\":", input->leader);
         question_add_number(text, ",\"term\":", input->term);
         question_add_number(text, ",\"index\":", input->applied);
     } else if (input->kind == ELECTOR_APPLIED) {
-        add_applied(text, node);
+        add_applied_metadata(text, node);
     } else if (input->kind == ELECTOR_HEARTBEAT) {
         question_add_number(text, ",\"incarnation\":", input->incarnation);
         question_add_number(text, ",\"applied\":", input->applied);
@@ -162,7 +164,8 @@ static void add_fields(struct text *text, struct node *node, const struct electo
     } else if (input->kind == ELECTOR_ALTER_ISR) {
         question_add_number(text, ",\"leader_epoch\":", input->leader_epoch);
         question_add_number(text, ",\"partition_epoch\":", input->partition_epoch);
-        add_brokers(text, ",\"isr\":[", node->sent_metadata.layout, input->partition, input->isr);
+        add_broker_list(text, ",\"isr\":[", node->sent_metadata.layout, input->partition,
+                        input->isr);
     } else if (input->kind == ELECTOR_ELECT) {
         question_add_bool(text, ",\"preferred\":", input->prefers);
         question_add_bool(text, ",\"unclean\":", input->unclean);
@@ -197,8 +200,9 @@ static bool ask_guarded(struct program *program)
     return ended ? refuse(&program->error, "%s", ended) : program->answered;
 }
 
-/* Returns `read`. If the answer was unreadable, first checks it for a stray print to report. */
-static bool check_answer(struct program *program, bool read)
+/* Passes on `read`, which tells whether the answer was parsed. If not, and the answer contains a
+ * stray debug print, the error is changed to quote that line. */
+static bool explain_if_unparsed(struct program *program, bool read)
 {
     if (!read)
         link_report_stray_line(&program->line, &program->error);
@@ -211,7 +215,8 @@ static bool start_process(struct program *program, struct elector_greeting *gree
     question_add_number(&program->question, "{\"call\":\"hello\",\"elector\":", ELECTOR_PROTOCOL);
     question_add(&program->question, "}");
     return link_start(&program->link, program->file, &program->error) && ask_guarded(program) &&
-           check_answer(program, elector_greeting_read(greeting, &program->line, &program->error));
+           explain_if_unparsed(program,
+                               elector_greeting_read(greeting, &program->line, &program->error));
 }
 
 /* ---- a node's elector ---- */
@@ -251,15 +256,17 @@ static bool call_elector(struct node *node, const struct elector_input *input,
     question_add(question, input_call_name(input));
     question_add_number(question, "\",\"node\":", node->number);
     question_add_number(question, ",\"now\":", input->now_ns);
-    add_fields(question, node, input);
+    add_input_fields(question, node, input);
     question_add(question, "}");
     const struct elector_answer answer = {&node->config, input, output, &node->wake_ns,
                                           &program->log};
     return check_call_limit(node, input) && ask_guarded(program) &&
-           check_answer(program, elector_answer_read(&answer, &program->line, &program->error));
+           explain_if_unparsed(program,
+                               elector_answer_read(&answer, &program->line, &program->error));
 }
 
-static void step(void *self, const struct elector_input *input, struct elector_output *output)
+static void step_elector(void *self, const struct elector_input *input,
+                         struct elector_output *output)
 {
     struct node *node = self;
     struct program *program = node->program;
@@ -319,7 +326,7 @@ const struct elector_rules *elector_program_open(const char *file, uint64_t buil
     }
     rules->build = build;
     rules->open = open_node;
-    rules->step = step;
+    rules->step = step_elector;
     rules->close = close_node;
     return rules;
 }

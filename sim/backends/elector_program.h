@@ -12,11 +12,11 @@
 const struct elector_rules *elector_program_open(const char *file, uint64_t build,
                                                  struct error *error);
 /* Makes later runs fail immediately once the program has hung, or has failed many times in a
- * worker. A test suite needs this, or it could take hours. A search must not use it: it would
- * mistake each skipped run for the same hang. */
+ * worker. Without this, a test suite could take hours. Do not use it when searching for failing
+ * runs: each skipped run would look like the same hang. */
 void elector_program_skip_after_hang(const struct elector_rules *rules);
-/* Returns the buffer that receives the program's standard error at a failure, if it is empty
- * then. */
+/* Returns the buffer for the program's standard error. A failure fills the buffer only if it is
+ * empty. */
 struct last_output *elector_program_last_output(const struct elector_rules *rules);
 void elector_program_close(const struct elector_rules *rules);
 

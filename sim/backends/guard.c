@@ -20,25 +20,27 @@
 #include "sim/base/system.h"
 #include "sim/base/workers.h"
 
-/* The watchdog checks once per second. A call normally takes microseconds, so the limit leaves
- * plenty of time on a busy machine. */
+/* A call is aborted after WATCHDOG_TICKS_MAX seconds. Calls normally take microseconds, so the
+ * limit is safe even on a busy machine. */
 enum { STACK_SIZE = 65536, WATCHDOG_TICKS_MAX = 30 };
 
-/* A worker must survive its first job, so it rehearses as many runs as one job can have: two side
- * by side, one that continues past their end, and one that collects the evidence. */
+/* A worker process rehearses its first FIRST_RUNS runs in a fork, so that it survives its first
+ * job. One job has at most four runs: two compared runs, an extended rerun, and a run that collects
+ * evidence for the report. */
 enum { FIRST_RUNS = 4 };
 
 enum { EXITED = -1, FORKED = -2 };
 
 static const int fatal_signals[] = {SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT};
 
-/* The outcome of a rehearsal. The forked copy writes it into memory shared with its parent. */
+/* The outcome of a trial run in a forked copy of the process. The copy writes it into memory shared
+ * with its parent. */
 struct report {
     uint64_t call; /* id of the last call that began */
     bool inside;   /* that call has not returned */
     bool finished; /* the copy ran to completion */
-    bool changed;  /* a call changed the process's surroundings */
-    int why;       /* as in struct guard; 0: nothing was caught */
+    bool changed;  /* a call changed process state, such as a descriptor */
+    int why;       /* the signal, EXITED or FORKED; 0 if none was caught */
     char words[80];
 };
 
@@ -53,18 +55,18 @@ struct guard {
     pid_t process;               /* the process whose watchdog timer is running */
     pid_t root;                  /* the main process, which rehearses all its runs */
     uint32_t rehearsals;         /* how many runs this worker has rehearsed; 0 in the root */
-    atomic_bool *any_ended;      /* a call has ended some process: all workers rehearse all runs */
+    atomic_bool *any_ended;      /* user code killed a process, so rehearse every run */
     bool unrehearsed;            /* the latest run was not rehearsed */
-    bool copy, checks_each_call; /* this is a forked copy; it checks `around` after each call */
+    bool copy, checks_each_call; /* is a forked copy; checks `around` after each call */
     struct report *shared;       /* shared with the copy while one is running */
     struct report report;        /* the report of the last copy */
-    struct surroundings around;  /* the process's surroundings before the run */
+    struct surroundings around;  /* process-wide state before the run */
     uint64_t fatal_call;         /* id of the call that ended the copy, or 0 */
     struct process_resource *kept;
     struct sigaction before[countof(fatal_signals)];
     char words[80];
     char last_output[400]; /* the last line that the copy wrote to stderr; or "" */
-    bool repeated;         /* such a line was already printed to the real stderr */
+    bool repeated;         /* a `last_output` was already printed to stderr */
 };
 
 static struct guard *current_guard(void)
@@ -134,7 +136,7 @@ pid_t guard_fork(void)
     return child;
 }
 
-static void on_exit_of_process(void)
+static void on_process_exit(void)
 {
     struct guard *guard = current_guard();
     if (!guard)
@@ -163,7 +165,7 @@ static struct guard *create_guard(void)
         sigaction(fatal_signals[i], &action, &guard->before[i]);
     action.sa_handler = on_watchdog_tick;
     sigaction(SIGALRM, &action, NULL);
-    must(atexit(on_exit_of_process) == 0 && pthread_atfork(on_fork, NULL, NULL) == 0);
+    must(atexit(on_process_exit) == 0 && pthread_atfork(on_fork, NULL, NULL) == 0);
     guard->root = getpid();
     guard->any_ended = mmap(NULL, sizeof *guard->any_ended, PROT_READ | PROT_WRITE,
                             MAP_SHARED | MAP_ANONYMOUS, -1, 0);
@@ -214,8 +216,9 @@ static const char *describe_failure(struct guard *guard)
 
 /* ---- in a copy of the process ---- */
 
-/* Discards the copy's output, because the real run prints it again. Standard error goes to
- * `stderr_file`, because a call that ends the copy is not made again. */
+/* Discards the forked copy's standard output, because the real run prints it again. Standard error
+ * is saved in `stderr_file`: the real run skips a call that killed the copy, so this is the only
+ * chance to see its message. */
 static void redirect_output(FILE *stderr_file)
 {
     int silent = open("/dev/null", O_WRONLY);
@@ -226,10 +229,10 @@ static void redirect_output(FILE *stderr_file)
     close(silent);
 }
 
-static void check_surroundings(struct guard *guard)
+static void exit_if_process_state_changed(struct guard *guard)
 {
     struct report *report = guard->shared;
-    if (surroundings_changed(&guard->around, report->words, sizeof report->words)) {
+    if (describe_process_state_change(&guard->around, report->words, sizeof report->words)) {
         report->changed = true;
         _exit(1);
     }
@@ -241,9 +244,9 @@ _Noreturn static void run_as_copy(struct guard *guard, void (*act)(void *context
     system_die_with_parent();
     redirect_output(stderr_file);
     guard->copy = true;
-    surroundings_capture(&guard->around);
+    capture_process_state(&guard->around);
     act(context);
-    check_surroundings(guard);
+    exit_if_process_state_changed(guard);
     guard->shared->finished = true;
     _exit(0);
 }
@@ -289,7 +292,7 @@ static void store_last_line(struct guard *guard, FILE *stderr_file)
     }
     if (guard->root != getpid() || guard->repeated || !guard->last_output[0])
         return;
-    fprintf(stderr, "%s\n", guard->last_output); /* a verdict has room for only a part */
+    fprintf(stderr, "%s\n", guard->last_output); /* the failure message may truncate this line */
     guard->repeated = true;
 }
 
@@ -322,15 +325,15 @@ struct attempt {
     void *context;
 };
 
-static void call_once(void *context)
+static void make_guarded_attempt(void *context)
 {
     const struct attempt *attempt = context;
     guard_call(attempt->guard, 1, attempt->act, attempt->context);
 }
 
-const char *guard_try(struct guard *guard, void (*act)(void *context), void *context)
+const char *guard_call_in_fork(struct guard *guard, void (*act)(void *context), void *context)
 {
-    return run_in_copy(guard, call_once, &(struct attempt){guard, act, context});
+    return run_in_copy(guard, make_guarded_attempt, &(struct attempt){guard, act, context});
 }
 
 void guard_rehearse(void (*run)(void *context), void *context)
@@ -344,8 +347,8 @@ void guard_rehearse(void (*run)(void *context), void *context)
         return;
     guard->rehearsals += guard->root != getpid() && guard->rehearsals < FIRST_RUNS;
     const char *ended = run_in_copy(guard, run, context);
-    surroundings_capture(&guard->around);
-    if (ended && guard->report.changed) { /* rehearse again to find the call that did it */
+    capture_process_state(&guard->around);
+    if (ended && guard->report.changed) { /* rerun to find the call that changed it */
         guard->checks_each_call = true;
         ended = run_in_copy(guard, run, context);
         guard->checks_each_call = false;
@@ -367,7 +370,7 @@ void guard_check_after_run(void)
 {
     struct guard *guard = current_guard();
     if (!guard || guard->copy || guard->root == getpid() ||
-        !surroundings_changed(&guard->around, guard->words, sizeof guard->words))
+        !describe_process_state_change(&guard->around, guard->words, sizeof guard->words))
         return;
     if (guard->unrehearsed)
         restart_worker(guard);
@@ -406,10 +409,10 @@ const char *guard_call(struct guard *guard, uint64_t id, void (*call)(void *cont
             sigaddset(&all, fatal_signals[i]);
         sigaddset(&all, SIGALRM);
         sigprocmask(SIG_UNBLOCK, &all, NULL);
-        if (guard->unrehearsed) /* only a rehearsal keeps what the call printed */
+        if (guard->unrehearsed) /* repeat with a rehearsal, which captures stderr */
             restart_worker(guard);
         if (guard->why == EXITED) /* an atexit handler runs only once */
-            must(atexit(on_exit_of_process) == 0);
+            must(atexit(on_process_exit) == 0);
         return describe_failure(guard);
     }
     guard->calls++;
@@ -418,7 +421,7 @@ const char *guard_call(struct guard *guard, uint64_t id, void (*call)(void *cont
     guard->calling = 0;
     if (guard->copy) {
         if (guard->checks_each_call)
-            check_surroundings(guard);
+            exit_if_process_state_changed(guard);
         guard->shared->inside = false;
     }
     return NULL;

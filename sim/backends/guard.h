@@ -20,16 +20,19 @@ struct guard *guard_of_process(void);
 const char *guard_call(struct guard *guard, uint64_t id, void (*call)(void *context),
                        void *context);
 
-/* Rehearses `run(context)`, a whole run with its guarded calls, in a copy of this process. If a
- * call ends the copy (_exit, SIGKILL) or closes, say, its stderr, guard_call later reports that
- * instead of making the call. A worker rehearses only its first few runs: if it dies in a later
- * one, a new worker repeats that job. Once a call has ended any process, all runs are rehearsed. */
+/* Rehearses a whole run, `run(context)`, in a forked copy of this process. If a guarded call kills
+ * the copy (_exit, SIGKILL) or damages it, such as by closing stderr, guard_call later reports that
+ * failure instead of making the call.
+ *
+ * To save time, a worker process rehearses only its first few runs. If it dies in a later run, a
+ * new worker repeats the job. After any such failure, all workers rehearse every run. */
 void guard_rehearse(void (*run)(void *context), void *context);
-/* Returns the last line that the rehearsal wrote to stderr if call `id` ended it, or else "". */
+/* If call `id` killed the rehearsal, returns the last line that it wrote to stderr. Otherwise
+ * returns "". */
 const char *guard_last_output(const struct guard *guard, uint64_t id);
 /* Calls `act(context)` only in a copy of this process. Returns NULL if the call returned, or else a
  * message that says how it failed. */
-const char *guard_try(struct guard *guard, void (*act)(void *context), void *context);
+const char *guard_call_in_fork(struct guard *guard, void (*act)(void *context), void *context);
 /* Call this after a run. In a worker, it exits if the run changed the process's descriptors,
  * directory, locale or signal handlers, so that the job is repeated with a rehearsal. */
 void guard_check_after_run(void);
@@ -43,8 +46,8 @@ struct process_resource {
 void guard_add_resource(struct process_resource *kept);
 /* Returns the most recently registered resource, or NULL. */
 struct process_resource *guard_resources(void);
-/* Forks on behalf of raftsim itself. During a guarded call, a plain fork() would be reported as a
- * bug in the library. */
+/* Use this instead of fork() in raftsim's own code. During a guarded call, a plain fork() would be
+ * reported as a bug in the user's library. */
 pid_t guard_fork(void);
 
 #endif

@@ -40,19 +40,19 @@ struct unstored {
 struct instant {
     uint64_t at_ns;
     uint32_t steps, timeouts, writes, messages;
-    /* The kind and sender of the majority of these messages, if there is a majority. `lead` is the
-     * counter of the Boyer-Moore majority vote algorithm. */
+    /* The most common kind and sender among these messages, found by the Boyer-Moore majority vote
+     * algorithm. `lead` is its counter. */
     uint32_t kind, from, lead;
 };
 
 /* The latest request to campaign that the node has not acted on yet. */
 struct campaign_request {
     enum raft_note_kind reason;
-    uint64_t term, until_ns; /* applies to a campaign from this term, before this time */
+    uint64_t term, until_ns; /* valid only in this term and before this time */
 };
 
-/* One node that runs a library. The simulator owns the disk and the library owns the protocol. So
- * the host tracks the log from the library's writes, and only queries the library for its state. */
+/* One node that runs a user's Raft library. The simulator rebuilds the node's log from the
+ * library's writes, and asks the library only for its state, such as role and term. */
 struct hosted {
     const struct raftsim_library *library;
     struct guard *guard;
@@ -69,7 +69,7 @@ struct hosted {
     uint64_t restored_index;     /* index of the last snapshot restored from a leader */
     uint64_t offered_index;      /* index of the last snapshot received */
     struct raft_set voters;      /* the voters in `state`, if it reports any */
-    struct raft_report *reports; /* the reports of this step */
+    struct raft_report *reports; /* applies, restores and log lines of this step */
     size_t report_room;
     struct text lines;         /* lines that this step logged, each terminated by NUL */
     struct unstored *unstored; /* oldest first */
@@ -82,7 +82,7 @@ struct hosted {
     uint64_t deadline_ns, draws;
     uint64_t wait_ns;    /* time left until the deadline when it was set */
     uint64_t timeout_ns; /* the election timeout last stored in `view` */
-    uint64_t stream;     /* key of the random draws in this term */
+    uint64_t stream;     /* seed for this term's random numbers */
     struct instant instant;
     struct campaign_request campaign_request;
     bool failed;
@@ -93,8 +93,8 @@ struct hosted {
 };
 
 /* Marks the node as failed. Keeps only the first message, because later failures follow from it. */
-__attribute__((format(printf, 2, 3))) static void fail(struct hosted *hosted, const char *format,
-                                                       ...)
+__attribute__((format(printf, 2, 3))) static void fail_node(struct hosted *hosted,
+                                                            const char *format, ...)
 {
     va_list arguments;
     if (hosted->failed)
@@ -114,19 +114,20 @@ static void add_report(struct hosted *hosted, struct raft_report report)
     hosted->reports[hosted->view.report_count++] = report;
 }
 
-static bool reports_applies(const struct hosted *hosted)
+static bool reports_applied_entries(const struct hosted *hosted)
 {
     return hosted->library->version >= 5 && hosted->library->takes >> RAFTSIM_APPLY & 1;
 }
 
-/* Reports that the state machine was replaced by a snapshot up to this index. */
+/* Reports that the state machine was replaced by a snapshot up to `index`. Does nothing for a
+ * library that does not report its applied entries. */
 static void report_snapshot(struct hosted *hosted, enum record_kind kind, uint64_t index)
 {
-    if (reports_applies(hosted))
+    if (reports_applied_entries(hosted))
         add_report(hosted, (struct raft_report){.kind = (uint8_t)kind, .index = index});
 }
 
-/* ---- calls by the library ---- */
+/* ---- callbacks that the library calls ---- */
 
 static bool is_node(const struct hosted *hosted, uint32_t id)
 {
@@ -137,7 +138,7 @@ static void host_save(void *sim, uint64_t term, uint32_t vote)
 {
     struct hosted *hosted = sim;
     if (vote && !is_node(hosted, vote))
-        fail(hosted, "saved a vote for node %u, which does not exist", vote);
+        fail_node(hosted, "saved a vote for node %u, which does not exist", vote);
     if (term != hosted->saved_term)
         hosted->draws = 0;
     hosted->saved_term = term;
@@ -165,22 +166,22 @@ static void host_append(void *sim, uint64_t from, const struct raftsim_entry *en
     struct hosted *hosted = sim;
     struct hosted_log *log = &hosted->log;
     if (from <= hosted->snapshot_index || from > log->last + 1)
-        fail(hosted, "appended at index %" PRIu64 " to a log from %" PRIu64 " to %" PRIu64, from,
-             hosted->snapshot_index + 1, log->last);
+        fail_node(hosted, "appended at index %" PRIu64 " to a log from %" PRIu64 " to %" PRIu64,
+                  from, hosted->snapshot_index + 1, log->last);
     else if (count > STEP_ENTRIES_MAX)
-        fail(hosted, "appended %u entries at once", count);
+        fail_node(hosted, "appended %u entries at once", count);
     if (hosted->failed)
         return;
     hosted_log_truncate(log, from);
     for (uint32_t i = 0; i < count && !hosted->failed; i++)
         if (!hosted_log_append(log, &entries[i]))
-            fail(hosted, "appended an entry at index %" PRIu64 " whose kind or data is wrong",
-                 from + i);
+            fail_node(hosted, "appended an entry at index %" PRIu64 " whose kind or data is wrong",
+                      from + i);
     mark_log_changed(hosted, from);
 }
 
 /* Returns the offset of the packed log in a snapshot's body, after the library's `size` bytes. */
-static size_t log_offset(uint32_t size)
+static size_t packed_log_offset(uint32_t size)
 {
     return ((size_t)size + 7) / 8 * 8;
 }
@@ -196,19 +197,19 @@ static void host_send(void *sim, const struct raftsim_message *message)
     struct hosted *hosted = sim;
     struct raft_output *output = hosted->output;
     if (message->kind > RAFTSIM_OTHER_MESSAGE)
-        fail(hosted, "sent a message of unknown kind %u", message->kind);
+        fail_node(hosted, "sent a message of unknown kind %u", message->kind);
     else if (!is_node(hosted, message->peer) || message->peer == hosted->config.id)
-        fail(hosted, "sent a message (%s) to node %u, which is %s",
-             raft_message_name((enum raft_message_kind)message->kind), message->peer,
-             message->peer == hosted->config.id ? "itself" : "nobody");
+        fail_node(hosted, "sent a message (%s) to node %u, which is %s",
+                  raft_message_name((enum raft_message_kind)message->kind), message->peer,
+                  message->peer == hosted->config.id ? "itself" : "nobody");
     else if (output->body_count + message->size > STEP_BYTES_MAX)
-        fail(hosted, "sent more than 64 MB in one step");
+        fail_node(hosted, "sent more than 64 MB in one step");
     if (hosted->failed)
         return;
-    size_t log_size = snapshot_log_size(hosted, message), at = log_offset(message->size);
+    size_t log_size = snapshot_log_size(hosted, message), at = packed_log_offset(message->size);
     size_t size = log_size ? at + log_size : message->size;
     if (size > STEP_BYTES_MAX) {
-        fail(hosted, "sent a snapshot of a log of more than 64 MB");
+        fail_node(hosted, "sent a snapshot of a log of more than 64 MB");
         return;
     }
     struct raft_message *sent = raft_output_message(output, (uint32_t)size);
@@ -227,7 +228,7 @@ static void host_send(void *sim, const struct raftsim_message *message)
         hosted_log_pack(&hosted->log, message->index, output->bodies + sent->body + at);
 }
 
-static void host_wake(void *sim, uint64_t at_ns)
+static void host_set_wake_time(void *sim, uint64_t at_ns)
 {
     struct hosted *hosted = sim;
     if (at_ns != hosted->deadline_ns) /* a library may repeat its deadline after each step */
@@ -244,11 +245,11 @@ static uint64_t host_random(void *sim, uint64_t low, uint64_t high)
         hosted->stream = chance_draw(hosted->input->chance_key, hosted->saved_term);
     if (low <= high)
         return chance_between(chance_draw(hosted->stream, hosted->draws++), low, high);
-    fail(hosted, "asked for a random number from %" PRIu64 " to %" PRIu64, low, high);
+    fail_node(hosted, "asked for a random number from %" PRIu64 " to %" PRIu64, low, high);
     return low;
 }
 
-/* Marks the failure message from position `from` on as quoted from the library. */
+/* Marks the rest of the failure message, starting at offset `from`, as the library's own text. */
 static void mark_quoted_text(struct raft_output *output, size_t from)
 {
     output->own_to = (uint8_t)strlen(output->failure);
@@ -261,16 +262,16 @@ static void host_fail(void *sim, const char *why)
     struct hosted *hosted = sim;
     if (hosted->failed)
         return;
-    fail(hosted, "%s%s", gave_up, why);
+    fail_node(hosted, "%s%s", gave_up, why);
     mark_quoted_text(hosted->output, strlen(gave_up));
 }
 
-void host_failed(void *sim, const char *what)
+void host_mark_failed(void *sim, const char *what)
 {
-    fail(sim, "%s", what);
+    fail_node(sim, "%s", what);
 }
 
-void host_on_failure(void *sim, void (*failed)(void *node), void *node)
+void host_set_failure_callback(void *sim, void (*failed)(void *node), void *node)
 {
     struct hosted *hosted = sim;
     hosted->on_failure = failed;
@@ -288,7 +289,8 @@ static void host_answer_read(void *sim, uint64_t read, uint64_t index)
     raft_output_read(hosted->output, (struct raft_read){.id = read, .index = index});
 }
 
-/* Returns the last durable index of the current log: the one before the first pending write. */
+/* Returns the last log index that is durable: the index just before the lowest one that a pending
+ * write changes. */
 static uint64_t last_durable_index(const struct hosted *hosted)
 {
     uint64_t stored = hosted->changed_from ? hosted->changed_from - 1 : hosted->log.last;
@@ -302,8 +304,9 @@ static void host_compact(void *sim, uint64_t index)
 {
     struct hosted *hosted = sim;
     if (index > last_durable_index(hosted))
-        fail(hosted, "compacted its log up to index %" PRIu64 ", of which %" PRIu64 " are durable",
-             index, last_durable_index(hosted));
+        fail_node(hosted,
+                  "compacted its log up to index %" PRIu64 ", of which %" PRIu64 " are durable",
+                  index, last_durable_index(hosted));
     else if (index > hosted->snapshot_index)
         hosted->snapshot_index = index;
     if (index == hosted->offered_index)
@@ -316,12 +319,12 @@ static void host_restore(void *sim)
     const struct raft_input *input = hosted->input;
     const struct raft_message *message = input->kind == RAFT_RECEIVE ? input->message : NULL;
     if (!message || message->kind != RAFT_MSG_SNAPSHOT || message->body_size <= message->bytes) {
-        fail(hosted, "restored a snapshot without having received one that stands for a log");
+        fail_node(hosted, "restored a snapshot without having received one that stands for a log");
         return;
     }
     const unsigned char *body = input->body;
-    mark_log_changed(
-        hosted, hosted_log_unpack(&hosted->log, message->index, body + log_offset(message->bytes)));
+    mark_log_changed(hosted, hosted_log_unpack(&hosted->log, message->index,
+                                               body + packed_log_offset(message->bytes)));
     hosted->snapshot_index = hosted->restored_index = message->index;
     report_snapshot(hosted, RECORD_MACHINE_RESTORED, message->index);
 }
@@ -329,10 +332,10 @@ static void host_restore(void *sim)
 static void host_apply(void *sim, uint64_t index, uint64_t value)
 {
     struct hosted *hosted = sim;
-    if (!reports_applies(hosted))
-        fail(hosted, "called apply, which it does not list in `takes`");
+    if (!reports_applied_entries(hosted))
+        fail_node(hosted, "called apply, which it does not list in `takes`");
     else if (hosted->view.report_count > hosted->log.last + STEP_ENTRIES_MAX * UINT64_C(2))
-        fail(hosted, "applied far more entries in one step than its log has");
+        fail_node(hosted, "applied far more entries in one step than its log has");
     else
         add_report(hosted, (struct raft_report){RECORD_MACHINE_APPLIED, 0, index, value});
 }
@@ -349,13 +352,13 @@ static void host_log(void *sim, const char *line)
     add_report(hosted, (struct raft_report){.kind = RECORD_USER_LOG, .value = at});
 }
 
-/* ---- calls of the library ---- */
+/* ---- calls into the library ---- */
 
 static const struct raftsim_host host = {
     .save = host_save,
     .append = host_append,
     .send = host_send,
-    .wake = host_wake,
+    .wake = host_set_wake_time,
     .random_between = host_random,
     .fail = host_fail,
     .answer_read = host_answer_read,
@@ -366,7 +369,7 @@ static const struct raftsim_host host = {
     .log = host_log,
 };
 
-static void call_crash(void *context)
+static void call_library_crash(void *context)
 {
     struct hosted *hosted = context;
     hosted->library->crash(hosted->node);
@@ -375,12 +378,12 @@ static void call_crash(void *context)
 static void free_node(struct hosted *hosted)
 {
     if (hosted->node)
-        guard_call(hosted->guard, ~hosted->call, call_crash, hosted);
+        guard_call(hosted->guard, ~hosted->call, call_library_crash, hosted);
     hosted->node = NULL;
 }
 
 /* Copies the set's ids into `ids`, which has room for RAFT_NODES_MAX, and returns their count. */
-static uint32_t list_ids(const struct raft_set *set, uint32_t *ids)
+static uint32_t copy_set_to_array(const struct raft_set *set, uint32_t *ids)
 {
     uint32_t count = 0;
     for (uint32_t id = raft_set_next(set, 0); id; id = raft_set_next(set, id))
@@ -388,7 +391,7 @@ static uint32_t list_ids(const struct raft_set *set, uint32_t *ids)
     return count;
 }
 
-static void call_open(struct hosted *hosted)
+static void open_library_node(struct hosted *hosted)
 {
     const struct raft_options *options = &hosted->config.options;
     const struct hosted_log *log = &hosted->log;
@@ -408,7 +411,7 @@ static void call_open(struct hosted *hosted)
         .entries = entries,
         .entry_count = count,
         .voters = voters,
-        .voter_count = list_ids(&members.voters, voters),
+        .voter_count = copy_set_to_array(&members.voters, voters),
         .pre_vote = options->pre_vote,
         .check_quorum = options->check_quorum,
         .now_ns = hosted->input->now_ns,
@@ -420,9 +423,9 @@ static void call_open(struct hosted *hosted)
         .snapshot_index = after,
         .snapshot_term = log->entries[after].term,
         .learners = learners,
-        .learner_count = list_ids(&members.learners, learners),
+        .learner_count = copy_set_to_array(&members.learners, learners),
         .outgoing = outgoing,
-        .outgoing_count = list_ids(&members.outgoing, outgoing),
+        .outgoing_count = copy_set_to_array(&members.outgoing, outgoing),
         .commit = max_u64(hosted->saved_commit, after),
         .max_entries = options->entries_max,
         .max_inflight = options->inflight_max,
@@ -434,10 +437,10 @@ static void call_open(struct hosted *hosted)
     hosted->node = hosted->library->open(&host, hosted, &start);
     free(entries);
     if (!hosted->node)
-        fail(hosted, "did not open: it returned NULL");
+        fail_node(hosted, "did not open: it returned NULL");
 }
 
-static void call_receive(struct hosted *hosted, struct raftsim_input *input)
+static void pass_message_to_library(struct hosted *hosted, struct raftsim_input *input)
 {
     const struct raft_message *received = hosted->input->message;
     struct raftsim_message message = {
@@ -469,7 +472,7 @@ static void remove_durable_writes(struct hosted *hosted, uint64_t ticket)
 }
 
 /* Passes a proposed command or membership change to the library. */
-static void call_propose(struct hosted *hosted, struct raftsim_input *input)
+static void pass_proposal_to_library(struct hosted *hosted, struct raftsim_input *input)
 {
     struct raftsim_change changes[RAFT_STEPS_MAX];
     input->kind = RAFTSIM_PROPOSE;
@@ -486,13 +489,13 @@ static void call_propose(struct hosted *hosted, struct raftsim_input *input)
 }
 
 /* Passes the current input to the library. Ignores inputs that raftsim_node.h does not define. */
-static void call_step(struct hosted *hosted)
+static void pass_input_to_library(struct hosted *hosted)
 {
     const struct raft_input *received_input = hosted->input;
     struct raftsim_input input = {.now_ns = received_input->now_ns, .value = received_input->value};
     switch (received_input->kind) {
     case RAFT_RECEIVE:
-        call_receive(hosted, &input);
+        pass_message_to_library(hosted, &input);
         return;
     case RAFT_TIMEOUT:
         input.kind = RAFTSIM_TIME;
@@ -504,7 +507,7 @@ static void call_step(struct hosted *hosted)
         input.value = last_durable_index(hosted);
         break;
     case RAFT_PROPOSE:
-        call_propose(hosted, &input);
+        pass_proposal_to_library(hosted, &input);
         return;
     case RAFT_READ:
         input.kind = RAFTSIM_READ;
@@ -539,13 +542,13 @@ static void check_progress(struct hosted *hosted)
     if (state->role != RAFTSIM_LEADER)
         return;
     if (state->progress_count > 0 && !state->progress)
-        fail(hosted, "shows the progress of %u followers at NULL", state->progress_count);
+        fail_node(hosted, "shows the progress of %u followers at NULL", state->progress_count);
     for (uint32_t i = 0; i < state->progress_count && !hosted->failed; i++) {
         uint32_t id = state->progress[i].node;
         if (!is_node(hosted, id))
-            fail(hosted, "shows the progress of node %u, which does not exist", id);
+            fail_node(hosted, "shows the progress of node %u, which does not exist", id);
         else if (raft_set_has(&seen, id))
-            fail(hosted, "shows the progress of node %u twice", id);
+            fail_node(hosted, "shows the progress of node %u twice", id);
         else
             raft_set_add(&seen, id);
     }
@@ -561,16 +564,16 @@ static void read_voters(struct hosted *hosted)
         if (is_node(hosted, state->voters[i]))
             raft_set_add(&hosted->voters, state->voters[i]);
         else
-            fail(hosted, "counts node %u as a voter, which does not exist", state->voters[i]);
+            fail_node(hosted, "counts node %u as a voter, which does not exist", state->voters[i]);
 }
 
 static void call_library(void *context)
 {
     struct hosted *hosted = context;
     if (hosted->input->kind == RAFT_START)
-        call_open(hosted);
+        open_library_node(hosted);
     else
-        call_step(hosted);
+        pass_input_to_library(hosted);
     hosted->state = (struct raftsim_state){0};
     if (!hosted->failed)
         hosted->library->state(hosted->node, &hosted->state);
@@ -581,32 +584,34 @@ static void call_library(void *context)
 
 /* ---- results of a step ---- */
 
-static void check_index(struct hosted *hosted, const char *what, uint64_t index)
+static void check_index_in_log(struct hosted *hosted, const char *what, uint64_t index)
 {
     if (index > hosted->log.last)
-        fail(hosted, "%s index %" PRIu64 " of a log that ends at %" PRIu64, what, index,
-             hosted->log.last);
+        fail_node(hosted, "%s index %" PRIu64 " of a log that ends at %" PRIu64, what, index,
+                  hosted->log.last);
 }
 
-static void check_state(struct hosted *hosted)
+static void check_reported_state(struct hosted *hosted)
 {
     const struct raftsim_state *state = &hosted->state;
     if (state->role > RAFTSIM_LEADER)
-        fail(hosted, "says that its role is %u, which is none", state->role);
+        fail_node(hosted, "says that its role is %u, which is none", state->role);
     if (state->vote && !is_node(hosted, state->vote))
-        fail(hosted, "voted for node %u, which does not exist", state->vote);
+        fail_node(hosted, "voted for node %u, which does not exist", state->vote);
     if (state->leader && !is_node(hosted, state->leader))
-        fail(hosted, "follows node %u, which does not exist", state->leader);
+        fail_node(hosted, "follows node %u, which does not exist", state->leader);
     if (state->transferee && !is_node(hosted, state->transferee))
-        fail(hosted, "transfers leadership to node %u, which does not exist", state->transferee);
-    check_index(hosted, "committed", state->commit);
-    check_index(hosted, "saved the commit", hosted->saved_commit);
-    check_index(hosted, "applied", state->applied);
-    check_index(hosted, "uses the members as of", state->members_index);
-    /* A leader's snapshot may be applied at once, or when it is durable. */
+        fail_node(hosted, "transfers leadership to node %u, which does not exist",
+                  state->transferee);
+    check_index_in_log(hosted, "committed", state->commit);
+    check_index_in_log(hosted, "saved the commit", hosted->saved_commit);
+    check_index_in_log(hosted, "applied", state->applied);
+    check_index_in_log(hosted, "uses the members as of", state->members_index);
+    /* A snapshot received from a leader may be ahead of `applied`: a library may apply it only once
+     * it is durable. */
     if (hosted->snapshot_index > max_u64(state->applied, hosted->restored_index))
-        fail(hosted, "has a snapshot up to index %" PRIu64 ", but applied only %" PRIu64,
-             hosted->snapshot_index, state->applied);
+        fail_node(hosted, "has a snapshot up to index %" PRIu64 ", but applied only %" PRIu64,
+                  hosted->snapshot_index, state->applied);
 }
 
 static void count_message(struct instant *instant, const struct raft_message *message)
@@ -628,7 +633,7 @@ static bool is_looping(const struct instant *instant)
 }
 
 /* Fails the node if its timers, writes or messages trigger each other endlessly at one instant.
- * Requests are not counted, because the scenario decides how many there are. */
+ * Client and operator requests are not counted, because the scenario decides how many there are. */
 static void check_for_loop(struct hosted *hosted)
 {
     const struct raft_input *input = hosted->input;
@@ -641,21 +646,21 @@ static void check_for_loop(struct hosted *hosted)
     if (input->kind == RAFT_RECEIVE)
         count_message(instant, input->message);
     if (instant->timeouts > SAME_TIME_MAX)
-        fail(hosted, "was called %d times at one instant (does it wake itself at once?)",
-             SAME_TIME_MAX);
+        fail_node(hosted, "was called %d times at one instant (does it wake itself at once?)",
+                  SAME_TIME_MAX);
     else if (instant->writes > SAME_TIME_MAX)
-        fail(hosted, "wrote %d times at one instant (does each durable write cause another?)",
-             SAME_TIME_MAX);
+        fail_node(hosted, "wrote %d times at one instant (does each durable write cause another?)",
+                  SAME_TIME_MAX);
     else if (instant->messages > SAME_TIME_MAX)
-        fail(hosted,
-             "was flooded with %d messages at one instant, such as %s from node %u (does each "
-             "reply cause new messages?)",
-             SAME_TIME_MAX, raft_message_name((enum raft_message_kind)instant->kind),
-             instant->from);
+        fail_node(hosted,
+                  "was flooded with %d messages at one instant, such as %s from node %u (does each "
+                  "reply cause new messages?)",
+                  SAME_TIME_MAX, raft_message_name((enum raft_message_kind)instant->kind),
+                  instant->from);
 }
 
-/* Returns the reason to campaign that the input gives, or RAFT_NOTE_KINDS if the input is not a
- * request to campaign. */
+/* If the input asks the node to campaign, returns the reason: a leadership transfer or a forced
+ * campaign. Otherwise returns RAFT_NOTE_KINDS. */
 static enum raft_note_kind campaign_request_of(const struct raft_input *input)
 {
     if (input->kind == RAFT_RECEIVE && input->message->kind == RAFT_MSG_TIMEOUT_NOW)
@@ -664,8 +669,8 @@ static enum raft_note_kind campaign_request_of(const struct raft_input *input)
 }
 
 /* Remembers a request to campaign, because a library may act on it later: at its next tick, or once
- * it has the leader's log. The request expires after the shortest election timeout, when the timer
- * is the more likely cause. */
+ * it has the leader's log. The request expires after the shortest election timeout, because a later
+ * campaign is more likely caused by the election timer. */
 static void remember_campaign_request(struct hosted *hosted)
 {
     const struct raft_options *options = &hosted->config.options;
@@ -690,8 +695,8 @@ static enum raft_note_kind reason_to_campaign(const struct hosted *hosted)
     return RAFT_NOTE_CAMPAIGN_TIMEOUT;
 }
 
-/* Emits a note if this step started a campaign. A sole voter campaigns and wins within one call, so
- * a new leader that was not a candidate has campaigned too. */
+/* Reports a campaign if this step started one. A node that became leader without being a candidate
+ * counts too: a sole voter campaigns and wins within one call. */
 static void emit_campaign_note(struct hosted *hosted)
 {
     const struct raftsim_state *state = &hosted->state;
@@ -728,9 +733,9 @@ static void emit_refused_input(struct hosted *hosted)
     }
 }
 
-/* Infers why the node refused a vote. A library does not report the reason, but its state shows
- * each of Raft's reasons except an outdated log. Returns RAFT_NOTE_KINDS if the node granted the
- * vote or has not decided yet. */
+/* Infers from the node's state why it refused a vote, because a library does not report the reason.
+ * If no other reason fits, the candidate's log is assumed to be outdated. Returns RAFT_NOTE_KINDS
+ * if the node granted the vote or has not decided yet. */
 static enum raft_note_kind reason_to_refuse(const struct hosted *hosted,
                                             const struct raft_message *request)
 {
@@ -750,8 +755,7 @@ static enum raft_note_kind reason_to_refuse(const struct hosted *hosted,
         return RAFT_NOTE_REFUSED_STALE;
     if (same_term && state->vote)
         return state->vote == request->from ? RAFT_NOTE_KINDS : RAFT_NOTE_REFUSED_VOTED;
-    /* A node may still know a leader whose lease has expired. If the candidate's log is shorter,
-     * that is the more likely reason. */
+    /* Blame a shorter log before the known leader, because that leader's lease may have expired. */
     if (rejected && request->index < hosted->log.last)
         return RAFT_NOTE_REFUSED_LOG;
     if (state->leader)
@@ -805,6 +809,7 @@ static void update_members(struct hosted *hosted)
             hosted_log_members(log, &hosted->first_members, index, &hosted->view.configured);
 }
 
+/* Reports each node on which the library's voter list and the membership in its log disagree. */
 static void report_wrong_voters(struct hosted *hosted)
 {
     for (uint32_t id = 1; id <= hosted->config.nodes; id++) {
@@ -891,7 +896,8 @@ static void add_failure_context(const struct raft_input *input, struct raft_outp
         snprintf(output->failure + size, room, " %s", contexts[input->kind]);
 }
 
-/* Adds the text of a failed assertion, as far as there is room. */
+/* Appends the library's last line of stderr, such as a failed assertion, to the failure message.
+ * The line is truncated to fit. */
 static void add_last_output(const struct hosted *hosted, struct raft_output *output)
 {
     const char *line = guard_last_output(hosted->guard, hosted->call);
@@ -911,8 +917,8 @@ static void add_last_output(const struct hosted *hosted, struct raft_output *out
     text_close(&text);
 }
 
-/* Drops all reports of a failed step except its log lines. The view is out of date, so no rule may
- * check them. */
+/* Keeps only the log lines of a failed step. Its other reports, such as applied entries, are
+ * dropped: the node's view is out of date, so the safety rules must not check them. */
 static void keep_only_log_lines(struct hosted *hosted)
 {
     uint32_t kept = 0;
@@ -922,7 +928,7 @@ static void keep_only_log_lines(struct hosted *hosted)
     hosted->view.report_count = kept;
 }
 
-static void step(void *self, const struct raft_input *input, struct raft_output *output)
+static void step_hosted_node(void *self, const struct raft_input *input, struct raft_output *output)
 {
     struct hosted *hosted = self;
     hosted->input = input;
@@ -936,13 +942,13 @@ static void step(void *self, const struct raft_input *input, struct raft_output 
         hosted->call = chance_draw(input->chance_key + input->now_ns, steps);
         const char *ended = guard_call(hosted->guard, hosted->call, call_library, hosted);
         if (ended) {
-            /* How the call ended matters more than what the node reported before. It was
-             * interrupted, so the node's memory may be inconsistent. */
+            /* Report the crash or hang instead of any earlier failure. The call was interrupted, so
+             * do not touch the node's memory again. */
             hosted->failed = false;
-            fail(hosted, "%s", ended);
+            fail_node(hosted, "%s", ended);
             hosted->node = NULL;
         }
-        check_state(hosted);
+        check_reported_state(hosted);
         check_for_loop(hosted);
         if (hosted->failed && hosted->on_failure)
             hosted->on_failure(hosted->failure_node);
@@ -967,34 +973,35 @@ static void step(void *self, const struct raft_input *input, struct raft_output 
 
 /* Returns the snapshot index that survives a restart. If the disk lost entries that the snapshot
  * covers, the snapshot is lost too, and the result is 0. */
-static uint64_t durable_snapshot(uint64_t index, const struct raft_durable *durable)
+static uint64_t surviving_snapshot_index(uint64_t index, const struct raft_durable *durable)
 {
     return index <= durable->unchanged && index <= durable->count ? index : 0;
 }
 
-static void *open(void *memory, const struct raft_config *config,
-                  const struct raft_durable *durable)
+static void *open_hosted_node(void *memory, const struct raft_config *config,
+                              const struct raft_durable *durable)
 {
     struct hosted *hosted = memory ? memory : allocate(1, sizeof *hosted), kept;
     free_node(hosted);
     kept = *hosted;
-    *hosted = (struct hosted){.library = config->context,
-                              .guard = guard_of_process(),
-                              .config = *config,
-                              .first_members = *config->members,
-                              .members = *config->members,
-                              .log = kept.log,
-                              .progress = kept.progress,
-                              .reports = kept.reports,
-                              .report_room = kept.report_room,
-                              .lines = kept.lines,
-                              .snapshot_index = durable_snapshot(kept.snapshot_index, durable),
-                              .unstored = kept.unstored,
-                              .unstored_room = kept.unstored_room,
-                              .saved_term = durable->term,
-                              .saved_commit = min_u64(durable->commit, durable->count),
-                              .saved_vote = durable->vote,
-                              .deadline_ns = UINT64_MAX};
+    *hosted =
+        (struct hosted){.library = config->context,
+                        .guard = guard_of_process(),
+                        .config = *config,
+                        .first_members = *config->members,
+                        .members = *config->members,
+                        .log = kept.log,
+                        .progress = kept.progress,
+                        .reports = kept.reports,
+                        .report_room = kept.report_room,
+                        .lines = kept.lines,
+                        .snapshot_index = surviving_snapshot_index(kept.snapshot_index, durable),
+                        .unstored = kept.unstored,
+                        .unstored_room = kept.unstored_room,
+                        .saved_term = durable->term,
+                        .saved_commit = min_u64(durable->commit, durable->count),
+                        .saved_vote = durable->vote,
+                        .deadline_ns = UINT64_MAX};
     hosted_log_load(&hosted->log, durable);
     hosted_progress_open(&hosted->progress, config->nodes);
     hosted->view = (struct raft_view){.vote = durable->vote,
@@ -1005,20 +1012,20 @@ static void *open(void *memory, const struct raft_config *config,
     return hosted;
 }
 
-static const struct raft_view *view(const void *self)
+static const struct raft_view *get_view(const void *self)
 {
     return &((const struct hosted *)self)->view;
 }
 
 /* Returns the entry at `index`, or an empty one: an acknowledgement may name an index beyond the
  * log. */
-static struct raft_entry entry(const void *self, uint64_t index)
+static struct raft_entry get_entry(const void *self, uint64_t index)
 {
     const struct hosted *hosted = self;
     return index <= hosted->log.last ? hosted->log.entries[index] : (struct raft_entry){0};
 }
 
-static void crash(void *self)
+static void crash_hosted_node(void *self)
 {
     free_node(self);
 }
@@ -1037,8 +1044,9 @@ static void close_host(void *self)
     free(hosted);
 }
 
-/* Maps each ability in raft/raft.h to its number in raftsim_node.h. `since` is the first version in
- * which a library declares it; version 1 could not declare support for settings. */
+/* Maps each optional feature's bit in raft_backend.lacks to its bit in raftsim_library.takes.
+ * `since` is the first version of raftsim_node.h in which a library can declare the feature. Older
+ * libraries are assumed to support it. */
 static const struct {
     uint32_t backend, library, since;
 } abilities[] = {
@@ -1073,11 +1081,11 @@ struct raft_backend host_backend(const struct raftsim_library *library)
         .help = "a library",
         .context = (void *)(uintptr_t)library,
         .lacks = lacks,
-        .open = open,
-        .step = step,
-        .view = view,
-        .entry = entry,
-        .crash = crash,
+        .open = open_hosted_node,
+        .step = step_hosted_node,
+        .view = get_view,
+        .entry = get_entry,
+        .crash = crash_hosted_node,
         .close = close_host,
     };
 }

@@ -8,12 +8,12 @@
 /* Returns a backend that runs the library. The library must outlive the backend. */
 struct raft_backend host_backend(const struct raftsim_library *library);
 
-/* Returns the library that a node runs. This and the following functions are for libraries built
- * into raftsim; `sim` is the pointer that the node was opened with. */
+/* Returns the library that a node runs. `sim` is the pointer that the library's `open` received.
+ * Only libraries built into raftsim can call this and the following functions. */
 const struct raftsim_library *host_library(const void *sim);
 /* Marks the node as failed. `what` describes its mistake, such as "answered with two lines". */
-void host_failed(void *sim, const char *what);
+void host_mark_failed(void *sim, const char *what);
 /* Calls `failed(node)` when the node fails for any reason, including a hang. */
-void host_on_failure(void *sim, void (*failed)(void *node), void *node);
+void host_set_failure_callback(void *sim, void (*failed)(void *node), void *node);
 
 #endif

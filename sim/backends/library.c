@@ -24,7 +24,7 @@ struct loaded {
     const struct elector_rules *elector; /* NULL for a Raft backend */
 };
 
-static void unload(struct process_resource *kept)
+static void unload_backend_or_elector(struct process_resource *kept)
 {
     struct loaded *loaded = (struct loaded *)(void *)kept;
     if (loaded->program)
@@ -67,7 +67,7 @@ static void try_dlopen(void *file)
 
 static const struct raftsim_library *open_shared_object(const char *file, struct error *error)
 {
-    const char *ended = guard_try(guard_of_process(), try_dlopen, (void *)(uintptr_t)file);
+    const char *ended = guard_call_in_fork(guard_of_process(), try_dlopen, (void *)(uintptr_t)file);
     if (ended) {
         refuse(error, "%.300s %s while it was being loaded", file, ended);
         return NULL;
@@ -106,7 +106,7 @@ bool library_load(const char *name, const char *file, struct error *error)
     if (!library)
         return false;
     struct loaded *loaded = allocate(1, sizeof *loaded);
-    *loaded = (struct loaded){{.close = unload},
+    *loaded = (struct loaded){{.close = unload_backend_or_elector},
                               copy_text(name),
                               program ? library : NULL,
                               .backend = host_backend(library)};
@@ -161,7 +161,8 @@ bool library_load_elector(const char *file, struct error *error)
     if (!rules)
         return false;
     struct loaded *loaded = allocate(1, sizeof *loaded);
-    *loaded = (struct loaded){{.close = unload}, copy_text(file), .elector = rules};
+    *loaded =
+        (struct loaded){{.close = unload_backend_or_elector}, copy_text(file), .elector = rules};
     guard_add_resource(&loaded->kept);
     return true;
 }

@@ -12,8 +12,8 @@
 
 enum { ANSWER_MAX = 64 << 20, READ_SIZE = 65536, QUOTE_SIZE = 64 };
 
-/* Records which raftsim process is using the program's process. A program may be slow to start, so
- * a worker takes over its parent's unless another worker already has. */
+/* Records which raftsim process may talk to the running program. A program can be slow to start, so
+ * the first worker that needs it reuses the one that its parent started. */
 struct lease {
     atomic_int user;
     atomic_bool asked; /* a question got no valid answer, so no more may be sent */
@@ -37,8 +37,8 @@ static bool write_question(const struct program_link *link, const struct text *q
     return true;
 }
 
-/* Returns true if the line is not an answer but plain text, a printed Python or JavaScript object,
- * or an echo of a call. */
+/* Returns true if the line looks like accidental output: plain text, a printed Python or JavaScript
+ * object, or an echo of raftsim's question. */
 static bool is_stray_line(const char *line)
 {
     line += strspn(line, " \t");
@@ -127,8 +127,8 @@ void link_capture_stderr(const struct program_link *link, struct last_output *ou
         child_last_output(&link->child, link->lease->ended, output);
 }
 
-/* Claims the program's process if its user is the parent or has exited. The parent does not need
- * it, because it only waits while workers run. */
+/* Claims the running program for this process, and returns true on success. It can be taken from a
+ * process that has exited, or from the parent, which is idle while its workers run. */
 static bool acquire_lease(const struct program_link *link)
 {
     int user = link->lease->user;

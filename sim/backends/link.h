@@ -1,4 +1,5 @@
-/* Exchanges lines with a process of a user's program: each question gets one line as its answer. */
+/* Talks to a user's program over pipes: raftsim writes one line, the question, and reads one line,
+ * the answer. */
 #ifndef SIM_BACKENDS_LINK_H
 #define SIM_BACKENDS_LINK_H
 
@@ -10,7 +11,7 @@
 /* A connection to a program's process. {0} means that there is no process. */
 struct program_link {
     struct child child;
-    struct lease *lease; /* in memory that forked processes share */
+    struct lease *lease; /* which process uses the program; in shared memory */
 };
 
 /* An answer, without its line break. */
@@ -19,8 +20,8 @@ struct answer_line {
     size_t size, room;
 };
 
-/* Returns true if the process is running, has answered every question, and is not in use by another
- * worker. Claims it for the calling process. */
+/* Returns true if the program is running, has answered every question, and is not in use by another
+ * worker. In that case it also claims the program for the calling process. */
 bool link_is_ready(const struct program_link *link);
 /* Ends the link's current process, if any, and starts a new one. */
 bool link_start(struct program_link *link, const char *file, struct error *error);

@@ -41,7 +41,7 @@ static void clear_payloads(struct hosted_log *log)
     map_clear(&log->payload_at);
 }
 
-static uint64_t hash_of_bytes(const void *data, uint32_t size)
+static uint64_t entry_id_from_hash(const void *data, uint32_t size)
 {
     const unsigned char *bytes = data;
     uint64_t id = size;
@@ -52,7 +52,7 @@ static uint64_t hash_of_bytes(const void *data, uint32_t size)
 
 /* Encodes the entry's membership changes as an id. Returns false if the data is not a list of
  * changes that raftsim supports. */
-static bool id_of_changes(const struct raftsim_entry *entry, uint64_t *id)
+static bool encode_changes_as_id(const struct raftsim_entry *entry, uint64_t *id)
 {
     const struct raftsim_change *changes = entry->data;
     struct raft_change change = {.transition = RAFT_TRANSITION_AUTO};
@@ -127,11 +127,11 @@ bool hosted_log_append(struct hosted_log *log, const struct raftsim_entry *from)
     case RAFTSIM_EMPTY:
         break;
     case RAFTSIM_OWN:
-        entry.id = hash_of_bytes(from->data, from->size);
+        entry.id = entry_id_from_hash(from->data, from->size);
         store_payload(log, entry.id, from->data, from->size);
         break;
     case RAFTSIM_MEMBERS:
-        if (!id_of_changes(from, &entry.id))
+        if (!encode_changes_as_id(from, &entry.id))
             return false;
         store_payload(log, entry.id, from->data, from->size);
         break;

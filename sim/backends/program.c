@@ -11,7 +11,8 @@
 #include "sim/base/quantity.h"
 #include "sim/base/text.h"
 
-/* The version can stay 1: a program gets new calls and keys only if it lists them in "takes". */
+/* Adding a feature needs no new protocol version: a program gets new calls and keys only if it
+ * lists them in "takes". */
 enum { PROTOCOL = 1 };
 
 struct program {
@@ -37,8 +38,8 @@ struct node {
     struct raftsim_state state;
     struct raftsim_progress *progress; /* the array that state.progress points to */
     size_t progress_room;
-    /* The last applied index that the program reported, and the highest so far, which includes the
-     * defaults taken from `commit`. */
+    /* `shown_applied` is the last "applied" value in an answer. `highest_applied` is the highest
+     * applied index so far, including those assumed from "commit". */
     uint64_t shown_applied, highest_applied;
 };
 
@@ -48,7 +49,7 @@ static struct program_link *link_of(struct node *node)
 }
 
 /* Sends `question`. The answer stays in `line` until the next call. */
-static bool ask(struct program *program, const struct program_link *link)
+static bool ask_program(struct program *program, const struct program_link *link)
 {
     return link_ask(link, &program->question, &program->line, &program->error);
 }
@@ -69,7 +70,7 @@ static bool exchange_hello(struct program *program, const struct program_link *l
     begin_question(program, "hello");
     question_add_number(&program->question, ",\"version\":", PROTOCOL);
     question_add(&program->question, "}");
-    if (!ask(program, link))
+    if (!ask_program(program, link))
         return false;
     if (!greeting_read(greeting, program->line.bytes, program->line.size, &program->error)) {
         link_report_stray_line(&program->line, &program->error);
@@ -90,8 +91,8 @@ static bool ensure_started(struct program *program, struct program_link *link)
            (link_start(link, program->file, &program->error) && exchange_hello(program, link));
 }
 
-/* Copies the follower progress out of the answer, which all nodes share. The copy is kept while the
- * node is the leader. */
+/* Copies the followers' progress into the node, because the answer buffer is reused for all nodes.
+ * The copy is kept while the node is the leader. */
 static void copy_progress(struct node *node, const struct program_answer *answer)
 {
     if (node->state.role != RAFTSIM_LEADER) {
@@ -106,9 +107,9 @@ static void copy_progress(struct node *node, const struct program_answer *answer
     }
 }
 
-/* Updates the applied index. An answer without "applied" is taken to have applied all committed
- * entries. That is only a default, so the index goes back only if an answer is below one that the
- * program itself reported. */
+/* Updates the applied index. An answer without "applied" is assumed to have applied all committed
+ * entries. That assumption may be too high, so the index moves back only if the program reports
+ * less than it reported before. */
 static void update_applied(struct node *node, const struct program_answer *answer)
 {
     uint64_t applied = answer->shows_applied ? node->state.applied : node->state.commit;
@@ -119,7 +120,7 @@ static void update_applied(struct node *node, const struct program_answer *answe
     node->state.applied = node->highest_applied = max_u64(node->highest_applied, applied);
 }
 
-static void execute_answer(struct node *node)
+static void carry_out_answer(struct node *node)
 {
     const struct program_answer *answer = &node->program->answer;
     static const uint32_t nobody;
@@ -156,16 +157,16 @@ static void send_question(struct node *node)
     question_add_number(&program->question,
                         ",\"random\":", node->host->random_between(node->sim, 0, WHOLE_MAX));
     question_add(&program->question, "}");
-    if (ask(program, link_of(node))) {
+    if (ask_program(program, link_of(node))) {
         if (answer_read(&program->answer, program->line.bytes, program->line.size, &node->state,
                         &program->error)) {
-            execute_answer(node);
+            carry_out_answer(node);
             return;
         }
         link_report_stray_line(&program->line, &program->error);
     }
     link_mark_failed(link_of(node));
-    host_failed(node->sim, program->error.text);
+    host_mark_failed(node->sim, program->error.text);
 }
 
 static void add_changes(struct text *text, const struct raftsim_change *changes, uint32_t count)
@@ -199,7 +200,7 @@ static void add_entry(struct text *text, const struct raftsim_entry *entry)
     question_add(text, "]");
 }
 
-static void add_ids(struct text *text, const char *before, const uint32_t *ids, uint32_t count)
+static void add_id_list(struct text *text, const char *before, const uint32_t *ids, uint32_t count)
 {
     question_add(text, before);
     for (uint32_t i = 0; i < count; i++)
@@ -207,7 +208,7 @@ static void add_ids(struct text *text, const char *before, const uint32_t *ids, 
     question_add(text, "]");
 }
 
-static void add_start(struct text *text, const struct raftsim_start *start, uint32_t takes)
+static void add_start_fields(struct text *text, const struct raftsim_start *start, uint32_t takes)
 {
     question_add_number(text, ",\"id\":", start->id);
     question_add_number(text, ",\"now\":", start->now_ns);
@@ -218,11 +219,11 @@ static void add_start(struct text *text, const struct raftsim_start *start, uint
         question_add(text, i > 0 ? "," : "");
         add_entry(text, &start->entries[i]);
     }
-    add_ids(text, "],\"voters\":[", start->voters, start->voter_count);
+    add_id_list(text, "],\"voters\":[", start->voters, start->voter_count);
     if (start->learner_count > 0)
-        add_ids(text, ",\"learners\":[", start->learners, start->learner_count);
+        add_id_list(text, ",\"learners\":[", start->learners, start->learner_count);
     if (start->outgoing_count > 0)
-        add_ids(text, ",\"outgoing\":[", start->outgoing, start->outgoing_count);
+        add_id_list(text, ",\"outgoing\":[", start->outgoing, start->outgoing_count);
     if (start->snapshot_index > 0) {
         question_add_number(text, ",\"snapshot\":[", start->snapshot_index);
         question_add_number(text, ",", start->snapshot_term);
@@ -255,7 +256,8 @@ static void capture_stderr(void *self)
     link_capture_stderr(link_of(node), &node->program->last_output);
 }
 
-static void *open(const struct raftsim_host *host, void *sim, const struct raftsim_start *start)
+static void *open_node(const struct raftsim_host *host, void *sim,
+                       const struct raftsim_start *start)
 {
     struct program *program = (struct program *)(uintptr_t)host_library(sim);
     struct node *node = allocate(1, sizeof *node);
@@ -264,15 +266,15 @@ static void *open(const struct raftsim_host *host, void *sim, const struct rafts
                           .sim = sim,
                           .number = node_number_allocate(&program->numbers),
                           .state = {.term = start->term, .vote = start->vote}};
-    host_on_failure(sim, capture_stderr, node);
+    host_set_failure_callback(sim, capture_stderr, node);
     if (!ensure_started(program, link_of(node))) {
         link_mark_failed(link_of(node));
-        host_failed(sim, program->error.text);
+        host_mark_failed(sim, program->error.text);
         return node;
     }
     begin_question(program, "start");
     question_add_number(&program->question, ",\"node\":", node->number);
-    add_start(&program->question, start, program->library.takes);
+    add_start_fields(&program->question, start, program->library.takes);
     send_question(node);
     return node;
 }
@@ -291,7 +293,7 @@ static void add_message(struct text *text, const struct raftsim_message *message
     }
 }
 
-static void step(void *self, const struct raftsim_input *input)
+static void step_node(void *self, const struct raftsim_input *input)
 {
     struct node *node = self;
     struct text *question = &node->program->question;
@@ -310,12 +312,12 @@ static void step(void *self, const struct raftsim_input *input)
     send_question(node);
 }
 
-static void state(const void *self, struct raftsim_state *state)
+static void get_node_state(const void *self, struct raftsim_state *state)
 {
     *state = ((const struct node *)self)->state;
 }
 
-static void crash(void *self)
+static void crash_node(void *self)
 {
     struct node *node = self;
     node->program->numbers.taken[node->number] = false;
@@ -342,10 +344,10 @@ const struct raftsim_library *program_open(const char *file, struct error *error
 {
     struct program *program = allocate(1, sizeof *program);
     *program = (struct program){.library = {.version = RAFTSIM_NODE_VERSION,
-                                            .open = open,
-                                            .step = step,
-                                            .state = state,
-                                            .crash = crash},
+                                            .open = open_node,
+                                            .step = step_node,
+                                            .state = get_node_state,
+                                            .crash = crash_node},
                                 .file = copy_text(file)};
     struct first_greeting first = {program, false};
     const char *ended = guard_call(guard_of_process(), 1, start_first_process, &first);

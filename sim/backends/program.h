@@ -10,8 +10,8 @@
 /* Starts the program and reads its greeting. Returns NULL and sets `error` on failure. The returned
  * library runs all nodes in one child process, which it starts again after a fork. */
 const struct raftsim_library *program_open(const char *file, struct error *error);
-/* Returns the buffer that receives the program's standard error at a failure, if it is empty
- * then. */
+/* Returns the buffer for the program's standard error. A failure fills the buffer only if it is
+ * empty. */
 struct last_output *program_last_output(const struct raftsim_library *library);
 /* Ends the program's process and every process that it started. */
 void program_close(const struct raftsim_library *library);

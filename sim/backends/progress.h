@@ -14,7 +14,7 @@ struct hosted_progress {
     } * shown;         /* indexed by the follower's id */
     struct raft_progress *changed;
     size_t shown_room, changed_room;
-    uint64_t step; /* counts updates; skipping a number invalidates all of `shown` */
+    uint64_t step; /* update counter; adding 2 makes all of `shown` stale */
     uint64_t term, configured;
 };
 
@@ -22,8 +22,8 @@ struct hosted_progress {
 void hosted_progress_open(struct hosted_progress *progress, uint32_t nodes);
 void hosted_progress_close(struct hosted_progress *progress);
 
-/* Lists in `view` the followers whose progress changed since the previous step. The rest of the
- * view must be current, and the followers in `state` must be distinct nodes. */
+/* Fills view->progress with the followers whose progress changed since the previous step. Update
+ * the other fields of `view` first. `state` must not list a follower twice. */
 void hosted_progress_update(struct hosted_progress *progress, const struct raftsim_state *state,
                             uint32_t leader, struct raft_view *view);
 

@@ -30,7 +30,7 @@ static const char *current_locale(void)
     return name ? name : "";
 }
 
-void surroundings_capture(struct surroundings *now)
+void capture_process_state(struct surroundings *now)
 {
     struct sigaction action;
     for (int i = 0; i <= SURROUNDING_FILES; i++)
@@ -40,7 +40,8 @@ void surroundings_capture(struct surroundings *now)
     snprintf(now->locale, sizeof now->locale, "%s", current_locale());
 }
 
-const char *surroundings_changed(const struct surroundings *before, char *words, size_t size)
+const char *describe_process_state_change(const struct surroundings *before, char *words,
+                                          size_t size)
 {
     struct sigaction action;
     for (int i = 0; i <= SURROUNDING_FILES; i++) {

@@ -8,7 +8,7 @@
 
 enum { SURROUNDING_FILES = 16, SURROUNDING_SIGNALS = 4 };
 
-/* A snapshot of that state. The last item of `files` is the current directory. */
+/* The process-wide state at one moment. The last element of `files` is the current directory. */
 struct surroundings {
     struct surrounding_file {
         dev_t device;
@@ -18,9 +18,10 @@ struct surroundings {
     char locale[256];
 };
 
-void surroundings_capture(struct surroundings *now);
+void capture_process_state(struct surroundings *now);
 /* Describes the first change since `before` in `words`, such as "closed file descriptor 2", and
  * returns `words`. Returns NULL if nothing has changed. */
-const char *surroundings_changed(const struct surroundings *before, char *words, size_t size);
+const char *describe_process_state_change(const struct surroundings *before, char *words,
+                                          size_t size);
 
 #endif
