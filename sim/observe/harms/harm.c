@@ -20,7 +20,7 @@ const struct harm *harm_at(enum harm_id id)
     return harms[id];
 }
 
-static enum harm_id find_by_name(const char *name, size_t size)
+static enum harm_id find_harm_by_name(const char *name, size_t size)
 {
     enum harm_id id = 0;
     while (id < HARM_COUNT &&
@@ -39,7 +39,7 @@ const char *harm_predicate(enum harm_id id, const struct scenario *failed)
 
 enum harm_id harm_find(const char *name)
 {
-    return find_by_name(name, strlen(name));
+    return find_harm_by_name(name, strlen(name));
 }
 
 struct harm_view harm_view_of(const struct cluster_state *cluster, const struct measures *measures)
@@ -123,7 +123,7 @@ uint32_t harms_read(const char *names)
     uint32_t set = 0;
     while (*names) {
         size_t size = strcspn(names, " ");
-        enum harm_id id = find_by_name(names, size);
+        enum harm_id id = find_harm_by_name(names, size);
         set |= id < HARM_COUNT ? 1U << id : 0;
         names += size + strspn(names + size, " ");
     }

@@ -1,5 +1,6 @@
-/* The table of harms. A harm is something that can go wrong in a run, such as lost data. Each row
- * detects one harm and describes it. docs/measures.md defines the harms for users. */
+/* The table of harms. A harm is something that can go wrong in a run, such as lost data. Each entry
+ * of the table has one function that detects its harm and one that describes it. docs/measures.md
+ * defines the harms for users. */
 #ifndef SIM_OBSERVE_HARMS_HARM_H
 #define SIM_OBSERVE_HARMS_HARM_H
 
@@ -24,11 +25,11 @@ enum harm_kind {
     HARM_EXCESS /* a normal effect of faults, which is a harm only above a limit */
 };
 
-/* The current state of a run, in which the rows look for harms. */
+/* The current state of a run, as passed to the functions that detect harms. */
 struct harm_view {
     const struct cluster_state *cluster;
     const struct measures *measures;
-    uint64_t timeout_ns; /* the longest election timeout of the median voter */
+    uint64_t timeout_ns; /* election timeout (upper end) of the median voter */
 };
 
 struct harm_view harm_view_of(const struct cluster_state *cluster, const struct measures *measures);
@@ -37,27 +38,29 @@ struct harm_view harm_view_of(const struct cluster_state *cluster, const struct 
 struct harm_sign {
     uint64_t count; /* number of affected rules, records, clients etc.; 0 if the harm is absent */
     uint64_t length_ns; /* how long the harm has lasted, if it has a duration */
-    uint32_t subject;   /* the node, partition or client to report; each row has its own encoding */
-    /* Total time lost to the harm, which harms_outweighed ranks by; 0 if it is not ranked by
-     * time. */
+    uint32_t subject;   /* the node, partition or client to report; encoded per harm */
+    /* Total time lost to the harm, used to rank it against long-outage (see harms_outweighed). 0 if
+     * the harm is not ranked by time. */
     uint64_t cost_ns;
     /* The next two fields apply to HARM_STATE and HARM_EXCESS. */
-    uint64_t limit_ns;    /* anything longer is a harm, even if it ends later */
+    uint64_t limit_ns;    /* a longer length_ns is a harm, even if the condition ends later */
     uint64_t limit_count; /* the smallest count that is a harm, if smaller counts are normal */
     /* The remaining fields apply only to HARM_STATE. */
     uint64_t ordinary_ns; /* a wait up to this length is just a request in flight */
     bool stuck;           /* the cluster cannot recover by itself */
 };
 
-/* The expectations that, when met, show that the scenario expects a harm. Each field except `word`
- * is a space-separated list of metrics. A trailing * in a name matches any suffix. */
+/* A scenario can expect a harm without naming it, through an expectation such as "liveness":
+ * "absent". This struct lists the expectations that, when met, mark one harm as expected. Each
+ * field except `word` is a space-separated list of metrics. A trailing * in a name matches any
+ * suffix. */
 struct admissions {
     const char *word;  /* a key and a prefix of its value, such as "liveness=absent" */
     const char *zero;  /* metrics that are expected to be 0 */
     const char *null;  /* metrics that are expected to be null */
     const char *low;   /* fractions with an upper bound below 1 */
     const char *high;  /* metrics with a lower bound that only a run with the harm can meet */
-    const char *limit; /* metrics whose upper bounds are treated like those in `counts_in` */
+    const char *limit; /* metrics on which a met upper bound allows the harm */
 };
 
 struct harm {
@@ -69,12 +72,12 @@ struct harm {
     enum harm_kind kind;
     bool shares_metric;     /* for HARM_STATE: the metric also grows in runs without this harm */
     bool of_topics;         /* only a scenario with topics can have this harm */
-    uint32_t needs;         /* enum knowledge bits without which the harm is not checked */
-    uint32_t needs_for_all; /* enum knowledge bits without which only some cases are found */
+    uint32_t needs;         /* KNOWS_* bits that the driver needs to check this harm at all */
+    uint32_t needs_for_all; /* KNOWS_* bits that the driver needs to find every case */
     uint32_t implies; /* lesser harms that follow from this one and are not reported with it */
-    /* The metrics that this harm increases, in the list format of struct admissions. If an upper
-     * bound on one of them is met, the harm is expected. While a HARM_STATE persists, their values
-     * are only lower bounds. */
+    /* The metrics that this harm increases, separated by spaces; a trailing * matches any suffix.
+     * If the run meets an upper bound on one of these metrics, the harm counts as expected. While a
+     * HARM_STATE harm persists, the metrics' values are only lower bounds. */
     const char *counts_in;
     struct admissions admitted_by;
     /* Checks the run for this harm. It may be called in the middle of a run. */
@@ -84,8 +87,9 @@ struct harm {
 };
 
 const struct harm *harm_at(enum harm_id id);
-/* Returns the harm's `predicate` text. Pass the scenario as `failed` if its runs were unsafe only
- * because the user's code failed, and NULL otherwise. */
+/* Returns the phrase that completes "3 runs ...", such as "ended without a working leader". If the
+ * runs were unsafe only because the user's library or elector failed, pass their scenario as
+ * `failed` to get a phrase that says so. Otherwise pass NULL. */
 const char *harm_predicate(enum harm_id id, const struct scenario *failed);
 /* Returns the harm with this name, or HARM_COUNT if there is none. */
 enum harm_id harm_find(const char *name);
@@ -110,9 +114,9 @@ static inline enum harm_id harms_first_in_table(uint32_t harms)
     return harms ? (enum harm_id)__builtin_ctz(harms) : HARM_COUNT;
 }
 
-/* Returns the harms that rank below long-outage in this run, although they precede it in the table:
- * the first harm that cost less time than the outage, and all rows between the two. For several
- * runs, take the union of the results. `signs` is indexed by harm id. */
+/* Returns the harms that long-outage outranks in this run, although they precede it in the table.
+ * The set runs from the first harm that cost less time than the outage up to, but excluding,
+ * long-outage. For several runs, take the union of the results. `signs` is indexed by harm id. */
 uint32_t harms_outweighed(uint32_t harms, const struct harm_sign *signs);
 /* Returns the most serious harm in the set, or HARM_COUNT if the set is empty. */
 enum harm_id harms_most_serious(uint32_t harms, uint32_t outweighed);
@@ -123,14 +127,15 @@ uint32_t harms_implied(uint32_t harms);
 /* Returns the HARM_STATE harms that make this metric grow while they last. The set is empty unless
  * the metric is a time that covers the whole run. */
 uint32_t harms_that_lengthen(const struct metric *metric);
-/* These convert a set to and from space-separated names, as stored in files. Reading skips unknown
- * names. */
+/* Convert a set of harms to and from space-separated names, as stored in files. The names are
+ * written most serious first. Reading skips unknown names. */
 void harms_write(uint32_t harms, uint32_t outweighed, struct text *text);
 uint32_t harms_read(const char *names);
-/* Recovers the `outweighed` argument of harms_write from the order of the names. */
+/* Returns the harms that long-outage outranks, judging by the order of the names. This is the
+ * `outweighed` argument with which harms_write wrote the names. */
 uint32_t harms_read_outweighed(const char *names);
 
-/* ---- for the rows ---- */
+/* ---- helpers for the harm definitions in rows/ ---- */
 
 /* The lesser harms that accompany an outage. */
 #define CLIENT_TROUBLE (HARM_BIT(requests_failed) | HARM_BIT(backlog) | OUTAGE_DETAILS)
@@ -143,7 +148,8 @@ enum { ORDINARY_FAILOVER_TIMEOUTS = 3 };
 /* Returns the longest time that an ordinary failover takes. For a partition, it includes the time
  * that the controller needs to expire a broker's session. */
 uint64_t harm_failover_ns(const struct harm_view *view, bool of_partition);
-/* Computes harm_failover_ns from the scenario alone. With topics, the limit is for a partition. */
+/* Returns the longest time that an ordinary failover takes, without needing a run. If the scenario
+ * has topics, the time is that of a partition's failover. */
 uint64_t scenario_failover_ns(const struct scenario *scenario);
 /* Returns the word for the Raft leader: "controller" if it elects partition leaders, else
  * "leader". */

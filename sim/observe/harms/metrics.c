@@ -1,5 +1,5 @@
-/* Metrics for the harms that no other metric family measures. Each value is what the harm's row
- * finds at the end of the run, so these metrics have no value in a window. */
+/* Metrics for the harms that no other metric measures. Each value comes from checking for the harm
+ * at the end of the run, so these metrics have no value for a time window. */
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/measure/metric.h"
 
@@ -31,12 +31,12 @@ static const struct metric metrics[] = {
                 UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
 };
 
-/* These metrics need the logs, as their harms do. Without logs, expectations on them are
- * skipped. */
+/* data.lost and followers.behind need access to the nodes' logs. If the driver cannot see the logs,
+ * expectations on these two metrics are skipped. */
 static const uint32_t row_needs[ROWS] = {[DATA] = KNOWS_LOGS, [FOLLOWERS] = KNOWS_LOGS};
 
-static struct value value(const void *state, const struct measures *measures, uint32_t row,
-                          const struct period *period)
+static struct value harm_metric_value(const void *state, const struct measures *measures,
+                                      uint32_t row, const struct period *period)
 {
     static const enum harm_id ids[ROWS] = {[RULES] = HARM_safety,
                                            [DATA] = HARM_data_lost,
@@ -56,7 +56,7 @@ static struct value value(const void *state, const struct measures *measures, ui
     return value_of(sign.length_ns < sign.ordinary_ns ? 0 : (double)sign.count);
 }
 
-static void finish(void *state, const struct cluster_state *cluster)
+static void save_final_harm_view(void *state, const struct cluster_state *cluster)
 {
     *(struct harm_view *)state = harm_view_of(cluster, NULL);
 }
@@ -66,6 +66,6 @@ const struct family family_harms = {
     .count = ROWS,
     .row_needs = row_needs,
     .state_size = sizeof(struct harm_view),
-    .finish = finish,
-    .value = value,
+    .finish = save_final_harm_view,
+    .value = harm_metric_value,
 };

@@ -5,10 +5,11 @@
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
-/* Short outages add up to a harm if they take over a third of the run, and longer than this many
+/* Short outages count as a harm if their total exceeds both a third of the run and this many
  * ordinary failovers. */
 enum { MANY_OUTAGES = 3 };
-/* A client's timeout excuses a wait only up to the default timeout of real clients. */
+/* A wait may be longer by the client's timeout without being a harm. Cap that allowance at the
+ * default timeout of real clients. */
 #define CLIENT_TIMEOUT_MAX_NS (10 * NS_PER_S)
 #define PRODUCER_TIMEOUT_MAX_NS (30 * NS_PER_S)
 
@@ -26,13 +27,13 @@ uint64_t quorum_start_ns(const struct scenario *scenario)
     return earliest_ns;
 }
 
-struct interval outage_of_episode(const struct harm_view *view, uint32_t position)
+struct interval leader_outage_interval(const struct harm_view *view, uint32_t position)
 {
     const struct episode *episodes;
     measures_episodes(view->measures, &episodes);
     struct interval outage = {episodes[position].begin_ns,
                               min_u64(episodes[position].end_ns, view->cluster->now_ns)};
-    /* Search for the quorum's start time only if the cold start looks too long. */
+    /* If the startup election looks too long, count it only from when a quorum had started. */
     if (position == 0 && outage.to_ns - outage.from_ns > harm_failover_ns(view, false))
         outage.from_ns = min_u64(quorum_start_ns(view->cluster->scenario), outage.to_ns);
     return outage;
@@ -43,11 +44,12 @@ bool short_outages_add_up(const struct harm_view *view)
     const struct episode *episodes;
     uint32_t count = measures_episodes(view->measures, &episodes);
     uint64_t all_ns = 0;
-    /* Without clients or partitions, the leader's outages stand for the clients' waits. */
+    /* Without clients or partitions there are no client waits to check, so look for a series of
+     * frequent leader outages instead. */
     bool stands_in = !view->cluster->scenario->client_count && !view->cluster->brokers;
     struct outage_series series = {0};
     for (uint32_t i = 0; count > MANY_OUTAGES && i < count; i++) {
-        struct interval outage = outage_of_episode(view, i);
+        struct interval outage = leader_outage_interval(view, i);
         all_ns += outage.to_ns - outage.from_ns;
         if (stands_in && i > 0 && outage.to_ns - outage.from_ns >= LONG_WAIT_NS &&
             outage_series_add(&series, outage, harm_failover_ns(view, false)))
@@ -71,7 +73,8 @@ const struct client_plan *flow_consumer(const struct scenario *scenario, struct 
     }
 }
 
-/* Returns the longest timeout among the flow's clients that wait for replies. */
+/* Returns the longest request timeout of the clients behind `id`: one client, or all producers of a
+ * partition. Clients that do not wait for replies are ignored. */
 static uint64_t flow_timeout_ns(const struct scenario *scenario, struct flow_id id)
 {
     if (flow_consumer(scenario, id))
@@ -91,7 +94,7 @@ static uint64_t flow_timeout_ns(const struct scenario *scenario, struct flow_id 
 }
 
 /* Returns the failover time plus, for a client, the interval until it sends its next request. */
-static uint64_t limit_without_timeout_ns(const struct harm_view *view, struct flow_id id)
+static uint64_t wait_limit_without_timeout_ns(const struct harm_view *view, struct flow_id id)
 {
     const struct scenario *scenario = view->cluster->scenario;
     uint64_t failover_ns = harm_failover_ns(view, view->cluster->brokers);
@@ -103,7 +106,7 @@ static uint64_t limit_without_timeout_ns(const struct harm_view *view, struct fl
 
 uint64_t flow_limit_ns(const struct harm_view *view, struct flow_id id)
 {
-    return limit_without_timeout_ns(view, id) + flow_timeout_ns(view->cluster->scenario, id);
+    return wait_limit_without_timeout_ns(view, id) + flow_timeout_ns(view->cluster->scenario, id);
 }
 
 static uint64_t overlap_ns(struct interval during, uint64_t from_ns, uint64_t to_ns)
@@ -144,11 +147,11 @@ static bool node_failed_during(const struct harm_view *view, struct interval dur
     return false;
 }
 
-/* A client that sent a request to an unresponsive node must also wait for its own timeout. The node
- * may have failed before the request was sent. */
+/* Extends the limit by the client's timeout if a node failed during the wait or shortly before it.
+ * A client that sent a request to an unresponsive node retries only after that timeout. */
 uint64_t wait_limit_ns(const struct harm_view *view, const struct service_wait *wait)
 {
-    uint64_t limit_ns = limit_without_timeout_ns(view, wait->flow);
+    uint64_t limit_ns = wait_limit_without_timeout_ns(view, wait->flow);
     struct interval during = {wait->from_ns - min_u64(wait->from_ns, limit_ns), wait->to_ns};
     bool excused = wait_length_ns(wait) > limit_ns && node_failed_during(view, during);
     return excused ? flow_limit_ns(view, wait->flow) : limit_ns;
@@ -159,7 +162,7 @@ uint64_t wait_explained_ns(const struct harm_view *view, const struct service_wa
     const struct interval during = {wait->from_ns, wait->to_ns};
     if (!node_failed_during(view, during))
         return 0;
-    /* A consumer's wait is for one partition, so the failovers of others do not excuse it. */
+    /* A consumer waits for one partition, so count no failovers of other partitions. */
     uint32_t partition = wait->flow.kind == FLOW_CONSUMER
                              ? flow_partition(measures_service(view->measures), wait->flow)
                              : ALL_PARTITIONS;
@@ -169,7 +172,8 @@ uint64_t wait_explained_ns(const struct harm_view *view, const struct service_wa
 
 /* Returns true if the client's requests kept failing for longer than an ordinary failover. The time
  * counts from the last start or end of a fault, plus the time that connections need to recover. */
-static bool kept_failing(const struct harm_view *view, const struct client_flow *client)
+static bool did_requests_keep_failing(const struct harm_view *view,
+                                      const struct client_flow *client)
 {
     const struct cluster_state *cluster = view->cluster;
     uint64_t from_ns = client->flow.since_ns;
@@ -187,16 +191,16 @@ uint64_t flow_waits_since_ns(const struct harm_view *view, struct flow_id id)
     const struct client_flow *client = client_flow_at(service, id);
     bool waits = client->flow.since_ns != NS_MAX &&
                  (!flow_has_stopped(view->cluster, id) || !client_was_served(service, id.number) ||
-                  kept_failing(view, client));
+                  did_requests_keep_failing(view, client));
     return waits ? client->flow.since_ns : NS_MAX;
 }
 
-uint32_t flow_subject(struct flow_id id)
+uint32_t flow_id_encode(struct flow_id id)
 {
     return id.number * FLOW_KINDS + id.kind;
 }
 
-struct flow_id flow_of_subject(uint32_t subject)
+struct flow_id flow_id_decode(uint32_t subject)
 {
     return (struct flow_id){subject / FLOW_KINDS, subject % FLOW_KINDS};
 }

@@ -18,31 +18,32 @@
 
 /* Returns the time by which a quorum of the initial voters has started. */
 uint64_t quorum_start_ns(const struct scenario *scenario);
-/* Returns the interval of the episode at this position. A long cold start is counted only from when
- * a majority of the voters had started. */
-struct interval outage_of_episode(const struct harm_view *view, uint32_t position);
+/* Returns the start and end of the run's leaderless period number `position` (0 is the startup
+ * election). A long startup is counted only from when a majority of the voters had started. */
+struct interval leader_outage_interval(const struct harm_view *view, uint32_t position);
 /* Returns true if the leader's outages together take so much of the run that they are a harm. */
 bool short_outages_add_up(const struct harm_view *view);
 
-/* Returns how long an ordinary failover may keep the flow waiting, including the client's
- * timeout. */
+/* Returns how long an ordinary failover may keep this client or partition waiting, including the
+ * client's request timeout. */
 uint64_t flow_limit_ns(const struct harm_view *view, struct flow_id id);
-/* Returns the limit for one wait: flow_limit_ns, or less if no failover explains the wait. */
+/* Returns how long this wait may last before it is a harm. The client's request timeout is included
+ * only if a node failure or an outage explains the wait. */
 uint64_t wait_limit_ns(const struct harm_view *view, const struct service_wait *wait);
 /* Returns how much of the wait is explained by leaders' outages and by the client's timeout. */
 uint64_t wait_explained_ns(const struct harm_view *view, const struct service_wait *wait);
-/* Returns when a client's flow began to wait, or NS_MAX if its last request succeeded or it has
- * stopped sending. A stopped client still counts as waiting if it was never served, or if its
- * requests kept failing under the current faults. */
+/* Returns when a client began to wait for a successful request, or NS_MAX if its last request
+ * succeeded or it has stopped sending. A stopped client still counts as waiting if it was never
+ * served, or if its requests kept failing under the current faults. */
 uint64_t flow_waits_since_ns(const struct harm_view *view, struct flow_id id);
 
-/* These encode a flow as the nonzero `subject` of a struct harm_sign, and decode it. */
-uint32_t flow_subject(struct flow_id id);
-struct flow_id flow_of_subject(uint32_t subject);
-/* Returns the flow's consumer, or NULL. A consumer's FLOW_COMMANDS stands for its requests to its
- * coordinator. */
+/* Convert a flow_id to and from the nonzero number that is stored in harm_sign.subject. */
+uint32_t flow_id_encode(struct flow_id id);
+struct flow_id flow_id_decode(uint32_t subject);
+/* Returns the consumer that `id` refers to, or NULL if it refers to a partition or another kind of
+ * client. For a consumer, FLOW_COMMANDS means its requests to the group coordinator. */
 const struct client_plan *flow_consumer(const struct scenario *scenario, struct flow_id id);
-/* Adds "the client", "client 2", "group billing" or the partition's name. */
+/* Appends a name for `id`: "the client", "client 2", "group billing" or the partition's name. */
 void flow_text(const struct scenario *scenario, struct flow_id id, struct text *text);
 
 #endif

@@ -1,10 +1,12 @@
 #include "sim/observe/harms/series.h"
 
-/* A series may exceed a tenth of the time by two ordinary failovers. Longer timeouts must not hide
- * it, so the excess is also limited to three outages of the measured mean length. Restarting three
- * nodes in turn causes no more than that. */
+/* A series of outages is a harm if it takes more than a tenth of the time plus an allowance of two
+ * ordinary failovers. Long election timeouts would inflate that allowance, so it is capped at three
+ * outages of the series' mean length. Three outages are what a rolling restart of three nodes can
+ * cause. */
 enum { TOLERATED_ONE_IN = 10, TOLERATED_FAILOVERS = 2, TOLERATED_OUTAGES = 3 };
-/* A few brief outages may fall close together by chance. */
+/* Never cap the allowance below this time: a few brief outages may fall close together by
+ * chance. */
 #define TOLERATED_BURST_NS (10 * NS_PER_S)
 
 bool outage_series_add(struct outage_series *series, struct interval outage, uint64_t limit_ns)

@@ -1,10 +1,10 @@
-/* Outages that are each short enough for an ordinary failover, but too frequent together. */
+/* Detects outages that are too frequent, although each is as short as an ordinary failover. */
 #ifndef SIM_OBSERVE_HARMS_SERIES_H
 #define SIM_OBSERVE_HARMS_SERIES_H
 
 #include "sim/base/interval.h"
 
-/* A run of recent outages. The series continues while they take more than a tenth of the time. */
+/* Consecutive outages that together take more than a tenth of the time since the first began. */
 struct outage_series {
     uint64_t from_ns, total_ns;
     uint64_t limit_ns; /* the highest limit of a single outage */

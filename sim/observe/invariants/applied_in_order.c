@@ -18,27 +18,28 @@ struct machines {
     struct machine of[RAFT_NODES_MAX + 1];
 };
 
-static void open(void *state, const struct cluster_state *cluster)
+static void reset_state_machines(void *state, const struct cluster_state *cluster)
 {
     struct machines *machines = state;
     memset(machines->of, 0, (cluster->node_count + 1) * sizeof *machines->of);
 }
 
 /* Returns the entry's command id, or 0 if the entry is not a command. */
-static uint64_t command_of(struct raft_entry entry)
+static uint64_t command_id_of(struct raft_entry entry)
 {
     return entry.id < RAFT_OWN ? entry.id : 0;
 }
 
 /* Advances the applied index to `to`, and reports a violation if that skips a required entry. */
-static void skip_entries_to(struct machine *machine, const struct cluster_state *cluster,
-                            const struct record *record, uint64_t to)
+static void advance_and_check_for_skips(struct machine *machine,
+                                        const struct cluster_state *cluster,
+                                        const struct record *record, uint64_t to)
 {
     const struct node_state *node = cluster->nodes[record->node];
     if (to >= machine->snapshot)
         machine->applied = max_u64(machine->applied, machine->snapshot);
     uint64_t index = machine->applied + 1, last = min_u64(to, node->view->last);
-    while (index <= last && !machine->every_entry && !command_of(node_entry(node, index)))
+    while (index <= last && !machine->every_entry && !command_id_of(node_entry(node, index)))
         index++;
     bool restarted = node->incarnation > 1 && machine->applied == machine->started;
     if (index <= last)
@@ -53,8 +54,8 @@ static void skip_entries_to(struct machine *machine, const struct cluster_state 
     machine->applied = max_u64(machine->applied, to);
 }
 
-static void on_apply(struct machine *machine, const struct cluster_state *cluster,
-                     const struct record *record)
+static void check_applied_entry(struct machine *machine, const struct cluster_state *cluster,
+                                const struct record *record)
 {
     const char *rule = invariant_applied_in_order.name, *name = node_name(cluster, record->node);
     const struct node_state *node = cluster->nodes[record->node];
@@ -69,18 +70,19 @@ static void on_apply(struct machine *machine, const struct cluster_state *cluste
                       "%s repeated entry %" PRIu64
                       ": its state machine was already at index %" PRIu64,
                       name, index, machine->applied);
-    skip_entries_to(machine, cluster, record, index - 1);
+    advance_and_check_for_skips(machine, cluster, record, index - 1);
     struct raft_entry entry = node_entry(node, index);
-    if (record->value != command_of(entry))
+    if (record->value != command_id_of(entry))
         cluster_break(cluster, rule, record->node, 0,
                       "%s applied command %" PRIu64 " as entry %" PRIu64
                       ", but its log has %" PRIu64 " there (0 is no command)",
-                      name, record->value, index, command_of(entry));
+                      name, record->value, index, command_id_of(entry));
     machine->every_entry |= entry.id == 0;
     machine->applied = max_u64(machine->applied, index);
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void check_apply_order(void *state, const struct cluster_state *cluster,
+                              const struct record *record)
 {
     struct machine *machine = &((struct machines *)state)->of[record->node];
     if (record->kind == RECORD_MACHINE_STARTED) {
@@ -89,14 +91,14 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     } else if (record->kind == RECORD_MACHINE_RESTORED) {
         machine->snapshot = record->index;
     } else if (record->kind == RECORD_MACHINE_APPLIED) {
-        on_apply(machine, cluster, record);
+        check_applied_entry(machine, cluster, record);
     } else if (record->kind == RECORD_APPLIED_BACK) {
         cluster_break(cluster, invariant_applied_in_order.name, record->node, 0,
                       "the applied index of %s went back from %" PRIu64 " to %" PRIu64
                       " without a restart",
                       node_name(cluster, record->node), record->value, record->index);
     } else if (machine->reported) {
-        skip_entries_to(machine, cluster, record, record->index);
+        advance_and_check_for_skips(machine, cluster, record, record->index);
     }
 }
 
@@ -110,6 +112,6 @@ const struct invariant invariant_applied_in_order = {
     .kinds = KINDS(RECORD_MACHINE_STARTED, RECORD_MACHINE_RESTORED, RECORD_MACHINE_APPLIED,
                    RECORD_APPLIED_BACK, RECORD_APPLIED),
     .state_size = sizeof(struct machines),
-    .open = open,
-    .observe = observe,
+    .open = reset_state_machines,
+    .observe = check_apply_order,
 };

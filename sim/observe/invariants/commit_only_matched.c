@@ -1,8 +1,8 @@
 /* Checks that a follower commits only entries that it has matched against its leader's log.
- * Committing more is harmless while the logs happen to agree. This rule finds that case, and
- * state-machine-safety finds the harmful one. A commit is checked only in the step that receives an
- * append, once the reply shows how far the logs matched. Other commits are skipped: a heartbeat or
- * vote may justify them by fields that raftsim cannot see, and a library may report them late. */
+ * Committing more does no damage while the logs happen to agree, so state-machine-safety would miss
+ * the bug. A commit is checked only if it happens in the step that receives an append, once the
+ * reply shows how far the logs matched. Other commits are skipped: a heartbeat or vote may justify
+ * them by fields that raftsim cannot see, and a library may report them late. */
 #include <string.h>
 
 #include "sim/observe/judge/chain.h"
@@ -21,14 +21,14 @@ struct followers {
     struct follower of[RAFT_NODES_MAX + 1];
 };
 
-static void open(void *state, const struct cluster_state *cluster)
+static void reset_followers(void *state, const struct cluster_state *cluster)
 {
     struct followers *followers = state;
     memset(followers->of, 0, (cluster->node_count + 1) * sizeof *followers->of);
 }
 
-static void on_request(struct follower *follower, const struct cluster_state *cluster,
-                       const struct record *record)
+static void track_leader_request(struct follower *follower, const struct cluster_state *cluster,
+                                 const struct record *record)
 {
     bool append = record->message == RAFT_MSG_APPEND;
     if (!append || record->index <= cluster->nodes[record->node]->view->last)
@@ -38,11 +38,13 @@ static void on_request(struct follower *follower, const struct cluster_state *cl
     follower->leader = record->peer;
 }
 
-/* Remembers a commit that the next reply must justify. Two cases need no check: an entry of the
- * leader's term proves that the log before it matches, and a commit from an earlier term may have
- * been learned from an earlier leader. */
-static void on_commit(struct follower *follower, const struct cluster_state *cluster,
-                      const struct record *record)
+/* Remembers a commit beyond the matched index, to be checked against the follower's next reply.
+ * Skips the check if the follower has an entry of the leader's term, which proves that the log
+ * before it matches. Also skips an index committed in an earlier term, which the follower may have
+ * learned from an earlier leader. */
+static void remember_unmatched_commit(struct follower *follower,
+                                      const struct cluster_state *cluster,
+                                      const struct record *record)
 {
     const struct node_state *node = cluster->nodes[record->node];
     if (follower->event == cluster->popped && record->index > follower->matched &&
@@ -51,8 +53,9 @@ static void on_commit(struct follower *follower, const struct cluster_state *clu
         follower->commit = record->index;
 }
 
-static void on_reply(struct follower *follower, const struct cluster_state *cluster,
-                     const struct record *record)
+static void check_commit_against_reply(struct follower *follower,
+                                       const struct cluster_state *cluster,
+                                       const struct record *record)
 {
     if (record->peer != follower->leader)
         return;
@@ -68,7 +71,8 @@ static void on_reply(struct follower *follower, const struct cluster_state *clus
                       (unsigned long long)follower->matched);
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void check_follower_commits(void *state, const struct cluster_state *cluster,
+                                   const struct record *record)
 {
     struct follower *follower = &((struct followers *)state)->of[record->node];
     uint64_t term = record->kind == RECORD_LOG ? cluster->nodes[record->node]->term : record->term;
@@ -82,11 +86,11 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     if (record->kind == RECORD_LOG)
         follower->matched = max_u64(follower->matched, record->value);
     else if (record->kind == RECORD_COMMITTED)
-        on_commit(follower, cluster, record);
+        remember_unmatched_commit(follower, cluster, record);
     else if (record->kind == RECORD_DELIVERED && !reply)
-        on_request(follower, cluster, record);
+        track_leader_request(follower, cluster, record);
     else if (record->kind == RECORD_SENT && reply)
-        on_reply(follower, cluster, record);
+        check_commit_against_reply(follower, cluster, record);
 }
 
 const struct invariant invariant_commit_only_matched = {
@@ -99,6 +103,6 @@ const struct invariant invariant_commit_only_matched = {
     .kinds = KINDS(RECORD_DELIVERED, RECORD_LOG, RECORD_COMMITTED, RECORD_SENT, RECORD_CRASHED),
     .messages = RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(SNAPSHOT) | RAFT_MSG_BIT(APPEND_REPLY),
     .state_size = sizeof(struct followers),
-    .open = open,
-    .observe = observe,
+    .open = reset_followers,
+    .observe = check_follower_commits,
 };

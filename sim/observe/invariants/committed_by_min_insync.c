@@ -1,19 +1,21 @@
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/judge/promise.h"
 
-/* The brokers that lost their disk or page cache. They still count as holding the records. */
+/* The brokers that lost their disk or page cache. This rule counts them as holding every record,
+ * because they may have held it before the loss. */
 struct losses {
     struct raft_set brokers;
 };
 
-static void open(void *state, const struct cluster_state *cluster)
+static void reset_storage_losses(void *state, const struct cluster_state *cluster)
 {
     (void)cluster;
     *(struct losses *)state = (struct losses){{{0}}};
 }
 
-static uint32_t count_holders(const struct losses *losses, const struct cluster_state *cluster,
-                              uint32_t partition, uint16_t replicas, const struct promise *promise)
+static uint32_t count_replicas_with_records(const struct losses *losses,
+                                            const struct cluster_state *cluster, uint32_t partition,
+                                            uint16_t replicas, const struct promise *promise)
 {
     const struct metadata_layout *layout = &cluster->scenario->layout;
     const struct replica *first = replica_at(brokers_of(cluster), partition, 0);
@@ -27,7 +29,8 @@ static uint32_t count_holders(const struct losses *losses, const struct cluster_
 }
 
 /* Chronik is not checked, because it reads min_insync_replicas but never enforces it. */
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void check_high_watermark_replication(void *state, const struct cluster_state *cluster,
+                                             const struct record *record)
 {
     struct losses *losses = state;
     if (record->kind == RECORD_CACHE_LOST ||
@@ -44,7 +47,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         return;
     struct promise promise =
         promise_of(broker_replica(cluster, record->node, partition), record->node, record->value);
-    uint32_t holders = count_holders(losses, cluster, partition, known->replicas, &promise);
+    uint32_t holders =
+        count_replicas_with_records(losses, cluster, partition, known->replicas, &promise);
     if (holders < least)
         cluster_break(
             cluster, invariant_committed_by_min_insync.name, record->node, 0,
@@ -62,6 +66,6 @@ const struct invariant invariant_committed_by_min_insync = {
     .needs = KNOWS_REPLICAS,
     .kinds = KINDS(RECORD_HIGH_WATERMARK, RECORD_STARTED, RECORD_CACHE_LOST),
     .state_size = sizeof(struct losses),
-    .open = open,
-    .observe = observe,
+    .open = reset_storage_losses,
+    .observe = check_high_watermark_replication,
 };

@@ -1,9 +1,10 @@
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/judge/observer.h"
 
-/* Checks a truncation. The step's write has not been issued yet, so the disk still holds the
- * removed entry. An entry that was not durable is skipped, because it cannot have been
- * acknowledged. The function is not inlined, to keep the common case of a growing log fast. */
+/* Reports a violation if a follower removed an entry that its leader also has. The truncation has
+ * not been written yet, so the disk still holds the removed entry. An entry that was not durable is
+ * skipped, because it cannot have been acknowledged. The function is not inlined, to keep the
+ * common case of a growing log fast. */
 __attribute__((noinline)) static void check_truncation(const struct cluster_state *cluster,
                                                        const struct record *record)
 {
@@ -24,7 +25,8 @@ __attribute__((noinline)) static void check_truncation(const struct cluster_stat
 }
 
 /* Only a log that ends up shorter is checked, because a library may rewrite the same entries. */
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void check_log_if_shortened(void *state, const struct cluster_state *cluster,
+                                   const struct record *record)
 {
     (void)state;
     if (record->value < chains_of(cluster)->logs[record->node].last_before)
@@ -37,5 +39,5 @@ const struct invariant invariant_cut_only_at_conflict = {
     .source = "Raft paper, figure 2: AppendEntries, step 3; figure 13, step 6",
     .needs = KNOWS_LOGS | KNOWS_DISKS,
     .kinds = KINDS(RECORD_LOG),
-    .observe = observe,
+    .observe = check_log_if_shortened,
 };

@@ -12,7 +12,8 @@ static const char *why_unclean_forbidden(const struct proposed_change *change)
     return "neither the topic nor a recent request of an operator allows an unclean election";
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void check_leader_comes_from_isr(void *state, const struct cluster_state *cluster,
+                                        const struct record *record)
 {
     (void)state;
     const struct proposed_change change = proposed_change_of(cluster, record);
@@ -25,13 +26,13 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     if (!(change.leader & change.after->isr))
         cluster_break(cluster, invariant_elect_from_isr.name, record->node, record->peer,
                       "%s leads %s, but is missing from the new ISR",
-                      contract_broker(cluster, record->peer).text,
-                      contract_partition(cluster, change.partition).text);
+                      contract_broker_name(cluster, record->peer).text,
+                      contract_partition_name(cluster, change.partition).text);
     else if (is_unclean && why_unclean_forbidden(&change))
         cluster_break(cluster, invariant_elect_from_isr.name, record->node, record->peer,
                       "%s was elected for %s from outside the ISR, although %s",
-                      contract_broker(cluster, record->peer).text,
-                      contract_partition(cluster, change.partition).text,
+                      contract_broker_name(cluster, record->peer).text,
+                      contract_partition_name(cluster, change.partition).text,
                       why_unclean_forbidden(&change));
 }
 
@@ -41,5 +42,5 @@ const struct invariant invariant_elect_from_isr = {
             "operator allows an unclean election",
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_CHANGE),
-    .observe = observe,
+    .observe = check_leader_comes_from_isr,
 };

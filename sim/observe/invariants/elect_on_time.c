@@ -1,6 +1,7 @@
 #include "sim/observe/judge/contract.h"
 
-/* Returns the replicas of which one must be elected, or 0 if the partition has a leader. */
+/* Returns the replicas that may become the partition's leader, as a bit mask. Returns 0 if the
+ * partition already has a leader or no replica is eligible. */
 static uint16_t electable_replicas(const struct controller_view *view, uint32_t partition)
 {
     const struct metadata_partition *is = &view->intended.partitions[partition];
@@ -14,22 +15,24 @@ static uint16_t electable_replicas(const struct controller_view *view, uint32_t 
                                                                                        : 0;
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void check_election_deadlines(void *state, const struct cluster_state *cluster,
+                                     const struct record *record)
 {
     const struct controller_view *view = view_of(cluster, record);
     for (uint32_t i = 0; i < view->applied->layout->partition_count; i++) {
         const struct metadata_partition *is = &view->intended.partitions[i];
         uint16_t candidates = electable_replicas(view, i);
-        const struct deadline *deadline = deadline_overdue(
+        const struct deadline *deadline = deadline_update_and_get_overdue(
             state, cluster, record, (struct deadline_update){i, candidates != 0, .starts = true});
         if (deadline)
-            deadline_report_missed(
-                cluster, &invariant_elect_on_time, deadline,
-                "%s %s, although its replica %s is unfenced%s", contract_partition(cluster, i).text,
-                is->assigned ? "got no leader" : "was not created",
-                contract_replica(cluster, i, candidates).text,
-                !is->assigned          ? ""
-                : candidates & is->isr ? " and in the ISR"
+            deadline_report_missed(cluster, &invariant_elect_on_time, deadline,
+                                   "%s %s, although its replica %s is unfenced%s",
+                                   contract_partition_name(cluster, i).text,
+                                   is->assigned ? "got no leader" : "was not created",
+                                   contract_first_replica_name(cluster, i, candidates).text,
+                                   !is->assigned ? ""
+                                   : candidates & is->isr
+                                       ? " and in the ISR"
                                        : " and the topic allows unclean elections");
     }
 }
@@ -39,7 +42,7 @@ const struct invariant invariant_elect_on_time = {
     .help = "a partition is created, and gets a leader, as soon as an unfenced replica may lead it",
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_ANSWERED),
-    .observe = observe,
+    .observe = check_election_deadlines,
     .state_size = sizeof(struct deadlines),
     .open = deadlines_open,
     .close = deadlines_close,

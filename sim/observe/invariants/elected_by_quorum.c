@@ -5,11 +5,12 @@
 
 struct electorate {
     struct map votes; /* (node, term) -> candidate; a vote for itself counts once durable */
-    /* (leader, term) pairs that depend on the leader's own vote, which was not yet durable. */
+    /* The (leader, term) of each election that was won only with the leader's own vote, before that
+     * vote was durable. */
     struct map awaited;
 };
 
-static void open(void *state, const struct cluster_state *cluster)
+static void reset_votes(void *state, const struct cluster_state *cluster)
 {
     struct electorate *electorate = state;
     (void)cluster;
@@ -17,8 +18,8 @@ static void open(void *state, const struct cluster_state *cluster)
     map_clear(&electorate->awaited);
 }
 
-static bool has_voted(const struct electorate *electorate, uint32_t id, uint64_t term,
-                      uint32_t candidate)
+static bool has_voted_for(const struct electorate *electorate, uint32_t id, uint64_t term,
+                          uint32_t candidate)
 {
     const uint64_t *vote = map_find(&electorate->votes, id, term);
     return vote && *vote == candidate;
@@ -27,7 +28,8 @@ static bool has_voted(const struct electorate *electorate, uint32_t id, uint64_t
 /* Returns the configuration by which a candidate must count votes. The paper uses the latest one in
  * the log, and the modelled libraries the latest committed one. A user's library reports which one
  * it uses. */
-static const struct raft_members *members_to_count(const struct cluster_state *cluster, uint32_t id)
+static const struct raft_members *election_configuration(const struct cluster_state *cluster,
+                                                         uint32_t id)
 {
     const struct node_state *node = cluster->nodes[id];
     bool latest = node->backend.build ? node->view->configured > node->view->commit
@@ -35,15 +37,16 @@ static const struct raft_members *members_to_count(const struct cluster_state *c
     return members_at(cluster, id, latest ? node->view->last : node->view->commit);
 }
 
-/* A candidate may win before its own vote is durable, as long as no other node learns of the
- * win. */
-static void on_election(struct electorate *electorate, const struct cluster_state *cluster,
-                        const struct record *record)
+/* Checks that a new leader has votes from a quorum. Its own vote need not be durable yet; in that
+ * case it is checked when another node starts to follow the leader. */
+static void check_winner_has_quorum(struct electorate *electorate,
+                                    const struct cluster_state *cluster,
+                                    const struct record *record)
 {
-    const struct raft_members *members = members_to_count(cluster, record->node);
+    const struct raft_members *members = election_configuration(cluster, record->node);
     struct raft_set voters = {{0}};
     for (uint32_t id = 1; id <= cluster->node_count; id++)
-        if (has_voted(electorate, id, record->term, record->node))
+        if (has_voted_for(electorate, id, record->term, record->node))
             raft_set_add(&voters, id);
     if (members_quorum(members, &voters))
         return;
@@ -60,11 +63,12 @@ static void on_election(struct electorate *electorate, const struct cluster_stat
                                          : "its configuration");
 }
 
-static void on_followed(const struct electorate *electorate, const struct cluster_state *cluster,
-                        const struct record *record)
+static void check_own_vote_is_durable(const struct electorate *electorate,
+                                      const struct cluster_state *cluster,
+                                      const struct record *record)
 {
     if (map_find(&electorate->awaited, record->peer, record->term) &&
-        !has_voted(electorate, record->peer, record->term, record->peer))
+        !has_voted_for(electorate, record->peer, record->term, record->peer))
         cluster_break(
             cluster, invariant_elected_by_quorum.name, record->peer, record->node,
             "%s follows %s, elected in term %llu by its own vote, which is not on its disk",
@@ -72,19 +76,20 @@ static void on_followed(const struct electorate *electorate, const struct cluste
             (unsigned long long)record->term);
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void track_votes_and_check_elections(void *state, const struct cluster_state *cluster,
+                                            const struct record *record)
 {
     struct electorate *electorate = state;
     bool own = record->peer == record->node;
     if (record->kind == RECORD_BECAME_LEADER)
-        on_election(electorate, cluster, record);
+        check_winner_has_quorum(electorate, cluster, record);
     else if (record->kind == RECORD_FOLLOWS && !own)
-        on_followed(electorate, cluster, record);
+        check_own_vote_is_durable(electorate, cluster, record);
     else if (record->kind == RECORD_DURABLE ? own : record->kind == RECORD_SENT && !record->reject)
         *map_put(&electorate->votes, record->node, record->term, 0) = record->peer;
 }
 
-static void close(void *state)
+static void free_votes(void *state)
 {
     struct electorate *electorate = state;
     map_close(&electorate->votes);
@@ -100,7 +105,7 @@ const struct invariant invariant_elected_by_quorum = {
     .kinds = KINDS(RECORD_SENT, RECORD_DURABLE, RECORD_BECAME_LEADER, RECORD_FOLLOWS),
     .messages = RAFT_MSG_BIT(VOTE_REPLY),
     .state_size = sizeof(struct electorate),
-    .open = open,
-    .observe = observe,
-    .close = close,
+    .open = reset_votes,
+    .observe = track_votes_and_check_elections,
+    .close = free_votes,
 };

@@ -11,8 +11,10 @@ static bool is_election_possible(const struct controller_view *view, uint32_t pa
            is->isr & metadata_at(0) && view_healthy_replicas(view, partition) & metadata_at(0);
 }
 
-/* A request expires if the partition's leader or ISR changes, or is about to change. */
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+/* Checks that a requested election happens in time. The check of a request is dropped if the
+ * partition's leader or ISR changes, or is about to change. */
+static void check_requested_elections(void *state, const struct cluster_state *cluster,
+                                      const struct record *record)
 {
     const struct controller_view *view = view_of(cluster, record);
     const struct elector_input *input = own_elector_of(cluster)->input;
@@ -22,16 +24,16 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         bool asks = input->kind == ELECTOR_ELECT && input->partition == i &&
                     (is->leader ? input->prefers : input->unclean) &&
                     is->leader == applied->leader && is->isr == applied->isr;
-        const struct deadline *deadline =
-            deadline_overdue(state, cluster, record,
-                             (struct deadline_update){i, is_election_possible(view, i), asks,
-                                                      (uint32_t)is->leader << 16U | is->isr});
+        const struct deadline *deadline = deadline_update_and_get_overdue(
+            state, cluster, record,
+            (struct deadline_update){i, is_election_possible(view, i), asks,
+                                     (uint32_t)is->leader << 16U | is->isr});
         if (deadline)
             deadline_report_missed(
                 cluster, &invariant_election_granted, deadline,
                 "an operator requested %s election for %s, but %s was not elected",
-                is->leader ? "a preferred" : "an unclean", contract_partition(cluster, i).text,
-                contract_replica(cluster, i, view_healthy_replicas(view, i)).text);
+                is->leader ? "a preferred" : "an unclean", contract_partition_name(cluster, i).text,
+                contract_first_replica_name(cluster, i, view_healthy_replicas(view, i)).text);
     }
 }
 
@@ -40,7 +42,7 @@ const struct invariant invariant_election_granted = {
     .help = "an operator's request for an election is granted if that is possible",
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_ANSWERED),
-    .observe = observe,
+    .observe = check_requested_elections,
     .state_size = sizeof(struct deadlines),
     .open = deadlines_open,
     .close = deadlines_close,

@@ -1,6 +1,7 @@
 #include "sim/observe/judge/contract.h"
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void check_fenced_before_register(void *state, const struct cluster_state *cluster,
+                                         const struct record *record)
 {
     (void)state;
     const struct metadata_command *command = own_elector_of(cluster)->source.command;
@@ -9,7 +10,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         cluster_break(cluster, invariant_fence_before_register.name, record->node, command->broker,
                       "%s was registered again while it was unfenced, so it keeps its leaderships "
                       "and its place in ISRs",
-                      contract_broker(cluster, command->broker).text);
+                      contract_broker_name(cluster, command->broker).text);
 }
 
 const struct invariant invariant_fence_before_register = {
@@ -17,5 +18,5 @@ const struct invariant invariant_fence_before_register = {
     .help = "a broker is fenced before it is registered again",
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_COMMAND),
-    .observe = observe,
+    .observe = check_fenced_before_register,
 };

@@ -1,6 +1,7 @@
 #include "sim/observe/judge/contract.h"
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void check_fencing_not_early(void *state, const struct cluster_state *cluster,
+                                    const struct record *record)
 {
     (void)state;
     const struct controller_view *view = view_of(cluster, record);
@@ -12,7 +13,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     cluster_break(cluster, invariant_fence_not_early.name, record->node, command->broker,
                   "%s was fenced only %s after %s, although the timeout is %s and it had neither "
                   "stopped nor restarted",
-                  contract_broker(cluster, command->broker).text,
+                  contract_broker_name(cluster, command->broker).text,
                   short_span(view_longest_silence_ns(view, command->broker)).text,
                   was_heard ? "its last heartbeat"
                             : "this controller's election, which starts a new session",
@@ -25,5 +26,5 @@ const struct invariant invariant_fence_not_early = {
         "a broker is fenced only if its session has expired, it is stopping, or it has restarted",
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_COMMAND),
-    .observe = observe,
+    .observe = check_fencing_not_early,
 };

@@ -1,15 +1,17 @@
 #include "sim/observe/judge/contract.h"
 
-/* The controller learns that a broker is stopping only from a heartbeat, so that deadline starts at
- * a heartbeat. */
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+/* Checks that a broker is fenced in time after its session expires or it asks to stop. In the
+ * second case the deadline starts at a heartbeat, which is how the controller learns of the
+ * stop. */
+static void check_fencing_deadlines(void *state, const struct cluster_state *cluster,
+                                    const struct record *record)
 {
     const struct controller_view *view = view_of(cluster, record);
     for (uint32_t id = 1; id <= view->applied->layout->broker_count; id++) {
         struct view_session session = view_session_of(view, id);
         uint64_t silence_ns = view_shortest_silence_ns(view, id);
         bool expired = silence_ns > view->options->timeout_ns;
-        const struct deadline *deadline = deadline_overdue(
+        const struct deadline *deadline = deadline_update_and_get_overdue(
             state, cluster, record,
             (struct deadline_update){id, view_is_unfenced(view, id) && (expired || session.stops),
                                      .starts = expired || contract_is_heartbeat_from(cluster, id)});
@@ -18,12 +20,12 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
                 cluster, &invariant_fence_on_time, deadline,
                 "%s was not fenced, although its registered incarnation sent no heartbeat "
                 "for %s and the timeout is %s",
-                contract_broker(cluster, id).text, short_span(silence_ns).text,
+                contract_broker_name(cluster, id).text, short_span(silence_ns).text,
                 short_duration(view->options->timeout_ns).text);
         else if (deadline && contract_is_heartbeat_from(cluster, id))
             deadline_report_missed(cluster, &invariant_fence_on_time, deadline,
                                    "%s was not fenced, although its heartbeats have \"stops\" set",
-                                   contract_broker(cluster, id).text);
+                                   contract_broker_name(cluster, id).text);
     }
 }
 
@@ -32,7 +34,7 @@ const struct invariant invariant_fence_on_time = {
     .help = "a broker is fenced once its session has expired or it asks to stop",
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_ANSWERED),
-    .observe = observe,
+    .observe = check_fencing_deadlines,
     .state_size = sizeof(struct deadlines),
     .open = deadlines_open,
     .close = deadlines_close,

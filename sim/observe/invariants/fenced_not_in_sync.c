@@ -5,15 +5,15 @@ struct fences {
     bool fresh; /* a broker is being fenced; check all partitions once the entry is applied */
 };
 
-static void open(void *state, const struct cluster_state *cluster)
+static void reset_fence_flag(void *state, const struct cluster_state *cluster)
 {
     (void)cluster;
     *(struct fences *)state = (struct fences){false};
 }
 
-/* Checks one partition's ISR. The last in-sync replica stays in the ISR when it is fenced, but does
- * not lead, because no other replica may lead later (ignoring KIP-966's eligible leader
- * replicas). */
+/* Reports a fenced broker in the partition's ISR. As an exception, the last in-sync replica may
+ * stay in the ISR if it does not lead: no other replica could become leader later (ignoring
+ * KIP-966's eligible leader replicas). */
 static void check_partition_isr(const struct cluster_state *cluster, uint32_t node,
                                 uint32_t partition)
 {
@@ -33,7 +33,8 @@ static void check_partition_isr(const struct cluster_state *cluster, uint32_t no
     }
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void check_no_fenced_broker_in_isr(void *state, const struct cluster_state *cluster,
+                                          const struct record *record)
 {
     struct fences *fences = state;
     if (record->kind == RECORD_PARTITION_CHANGED) {
@@ -43,8 +44,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     } else if (fences->fresh) {
         const struct metadata_layout *layout = &cluster->scenario->layout;
         for (uint32_t i = 0; i < layout->partition_count; i++)
-            /* With unclean elections, the next command elects the new leader, so skip those
-             * topics. */
+            /* Skip topics that allow unclean elections: a separate, later command elects their new
+             * leader. */
             if (!metadata_topic(layout, i)->unclean)
                 check_partition_isr(cluster, record->node, i);
         fences->fresh = false;
@@ -59,6 +60,6 @@ const struct invariant invariant_fenced_not_in_sync = {
     .needs = KNOWS_REPLICAS,
     .kinds = KINDS(RECORD_PARTITION_CHANGED, RECORD_BROKER_FENCED, RECORD_METADATA_APPLIED),
     .state_size = sizeof(struct fences),
-    .open = open,
-    .observe = observe,
+    .open = reset_fence_flag,
+    .observe = check_no_fenced_broker_in_isr,
 };

@@ -16,10 +16,12 @@ __attribute__((noinline)) static void check_leader_in_new_term(const struct clus
                       (unsigned long long)record->term);
 }
 
-/* A node may ignore a message of a higher term, for example within a lease or from a non-member, so
- * only accepted entries and term changes are checked. In term 0 a library may write its bootstrap
- * entries. */
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+/* Checks that a node adopts the term of the entries that it accepts, and that a leader steps down
+ * when its term rises. Messages are not checked: a node may ignore a higher term, for example
+ * within a lease or from a non-member. Nodes in term 0 are skipped, because a library may write its
+ * bootstrap entries then. */
+static void check_higher_term_adopted(void *state, const struct cluster_state *cluster,
+                                      const struct record *record)
 {
     (void)state;
     const struct node_state *node = cluster->nodes[record->node];
@@ -41,5 +43,5 @@ const struct invariant invariant_higher_term_adopted = {
     .source = "Raft paper, figure 2: rules for all servers",
     .needs = KNOWS_LOGS,
     .kinds = KINDS(RECORD_TERM, RECORD_LOG),
-    .observe = observe,
+    .observe = check_higher_term_adopted,
 };

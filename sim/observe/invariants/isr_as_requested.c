@@ -1,7 +1,9 @@
 #include "sim/observe/judge/contract.h"
 
-/* Returns true if the leader requested these ISR changes in the previous partition epoch. */
-static bool is_requested(const struct proposed_change *change, uint16_t added, uint16_t removed)
+/* Returns true if the leader requested these ISR changes in the partition epoch that the change
+ * replaces. */
+static bool was_isr_change_requested(const struct proposed_change *change, uint16_t added,
+                                     uint16_t removed)
 {
     const struct view_isr_request *requests = change->view->partitions[change->partition].requests;
     for (const struct view_isr_request *one = requests; one < requests + VIEW_ISR_REQUESTS; one++)
@@ -12,42 +14,44 @@ static bool is_requested(const struct proposed_change *change, uint16_t added, u
     return false;
 }
 
-static void check_new_partition(const struct cluster_state *cluster, const struct record *record,
-                                const struct proposed_change *change)
+static void check_initial_isr(const struct cluster_state *cluster, const struct record *record,
+                              const struct proposed_change *change)
 {
     uint16_t fenced =
         change->after->isr & (uint16_t)~view_unfenced_replicas(change->view, change->partition);
     uint16_t missing =
         view_healthy_replicas(change->view, change->partition) & (uint16_t)~change->after->isr;
     if (fenced || missing)
-        cluster_break(cluster, invariant_isr_as_requested.name, record->node, 0,
-                      "%s was created %s %s in its ISR, although that replica is %s",
-                      contract_partition(cluster, change->partition).text,
-                      fenced ? "with" : "without",
-                      contract_replica(cluster, change->partition, fenced ? fenced : missing).text,
-                      fenced ? "fenced or not registered" : "unfenced");
+        cluster_break(
+            cluster, invariant_isr_as_requested.name, record->node, 0,
+            "%s was created %s %s in its ISR, although that replica is %s",
+            contract_partition_name(cluster, change->partition).text, fenced ? "with" : "without",
+            contract_first_replica_name(cluster, change->partition, fenced ? fenced : missing).text,
+            fenced ? "fenced or not registered" : "unfenced");
 }
 
-static void check_members(const struct cluster_state *cluster, const struct record *record,
-                          const struct proposed_change *change)
+static void check_isr_change(const struct cluster_state *cluster, const struct record *record,
+                             const struct proposed_change *change)
 {
     uint16_t before = change->before->isr;
     uint16_t after = change->after->isr;
-    /* The rule elect-from-isr checks the leader. */
+    /* Ignore the leader joining the ISR: the rule elect-from-isr checks that. */
     uint16_t added = after & (uint16_t) ~(before | change->leader);
     uint16_t removed =
         before & (uint16_t)~after & view_healthy_replicas(change->view, change->partition);
-    if ((added || removed) && !is_requested(change, added, removed))
-        cluster_break(cluster, invariant_isr_as_requested.name, record->node, 0,
-                      "%s %s the ISR of %s, although its leader had not requested that in the "
-                      "current partition epoch, %u",
-                      contract_replica(cluster, change->partition, added ? added : removed).text,
-                      added ? "joined" : "was removed from",
-                      contract_partition(cluster, change->partition).text,
-                      change->before->partition_epoch);
+    if ((added || removed) && !was_isr_change_requested(change, added, removed))
+        cluster_break(
+            cluster, invariant_isr_as_requested.name, record->node, 0,
+            "%s %s the ISR of %s, although its leader had not requested that in the "
+            "current partition epoch, %u",
+            contract_first_replica_name(cluster, change->partition, added ? added : removed).text,
+            added ? "joined" : "was removed from",
+            contract_partition_name(cluster, change->partition).text,
+            change->before->partition_epoch);
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void check_proposed_isr(void *state, const struct cluster_state *cluster,
+                               const struct record *record)
 {
     (void)state;
     const struct proposed_change change = proposed_change_of(cluster, record);
@@ -55,11 +59,11 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         cluster_break(
             cluster, invariant_isr_as_requested.name, record->node, 0,
             "the ISR of %s was emptied, although its last member must stay even when it is fenced",
-            contract_partition(cluster, change.partition).text);
+            contract_partition_name(cluster, change.partition).text);
     else if (change.before->assigned)
-        check_members(cluster, record, &change);
+        check_isr_change(cluster, record, &change);
     else
-        check_new_partition(cluster, record, &change);
+        check_initial_isr(cluster, record, &change);
 }
 
 const struct invariant invariant_isr_as_requested = {
@@ -68,5 +72,5 @@ const struct invariant invariant_isr_as_requested = {
             "fencing, an unclean election or its leader's current request",
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_CHANGE),
-    .observe = observe,
+    .observe = check_proposed_isr,
 };

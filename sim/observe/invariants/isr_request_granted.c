@@ -9,9 +9,11 @@ static bool is_isr_change_due(const struct controller_view *view, uint32_t parti
            !(latest->isr & ~view_healthy_replicas(view, partition));
 }
 
-/* Rejects a change that keeps the old ISR. It makes the request stale, so the deadline check would
- * never catch it. */
-static void check_change(const struct cluster_state *cluster, const struct record *record)
+/* Reports a violation if the controller answers a valid ISR request with a change that keeps the
+ * old ISR. Such a change raises the partition epoch and so cancels the request's deadline, which
+ * would hide the violation. */
+static void check_change_updates_isr(const struct cluster_state *cluster,
+                                     const struct record *record)
 {
     const struct proposed_change change = proposed_change_of(cluster, record);
     const struct own_elector *own = own_elector_of(cluster);
@@ -28,18 +30,18 @@ static void check_change(const struct cluster_state *cluster, const struct recor
             return;
     cluster_break(cluster, invariant_isr_request_granted.name, record->node, 0,
                   "the leader of %s requested another ISR, but the change keeps the old one",
-                  contract_partition(cluster, change.partition).text);
+                  contract_partition_name(cluster, change.partition).text);
 }
 
-static void check_deadlines(void *state, const struct cluster_state *cluster,
-                            const struct record *record)
+static void check_isr_request_deadlines(void *state, const struct cluster_state *cluster,
+                                        const struct record *record)
 {
     const struct controller_view *view = view_of(cluster, record);
     const struct elector_input *input = own_elector_of(cluster)->input;
     for (uint32_t i = 0; i < view->applied->layout->partition_count; i++) {
         const struct metadata_partition *is = &view->intended.partitions[i];
         bool asks = input->kind == ELECTOR_ALTER_ISR && input->partition == i;
-        const struct deadline *deadline = deadline_overdue(
+        const struct deadline *deadline = deadline_update_and_get_overdue(
             state, cluster, record,
             (struct deadline_update){i, is_isr_change_due(view, i), asks, is->partition_epoch});
         if (deadline && asks)
@@ -48,7 +50,7 @@ static void check_deadlines(void *state, const struct cluster_state *cluster,
                 "the leader of %s requests to %s its ISR of %u (min_insync is %u), but no "
                 "change in partition epoch "
                 "%u was proposed",
-                contract_partition(cluster, i).text,
+                contract_partition_name(cluster, i).text,
                 input->isr == is->isr   ? "confirm"
                 : input->isr & ~is->isr ? "expand"
                                         : "shrink",
@@ -57,12 +59,13 @@ static void check_deadlines(void *state, const struct cluster_state *cluster,
     }
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void check_isr_requests_granted(void *state, const struct cluster_state *cluster,
+                                       const struct record *record)
 {
     if (record->kind == RECORD_ELECTOR_CHANGE)
-        check_change(cluster, record);
+        check_change_updates_isr(cluster, record);
     else
-        check_deadlines(state, cluster, record);
+        check_isr_request_deadlines(state, cluster, record);
 }
 
 const struct invariant invariant_isr_request_granted = {
@@ -70,7 +73,7 @@ const struct invariant invariant_isr_request_granted = {
     .help = "a leader's current request for an ISR of unfenced brokers is granted",
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_ANSWERED, RECORD_ELECTOR_CHANGE),
-    .observe = observe,
+    .observe = check_isr_requests_granted,
     .state_size = sizeof(struct deadlines),
     .open = deadlines_open,
     .close = deadlines_close,

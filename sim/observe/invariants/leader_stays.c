@@ -1,6 +1,7 @@
 #include "sim/observe/judge/contract.h"
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void check_healthy_leader_kept(void *state, const struct cluster_state *cluster,
+                                      const struct record *record)
 {
     (void)state;
     const struct proposed_change change = proposed_change_of(cluster, record);
@@ -13,8 +14,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         return;
     cluster_break(cluster, invariant_leader_stays.name, record->node, old,
                   "%s lost the leadership of %s although it was healthy, and %s",
-                  contract_broker(cluster, old).text,
-                  contract_partition(cluster, change.partition).text,
+                  contract_broker_name(cluster, old).text,
+                  contract_partition_name(cluster, change.partition).text,
                   !change.leader ? "no other broker got it"
                   : is_requested ? "the new leader is not the preferred replica"
                                  : "neither \"rebalance\" nor an operator asked for that");
@@ -26,5 +27,5 @@ const struct invariant invariant_leader_stays = {
             "operator's request",
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_CHANGE),
-    .observe = observe,
+    .observe = check_healthy_leader_kept,
 };

@@ -1,8 +1,9 @@
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/judge/observer.h"
 
-/* A leader may correct the match index of a follower that has lost those entries in a crash. */
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+/* Reports a match index that decreased, unless the follower lost those entries in a crash. */
+static void check_match_index_monotonic(void *state, const struct cluster_state *cluster,
+                                        const struct record *record)
 {
     (void)state;
     const struct log_chain *log = &chains_of(cluster)->logs[record->peer];
@@ -24,5 +25,5 @@ const struct invariant invariant_match_never_back = {
     .of_libraries = true,
     .needs = KNOWS_LOGS,
     .kinds = KINDS(RECORD_MATCH_INDEX),
-    .observe = observe,
+    .observe = check_match_index_monotonic,
 };

@@ -1,9 +1,11 @@
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/judge/observer.h"
 
-/* While the acknowledgement was on its way, the follower may have lost entries in a crash, or a
- * newer leader may have replaced them. */
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+/* Checks that the follower's log matches the leader's up to a raised match index. Skips the check
+ * if the follower may have lost the entries since it acknowledged them, in a crash or to a leader
+ * of a later term. */
+static void check_match_index_against_log(void *state, const struct cluster_state *cluster,
+                                          const struct record *record)
 {
     (void)state;
     const struct log_chain *log = &chains_of(cluster)->logs[record->peer];
@@ -35,5 +37,5 @@ const struct invariant invariant_match_on_follower = {
     .of_libraries = true,
     .needs = KNOWS_LOGS,
     .kinds = KINDS(RECORD_MATCH_INDEX),
-    .observe = observe,
+    .observe = check_match_index_against_log,
 };

@@ -29,9 +29,10 @@ static uint32_t first_differing_node(const struct cluster_state *cluster,
     return id;
 }
 
-/* Checks that the node's configuration matches its log. This also runs at elections, because a node
- * that keeps the configuration of a truncated entry emits no `members` record. A step records its
- * election before its log changes, so the check is skipped if the same step changed the log. */
+/* Checks that the node's configuration matches its log. The check also runs at elections, to catch
+ * a node that kept the configuration of a truncated entry and so reported no change. At an election
+ * it is skipped if the same step changed the log, because the log change is traced only
+ * afterwards. */
 static void check_members_match_log(const struct cluster_state *cluster,
                                     const struct record *record)
 {
@@ -85,7 +86,8 @@ static void report_wrong_voter(const struct cluster_state *cluster, const struct
                       name, counts, peer, peer, part);
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void check_membership_event(void *state, const struct cluster_state *cluster,
+                                   const struct record *record)
 {
     (void)state;
     if (record->kind == RECORD_CAMPAIGN)
@@ -103,5 +105,5 @@ const struct invariant invariant_members_as_logged = {
     .needs = KNOWS_LOGS,
     .kinds = KINDS(RECORD_MEMBERS, RECORD_CAMPAIGN, RECORD_BECAME_CANDIDATE, RECORD_BECAME_LEADER,
                    RECORD_WRONG_VOTER),
-    .observe = observe,
+    .observe = check_membership_event,
 };

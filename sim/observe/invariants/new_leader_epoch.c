@@ -1,6 +1,7 @@
 #include "sim/observe/judge/contract.h"
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void check_leader_epoch_bumped(void *state, const struct cluster_state *cluster,
+                                      const struct record *record)
 {
     (void)state;
     const struct proposed_change change = proposed_change_of(cluster, record);
@@ -8,8 +9,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         change.after->leader_epoch == change.before->leader_epoch)
         cluster_break(cluster, invariant_new_leader_epoch.name, record->node, 0,
                       "the leader of %s changed from %u to %u without \"new_leader_epoch\"",
-                      contract_partition(cluster, change.partition).text, change.before->leader,
-                      change.after->leader);
+                      contract_partition_name(cluster, change.partition).text,
+                      change.before->leader, change.after->leader);
 }
 
 const struct invariant invariant_new_leader_epoch = {
@@ -17,5 +18,5 @@ const struct invariant invariant_new_leader_epoch = {
     .help = "the leader epoch rises whenever the leader changes",
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_CHANGE),
-    .observe = observe,
+    .observe = check_leader_epoch_bumped,
 };

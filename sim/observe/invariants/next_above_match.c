@@ -1,6 +1,7 @@
 #include "sim/observe/judge/observer.h"
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void check_next_index_above_match(void *state, const struct cluster_state *cluster,
+                                         const struct record *record)
 {
     (void)state;
     if (record->index <= record->value)
@@ -20,5 +21,5 @@ const struct invariant invariant_next_above_match = {
     .of_libraries = true,
     .needs = KNOWS_LOGS,
     .kinds = KINDS(RECORD_NEXT_INDEX),
-    .observe = observe,
+    .observe = check_next_index_above_match,
 };

@@ -3,7 +3,8 @@
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/judge/observer.h"
 
-/* A library may report its commit index late, so an entry that another node holds counts too. */
+/* Returns true if the leader may have committed an entry of its term. A library may report its
+ * commit index late, so it is enough that another running node holds such an entry. */
 static bool may_have_committed_in_term(const struct cluster_state *cluster, uint32_t leader)
 {
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
@@ -39,9 +40,10 @@ static void check_first_change_in_term(const struct cluster_state *cluster,
                   (unsigned long long)index);
 }
 
-/* A new leader may inherit several uncommitted changes, so only those that it appends are
- * checked. */
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+/* Checks that a leader appends a membership change only after the previous one is committed.
+ * Changes that it inherited are not checked: several of those may be uncommitted. */
+static void check_one_change_at_a_time(void *state, const struct cluster_state *cluster,
+                                       const struct record *record)
 {
     (void)state;
     const struct node_state *node = cluster->nodes[record->node];
@@ -68,5 +70,5 @@ const struct invariant invariant_one_change_at_a_time = {
     .source = "Ongaro's thesis, section 4.1",
     .needs = KNOWS_LOGS,
     .kinds = KINDS(RECORD_LOG),
-    .observe = observe,
+    .observe = check_one_change_at_a_time,
 };

@@ -2,7 +2,8 @@
 
 #include "sim/observe/judge/contract.h"
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void check_registered_incarnation(void *state, const struct cluster_state *cluster,
+                                         const struct record *record)
 {
     (void)state;
     const struct controller_view *view = view_of(cluster, record);
@@ -15,7 +16,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     if (is_older || !command->incarnation || command->incarnation > max_u64(newest, registered))
         cluster_break(cluster, invariant_register_newer.name, record->node, command->broker,
                       "%s was registered with incarnation %" PRIu64 ", but %s incarnation %" PRIu64,
-                      contract_broker(cluster, command->broker).text, command->incarnation,
+                      contract_broker_name(cluster, command->broker).text, command->incarnation,
                       is_older ? "it was already registered with" : "its newest heartbeat has",
                       is_older ? registered : newest);
 }
@@ -26,5 +27,5 @@ const struct invariant invariant_register_newer = {
             "one than before",
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_COMMAND),
-    .observe = observe,
+    .observe = check_registered_incarnation,
 };

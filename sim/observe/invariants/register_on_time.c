@@ -2,7 +2,8 @@
 
 #include "sim/observe/judge/contract.h"
 
-/* Like Kafka, an elector may refuse a new incarnation until the old one's session has expired. */
+/* Returns true if the controller must now register the broker's new incarnation. As in Kafka, it
+ * may refuse until the old incarnation's session has expired. */
 static bool is_registration_due(const struct controller_view *view, uint32_t broker)
 {
     const struct metadata_broker *known = &view->intended.brokers[broker];
@@ -13,19 +14,20 @@ static bool is_registration_due(const struct controller_view *view, uint32_t bro
             (known->fenced && view->now_ns > heard_ns + view->options->timeout_ns));
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void check_registration_deadlines(void *state, const struct cluster_state *cluster,
+                                         const struct record *record)
 {
     const struct controller_view *view = view_of(cluster, record);
     for (uint32_t id = 1; id <= view->applied->layout->broker_count; id++) {
         bool is_heartbeat = contract_is_heartbeat_from(cluster, id);
-        const struct deadline *deadline = deadline_overdue(
+        const struct deadline *deadline = deadline_update_and_get_overdue(
             state, cluster, record,
             (struct deadline_update){id, is_registration_due(view, id), .starts = is_heartbeat});
         if (deadline && is_heartbeat)
-            deadline_report_missed(cluster, &invariant_register_on_time, deadline,
-                                   "%s sends heartbeats with incarnation %" PRIu64
-                                   ", but was not registered",
-                                   contract_broker(cluster, id).text, view->brokers[id].newest);
+            deadline_report_missed(
+                cluster, &invariant_register_on_time, deadline,
+                "%s sends heartbeats with incarnation %" PRIu64 ", but was not registered",
+                contract_broker_name(cluster, id).text, view->brokers[id].newest);
     }
 }
 
@@ -34,7 +36,7 @@ const struct invariant invariant_register_on_time = {
     .help = "a new incarnation is registered once the session of the old one has ended",
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_ANSWERED),
-    .observe = observe,
+    .observe = check_registration_deadlines,
     .state_size = sizeof(struct deadlines),
     .open = deadlines_open,
     .close = deadlines_close,

@@ -12,19 +12,20 @@ static bool is_unfence_due(const struct controller_view *view, uint32_t broker)
            heartbeat->applied >= registered->epoch;
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void check_unfencing_deadlines(void *state, const struct cluster_state *cluster,
+                                      const struct record *record)
 {
     const struct controller_view *view = view_of(cluster, record);
     for (uint32_t id = 1; id <= view->applied->layout->broker_count; id++) {
         bool is_heartbeat = contract_is_heartbeat_from(cluster, id);
-        const struct deadline *deadline = deadline_overdue(
+        const struct deadline *deadline = deadline_update_and_get_overdue(
             state, cluster, record,
             (struct deadline_update){id, is_unfence_due(view, id), .starts = is_heartbeat});
         if (deadline && is_heartbeat)
             deadline_report_missed(
                 cluster, &invariant_unfence_on_time, deadline,
                 "%s is alive and has applied its epoch %" PRIu64 ", but was not unfenced",
-                contract_broker(cluster, id).text, view->applied->brokers[id].epoch);
+                contract_broker_name(cluster, id).text, view->applied->brokers[id].epoch);
     }
 }
 
@@ -33,7 +34,7 @@ const struct invariant invariant_unfence_on_time = {
     .help = "a registered broker is unfenced once it has applied its own registration",
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_ANSWERED),
-    .observe = observe,
+    .observe = check_unfencing_deadlines,
     .state_size = sizeof(struct deadlines),
     .open = deadlines_open,
     .close = deadlines_close,

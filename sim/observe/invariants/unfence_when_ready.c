@@ -2,7 +2,8 @@
 
 #include "sim/observe/judge/contract.h"
 
-static void add_reason(const struct controller_view *view, uint32_t broker, struct text *text)
+static void append_why_not_ready(const struct controller_view *view, uint32_t broker,
+                                 struct text *text)
 {
     const struct metadata_broker *registered = &view->applied->brokers[broker];
     struct view_session session = view_session_of(view, broker);
@@ -22,7 +23,8 @@ static void add_reason(const struct controller_view *view, uint32_t broker, stru
                  short_span(view->now_ns - session.heard_ns).text);
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void check_unfenced_broker_is_ready(void *state, const struct cluster_state *cluster,
+                                           const struct record *record)
 {
     (void)state;
     const struct controller_view *view = view_of(cluster, record);
@@ -31,10 +33,10 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         view_may_unfence(view, command->broker))
         return;
     struct text reason = {0};
-    add_reason(view, command->broker, &reason);
+    append_why_not_ready(view, command->broker, &reason);
     cluster_break(cluster, invariant_unfence_when_ready.name, record->node, command->broker,
-                  "%s was unfenced although %s", contract_broker(cluster, command->broker).text,
-                  text_of(&reason));
+                  "%s was unfenced although %s",
+                  contract_broker_name(cluster, command->broker).text, text_of(&reason));
     text_close(&reason);
 }
 
@@ -44,5 +46,5 @@ const struct invariant invariant_unfence_when_ready = {
             "is not stopping",
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_COMMAND),
-    .observe = observe,
+    .observe = check_unfenced_broker_is_ready,
 };

@@ -10,10 +10,12 @@ struct voters {
     struct voter of[RAFT_NODES_MAX + 1];
 };
 
-/* Checks that a starting node has the vote on its disk. A vote that the disk lost is not the node's
- * mistake. This function and the next are not inlined, to keep the check of each write cheap. */
+/* Checks that a starting node restores the vote that its disk holds. A vote that the disk lost is
+ * not the node's mistake. This function and the next are not inlined, to keep the check of each
+ * write cheap. */
 __attribute__((noinline)) static void
-on_start(struct voter *voter, const struct cluster_state *cluster, const struct record *record)
+check_vote_restored_at_start(struct voter *voter, const struct cluster_state *cluster,
+                             const struct record *record)
 {
     const struct node_state *node = cluster->nodes[record->node];
     *voter = (struct voter){.term = node->disk.durable.term,
@@ -26,9 +28,9 @@ on_start(struct voter *voter, const struct cluster_state *cluster, const struct 
                       node_name(cluster, voter->vote));
 }
 
-__attribute__((noinline)) static void on_no_vote(const struct voter *voter,
-                                                 const struct cluster_state *cluster,
-                                                 const struct record *record)
+__attribute__((noinline)) static void check_vote_not_cleared(const struct voter *voter,
+                                                             const struct cluster_state *cluster,
+                                                             const struct record *record)
 {
     if (record->kind == RECORD_VOTED && voter->reports_votes)
         cluster_break(cluster, invariant_vote_never_back.name, record->node, 0,
@@ -41,15 +43,17 @@ __attribute__((noinline)) static void on_no_vote(const struct voter *voter,
                       node_name(cluster, voter->vote));
 }
 
-/* A vote that changes to another candidate is checked by one-vote-per-term instead, because some
- * libraries store the leader that they follow as their vote. */
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+/* Checks that a node does not clear its vote within a term. A vote that changes to another
+ * candidate is left to the rule one-vote-per-term, because some libraries store the leader that
+ * they follow as their vote. */
+static void check_vote_is_kept(void *state, const struct cluster_state *cluster,
+                               const struct record *record)
 {
     struct voter *voter = &((struct voters *)state)->of[record->node];
     if (record->kind == RECORD_STARTED) {
-        on_start(voter, cluster, record);
+        check_vote_restored_at_start(voter, cluster, record);
     } else if (!record->peer) {
-        on_no_vote(voter, cluster, record);
+        check_vote_not_cleared(voter, cluster, record);
     } else if (record->kind == RECORD_VOTED) {
         voter->reports_votes = true;
     } else {
@@ -65,5 +69,5 @@ const struct invariant invariant_vote_never_back = {
     .needs = KNOWS_DISKS,
     .kinds = KINDS(RECORD_VOTED, RECORD_DURABLE, RECORD_STARTED),
     .state_size = sizeof(struct voters),
-    .observe = observe,
+    .observe = check_vote_is_kept,
 };

@@ -17,7 +17,7 @@ struct candidacies {
     struct candidacy of[RAFT_NODES_MAX + 1];
 };
 
-static void open(void *state, const struct cluster_state *cluster)
+static void reset_candidacies(void *state, const struct cluster_state *cluster)
 {
     struct candidacies *candidacies = state;
     memset(candidacies->of, 0, (cluster->node_count + 1) * sizeof *candidacies->of);
@@ -29,33 +29,35 @@ static struct log_end log_end_of(const struct node_state *node)
     return (struct log_end){node->backend.entry(node->raft, last).term, last};
 }
 
-static bool is_older(struct log_end a, struct log_end b)
+static bool is_less_up_to_date(struct log_end a, struct log_end b)
 {
     return a.term != b.term ? a.term < b.term : a.index < b.index;
 }
 
-/* After a crash a node may campaign in the same term again, with a shorter log. A request of either
- * campaign may arrive, so the newer log counts. */
-static void on_campaign(struct candidacy *candidacy, const struct node_state *node, uint64_t term)
+/* Remembers the candidate's last log entry. After a crash, a node may campaign again in the same
+ * term with a shorter log. A voter may answer either request, so keep the more up-to-date log. */
+static void remember_candidate_log(struct candidacy *candidacy, const struct node_state *node,
+                                   uint64_t term)
 {
     struct log_end log = log_end_of(node);
-    if (term > candidacy->term || (term == candidacy->term && is_older(candidacy->log, log)))
+    if (term > candidacy->term ||
+        (term == candidacy->term && is_less_up_to_date(candidacy->log, log)))
         *candidacy = (struct candidacy){term, log};
 }
 
 /* Checks a vote against the actual logs, which also catches a candidate that overstates its log.
  * The check tolerates libraries that compare only the durable part of the voter's log, write the
  * candidate's entries late, or store the leader as their vote. */
-static void on_vote(const struct candidacy *candidacy, const struct cluster_state *cluster,
-                    const struct record *record)
+static void check_candidate_log(const struct candidacy *candidacy,
+                                const struct cluster_state *cluster, const struct record *record)
 {
     const struct node_state *voter = cluster->nodes[record->node];
     struct log_end own = log_end_of(voter);
-    if (!is_older(candidacy->log, own) || voter->view->lead == record->peer)
+    if (!is_less_up_to_date(candidacy->log, own) || voter->view->lead == record->peer)
         return;
     struct log_end stored = {log_last_term(&voter->disk.log), voter->disk.log.last};
-    if (!is_older(candidacy->log, stored) ||
-        !is_older(log_end_of(cluster->nodes[record->peer]), own))
+    if (!is_less_up_to_date(candidacy->log, stored) ||
+        !is_less_up_to_date(log_end_of(cluster->nodes[record->peer]), own))
         return;
     cluster_break(cluster, invariant_vote_up_to_date.name, record->node, record->peer,
                   "%s voted in term %llu for %s, whose log ended with entry %llu of term %llu; its "
@@ -66,13 +68,14 @@ static void on_vote(const struct candidacy *candidacy, const struct cluster_stat
                   (unsigned long long)own.term);
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void track_campaign_or_check_vote(void *state, const struct cluster_state *cluster,
+                                         const struct record *record)
 {
     struct candidacy *candidacy = &((struct candidacies *)state)->of[record->peer];
     if (record->peer == record->node)
-        on_campaign(candidacy, cluster->nodes[record->node], record->term);
+        remember_candidate_log(candidacy, cluster->nodes[record->node], record->term);
     else if (candidacy->term == record->term && record->term > 0)
-        on_vote(candidacy, cluster, record);
+        check_candidate_log(candidacy, cluster, record);
 }
 
 const struct invariant invariant_vote_up_to_date = {
@@ -82,6 +85,6 @@ const struct invariant invariant_vote_up_to_date = {
     .needs = KNOWS_LOGS | KNOWS_DISKS,
     .kinds = KINDS(RECORD_VOTED),
     .state_size = sizeof(struct candidacies),
-    .open = open,
-    .observe = observe,
+    .open = reset_candidacies,
+    .observe = track_campaign_or_check_vote,
 };

@@ -2,7 +2,8 @@
 
 #include "sim/observe/judge/contract.h"
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void check_controller_caught_up(void *state, const struct cluster_state *cluster,
+                                       const struct record *record)
 {
     (void)state;
     const struct controller_view *view = view_of(cluster, record);
@@ -18,5 +19,5 @@ const struct invariant invariant_wait_for_index = {
     .help = "a new controller proposes nothing before it has applied all earlier entries",
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_COMMAND),
-    .observe = observe,
+    .observe = check_controller_caught_up,
 };

@@ -14,14 +14,15 @@ struct proposed_change proposed_change_of(const struct cluster_state *cluster,
                                     metadata_bit(view->applied->layout, partition, record->peer)};
 }
 
-struct contract_name contract_broker(const struct cluster_state *cluster, uint32_t broker)
+struct contract_name contract_broker_name(const struct cluster_state *cluster, uint32_t broker)
 {
     struct contract_name name;
     snprintf(name.text, sizeof name.text, "%.30s (broker %u)", node_name(cluster, broker), broker);
     return name;
 }
 
-struct contract_name contract_partition(const struct cluster_state *cluster, uint32_t partition)
+struct contract_name contract_partition_name(const struct cluster_state *cluster,
+                                             uint32_t partition)
 {
     struct contract_name name;
     snprintf(name.text, sizeof name.text, "%.40s (partition %u)",
@@ -29,11 +30,12 @@ struct contract_name contract_partition(const struct cluster_state *cluster, uin
     return name;
 }
 
-struct contract_name contract_replica(const struct cluster_state *cluster, uint32_t partition,
-                                      uint16_t set)
+struct contract_name contract_first_replica_name(const struct cluster_state *cluster,
+                                                 uint32_t partition, uint16_t set)
 {
     must(set != 0);
-    return contract_broker(cluster, metadata_first(&cluster->scenario->layout, partition, 0, set));
+    return contract_broker_name(cluster,
+                                metadata_first(&cluster->scenario->layout, partition, 0, set));
 }
 
 bool contract_is_heartbeat_from(const struct cluster_state *cluster, uint32_t broker)
@@ -70,8 +72,10 @@ void deadlines_open(void *state, const struct cluster_state *cluster)
     deadlines->items = allocate(deadlines->count, sizeof *deadlines->items);
 }
 
-const struct deadline *deadline_overdue(void *state, const struct cluster_state *cluster,
-                                        const struct record *record, struct deadline_update update)
+const struct deadline *deadline_update_and_get_overdue(void *state,
+                                                       const struct cluster_state *cluster,
+                                                       const struct record *record,
+                                                       struct deadline_update update)
 {
     const struct deadlines *deadlines = state;
     const struct controller_view *view = view_of(cluster, record);

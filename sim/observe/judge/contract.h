@@ -1,7 +1,8 @@
-/* Helpers for the rules that check a user's elector against the contract in docs/own-elector.md. A
- * rule on a command runs before the controller view includes the command. A rule on a partition
- * change runs after the view includes it. A deadline rule runs after each answer of the active
- * controller. */
+/* Helpers for the rules that check a user's elector (its controller logic) against the contract in
+ * docs/own-elector.md. The rules read struct controller_view, raftsim's copy of what the controller
+ * knows. A rule that checks a command runs before the command is added to that view. A rule that
+ * checks a partition change runs after the change is added. A rule with a deadline runs after each
+ * answer of the active controller. */
 #ifndef SIM_OBSERVE_JUDGE_CONTRACT_H
 #define SIM_OBSERVE_JUDGE_CONTRACT_H
 
@@ -33,16 +34,17 @@ struct proposed_change {
 struct proposed_change proposed_change_of(const struct cluster_state *cluster,
                                           const struct record *record);
 
-/* These return names such as "b2 (broker 2)" and "orders/0 (partition 3)". They include the number
- * because the elector protocol uses only numbers. */
+/* The next functions return names such as "b2 (broker 2)" and "orders/0 (partition 3)". The names
+ * include the number because the elector protocol uses only numbers. */
 struct contract_name {
     char text[100];
 };
-struct contract_name contract_broker(const struct cluster_state *cluster, uint32_t broker);
-struct contract_name contract_partition(const struct cluster_state *cluster, uint32_t partition);
+struct contract_name contract_broker_name(const struct cluster_state *cluster, uint32_t broker);
+struct contract_name contract_partition_name(const struct cluster_state *cluster,
+                                             uint32_t partition);
 /* Returns the name of the first replica in `set`, which must not be empty. */
-struct contract_name contract_replica(const struct cluster_state *cluster, uint32_t partition,
-                                      uint16_t set);
+struct contract_name contract_first_replica_name(const struct cluster_state *cluster,
+                                                 uint32_t partition, uint16_t set);
 
 /* ---- commands that are due ---- */
 
@@ -69,10 +71,13 @@ struct deadline_update {
     bool starts;    /* this call may start the deadline */
     uint32_t stamp; /* the deadline is cancelled when this value changes */
 };
-/* Updates one deadline of the record's node. Returns it if the command has been due for longer than
- * the grace period and the elector is idle. Otherwise returns NULL. */
-const struct deadline *deadline_overdue(void *state, const struct cluster_state *cluster,
-                                        const struct record *record, struct deadline_update update);
+/* Starts, keeps or cancels the deadline of one broker or partition on the controller record->node.
+ * Returns the deadline if the command has been due for longer than the grace period and the elector
+ * is idle. Otherwise returns NULL. */
+const struct deadline *deadline_update_and_get_overdue(void *state,
+                                                       const struct cluster_state *cluster,
+                                                       const struct record *record,
+                                                       struct deadline_update update);
 /* Reports a violation with this message and the delay, and blames the call that started the
  * deadline. */
 __attribute__((format(printf, 4, 5))) void

@@ -1,4 +1,5 @@
-/* The state that the observers of one run derive from its records and share with each other. */
+/* The state that the observers of one run derive from its trace events and share with each
+ * other. */
 #ifndef SIM_OBSERVE_JUDGE_OBSERVERS_H
 #define SIM_OBSERVE_JUDGE_OBSERVERS_H
 

@@ -19,7 +19,8 @@ bool broker_runs(const struct cluster_state *cluster, uint32_t id)
     return node->running && (!node->held || (node->blocked && node->holds == 0));
 }
 
-/* Kafka's leader waits for the whole ISR, Chronik's for a number of followers. */
+/* Returns true if the replicas in `present` are enough to acknowledge an acks=all write. Kafka's
+ * leader waits for the whole ISR, Chronik's for a fixed number of followers. */
 static bool has_enough_replicas(const struct cluster_state *cluster,
                                 const struct replica_group *group, uint16_t present)
 {
@@ -77,12 +78,13 @@ bool partition_can_fail_over(const struct partition_health *health,
     return false;
 }
 
-/* ---- silence ---- */
+/* ---- why a broker's heartbeats stopped ---- */
 
-/* Estimates when the silence began. A fault such as packet loss or a flapping link may be much
- * older than the silence, so the start is limited by the session timeout. If the links have been
- * down since the first missed heartbeat, that gives the exact time, even across a controller
- * change, which restarts all sessions. */
+/* Estimates when the controller stopped hearing from the broker. A fault such as packet loss may
+ * have begun much earlier, so the estimate goes back at most one session timeout and check
+ * interval. If the links have been down since the first missed heartbeat, the time when they went
+ * down is used instead. That time is right even after a controller change, which restarts all
+ * sessions. */
 struct silence_cause broker_silence_cause(const struct partition_health *health,
                                           const struct cluster_state *cluster, uint32_t broker,
                                           uint32_t elector)
@@ -111,9 +113,10 @@ struct silence_cause broker_silence_cause(const struct partition_health *health,
     return (struct silence_cause){max_u64(fault_ns, exact ? apart->from_ns : earliest_ns), cut};
 }
 
-/* ---- records ---- */
+/* ---- trace events ---- */
 
-static void update_separations(struct partition_health *health, const struct cluster_state *cluster)
+static void update_controller_reachability(struct partition_health *health,
+                                           const struct cluster_state *cluster)
 {
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
         struct separation *apart = &health->separations[id];
@@ -125,9 +128,9 @@ static void update_separations(struct partition_health *health, const struct clu
     }
 }
 
-/* Updates the set of brokers with hung disks, and returns false if the deed cannot affect it. The
- * set is kept here because an action's record precedes its effect, and a heal may end only part of
- * a fault. */
+/* Updates the set of brokers with hung disks, and returns false if this action cannot affect the
+ * set. The set is tracked here because an action is traced before it takes effect, and because a
+ * heal may end a fault on only some nodes. */
 static bool update_hung_disks(struct partition_health *health, const struct cluster_state *cluster,
                               const struct deed *deed)
 {
@@ -155,11 +158,11 @@ bool partition_health_observe(struct partition_health *health, const struct clus
                update_hung_disks(health, cluster, &cluster->deeds[record->value]);
     if (record->kind == RECORD_EFFECTIVE) {
         health->controller = record->node;
-        update_separations(health, cluster);
+        update_controller_reachability(health, cluster);
         return false;
     }
     if (record->kind == RECORD_LINKS)
-        update_separations(health, cluster);
+        update_controller_reachability(health, cluster);
     return true;
 }
 

@@ -16,7 +16,7 @@ struct partition_health {
     struct separation *separations; /* indexed by broker */
     bool *acks_all; /* per topic: true if a producer uses acks=all, or there is no producer */
     size_t separation_room, topic_room;
-    uint32_t controller;  /* the effective Raft leader, or 0 */
+    uint32_t controller;  /* the acting Raft leader, or 0 */
     struct raft_set hung; /* brokers whose data disk hangs */
 };
 
@@ -33,7 +33,8 @@ struct replica_group {
         RECORD_ACTION_BEGIN, RECORD_ACTION_END
 
 void partition_health_open(struct partition_health *health, const struct cluster_state *cluster);
-/* Handles one of PARTITION_HEALTH_RECORDS. Returns true if leader_state may have changed. */
+/* Handles a trace event of a kind in PARTITION_HEALTH_RECORDS. Returns true if the result of
+ * leader_state may have changed for any partition. */
 bool partition_health_observe(struct partition_health *health, const struct cluster_state *cluster,
                               const struct record *record);
 void partition_health_close(struct partition_health *health);

@@ -15,8 +15,8 @@ struct raft_set quorum_holders(const struct cluster_state *cluster, uint32_t nod
 
 /* Returns true if the holders are a quorum of a configuration that the node replaced in this step.
  * One step may commit a change, apply it, commit more under the new members, and apply the next. */
-static bool is_quorum_in_step(const struct cluster_state *cluster, uint32_t node,
-                              const struct raft_set *holders)
+static bool is_quorum_of_replaced_config(const struct cluster_state *cluster, uint32_t node,
+                                         const struct raft_set *holders)
 {
     const struct log_chain *log = &chains_of(cluster)->logs[node];
     uint64_t configured = cluster->nodes[node]->view->configured;
@@ -32,19 +32,20 @@ bool quorum_holds(const struct cluster_state *cluster, uint32_t node, uint64_t i
     const struct log_chain *log = &chains_of(cluster)->logs[node];
     struct raft_set holders = quorum_holders(cluster, node, index);
     return members_quorum(health_members(cluster, node), &holders) ||
-           is_quorum_in_step(cluster, node, &holders) ||
+           is_quorum_of_replaced_config(cluster, node, &holders) ||
            (index <= log->replicated &&
             chain_at(cluster, node, log->replicated) == log->replicated_chain);
 }
 
-/* Remembers the last entry that a quorum of the old members holds. A library may commit entries at
- * once but report them in parts, so the leader may still report these after the change. */
+/* At a membership change, remembers the last entry that a quorum of the old members holds. A
+ * library may report one commit in several parts, so it may report entries up to this one as
+ * committed after the change. */
 static void save_replicated_index(struct log_chain *log, const struct cluster_state *cluster,
                                   uint32_t node)
 {
     for (uint64_t index = log->last; index > log->commit; index--) {
         struct raft_set holders = quorum_holders(cluster, node, index);
-        if (is_quorum_in_step(cluster, node, &holders)) {
+        if (is_quorum_of_replaced_config(cluster, node, &holders)) {
             log->replicated = index;
             log->replicated_chain = chain_at(cluster, node, index);
             return;
@@ -52,7 +53,8 @@ static void save_replicated_index(struct log_chain *log, const struct cluster_st
     }
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void track_configuration_change(void *state, const struct cluster_state *cluster,
+                                       const struct record *record)
 {
     struct chains *chains = state;
     struct log_chain *log = &chains->logs[record->node];
@@ -65,7 +67,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 void quorum_open(const struct cluster_state *cluster)
 {
     if (cluster_knows(cluster, KNOWS_LOGS | KNOWS_DISKS))
-        cluster_subscribe(
-            cluster, KINDS(RECORD_MEMBERS, RECORD_STARTED),
-            (struct subscription){.observe = observe, .state = cluster->observers->chains});
+        cluster_subscribe(cluster, KINDS(RECORD_MEMBERS, RECORD_STARTED),
+                          (struct subscription){.observe = track_configuration_change,
+                                                .state = cluster->observers->chains});
 }

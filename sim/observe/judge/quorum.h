@@ -1,5 +1,6 @@
-/* Checks whether an entry of a node's log is on the disks of a quorum. It allows for a node that
- * counts the copies before a membership change and reports the commit after it. */
+/* Checks whether an entry of a node's log is on the disks of a quorum. A quorum of the old
+ * configuration can be enough, because a node may count the copies before a membership change and
+ * report the commit after it. */
 #ifndef SIM_OBSERVE_JUDGE_QUORUM_H
 #define SIM_OBSERVE_JUDGE_QUORUM_H
 
@@ -8,11 +9,13 @@
 /* Returns the nodes whose disks hold the entry at this index of the node's log. */
 struct raft_set quorum_holders(const struct cluster_state *cluster, uint32_t node, uint64_t index);
 
-/* Returns true if the entry's holders form a quorum of a configuration that the node used in its
- * last step, or formed one of an earlier configuration when the node left it. */
+/* Returns true if the entry is on the disks of a quorum. Any configuration that the node used in
+ * its last step counts. So does an earlier configuration, if a quorum of it held the entry when the
+ * node switched to the next. */
 bool quorum_holds(const struct cluster_state *cluster, uint32_t node, uint64_t index);
 
-/* Subscribes to the records. Call it after chains_open and before the invariants subscribe. */
+/* Subscribes to membership changes and node starts. Call it after chains_open and before the
+ * invariants subscribe. */
 void quorum_open(const struct cluster_state *cluster);
 
 #endif

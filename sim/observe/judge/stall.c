@@ -2,11 +2,11 @@
 
 /* Clients notice a second without a commit, however long the election timeout is. */
 #define NOTICEABLE_STALL_NS NS_PER_S
-/* Allow several heartbeats without a reply. After a lost heartbeat the reply comes only with the
- * next one, although a command would commit at once. */
+/* Report a stall only after 3 unanswered heartbeats: one lost heartbeat does not mean that the
+ * leader cannot commit. */
 enum { ROUNDS_UNANSWERED = 3 };
 
-static uint64_t node_timeout_ns(const struct scenario *scenario, uint32_t id)
+static uint64_t max_election_timeout_ns(const struct scenario *scenario, uint32_t id)
 {
     const struct raft_options *options = &scenario->nodes[id].options;
     return raft_longest_timeout(options) * timer_unit_ns(options);
@@ -16,18 +16,19 @@ uint64_t longest_timeout_ns(const struct scenario *scenario)
 {
     uint64_t longest_ns = 0;
     for (uint32_t id = 1; id <= scenario->node_count; id++)
-        longest_ns = max_u64(longest_ns, node_timeout_ns(scenario, id));
+        longest_ns = max_u64(longest_ns, max_election_timeout_ns(scenario, id));
     return longest_ns;
 }
 
-/* Steps down from the longest timeout while at least half of the voters have a shorter one. */
+/* Returns the median of the voters' maximum election timeouts. Starts at `longest_ns` and moves to
+ * the next shorter timeout while at least half of the voters have a shorter one. */
 static uint64_t median_timeout_ns(const struct scenario *scenario, uint64_t longest_ns)
 {
     for (uint64_t median_ns = longest_ns, next_ns;; median_ns = next_ns) {
         uint32_t shorter = 0;
         next_ns = 0;
         for (uint32_t id = 1; id <= scenario->node_count; id++) {
-            uint64_t timeout_ns = node_timeout_ns(scenario, id);
+            uint64_t timeout_ns = max_election_timeout_ns(scenario, id);
             if (timeout_ns >= median_ns || !members_vote(&scenario->members, id))
                 continue;
             shorter++;
@@ -56,17 +57,18 @@ static uint64_t commit_wait_ns(const struct scenario *scenario,
     return 4 * min_u64(half_ns, NS_MAX / 8);
 }
 
-static uint64_t usual_wait_ns(const struct scenario *scenario)
+static uint64_t usual_commit_wait_ns(const struct scenario *scenario)
 {
     return commit_wait_ns(scenario, distribution_median);
 }
 
-/* Returns the usual wait plus the shortest election timeout, which is also the limit for a disk
- * write. The result never exceeds the longest election timeout. */
+/* Returns the longest pause of a leader that is not an outage: the usual commit wait plus the
+ * shortest election timeout, which is also the limit for a disk write. The result is capped at the
+ * longest election timeout. */
 static uint64_t tolerated_pause_ns(const struct cluster_state *cluster,
                                    const struct scenario *scenario, uint64_t longest_ns)
 {
-    return min_u64(cluster->shortest_timeout_ns + usual_wait_ns(scenario), longest_ns);
+    return min_u64(cluster->shortest_timeout_ns + usual_commit_wait_ns(scenario), longest_ns);
 }
 
 void stall_open(struct stall_watch *stall, const struct cluster_state *cluster)
@@ -75,7 +77,7 @@ void stall_open(struct stall_watch *stall, const struct cluster_state *cluster)
     *stall = (struct stall_watch){
         .timeout_ns = longest_ns,
         .typical_timeout_ns = median_timeout_ns(cluster->scenario, longest_ns),
-        .usual_ns = usual_wait_ns(cluster->scenario),
+        .usual_ns = usual_commit_wait_ns(cluster->scenario),
         .tolerated_pause_ns = tolerated_pause_ns(cluster, cluster->scenario, longest_ns)};
     if (cluster->yardstick)
         stall->tolerated_pause_ns = min_u64(
@@ -113,9 +115,9 @@ bool stall_is_watching(const struct stall_watch *stall, const struct cluster_sta
     return id == stall->leader && cluster->nodes[id]->view->term == stall->term;
 }
 
-/* Returns since when the leader has had a backlog of work, or NS_MAX. Commands and heartbeats that
- * queue in a busy node leave no record, so the backlog represents their wait. Sending nothing is
- * not a stall by itself: a leader with a slow clock would still commit at once. */
+/* Returns since when the leader has had queued work, or NS_MAX. Commands and heartbeats that wait
+ * in a busy node's queue are not traced, so this time is used as the start of their wait. A leader
+ * that just sends nothing is not stalled: with a slow clock, it would still commit at once. */
 static uint64_t backlog_since_ns(const struct stall_watch *stall,
                                  const struct cluster_state *cluster)
 {
@@ -173,8 +175,8 @@ static uint64_t half_unanswered_since_ns(const struct cluster_state *cluster,
     return since_ns;
 }
 
-/* Returns true if replies can be recognized. A user's library need not label them, and then only
- * its commits are checked. */
+/* Returns true if replies to the leader can be recognized. A user's library need not label its
+ * messages by kind. Without labels, stalls are detected from commits alone. */
 static bool replies_are_labelled(const struct cluster_state *cluster)
 {
     const uint64_t *fates = cluster->stream->fates;

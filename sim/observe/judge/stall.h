@@ -15,12 +15,12 @@ struct stall_watch {
     uint64_t waiting_ns;          /* since when entries have waited without any commit, or NS_MAX */
     uint64_t behind_ns, noted_ns; /* start of the leader's backlog, as saved at time noted_ns */
     uint64_t timeout_ns;          /* the longest election timeout of any node */
-    uint64_t typical_timeout_ns;  /* the longest election timeout of the median voter */
+    uint64_t typical_timeout_ns;  /* election timeout (upper end) of the median voter */
     uint64_t heartbeat_ns;        /* the leader's heartbeat interval */
     uint64_t usual_ns; /* a wait up to this length is normal for the network and the disks */
     uint64_t tolerated_pause_ns; /* usual_ns plus the shortest election timeout */
-    /* A longer wait for a commit or for replies is an outage. Both limits are at most
-     * tolerated_pause_ns. */
+    /* The leader counts as stalled if it waits longer than this for a commit, or for replies. Both
+     * limits are at most tolerated_pause_ns. */
     uint64_t commit_limit_ns, reply_limit_ns;
 };
 
@@ -31,7 +31,8 @@ void stall_watch_leader(struct stall_watch *stall, const struct cluster_state *c
 /* Returns true if the node is the watched leader and is still in the same term. */
 bool stall_is_watching(const struct stall_watch *stall, const struct cluster_state *cluster,
                        uint32_t id);
-/* Saves when the leader's backlog began. Call it before a crash or the end of a fault clears it. */
+/* Saves the time since which the leader has had queued work. Call it before a crash or the end of a
+ * fault clears that queue. */
 void stall_save_backlog(struct stall_watch *stall, const struct cluster_state *cluster);
 void stall_appended(struct stall_watch *stall, const struct cluster_state *cluster);
 void stall_committed(struct stall_watch *stall, const struct cluster_state *cluster,
@@ -57,7 +58,7 @@ static inline uint64_t stall_rounds_ns(const struct stall_watch *stall, uint32_t
 
 /* Returns the longest election timeout of any node. */
 uint64_t longest_timeout_ns(const struct scenario *scenario);
-/* Returns the longest election timeout of the median voter. */
+/* Returns the median, over the voters, of the upper end of the election timeout range. */
 uint64_t typical_timeout_ns(const struct scenario *scenario);
 
 #endif

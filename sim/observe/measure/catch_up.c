@@ -26,12 +26,12 @@ static uint64_t highest_commit(const struct cluster_state *cluster)
     return commit;
 }
 
-static uint64_t committed_since(const struct cluster_state *cluster, uint64_t index)
+static uint64_t entries_committed_since(const struct cluster_state *cluster, uint64_t index)
 {
     return max_u64(highest_commit(cluster), index) - index;
 }
 
-static struct catch_up *open_catch_up_of(const struct catch_ups *all, uint32_t node)
+static struct catch_up *ongoing_catch_up_of(const struct catch_ups *all, uint32_t node)
 {
     return all->open[node] ? &all->items[all->open[node] - 1] : NULL;
 }
@@ -43,7 +43,7 @@ static void end_snapshot_transfer(struct catch_ups *all, const struct cluster_st
     if (snapshot_transfer->end_ns != NS_MAX)
         return;
     snapshot_transfer->end_ns = cluster->now_ns;
-    snapshot_transfer->written = committed_since(cluster, one->sent_commit);
+    snapshot_transfer->written = entries_committed_since(cluster, one->sent_commit);
 }
 
 static void end_catch_up(struct catch_ups *all, const struct cluster_state *cluster,
@@ -61,8 +61,10 @@ static void begin_round(const struct cluster_state *cluster, struct catch_up *on
     one->round_index = highest_commit(cluster);
 }
 
-/* Ends the round if the follower has applied enough. A round that a snapshot completed does not
- * count as quick, because it does not show that the follower can keep up with the log. */
+/* Starts the next catch-up round once the follower has applied the current round's target, and ends
+ * the catch-up if the round took at most an election timeout. That time rule is not used if a
+ * snapshot completed the round: a snapshot does not show that the follower can keep up with the
+ * log. */
 static void advance_round(struct catch_ups *all, const struct cluster_state *cluster,
                           struct catch_up *one, uint64_t applied, bool by_log)
 {
@@ -88,11 +90,12 @@ static void on_snapshot_restored(struct catch_ups *all, const struct cluster_sta
         end_catch_up(all, cluster, one, CATCH_UP_DONE);
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void track_catch_up_progress(void *state, const struct cluster_state *cluster,
+                                    const struct record *record)
 {
     struct catch_ups *all = state;
-    struct catch_up *one =
-        open_catch_up_of(all, record->kind == RECORD_SNAPSHOT_FAILED ? record->peer : record->node);
+    struct catch_up *one = ongoing_catch_up_of(
+        all, record->kind == RECORD_SNAPSHOT_FAILED ? record->peer : record->node);
     if (!one)
         return;
     if (record->kind == RECORD_APPLIED)
@@ -105,7 +108,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         end_snapshot_transfer(all, cluster, one);
 }
 
-static void subscribe(struct catch_ups *all, const struct cluster_state *cluster)
+static void start_tracking_catch_ups(struct catch_ups *all, const struct cluster_state *cluster)
 {
     size_t size = cluster->node_count + 1u;
     all->open = make_room(all->open, &all->open_room, size, sizeof *all->open);
@@ -113,7 +116,7 @@ static void subscribe(struct catch_ups *all, const struct cluster_state *cluster
     cluster_subscribe(
         cluster,
         KINDS(RECORD_APPLIED, RECORD_SNAPSHOT_RESTORED, RECORD_SNAPSHOT_FAILED, RECORD_CRASHED),
-        (struct subscription){.observe = observe, .state = all});
+        (struct subscription){.observe = track_catch_up_progress, .state = all});
 }
 
 static struct catch_up *begin_catch_up(struct catch_ups *all, const struct cluster_state *cluster,
@@ -135,8 +138,8 @@ void catch_ups_observe_sent(void *state, const struct cluster_state *cluster,
     if (!cluster->nodes[record->peer]->running)
         return;
     if (all->count == 0)
-        subscribe(all, cluster);
-    struct catch_up *one = open_catch_up_of(all, record->peer);
+        start_tracking_catch_ups(all, cluster);
+    struct catch_up *one = ongoing_catch_up_of(all, record->peer);
     if (one) {
         struct snapshot_transfer *last = &all->snapshot_transfers[one->snapshot_transfer];
         uint64_t first = cluster->nodes[record->node]->view->first;
@@ -163,11 +166,12 @@ void catch_ups_observe_sent(void *state, const struct cluster_state *cluster,
                                    .end_ns = NS_MAX};
 }
 
-/* Returns true if the follower had already applied the whole snapshot. A leader may send one while
- * the follower's reply is in flight. In an idle cluster, no later record would end that
- * catch-up. */
-static bool snapshot_was_needless(const struct catch_ups *all, const struct cluster_state *cluster,
-                                  const struct catch_up *one)
+/* Returns true if the follower had already applied everything in the snapshot. A leader may send
+ * such a snapshot while the follower's reply is in flight. This needs its own check, because in an
+ * idle cluster no later event would end the catch-up. */
+static bool was_snapshot_unnecessary(const struct catch_ups *all,
+                                     const struct cluster_state *cluster,
+                                     const struct catch_up *one)
 {
     return cluster_knows(cluster, KNOWS_LOGS) && one->lag == 0 &&
            cluster->nodes[one->node]->applied >=
@@ -177,14 +181,14 @@ static bool snapshot_was_needless(const struct catch_ups *all, const struct clus
 void catch_ups_finish(struct catch_ups *all, const struct cluster_state *cluster)
 {
     for (uint32_t id = 1; all->count && id <= cluster->node_count; id++) {
-        struct catch_up *one = open_catch_up_of(all, id);
+        struct catch_up *one = ongoing_catch_up_of(all, id);
         if (!one)
             continue;
         one->end_ns = cluster->now_ns;
-        one->lag = committed_since(cluster, cluster->nodes[id]->applied);
+        one->lag = entries_committed_since(cluster, cluster->nodes[id]->applied);
         if (!members_have(&cluster->members, id))
             end_catch_up(all, cluster, one, CATCH_UP_NODE_GONE);
-        else if (snapshot_was_needless(all, cluster, one)) {
+        else if (was_snapshot_unnecessary(all, cluster, one)) {
             end_catch_up(all, cluster, one, CATCH_UP_DONE);
             one->end_ns = all->snapshot_transfers[one->snapshot_transfer].end_ns =
                 all->snapshot_transfers[one->snapshot_transfer].sent_ns;

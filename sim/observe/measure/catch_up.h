@@ -23,8 +23,8 @@ enum catch_up_end { CATCH_UP_OPEN, CATCH_UP_DONE, CATCH_UP_NODE_GONE };
 
 /* The period from the first snapshot sent to a running follower until it has caught up. Progress is
  * measured in rounds, as in section 4.2.1 of Ongaro's dissertation. A round ends when the follower
- * has applied what was committed at its start. A round that fits in an election timeout is the
- * last. */
+ * has applied what was committed at its start. The follower has caught up once a round takes no
+ * longer than an election timeout. */
 struct catch_up {
     uint32_t node;
     enum catch_up_end end;
@@ -48,8 +48,8 @@ struct catch_ups {
 };
 
 void catch_ups_open(struct catch_ups *all);
-/* Handles RECORD_SNAPSHOT_SENT. The first call subscribes to the other records, so a run without
- * snapshots does no work per applied entry. */
+/* Handles RECORD_SNAPSHOT_SENT. The other trace events are subscribed to only at the first
+ * snapshot, so a run without snapshots does no work per applied entry. */
 void catch_ups_observe_sent(void *state, const struct cluster_state *cluster,
                             const struct record *record);
 void catch_ups_finish(struct catch_ups *all, const struct cluster_state *cluster);

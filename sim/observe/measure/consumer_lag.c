@@ -4,7 +4,7 @@
 
 #include "sim/cluster/brokers/state.h"
 
-void lag_add(struct consumer_lag *lag, uint32_t number, uint64_t produced_ns)
+void lag_on_record_produced(struct consumer_lag *lag, uint32_t number, uint64_t produced_ns)
 {
     if (lag->first > lag->end / 2) {
         lag->end -= lag->first;
@@ -16,7 +16,7 @@ void lag_add(struct consumer_lag *lag, uint32_t number, uint64_t produced_ns)
         (struct unread_record){.produced_ns = produced_ns, .number = number, .reach = number};
 }
 
-static size_t position_after(const struct consumer_lag *lag, uint32_t number)
+static size_t first_position_after_record(const struct consumer_lag *lag, uint32_t number)
 {
     size_t low = lag->first, high = lag->end;
     while (low < high) {
@@ -31,18 +31,19 @@ static size_t position_after(const struct consumer_lag *lag, uint32_t number)
 
 static struct unread_record *find_record(const struct consumer_lag *lag, uint32_t number)
 {
-    size_t after = position_after(lag, number);
+    size_t after = first_position_after_record(lag, number);
     return after > lag->first && lag->items[after - 1].number == number ? &lag->items[after - 1]
                                                                         : NULL;
 }
 
-void lag_store(struct consumer_lag *lag, uint32_t number, uint64_t offset)
+void lag_on_record_stored(struct consumer_lag *lag, uint32_t number, uint64_t offset)
 {
     lag->highest_stored = (uint32_t)max_u64(lag->highest_stored, number);
-    /* A record that was received may be stored again, and may then be the last of a batch. */
+    /* Add the record back if the consumer has already received it. A broker may store it again, and
+     * lag_on_records_received must find it if it is the last record of a fetched batch. */
     if (!find_record(lag, number)) {
-        lag_add(lag, UINT32_MAX, NS_MAX);
-        size_t at = position_after(lag, number);
+        lag_on_record_produced(lag, UINT32_MAX, NS_MAX);
+        size_t at = first_position_after_record(lag, number);
         memmove(lag->items + at + 1, lag->items + at, (lag->end - 1 - at) * sizeof *lag->items);
         lag->items[at] = (struct unread_record){.produced_ns = NS_MAX, .number = number};
     }
@@ -51,8 +52,8 @@ void lag_store(struct consumer_lag *lag, uint32_t number, uint64_t offset)
     record->reach = lag->highest_stored;
 }
 
-/* A live cluster's logs are not visible, so there a record counts as stored once it is
- * acknowledged. */
+/* Returns true if the partition's log holds the record. The logs of real servers are not visible,
+ * so there a record counts as stored once it is acknowledged. */
 static bool is_stored(const struct consumer_lag *lag, const struct cluster_state *cluster,
                       const struct unread_record *record)
 {
@@ -66,7 +67,8 @@ static bool is_stored(const struct consumer_lag *lag, const struct cluster_state
            replica_record_at(log, record->end - 1)->record == record->number;
 }
 
-uint64_t lag_receive(struct consumer_lag *lag, const struct cluster_state *cluster, uint32_t number)
+uint64_t lag_on_records_received(struct consumer_lag *lag, const struct cluster_state *cluster,
+                                 uint32_t number)
 {
     const struct unread_record *found = find_record(lag, number);
     if (!found)
@@ -74,7 +76,7 @@ uint64_t lag_receive(struct consumer_lag *lag, const struct cluster_state *clust
     const struct unread_record last = *found;
     uint32_t producer = produced_at(cluster->brokers, number)->client;
     uint64_t oldest_ns = last.produced_ns;
-    size_t kept = position_after(lag, last.reach);
+    size_t kept = first_position_after_record(lag, last.reach);
     for (size_t i = kept; i-- > lag->first;) {
         const struct unread_record *record = &lag->items[i];
         bool stored = is_stored(lag, cluster, record);

@@ -18,12 +18,12 @@ struct consumer_lag {
     uint32_t highest_stored;
 };
 
-void lag_add(struct consumer_lag *lag, uint32_t number, uint64_t produced_ns);
-void lag_store(struct consumer_lag *lag, uint32_t number, uint64_t offset);
-/* Removes the records up to this one. Returns the produce time of the oldest record received, or
- * NS_MAX if the consumer had already received them. */
-uint64_t lag_receive(struct consumer_lag *lag, const struct cluster_state *cluster,
-                     uint32_t number);
+void lag_on_record_produced(struct consumer_lag *lag, uint32_t number, uint64_t produced_ns);
+void lag_on_record_stored(struct consumer_lag *lag, uint32_t number, uint64_t offset);
+/* Marks record `number` and the records before it as received. Returns the produce time of the
+ * oldest of them, or NS_MAX if the consumer had already received them. */
+uint64_t lag_on_records_received(struct consumer_lag *lag, const struct cluster_state *cluster,
+                                 uint32_t number);
 /* Returns the produce time of the oldest unread record that a broker has stored, or NS_MAX. */
 uint64_t lag_oldest_ns(const struct consumer_lag *lag, const struct cluster_state *cluster);
 /* Returns the produce time of the oldest record that its producer is still sending, or NS_MAX. */

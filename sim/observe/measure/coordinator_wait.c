@@ -20,7 +20,8 @@ void coordinator_wait_end(struct coordinator_wait *wait, uint64_t at_ns)
     wait->since_ns = NS_MAX;
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void track_coordinator_wait(void *state, const struct cluster_state *cluster,
+                                   const struct record *record)
 {
     struct coordinator_wait *wait = (struct coordinator_wait *)state + (record->index - 1);
     if (record->kind == RECORD_COORDINATOR) {
@@ -42,7 +43,7 @@ struct coordinator_wait *coordinator_waits_open(const struct cluster_state *clus
         waits[i].since_ns = NS_MAX;
     cluster_subscribe(
         cluster, KINDS(RECORD_COORDINATOR, RECORD_SENT, RECORD_DELIVERED),
-        (struct subscription){.observe = observe,
+        (struct subscription){.observe = track_coordinator_wait,
                               .state = waits,
                               .messages = RAFT_MSG_BIT(GROUP) | RAFT_MSG_BIT(GROUP_REPLY)});
     return waits;

@@ -17,8 +17,8 @@ static bool has_downtime(const struct partition_episode *episode)
            episode->stopped_ns < episode->end_ns;
 }
 
-/* Partitions that lose the same broker at the same instant have one outage. Partitions that move
- * without downtime are counted separately. */
+/* Failovers belong to one outage if their partitions lost the same broker at the same instant.
+ * Leader moves without downtime form a separate outage. */
 bool partition_outage_includes(const struct partition_outage *outage,
                                const struct partition_episode *episode)
 {
@@ -34,8 +34,9 @@ bool partition_failover_exceeds_outage(const struct partition_outage *outage)
            outage->length_ns < outage->to_ns - outage->from_ns;
 }
 
-/* Returns true if the two are the same outage. Each partition's wait begins with its own record, so
- * waits count as the same if they mostly overlap. */
+/* Returns true if `a` and `b` are the same outage, seen on two partitions. Waits for
+ * acknowledgements count as the same if they mostly overlap, because each partition's wait begins
+ * only when a record is sent to it. */
 static bool is_same_outage(const struct partition_outage *a, const struct partition_outage *b)
 {
     if (!a->episode != !b->episode || a->open != b->open)
@@ -52,8 +53,8 @@ static bool is_worse(const struct partition_outage *a, const struct partition_ou
 }
 
 /* Merges `one` with a matching outage, or inserts it in order. Returns the new count. */
-static uint32_t merge_or_insert(struct partition_outage *outages, uint32_t count,
-                                struct partition_outage one, bool open_first)
+static uint32_t merge_or_insert_outage(struct partition_outage *outages, uint32_t count,
+                                       struct partition_outage one, bool open_first)
 {
     uint32_t at = 0;
     while (at < count && !is_same_outage(&outages[at], &one))
@@ -104,9 +105,10 @@ static bool is_outage(const struct partition_episode *episode)
            (episode->cause != PARTITION_LOST_START || episode->outcome == PARTITION_OPEN);
 }
 
-/* Moves each leader loss ahead of the waits that it caused. A producer that waits for a lost broker
- * sends nothing to other partitions either. */
-static void put_losses_first(struct partition_outage *outages, uint32_t count)
+/* Moves each leader loss ahead of the waits that it mostly overlaps, because it caused them. The
+ * waits may be on other partitions: a producer that waits for a lost broker sends nothing to those
+ * either. */
+static void move_leader_losses_first(struct partition_outage *outages, uint32_t count)
 {
     for (uint32_t i = 1; i < count; i++)
         for (uint32_t k = i;
@@ -119,26 +121,28 @@ static void put_losses_first(struct partition_outage *outages, uint32_t count)
         }
 }
 
-/* Returns true if the loss is only part of a longer wait: the leader stopped serving long before
- * the episode began, and it was not replaced. */
-static bool is_part_of_wait(const struct partition_outage *loss,
-                            const struct partition_outage *wait)
+/* Returns true if the leader loss is only part of a longer wait: the leader stopped serving long
+ * before the loss was noted, and later resumed without being replaced. */
+static bool is_loss_part_of_longer_wait(const struct partition_outage *loss,
+                                        const struct partition_outage *wait)
 {
     return loss->episode->outcome == PARTITION_RESUMED &&
            loss->from_ns > wait->from_ns + LONG_WAIT_NS &&
            loss->to_ns <= wait->to_ns + LONG_WAIT_NS;
 }
 
-/* The episodes of each partition, as linked lists. A link is 1 + a position, or 0 at the end. */
+/* The leader losses of each partition, as linked lists. A link is 1 + an index into `episodes`, or
+ * 0 at the end of a list. */
 struct losses {
     const struct measures *measures;
     const struct partition_episode *episodes;
-    uint32_t *latest;  /* per partition: the link to its latest episode */
-    uint32_t *earlier; /* per episode: the link to the previous one */
+    uint32_t *latest;  /* per partition: the link to its latest loss */
+    uint32_t *earlier; /* per loss: the link to the partition's previous loss */
 };
 
 /* Returns true if the wait is long although the partition had a leader for most of it. */
-static bool is_stall(const struct losses *losses, const struct partition_outage *wait)
+static bool is_long_wait_despite_leader(const struct losses *losses,
+                                        const struct partition_outage *wait)
 {
     uint64_t leaderless_ns = 0;
     for (uint32_t link = losses->latest[wait->partition]; link; link = losses->earlier[link - 1]) {
@@ -149,7 +153,7 @@ static bool is_stall(const struct losses *losses, const struct partition_outage 
     return wait->length_ns >= LONG_WAIT_NS && 2 * leaderless_ns < wait->length_ns;
 }
 
-static int longest_first(const void *a, const void *b)
+static int compare_longest_first(const void *a, const void *b)
 {
     const struct partition_outage *one = a, *other = b;
     if (one->length_ns != other->length_ns)
@@ -157,10 +161,12 @@ static int longest_first(const void *a, const void *b)
     return (one->partition > other->partition) - (one->partition < other->partition);
 }
 
-/* Adds the stalls longest first, so that each is compared with the longest of its group. In any
- * other order, a chain of overlapping stalls would merge into one. */
-static uint32_t add_stalls(const struct losses *losses, struct partition_outage *outages,
-                           uint32_t count, bool open_first)
+/* Adds the long waits during which a partition mostly had a leader, and returns the new count. They
+ * are added longest first, so that each is compared with the longest of the waits merged so far. In
+ * any other order, a chain of overlapping waits would merge into one outage. */
+static uint32_t add_waits_despite_leader(const struct losses *losses,
+                                         struct partition_outage *outages, uint32_t count,
+                                         bool open_first)
 {
     const struct service *service = measures_service(losses->measures);
     struct partition_outage *stalls = allocate(service->wait_count + 1, sizeof *stalls);
@@ -171,12 +177,12 @@ static uint32_t add_stalls(const struct losses *losses, struct partition_outage 
             continue;
         struct partition_outage one = outage_from_stall(
             (struct stall){wait->from_ns, wait->to_ns, wait->open}, wait->flow.number);
-        if (is_stall(losses, &one))
+        if (is_long_wait_despite_leader(losses, &one))
             stalls[stall_count++] = one;
     }
-    stable_sort(stalls, stall_count, sizeof *stalls, longest_first);
+    stable_sort(stalls, stall_count, sizeof *stalls, compare_longest_first);
     for (size_t i = 0; i < stall_count; i++)
-        count = merge_or_insert(outages, count, stalls[i], open_first);
+        count = merge_or_insert_outage(outages, count, stalls[i], open_first);
     free(stalls);
     return count;
 }
@@ -194,16 +200,16 @@ uint32_t measures_partition_outages(const struct measures *measures, bool open_f
         struct partition_outage loss = outage_from_episode(measures, &losses.episodes[i]);
         struct partition_outage wait =
             outage_from_stall(partition_longest_wait(measures, loss.partition), loss.partition);
-        if (is_part_of_wait(&loss, &wait))
+        if (is_loss_part_of_longer_wait(&loss, &wait))
             continue;
         losses.earlier[i] = losses.latest[loss.partition];
         losses.latest[loss.partition] = i + 1;
         if (is_outage(loss.episode))
-            count = merge_or_insert(outages, count, loss, open_first);
+            count = merge_or_insert_outage(outages, count, loss, open_first);
     }
-    count = add_stalls(&losses, outages, count, open_first);
+    count = add_waits_despite_leader(&losses, outages, count, open_first);
     free(losses.latest);
     free(losses.earlier);
-    put_losses_first(outages, count);
+    move_leader_losses_first(outages, count);
     return count;
 }

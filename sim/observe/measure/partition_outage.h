@@ -1,5 +1,5 @@
-/* Lists the worst outages of partitions, merging those that partitions share. An outage is a period
- * without a leader, or one in which the leader acknowledged nothing. */
+/* Lists the worst outages of partitions. An outage that hit several partitions is listed once. An
+ * outage is a period without a leader, or one in which the leader acknowledged nothing. */
 #ifndef SIM_OBSERVE_MEASURE_PARTITION_OUTAGE_H
 #define SIM_OBSERVE_MEASURE_PARTITION_OUTAGE_H
 
@@ -13,7 +13,8 @@ struct partition_outage {
     uint32_t partition; /* the partition that was affected longest */
     uint32_t alike;     /* the number of other partitions that shared the outage */
     bool open;
-    /* The loss of the leader, or NULL if the partition mostly had one but acknowledged nothing. */
+    /* The failover behind this outage. NULL if the partition had a leader for most of the time, but
+     * acknowledged nothing. */
     const struct partition_episode *episode;
 };
 
@@ -30,7 +31,7 @@ uint32_t measures_partition_outages(const struct measures *measures, bool open_f
  * that the failover took longer than the outage. */
 bool partition_failover_exceeds_outage(const struct partition_outage *outage);
 
-/* Returns true if the episode is one of those that were merged into this outage. */
+/* Returns true if this partition failover is one of those that were merged into the outage. */
 bool partition_outage_includes(const struct partition_outage *outage,
                                const struct partition_episode *episode);
 

@@ -8,19 +8,20 @@
 
 /* A period of failures lasts while more than 1 in this many requests fails. */
 enum { FAILING_ONE_IN = 20 };
-/* A slow period lasts while most recent successes are slow. Its credit is capped, so that a burst
- * of slow requests after a failover does not prolong it. Fewer than BACKLOG_LEAST slow requests may
- * be chance. */
+/* A slow period lasts while most recent successes are slow. At most SLOW_CREDIT_MAX fast successes
+ * in a row end it, so that many slow requests after a failover do not prolong it. It counts as a
+ * backlog only with at least BACKLOG_LEAST slow requests; fewer may be chance. */
 enum { SLOW_CREDIT_MAX = 4, BACKLOG_LEAST = 3 };
 
-/* A new group waits 3 s for more members (group.initial.rebalance.delay.ms). Finding the
- * coordinator before that and the offsets after it may each take as long as any healthy request. */
+/* The time that a healthy consumer group may need to join. A new group waits 3 s for more members
+ * (group.initial.rebalance.delay.ms). Finding the coordinator and fetching the offsets may each
+ * take up to LONG_WAIT_NS. */
 #define JOIN_NS (3 * NS_PER_S + 2 * LONG_WAIT_NS)
 
 static const struct row_type owner_type = {.size = sizeof(uint32_t)};
 
-static void observe_stored(void *state, const struct cluster_state *cluster,
-                           const struct record *record);
+static void observe_record_stored(void *state, const struct cluster_state *cluster,
+                                  const struct record *record);
 static void open_consumers(struct service *service);
 static void close_consumers(struct service *service);
 
@@ -66,8 +67,9 @@ void service_open(void *state, const struct cluster_state *cluster)
     if (scenario->consumer_count)
         open_consumers(service);
     if (any_sends_without_acks(scenario) && cluster_knows(cluster, KNOWS_REPLICAS))
-        cluster_subscribe(cluster, KINDS(RECORD_APPENDED),
-                          (struct subscription){.observe = observe_stored, .state = service});
+        cluster_subscribe(
+            cluster, KINDS(RECORD_APPENDED),
+            (struct subscription){.observe = observe_record_stored, .state = service});
 }
 
 void service_close(void *state)
@@ -81,7 +83,7 @@ void service_close(void *state)
     packed_close(&service->owners);
 }
 
-/* ---- any flow ---- */
+/* ---- shared by clients, partitions and consumers ---- */
 
 static void begin_request(struct service *service, struct flow *flow, enum flow_kind kind,
                           uint64_t at_ns)
@@ -91,7 +93,7 @@ static void begin_request(struct service *service, struct flow *flow, enum flow_
     flow->pending++;
 }
 
-static void keep_longest(uint64_t *longest_ns, uint64_t from_ns, uint64_t to_ns)
+static void keep_longest_duration(uint64_t *longest_ns, uint64_t from_ns, uint64_t to_ns)
 {
     if (to_ns > from_ns && to_ns - from_ns > *longest_ns)
         *longest_ns = to_ns - from_ns;
@@ -100,11 +102,11 @@ static void keep_longest(uint64_t *longest_ns, uint64_t from_ns, uint64_t to_ns)
 static void update_longest_waits(struct service *service, enum flow_kind kind, struct interval wait)
 {
     const struct scenario *scenario = service->cluster->scenario;
-    keep_longest(&service->longest_ns[0][kind], wait.from_ns, wait.to_ns);
+    keep_longest_duration(&service->longest_ns[0][kind], wait.from_ns, wait.to_ns);
     for (uint32_t i = 0; i < scenario->window_count; i++)
-        keep_longest(&service->longest_ns[i + 1][kind],
-                     max_u64(wait.from_ns, scenario->windows[i].from_ns),
-                     min_u64(wait.to_ns, scenario->windows[i].to_ns));
+        keep_longest_duration(&service->longest_ns[i + 1][kind],
+                              max_u64(wait.from_ns, scenario->windows[i].from_ns),
+                              min_u64(wait.to_ns, scenario->windows[i].to_ns));
 }
 
 static void record_wait(struct service *service, struct service_wait wait)
@@ -122,19 +124,20 @@ static void record_wait(struct service *service, struct service_wait wait)
     service->waits[service->wait_count++] = wait;
 }
 
-static void extend_stretch(struct stretch *stretch, uint64_t at_ns)
+static void add_occurrence_to_period(struct stretch *stretch, uint64_t at_ns)
 {
     stretch->from_ns = stretch->count++ ? min_u64(stretch->from_ns, at_ns) : at_ns;
     stretch->to_ns = max_u64(stretch->to_ns, at_ns);
 }
 
-static bool is_longer(const struct stretch *a, const struct stretch *b)
+static bool is_longer_period(const struct stretch *a, const struct stretch *b)
 {
     return a->to_ns - a->from_ns > b->to_ns - b->from_ns;
 }
 
-/* Updates the backlog with one success. After a failover, slow successes arrive all at once; with a
- * backlog they keep coming. */
+/* Updates the current period of slow requests with one success, and keeps the longest such period
+ * as the backlog. Periods are timed by when the successes arrive: after a failover slow ones arrive
+ * all at once, but with a backlog they keep coming. */
 static void update_backlog(struct service *service, struct slow_stretch *slow, struct flow_id id,
                            uint64_t took_ns)
 {
@@ -149,28 +152,28 @@ static void update_backlog(struct service *service, struct slow_stretch *slow, s
     if (!slow->credit)
         slow->stretch.count = 0;
     slow->credit += slow->credit < SLOW_CREDIT_MAX;
-    extend_stretch(&slow->stretch, service->cluster->now_ns);
-    if (slow->stretch.count >= BACKLOG_LEAST && is_longer(&slow->stretch, &backlog->stretch))
+    add_occurrence_to_period(&slow->stretch, service->cluster->now_ns);
+    if (slow->stretch.count >= BACKLOG_LEAST && is_longer_period(&slow->stretch, &backlog->stretch))
         *backlog = (struct backlog){slow->stretch, id, max_u64(backlog->slowest_ns, took_ns)};
 }
 
 /* ---- a client: it waits from a request until any of its requests succeeds ---- */
 
-static struct client_flow *flow_of(struct service *service, struct flow_id id)
+static struct client_flow *mutable_client_flow(struct service *service, struct flow_id id)
 {
     return &service->clients[id.number - 1][id.kind];
 }
 
 static void on_client_request(struct service *service, struct flow_id id)
 {
-    struct client_flow *client = flow_of(service, id);
+    struct client_flow *client = mutable_client_flow(service, id);
     client->asked_ns = service->cluster->now_ns;
     begin_request(service, &client->flow, id.kind, client->asked_ns);
 }
 
 static void on_client_success(struct service *service, struct flow_id id)
 {
-    struct client_flow *client = flow_of(service, id);
+    struct client_flow *client = mutable_client_flow(service, id);
     struct interval wait = {client->flow.since_ns, service->cluster->now_ns};
     if (wait.from_ns != NS_MAX) {
         update_longest_waits(service, id.kind, wait);
@@ -188,7 +191,7 @@ static void on_client_success(struct service *service, struct flow_id id)
 
 static void record_client_latency(struct service *service, struct flow_id id, uint64_t sent_ns)
 {
-    struct client_flow *client = flow_of(service, id);
+    struct client_flow *client = mutable_client_flow(service, id);
     uint64_t took_ns = service->cluster->now_ns - sent_ns;
     if (sent_ns >= client->first.to_ns)
         service->slowest_ns = max_u64(service->slowest_ns, took_ns);
@@ -198,42 +201,42 @@ static void record_client_latency(struct service *service, struct flow_id id, ui
 static void on_client_reply(struct service *service, struct flow_id id, uint32_t sequence,
                             uint64_t sent_ns)
 {
-    struct client_flow *client = flow_of(service, id);
+    struct client_flow *client = mutable_client_flow(service, id);
     client->skipped |= sequence > client->next_sequence;
     client->next_sequence = (uint32_t)max_u64(client->next_sequence, sequence + 1u);
     on_client_success(service, id);
     record_client_latency(service, id, sent_ns);
 }
 
-/* Counts consecutive failures as one burst. Refusals arrive at once and timeouts late, so the order
- * of failures does not show which were consecutive. Instead, one burst is counted per gap in the
- * sequence numbers of the successes. */
+/* Counts a failed request, and extends the client's period of intermittent failures. Consecutive
+ * failures extend it only once. They are recognized by a gap in the sequence numbers of the
+ * successes, not by arrival order, because refusals arrive at once and timeouts late. */
 static void on_client_failure(struct service *service, struct flow_id id, uint64_t sent_ns)
 {
-    struct client_flow *client = flow_of(service, id);
+    struct client_flow *client = mutable_client_flow(service, id);
     client->flow.pending--;
     client->failed++;
     client->failed_ns = service->cluster->now_ns;
     if (!client->failing_credit) {
         client->failing = (struct stretch){0};
-        client->skipped = true; /* the first burst always counts */
+        client->skipped = true; /* the first failure of a period always counts */
     }
     client->failing_credit += FAILING_ONE_IN - 1;
     if (!client->skipped)
         return;
     client->skipped = false;
-    extend_stretch(&client->failing, sent_ns);
+    add_occurrence_to_period(&client->failing, sent_ns);
     if (client->failing.count >= FAILURE_BURSTS_MIN &&
-        is_longer(&client->failing, &client->worst_failing))
+        is_longer_period(&client->failing, &client->worst_failing))
         client->worst_failing = client->failing;
 }
 
-/* Records a client's open wait at the end of the run. client.outage_ms counts it until the client
- * would give up. In the list of waits, a stopped client's wait ends at its last request or
- * failure. */
-static void finish_client(struct service *service, struct flow_id id)
+/* Stores the wait that a client is still in at the end of the run. For client.outage_ms, the wait
+ * lasts until the client would give up on its last request. In the list of waits, a stopped
+ * client's wait ends at its last request or failure. */
+static void store_final_client_wait(struct service *service, struct flow_id id)
 {
-    struct client_flow *client = flow_of(service, id);
+    struct client_flow *client = mutable_client_flow(service, id);
     const struct client_plan *plan = &service->cluster->scenario->clients[id.number - 1];
     uint64_t from_ns = client->flow.since_ns, to_ns = service->cluster->now_ns;
     uint64_t give_up_ns = plan->kind == CLIENT_PRODUCES ? plan->give_up_ns : plan->timeout_ns;
@@ -251,8 +254,8 @@ static void finish_client(struct service *service, struct flow_id id)
 /* ---- a partition: it waits while it has records that are neither acknowledged nor given up ----
  */
 
-/* Ends the partition's wait. The wait for its first acknowledgement is the wait for its first
- * leader, so it is listed but left out of the longest waits. */
+/* Ends the partition's wait. The wait for its first acknowledgement is listed, but does not count
+ * toward the longest wait, because it only measures the election of the first leader. */
 static void end_partition_wait(struct service *service, uint32_t number, bool acked)
 {
     struct partition_flow *partition = &service->partitions[number];
@@ -277,7 +280,8 @@ static void raise_ack_risk(struct service *service, const struct produced *produ
     client->risk = risk > client->risk ? risk : client->risk;
 }
 
-static void on_acked(struct service *service, const struct produced *produced, uint32_t leader)
+static void note_risk_of_acked_record(struct service *service, const struct produced *produced,
+                                      uint32_t leader)
 {
     const struct metadata *metadata = &service->cluster->brokers->items[leader].metadata;
     unsigned isr = metadata->partitions[produced->partition].isr;
@@ -302,8 +306,8 @@ static void on_produced(struct service *service, const struct produced *produced
 }
 
 /* A producer with acks=0 gets no answer: it is served when a leader stores a record. */
-static void observe_stored(void *state, const struct cluster_state *cluster,
-                           const struct record *record)
+static void observe_record_stored(void *state, const struct cluster_state *cluster,
+                                  const struct record *record)
 {
     const struct replica *replica = broker_replica(cluster, record->node, (uint32_t)record->index);
     const struct produced *produced =
@@ -312,7 +316,7 @@ static void observe_stored(void *state, const struct cluster_state *cluster,
         on_client_success(state, (struct flow_id){produced->client, FLOW_COMMANDS});
 }
 
-static void on_outcome(struct service *service, const struct produced *produced, bool acked)
+static void on_produce_outcome(struct service *service, const struct produced *produced, bool acked)
 {
     struct flow_id client = {produced->client, FLOW_COMMANDS};
     struct flow *flow = &service->partitions[produced->partition].flow;
@@ -342,8 +346,9 @@ static uint64_t wait_start_ns(const struct consumer_flow *flow, uint64_t produce
     return max_u64(produced_ns, flow->served ? flow->received_ns : flow->joined_ns);
 }
 
-/* Records the age of a consumed record, because a consumer can receive constantly and still fall
- * behind. Records from before it joined are skipped: their age is not the cluster's fault. */
+/* Counts the age of a consumed record as its latency, because a consumer can receive constantly and
+ * still fall behind. Records produced before the consumer joined are skipped: their age is not the
+ * cluster's fault. */
 static void record_consumed_age(struct service *service, uint32_t number, uint64_t produced_ns)
 {
     struct consumer_flow *flow = &service->consumers[number];
@@ -360,7 +365,7 @@ static void on_consumed(struct service *service, uint32_t number, const struct r
     struct consumer_flow *flow = &service->consumers[number];
     struct client_flow *client = &service->clients[flow->client - 1][FLOW_COMMANDS];
     struct interval wait = {
-        wait_start_ns(flow, lag_receive(&flow->lag, cluster, (uint32_t)record->value)),
+        wait_start_ns(flow, lag_on_records_received(&flow->lag, cluster, (uint32_t)record->value)),
         cluster->now_ns};
     if (flow->served)
         update_longest_waits(service, FLOW_CONSUMER, wait);
@@ -398,9 +403,9 @@ static void observe_consumers(void *state, const struct cluster_state *cluster,
         if (stored && flow->joined_ns == NS_MAX)
             flow->joined_ns = max_u64(flow->received_ns, cluster->now_ns) + JOIN_NS;
         if (record->kind == RECORD_PRODUCED)
-            lag_add(&flow->lag, number, produced.first_ns);
+            lag_on_record_produced(&flow->lag, number, produced.first_ns);
         else if (record->kind == RECORD_APPENDED)
-            lag_store(&flow->lag, number, record->value);
+            lag_on_record_stored(&flow->lag, number, record->value);
         else if (record->kind == RECORD_CONSUMED && record->index == flow->client)
             on_consumed(service, link - 1, record);
     }
@@ -435,9 +440,9 @@ static void open_consumers(struct service *service)
                       (struct subscription){.observe = observe_consumers, .state = service});
 }
 
-/* Records a consumer's open wait at the end of the run. Records that are not stored yet count too,
- * or an outage that never ends would look shorter than one that does. */
-static void finish_consumer(struct service *service, uint32_t number)
+/* Stores the wait that a consumer is still in at the end of the run. Kafka records that no broker
+ * has stored yet count too, or an outage that never ends would look shorter than one that does. */
+static void store_final_consumer_wait(struct service *service, uint32_t number)
 {
     const struct cluster_state *cluster = service->cluster;
     const struct consumer_flow *flow = &service->consumers[number];
@@ -471,7 +476,7 @@ static void close_consumers(struct service *service)
 
 /* ---- commands and reads ---- */
 
-static void on_answered(struct service *service, const struct call *call, bool ok)
+static void on_call_answered(struct service *service, const struct call *call, bool ok)
 {
     struct flow_id id = {call->client, call->kind};
     uint64_t sent_ns = call_sent_ns(service->cluster, call);
@@ -488,7 +493,7 @@ static void on_proposed(struct service *service, uint32_t number, uint64_t comma
     if (!number)
         return;
     on_client_request(service, id);
-    struct client_flow *client = flow_of(service, id);
+    struct client_flow *client = mutable_client_flow(service, id);
     if (!client->timed_command) {
         client->timed_command = command;
         client->timed_ns = client->asked_ns;
@@ -509,10 +514,11 @@ static void on_committed(struct service *service, const struct record *record)
         if (!id.number)
             continue;
         on_client_success(service, id);
-        struct client_flow *client = flow_of(service, id);
+        struct client_flow *client = mutable_client_flow(service, id);
         if (command == client->timed_command)
             record_client_latency(service, id, client->timed_ns);
-        /* A later command means that the timed one was lost. */
+        /* Stop timing the command once it is committed, or once a later one is, which means it was
+         * lost. */
         if (command >= client->timed_command)
             client->timed_command = 0;
     }
@@ -533,21 +539,23 @@ void service_observe(void *state, const struct cluster_state *cluster, const str
             on_client_request(service, (struct flow_id){(uint32_t)record->index, record->detail});
     } else if (record->kind == RECORD_ANSWERED) {
         if (witness_call(cluster, record)->client)
-            on_answered(service, witness_call(cluster, record), record->detail == CALL_OK);
+            on_call_answered(service, witness_call(cluster, record), record->detail == CALL_OK);
     } else if (record->kind == RECORD_PRODUCED) {
         on_produced(service, produced_at(cluster->brokers, record->value));
     } else {
         const struct produced *produced = produced_at(cluster->brokers, record->value);
-        on_outcome(service, produced, record->kind == RECORD_ACKED);
-        /* A live cluster does not say which broker answered. */
+        on_produce_outcome(service, produced, record->kind == RECORD_ACKED);
+        /* Real servers do not report which broker answered, so the risk of loss is unknown
+         * there. */
         if (record->kind == RECORD_ACKED && record->node)
-            on_acked(service, produced, record->node);
+            note_risk_of_acked_record(service, produced, record->node);
     }
 }
 
-/* Measures the age of the oldest pending record. A record can be stuck while its partition serves
- * other producers and its producer is served by other partitions, so that neither flow waits. */
-static void measure_pending_records(struct service *service, uint64_t pending)
+/* Measures the age of the oldest unacknowledged record. The waits of clients and partitions can
+ * miss a stuck record: its partition may be serving other producers while its producer is served by
+ * other partitions. */
+static void measure_oldest_pending_record(struct service *service, uint64_t pending)
 {
     const struct cluster_state *cluster = service->cluster;
     for (uint64_t number = cluster->brokers->records.count; number && pending; number--) {
@@ -570,8 +578,8 @@ void service_finish(void *state, const struct cluster_state *cluster)
 {
     struct service *service = state;
     for (uint32_t number = 1; number <= cluster->scenario->client_count; number++) {
-        finish_client(service, (struct flow_id){number, FLOW_COMMANDS});
-        finish_client(service, (struct flow_id){number, FLOW_READS});
+        store_final_client_wait(service, (struct flow_id){number, FLOW_COMMANDS});
+        store_final_client_wait(service, (struct flow_id){number, FLOW_READS});
     }
     uint64_t pending = 0;
     for (uint32_t number = 0; number < cluster->scenario->layout.partition_count; number++) {
@@ -580,12 +588,12 @@ void service_finish(void *state, const struct cluster_state *cluster)
             end_partition_wait(service, number, false);
     }
     for (uint32_t number = 0; number < service->consumer_flows; number++)
-        finish_consumer(service, number);
+        store_final_consumer_wait(service, number);
     /* A stopped consumer's last wait ends early, so sort the waits again. */
     if (service->consumer_flows)
         stable_sort(service->waits, service->wait_count, sizeof *service->waits, compare_end_times);
     if (pending && cluster->scenario->client_count - cluster->scenario->consumer_count > 1)
-        measure_pending_records(service, pending);
+        measure_oldest_pending_record(service, pending);
 }
 
 /* ---- queries ---- */
@@ -619,7 +627,7 @@ uint64_t client_stops_ns(const struct client_plan *plan)
                    distribution_high(&plan->read.every) ? plan->read.until_ns : 0);
 }
 
-size_t flow_number_limit(const struct service *service)
+size_t flow_array_size(const struct service *service)
 {
     const struct scenario *scenario = service->cluster->scenario;
     return max_u64(max_u64(scenario->client_count + 1U, scenario->layout.partition_count),

@@ -9,15 +9,15 @@
 #include "sim/observe/measure/coordinator_wait.h"
 #include "sim/observe/measure/metric.h"
 
-/* A wait of this length is long. Healthy requests take less, because Kafka's followers fetch at
- * least every half second. */
+/* Waits of at least this length are listed as long waits. Healthy requests take less, because
+ * Kafka's followers fetch at least every half second. */
 #define LONG_WAIT_NS NS_PER_S
 
-/* The minimum number of failure bursts for the harm requests-failed. Fewer may come from a rolling
- * restart, in which each failover causes one or two. */
+/* Report the harm requests-failed only after this many separate runs of consecutive failures. Fewer
+ * may come from a rolling restart, in which each failover causes one or two. */
 enum { FAILURE_BURSTS_MIN = 15 };
 
-/* A flow is a series of requests that are served together. */
+/* A flow is a stream of requests whose waits are measured together, such as one client's reads. */
 enum flow_kind {
     FLOW_COMMANDS = CALL_COMMAND, /* the commands or records of one client */
     FLOW_READS = CALL_READ,       /* the reads of one client */
@@ -31,15 +31,15 @@ struct flow_id {
     uint32_t kind;   /* enum flow_kind */
 };
 
-/* A period in which a flow had sent requests and none succeeded. */
+/* A period in which a client or partition had outstanding requests and none succeeded. */
 struct service_wait {
     uint64_t from_ns, to_ns;
     struct flow_id flow;
     bool open;  /* the wait was not ended by a success */
-    bool first; /* no request of the flow had succeeded before */
+    bool first; /* this was the wait for the very first success */
 };
 
-/* A period in which no request succeeded, like struct service_wait but without the flow. */
+/* A period in which no request succeeded. */
 struct stall {
     uint64_t from_ns, to_ns;
     bool open; /* it lasted to the end of the run */
@@ -51,7 +51,7 @@ struct stretch {
     uint32_t count;
 };
 
-/* The latest period in which most successful requests of a flow were slow. */
+/* The latest period in which most successful requests of a client or partition were slow. */
 struct slow_stretch {
     struct stretch stretch;
     uint32_t credit; /* the number of fast successes that would end the period */
@@ -82,7 +82,7 @@ struct consumer_flow {
     bool served;
 };
 
-/* The protection that a record had when its producer considered it written, safest first. */
+/* How exposed a record was to loss when its producer considered it written, safest first. */
 enum ack_risk {
     ACK_REPLICATED,
     ACK_BY_LAST_REPLICA,
@@ -103,12 +103,12 @@ struct client_flow {
     struct stretch failing, worst_failing; /* measured by the requests' send times */
     uint64_t failing_credit; /* the number of successes that would end the current period */
     uint32_t next_sequence;  /* 1 + the highest sequence number that succeeded */
-    bool skipped; /* a success has skipped sequence numbers since the last counted failure */
+    bool skipped; /* a request was passed over by a later success since the last counted failure */
     /* For a client that gets no replies, one command at a time is timed until it is committed. */
     uint64_t timed_command, timed_ns;
 };
 
-/* The longest period in which most successful requests of a flow were slow. */
+/* The longest period in which most successful requests of any client or partition were slow. */
 struct backlog {
     struct stretch stretch;
     struct flow_id flow;
@@ -127,15 +127,17 @@ struct service {
     struct service_wait *waits;         /* all waits of LONG_WAIT_NS or more, sorted by end time */
     uint64_t (*longest_ns)[FLOW_KINDS]; /* longest waits: [0] in the run, [1 + i] in window i */
     size_t wait_count, wait_room, client_room, partition_room, window_room;
-    struct interval later[FLOW_KINDS]; /* the longest wait that was not the first of its flow */
-    /* The longest wait in `later` that ended before the first action. */
+    /* The longest wait, not counting waits for a first success. */
+    struct interval later[FLOW_KINDS];
+    /* The longest wait that ended before the scenario's first action, not counting waits for a
+     * first success. */
     uint64_t calm_ns[FLOW_KINDS];
     uint64_t slowest_ns;  /* highest latency of a request sent after its client's first success */
     uint64_t pending_ns;  /* the age of the oldest record without an answer at the end */
     bool any[FLOW_KINDS]; /* whether any request of that kind was sent */
     struct backlog backlog, consumer_backlog;
-    /* If clients get no replies, a command succeeds when it is committed. These fields track
-     * that. */
+    /* The next two fields are used if clients get no replies. A command then counts as successful
+     * when it is committed. */
     struct packed owners; /* the client of each command, indexed by command - 1 */
     uint64_t committed;   /* the highest index that any node has committed */
 };
@@ -147,7 +149,8 @@ struct service {
 void service_open(void *service, const struct cluster_state *cluster);
 void service_observe(void *service, const struct cluster_state *cluster,
                      const struct record *record);
-/* Records the waits that are still open at the end. The flows remain in the waiting state. */
+/* Adds the waits that are still open at the end of the run to the statistics. The clients and
+ * partitions stay marked as waiting. */
 void service_finish(void *service, const struct cluster_state *cluster);
 void service_close(void *service);
 
@@ -183,14 +186,16 @@ static inline bool flow_is_of_client(struct flow_id id)
 }
 
 /* Returns the size of an array that can be indexed by flow_id.number, for flows of any kind. */
-size_t flow_number_limit(const struct service *service);
+size_t flow_array_size(const struct service *service);
 /* Returns the partition of a FLOW_PARTITION or FLOW_CONSUMER. */
 uint32_t flow_partition(const struct service *service, struct flow_id id);
-/* Counts the partitions with a long wait of that kind, other than a first wait. */
+/* Counts the partitions for which a producer or a consumer (as `kind` says) waited at least
+ * LONG_WAIT_NS within the period. Waits for a first success do not count. */
 uint32_t stalled_partitions(const struct service *service, enum flow_kind kind,
                             const struct period *period);
-/* Returns since when the flow has waited for a stored record, or NS_MAX. A consumer that has
- * stopped still waits if it never received anything. */
+/* Returns since when a consumer has waited for a stored record of one partition, or NS_MAX. `flow`
+ * is an index into service->consumers. A consumer that has stopped still counts as waiting if it
+ * never received anything. */
 uint64_t consumer_waits_since_ns(const struct service *service, uint32_t flow);
 
 /* The consumer groups that are in a long wait now, and the longest of these waits. */
@@ -202,8 +207,8 @@ struct stopped_groups stopped_groups(const struct service *service);
 
 /* Returns the partition's longest wait, which is empty if it never waited. */
 struct stall partition_longest_wait(const struct measures *measures, uint32_t partition);
-/* Returns the wait that client.outage_ms measures, but counts a client's first wait only from
- * `from_ns` on. */
+/* Returns the longest time that a client sent commands or records without a success (the metric
+ * client.outage_ms). A client's wait for its first success counts only from `from_ns` on. */
 struct interval clients_longest_wait(const struct measures *measures, uint64_t from_ns);
 
 static inline uint64_t wait_length_ns(const struct service_wait *wait)

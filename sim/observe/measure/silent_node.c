@@ -22,18 +22,19 @@ enum required_action {
 };
 
 #define BIT RAFT_MSG_BIT
-/* The bit of RAFTSIM_OTHER_MESSAGE, a library's last message kind. Such a message may be of any
- * kind. */
+/* The bit for a message that a library sends as RAFTSIM_OTHER_MESSAGE, which shares its number with
+ * PROPOSE. Such a message could be of any kind, so it satisfies every rule below. */
 #define UNLABELLED BIT(PROPOSE)
 
 static const struct rule {
-    /* These fill in the report "n3 DID 9 UNITs and sent no MESSAGE". */
+    /* Parts of the report "n3 <did> 9 <unit>s and sent no <message>". */
     const char *did, *unit, *message;
     uint64_t done_by; /* sending any message of these kinds satisfies the rule */
     uint64_t least;   /* the minimum number of occasions before a node is reported */
 } rules[REQUIRED_ACTIONS] = {
     [PREVOTE] = {"began", "pre-vote", "pre-vote request", BIT(PREVOTE) | BIT(VOTE), 1},
-    /* A library may refuse a pre-vote by not answering. */
+    /* Sending no reply is reported only after 3 requests: a library may refuse a pre-vote by not
+     * answering. */
     [PREVOTE_REPLY] = {"was asked for", "pre-vote", "reply", BIT(PREVOTE_REPLY), 3},
     [VOTE] = {"campaigned", "time", "vote request", BIT(VOTE), 1},
     [VOTE_REPLY] = {"granted", "vote", "reply", BIT(VOTE_REPLY), 1},
@@ -43,7 +44,7 @@ static const struct rule {
     [TIMER] = {.done_by = BIT(PREVOTE) | BIT(VOTE) | RAFT_MSGS_OF_LEADER, .least = 1},
 };
 
-/* The number of its longest election timeouts that a node may let pass without campaigning. */
+/* Report a node that does not campaign within this many of its longest election timeouts. */
 enum { TIMEOUTS_MISSED = 3 };
 
 /* The state of one watched node. Waits are measured in idle time, which advances only while the
@@ -98,7 +99,7 @@ static void end_wait(struct watched_node *node, enum required_action action)
 
 /* Restarts the wait for a campaign. After a membership change the wait is not checked, because the
  * node's own view of the members is unknown. */
-static void restart_timer(struct watched_node *node, const struct node_state *state)
+static void restart_wait_for_campaign(struct watched_node *node, const struct node_state *state)
 {
     end_wait(node, TIMER);
     if (node->runs && !state->view->configured && members_vote(state->view->members, state->id))
@@ -117,7 +118,7 @@ static void on_delivery(struct watched_node *node, const struct node_state *stat
     else if (record->message == RAFT_MSG_PREVOTE && !state->view->lead)
         begin_wait(node, PREVOTE_REPLY);
     if ((RAFT_MSGS_OF_LEADER | BIT(VOTE) | BIT(PREVOTE)) >> record->message & 1)
-        restart_timer(node, state);
+        restart_wait_for_campaign(node, state);
 }
 
 static bool has_peers(const struct node_state *state)
@@ -125,8 +126,8 @@ static bool has_peers(const struct node_state *state)
     return raft_set_count(&state->view->members->voters) > 1;
 }
 
-/* Records a campaign that came before the election timeout. The time counts from the node's start,
- * because a library need not reset its timer at any other point. */
+/* Remembers the first campaign that came before the node's minimum election timeout. The time
+ * counts from the node's start, because a library need not reset its timer at any other point. */
 static void check_early_campaign(struct silence_watch *watch, const struct node_state *state,
                                  const struct record *record)
 {
@@ -139,7 +140,8 @@ static void check_early_campaign(struct silence_watch *watch, const struct node_
         watch->early = (struct early_campaign){state->id, after_ns, least_ns};
 }
 
-static void observe(void *context, const struct cluster_state *cluster, const struct record *record)
+static void track_required_actions(void *context, const struct cluster_state *cluster,
+                                   const struct record *record)
 {
     struct silence_watch *watch = context;
     if (!record->node || record->node > watch->count) /* ignore clients */
@@ -193,11 +195,11 @@ static void observe(void *context, const struct cluster_state *cluster, const st
         node->issued = node->durable = 0;
         node->timeout_ns = max_u64(node->timeout_ns, raft_longest_wait(&state->options) *
                                                          timer_unit_ns(&state->options));
-        restart_timer(node, state);
+        restart_wait_for_campaign(node, state);
         break;
     default: /* RECORD_TERM or RECORD_MEMBERS */
         end_wait(node, VOTE_REPLY);
-        restart_timer(node, state);
+        restart_wait_for_campaign(node, state);
     }
 }
 
@@ -219,7 +221,7 @@ void silent_node_open(struct silence_watch **kept, const struct cluster_state *c
                             RECORD_BECAME_LEADER, RECORD_VOTED, RECORD_BECAME_FOLLOWER,
                             RECORD_WRITE, RECORD_DURABLE, RECORD_PAUSED, RECORD_RESUMED,
                             RECORD_STARTED, RECORD_CRASHED, RECORD_TERM, RECORD_MEMBERS),
-                      (struct subscription){.observe = observe, .state = watch});
+                      (struct subscription){.observe = track_required_actions, .state = watch});
 }
 
 void silent_node_free(struct silence_watch *watch)
@@ -259,8 +261,9 @@ static uint64_t overdue_ns(struct watched_node node, const struct cluster_state 
     return waited_ns > allowed_ns && !timers_were_changed(cluster, id) ? waited_ns : 0;
 }
 
-static void describe(const struct watched_node *node, const struct cluster_state *cluster,
-                     uint32_t id, enum required_action action, struct text *text)
+static void describe_missing_action(const struct watched_node *node,
+                                    const struct cluster_state *cluster, uint32_t id,
+                                    enum required_action action, struct text *text)
 {
     const struct rule *rule = &rules[action];
     if (action == TIMER)
@@ -292,7 +295,7 @@ struct silent_node silent_node_find(const struct silence_watch *watch,
         if (!count)
             continue;
         struct text text = {0};
-        describe(&watch->nodes[worst], cluster, worst, action, &text);
+        describe_missing_action(&watch->nodes[worst], cluster, worst, action, &text);
         if (count > 1)
             text_add(&text, " The same goes for %s.", short_counted(count - 1, "other node").text);
         snprintf(silence.text, sizeof silence.text, "%s Check that your code %s.", text_of(&text),

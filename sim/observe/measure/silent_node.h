@@ -1,6 +1,6 @@
-/* Finds a node of a user's library that never does something that Raft requires: it never sends its
- * requests, never answers, or never campaigns. Otherwise, finds one that campaigns before
- * its election timeout. The built-in cores are not watched. */
+/* Detects a node of a user's Raft library that never sends requests, never replies or never
+ * campaigns. If there is no such node, it looks for one that campaigns before its election timeout.
+ * raftsim's built-in Raft implementations are not watched. */
 #ifndef SIM_OBSERVE_MEASURE_SILENT_NODE_H
 #define SIM_OBSERVE_MEASURE_SILENT_NODE_H
 

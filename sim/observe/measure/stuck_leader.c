@@ -21,9 +21,10 @@ static struct failovers list_failovers(const struct partition_episodes *all)
     return lists;
 }
 
-/* Returns how much of the time the partition spent in failovers. Earlier failovers are dropped from
- * its list, so a partition's times must come in order. */
-static uint64_t failing_over_ns(struct failovers *lists, uint32_t partition, struct interval time)
+/* Returns how much of the interval the partition spent in failovers. Failovers that ended before
+ * the interval are removed from the list, so call this in time order for each partition. */
+static uint64_t time_in_failovers_ns(struct failovers *lists, uint32_t partition,
+                                     struct interval time)
 {
     uint32_t *first = &lists->first[partition];
     while (*first && lists->items[*first - 1].end_ns <= time.from_ns)
@@ -50,7 +51,7 @@ size_t measures_stuck_leaders(const struct measures *measures, struct interval *
         const struct partition_gap *gap = &all->gaps[i];
         struct interval time = {gap->from_ns, min_u64(gap->to_ns, measures_end_ns(measures))};
         if (gap->waits || time.to_ns - time.from_ns <=
-                              STALL_MAX_NS + failing_over_ns(&lists, gap->partition, time))
+                              STALL_MAX_NS + time_in_failovers_ns(&lists, gap->partition, time))
             continue;
         *stuck = make_room(*stuck, &room, count + 1, sizeof **stuck);
         (*stuck)[count++] = (struct interval){gap->from_ns, gap->to_ns};

@@ -77,7 +77,8 @@ static void update_stall(struct stalls *stalls, const struct cluster_state *clus
 }
 
 /* A command counts only once the node has accepted it, because a refused command does not wait. */
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void track_apply_stalls(void *state, const struct cluster_state *cluster,
+                               const struct record *record)
 {
     if (record->kind == RECORD_PROPOSED || record->kind == RECORD_CALLED) {
         uint32_t node = record->kind == RECORD_PROPOSED ? record->node : record->peer;
@@ -91,7 +92,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         update_stall(state, cluster, node, false);
 }
 
-static void open(void *state, const struct cluster_state *cluster)
+static void open_apply_stalls(void *state, const struct cluster_state *cluster)
 {
     struct stalls *stalls = state;
     const struct scenario *scenario = cluster->scenario;
@@ -110,10 +111,10 @@ static void open(void *state, const struct cluster_state *cluster)
     cluster_subscribe(cluster,
                       KINDS(RECORD_PROPOSED, RECORD_CALLED, RECORD_SERVING, RECORD_CRASHED,
                             RECORD_ACTION_BEGIN, RECORD_ACTION_END),
-                      (struct subscription){.observe = observe, .state = stalls});
+                      (struct subscription){.observe = track_apply_stalls, .state = stalls});
 }
 
-static void finish(void *state, const struct cluster_state *cluster)
+static void end_ongoing_stalls(void *state, const struct cluster_state *cluster)
 {
     struct stalls *stalls = state;
     for (uint32_t node = 1; stalls->scenario && node <= cluster->node_count; node++)
@@ -131,8 +132,8 @@ struct apply_stalls apply_stalls_of(const struct measures *measures,
     return all;
 }
 
-static struct value value(const void *state, const struct measures *measures, uint32_t row,
-                          const struct period *period)
+static struct value apply_stall_metric_value(const void *state, const struct measures *measures,
+                                             uint32_t row, const struct period *period)
 {
     const struct stalls *stalls = state;
     (void)measures;
@@ -140,7 +141,7 @@ static struct value value(const void *state, const struct measures *measures, ui
     return stalls->scenario ? value_ms(stalls->longest_ns[period->window]) : (struct value){0};
 }
 
-static void close(void *state)
+static void close_apply_stalls(void *state)
 {
     struct stalls *stalls = state;
     free(stalls->nodes);
@@ -152,8 +153,8 @@ const struct family family_apply_stalls = {
     .count = ROWS,
     .of_calls = true,
     .state_size = sizeof(struct stalls),
-    .open = open,
-    .finish = finish,
-    .value = value,
-    .close = close,
+    .open = open_apply_stalls,
+    .finish = end_ongoing_stalls,
+    .value = apply_stall_metric_value,
+    .close = close_apply_stalls,
 };

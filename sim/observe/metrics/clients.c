@@ -50,8 +50,9 @@ struct split_waits {
     uint64_t cold_ns, later_ns;      /* the longest waits during and after the cold start */
 };
 
-/* Splits a first wait at the end of the cold start. The whole wait belongs to the cold start if the
- * client's next attempt after that succeeded. */
+/* Splits a client's wait for its first success into the parts before and after the end of the cold
+ * start. If the client's first retry after the cold start succeeded, the whole wait counts as cold
+ * start. */
 static void split_first_wait(struct split_waits *split, struct interval wait, bool ended)
 {
     uint64_t cut_ns = max_u64(wait.from_ns, min_u64(split->start_end_ns, wait.to_ns));
@@ -94,15 +95,16 @@ static uint64_t overlap_with_period_ns(const struct period *period, uint64_t fro
     return max_u64(min_u64(to_ns, period->to_ns), from_ns) - from_ns;
 }
 
-static uint64_t most_unserved_ns(const struct service *service, const struct measures *measures,
-                                 const struct period *period)
+static uint64_t highest_total_wait_ns(const struct service *service,
+                                      const struct measures *measures, const struct period *period)
 {
     const struct partition_gap *gaps;
     size_t gap_count = measures_partition_gaps(measures, &gaps);
     if (!gap_count && !service->wait_count)
         return 0;
-    /* Per client or partition, sum the waits of each flow kind. The extra column sums the gaps. */
-    uint64_t(*sums_ns)[FLOW_KINDS + 1] = allocate(flow_number_limit(service), sizeof *sums_ns);
+    /* Sum the waits per client or partition and per kind of request. The extra column sums the
+     * periods in which a partition could not acknowledge writes. */
+    uint64_t(*sums_ns)[FLOW_KINDS + 1] = allocate(flow_array_size(service), sizeof *sums_ns);
     uint64_t most_ns = 0;
     for (const struct service_wait *wait = service->waits;
          wait < service->waits + service->wait_count; wait++)
@@ -120,7 +122,7 @@ static uint64_t most_unserved_ns(const struct service *service, const struct mea
 
 /* Returns the highest share of failed requests of any client. Clients that get no replies are
  * skipped, because they never see a failure. */
-static struct value failed_share(const struct service *service)
+static struct value highest_failure_rate(const struct service *service)
 {
     struct value highest = {0};
     for (uint32_t i = 0; i < service->cluster->scenario->client_count; i++) {
@@ -137,8 +139,8 @@ static struct value failed_share(const struct service *service)
     return highest;
 }
 
-static struct value value(const void *state, const struct measures *measures, uint32_t row,
-                          const struct period *period)
+static struct value client_metric_value(const void *state, const struct measures *measures,
+                                        uint32_t row, const struct period *period)
 {
     const struct service *service = state;
     const uint64_t *longest_ns = service->longest_ns[period->window];
@@ -147,14 +149,14 @@ static struct value value(const void *state, const struct measures *measures, ui
     if (row == OUTAGE)
         return service->any[FLOW_COMMANDS] ? value_ms(longest_ns[FLOW_COMMANDS]) : none;
     if (row == UNSERVED && (any || measures_of_topics(measures)))
-        return value_ms(most_unserved_ns(service, measures, period));
+        return value_ms(highest_total_wait_ns(service, measures, period));
     if (row == WAIT && any && period->window > 0)
         return value_ms(max_u64(max_u64(longest_ns[FLOW_COMMANDS], longest_ns[FLOW_READS]),
                                 max_u64(longest_ns[FLOW_PARTITION], longest_ns[FLOW_CONSUMER])));
     if (!any || period->window > 0)
         return none;
     if (row == FAILED)
-        return failed_share(service);
+        return highest_failure_rate(service);
     if (row == SLOWEST)
         return service->slowest_ns ? value_ms(service->slowest_ns) : none;
     struct split_waits split = split_waits(service, measures);
@@ -169,6 +171,6 @@ const struct family family_clients = {
     .open = service_open,
     .observe = service_observe,
     .finish = service_finish,
-    .value = value,
+    .value = client_metric_value,
     .close = service_close,
 };

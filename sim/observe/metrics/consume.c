@@ -1,4 +1,4 @@
-/* Metrics of consumer waits. The family's state tracks the leaders of the offsets topic, which the
+/* Metrics of consumer waits. This file also tracks the leaders of the offsets topic, which the
  * partition metrics exclude. */
 #include "sim/observe/measure/partition_episode.h"
 #include "sim/observe/measure/service.h"
@@ -18,14 +18,14 @@ static const struct metric metrics[] = {
                  UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
 };
 
-static void open(void *state, const struct cluster_state *cluster)
+static void track_offsets_topic_leaders(void *state, const struct cluster_state *cluster)
 {
     ((struct partition_episodes *)state)->of_offsets = true;
     partition_episodes_open(state, cluster);
 }
 
-static struct value value(const void *state, const struct measures *measures, uint32_t row,
-                          const struct period *period)
+static struct value consumer_metric_value(const void *state, const struct measures *measures,
+                                          uint32_t row, const struct period *period)
 {
     const struct service *service = measures_service(measures);
     (void)state;
@@ -45,8 +45,8 @@ const struct family family_consume = {
     .kinds = KINDS(RECORD_PARTITION_DECIDED, RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED,
                    RECORD_PARTITION_LEFT, PARTITION_HEALTH_RECORDS),
     .state_size = sizeof(struct partition_episodes),
-    .open = open,
+    .open = track_offsets_topic_leaders,
     .observe = partition_episodes_observe,
-    .value = value,
+    .value = consumer_metric_value,
     .close = partition_episodes_close,
 };

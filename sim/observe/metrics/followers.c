@@ -15,13 +15,14 @@ static const struct metric metrics[] = {
 };
 
 struct followers {
-    /* 1 + the lag in ns at each mark, or 0 if there was no leader since the fault. */
+    /* The lag at each window boundary and at the end of the run, stored as 1 + ns. 0 means that
+     * there had been no leader since the last fault. */
     struct tally tally;
     struct raft_set connected; /* running members with a two-way link to the leader */
     struct raft_set waiting;   /* connected members that have not applied round_index */
     uint32_t waiting_count;    /* 0 if no round is open */
     uint64_t round_index, round_ns;
-    uint64_t first_round_ns; /* start of the first of the rounds that faults interrupted */
+    uint64_t first_round_ns; /* like round_ns, but kept when a fault restarts the round */
     uint64_t highest;        /* the highest index that any node has applied */
     uint64_t highest_ns;     /* when `highest` last grew */
     struct raft_set skipped; /* nodes whose current process discarded committed entries */
@@ -32,7 +33,7 @@ struct followers {
     bool led;                /* there has been a leader since the last fault */
 };
 
-static void open(void *state, const struct cluster_state *cluster)
+static void reset_follower_lag(void *state, const struct cluster_state *cluster)
 {
     struct followers *followers = state;
     (void)cluster;
@@ -60,8 +61,8 @@ static bool is_connected(const struct cluster_state *cluster, uint32_t id, uint3
 
 /* Updates the connected members for a new leader. An open round continues, because a lagging
  * follower may be the reason why the leader changed. */
-static void update_connected(struct followers *followers, const struct cluster_state *cluster,
-                             uint32_t leader)
+static void update_connected_members(struct followers *followers,
+                                     const struct cluster_state *cluster, uint32_t leader)
 {
     followers->led = followers->led || leader;
     followers->connected = (struct raft_set){{0}};
@@ -87,7 +88,7 @@ static void restart_measurement(struct followers *followers, const struct cluste
     followers->waiting_count = 0;
     followers->longest_ns = 0;
     followers->led = false;
-    update_connected(followers, cluster, leader);
+    update_connected_members(followers, cluster, leader);
     if (lagging && raft_set_has(&followers->waiting, lagging))
         followers->first_round_ns = first_round_ns;
 }
@@ -123,7 +124,8 @@ static void track_discarding_nodes(struct followers *followers, const struct rec
     raft_set_add(&followers->skipped, record->node);
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void track_follower_lag(void *state, const struct cluster_state *cluster,
+                               const struct record *record)
 {
     struct followers *followers = state;
     if (record->kind == RECORD_APPLY_DISCARDED || record->kind == RECORD_CRASHED)
@@ -133,8 +135,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     if (record->kind == RECORD_APPLIED)
         on_applied(followers, cluster, record);
     else if (record->kind == RECORD_EFFECTIVE && cluster->now_ns > followers->fault_ns)
-        update_connected(followers, cluster, record->node);
-    else /* this includes a leader change at the instant of a fault */
+        update_connected_members(followers, cluster, record->node);
+    else /* a fault began or ended, or the leader changed at the same instant */
         restart_measurement(followers, cluster);
     if (followers->members_from != cluster->members_from)
         restart_measurement(followers, cluster);
@@ -162,7 +164,7 @@ struct lag followers_lag(const struct measures *measures, const struct cluster_s
     return (struct lag){0};
 }
 
-static void mark(void *state, const struct cluster_state *cluster, uint32_t mark)
+static void save_lag_at_window_edge(void *state, const struct cluster_state *cluster, uint32_t mark)
 {
     struct followers *followers = state;
     uint64_t open_ns = followers->waiting_count ? cluster->now_ns - followers->round_ns : 0;
@@ -170,15 +172,15 @@ static void mark(void *state, const struct cluster_state *cluster, uint32_t mark
     tally_mark(&followers->tally, mark);
 }
 
-static struct value value(const void *state, const struct measures *measures, uint32_t row,
-                          const struct period *period)
+static struct value follower_lag_metric_value(const void *state, const struct measures *measures,
+                                              uint32_t row, const struct period *period)
 {
     const struct followers *followers = state;
     struct value kept = tally_at_end(&followers->tally, measures, row, period);
     return kept.known && kept.number > 0 ? value_ms((uint64_t)kept.number - 1) : (struct value){0};
 }
 
-static void close(void *state)
+static void free_follower_lag(void *state)
 {
     tally_close(&((struct followers *)state)->tally);
 }
@@ -190,9 +192,9 @@ const struct family family_followers = {
                    RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED, RECORD_LINKS, RECORD_ACTION_END),
     .needs = KNOWS_LOGS,
     .state_size = sizeof(struct followers),
-    .open = open,
-    .observe = observe,
-    .mark = mark,
-    .value = value,
-    .close = close,
+    .open = reset_follower_lag,
+    .observe = track_follower_lag,
+    .mark = save_lag_at_window_edge,
+    .value = follower_lag_metric_value,
+    .close = free_follower_lag,
 };

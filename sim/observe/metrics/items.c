@@ -7,10 +7,11 @@
 #include "sim/cluster/faults.h"
 #include "sim/observe/judge/chain.h"
 
-/* An election more than this many election timeouts after a transfer is not credited to it. */
+/* A leadership transfer counts as done only if a leader is elected within this many election
+ * timeouts. */
 enum { TRANSFER_TIMEOUTS = 3 };
 
-static void open(void *state, const struct cluster_state *cluster)
+static void reset_action_outcomes(void *state, const struct cluster_state *cluster)
 {
     struct item_outcomes *all = state;
     size_t count = cluster->scenario->item_count + 1;
@@ -23,7 +24,7 @@ static void open(void *state, const struct cluster_state *cluster)
 
 /* Returns true if there is a leader and no temporary or random fault. A target that is missing then
  * is not missing by chance or bad timing. */
-static bool is_calm(const struct cluster_state *cluster)
+static bool is_cluster_stable(const struct cluster_state *cluster)
 {
     for (uint32_t i = cluster->deed_count; i-- > 0;) {
         const struct deed *deed = &cluster->deeds[i];
@@ -45,10 +46,11 @@ static const struct metadata *newest_metadata(const struct cluster_state *cluste
     return newest;
 }
 
-/* An operator may ask for the preferred leader, or for any leader of a partition that has none. A
- * later request for a partition replaces an earlier one. */
-static void begin_election(struct item_outcomes *all, const struct cluster_state *cluster,
-                           const struct deed *deed)
+/* Notes which leader an operator's election request expects for each partition: the preferred
+ * replica, or any leader if the partition has none. A later request for a partition replaces an
+ * earlier one. */
+static void note_requested_leaders(struct item_outcomes *all, const struct cluster_state *cluster,
+                                   const struct deed *deed)
 {
     const struct metadata_layout *layout = &cluster->scenario->layout;
     const struct metadata *newest = newest_metadata(cluster);
@@ -90,8 +92,9 @@ static uint64_t write_counter(const struct cluster_state *cluster, uint32_t id)
     return writes + broker->disk.writes;
 }
 
-/* Returns a counter that changes when the deed has something to act on. A real membership change
- * takes time or retries, and adding a member may also start its process. */
+/* Returns a counter that changes when the action has something to act on. For a membership change
+ * it includes the time, the retries and the node's starts: a change that is really needed affects
+ * at least one of them. */
 static uint64_t activity_counter(const struct cluster_state *cluster, const struct deed *deed)
 {
     if (action_does(deed->action, EFFECT(DAMAGES_PENDING)))
@@ -105,8 +108,7 @@ static uint64_t activity_counter(const struct cluster_state *cluster, const stru
     return work;
 }
 
-/* Returns true if the deed hangs, or fakes the durability of, a write that is already in
- * progress. */
+/* Returns true if the fault hangs a write that is already in progress, or fakes its durability. */
 static bool affects_pending_write(const struct cluster_state *cluster, const struct deed *deed)
 {
     if (!action_does(deed->action, EFFECT(HANGS_WRITES) | EFFECT(FAKES_DURABILITY)))
@@ -130,20 +132,20 @@ static void start_activity_check(struct item_outcome *outcome, const struct clus
         outcome->work_before = activity_counter(cluster, deed);
 }
 
-static bool saw_activity(const struct item_outcome *outcome, const struct cluster_state *cluster,
-                         const struct deed *deed)
+static bool had_something_to_act_on(const struct item_outcome *outcome,
+                                    const struct cluster_state *cluster, const struct deed *deed)
 {
     return outcome->had_work || activity_counter(cluster, deed) != outcome->work_before;
 }
 
-bool item_had_work(const struct item_outcomes *all, const struct cluster_state *cluster,
-                   uint32_t item)
+bool action_had_something_to_act_on(const struct item_outcomes *all,
+                                    const struct cluster_state *cluster, uint32_t item)
 {
     if (all->items[item].had_work)
         return true;
     const struct deed *deed =
         fault_find(cluster, (struct fault_query){.item = item + 1, .running = true});
-    return deed && saw_activity(&all->items[item], cluster, deed);
+    return deed && had_something_to_act_on(&all->items[item], cluster, deed);
 }
 
 static void on_write_lost(struct item_outcomes *all, const struct cluster_state *cluster,
@@ -156,7 +158,8 @@ static void on_write_lost(struct item_outcomes *all, const struct cluster_state 
         all->items[deed->item].had_work = true;
 }
 
-/* The order of the replicas counts too, because it decides the preferred leader. */
+/* Returns true if the reassignment changes any partition's replicas. A new order counts as a
+ * change, because the order decides the preferred leader. */
 static bool changes_replicas(const struct cluster_state *cluster, const struct deed *deed)
 {
     const struct metadata_layout *layout = &cluster->scenario->layout;
@@ -209,15 +212,15 @@ static void on_action_begin(struct item_outcomes *all, const struct cluster_stat
         outcome->unfinished = asks_for_change(all, cluster, deed);
     if (action_does(deed->action, EFFECT(ELECTS)) && cluster_knows(cluster, KNOWS_REPLICAS) &&
         cluster->scenario->elector->epochs) {
-        begin_election(all, cluster, deed);
+        note_requested_leaders(all, cluster, deed);
         outcome->changed = outcome->unfinished > 0;
     }
 }
 
-/* Marks the transfers that this election completes. A transfer to a role such as "follower" is
- * complete whichever node wins. */
-static void finish_transfers(struct item_outcomes *all, const struct cluster_state *cluster,
-                             uint32_t leader)
+/* Marks the leadership transfers that this election completes. If a transfer names a role such as
+ * "follower" instead of a node, any winner completes it. */
+static void mark_transfers_complete(struct item_outcomes *all, const struct cluster_state *cluster,
+                                    uint32_t leader)
 {
     for (uint32_t i = 0; i < cluster->scenario->item_count; i++) {
         const struct item *item = &cluster->scenario->items[i];
@@ -231,8 +234,9 @@ static void finish_transfers(struct item_outcomes *all, const struct cluster_sta
     }
 }
 
-/* Marks a shutdown as unfinished if the node exited without handing over leadership, which happens
- * when its time after SIGTERM is up. If several nodes stop at once, no successor is expected. */
+/* Marks a graceful shutdown as unfinished if the node exited without handing over leadership,
+ * because its grace period after SIGTERM ran out. A shutdown of several nodes at once is not
+ * marked: no successor is expected then. */
 static void on_node_exit(struct item_outcomes *all, const struct cluster_state *cluster,
                          uint32_t node)
 {
@@ -246,19 +250,21 @@ static void on_node_exit(struct item_outcomes *all, const struct cluster_state *
         all->items[deed->item].unfinished = 1;
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void track_action_outcomes(void *state, const struct cluster_state *cluster,
+                                  const struct record *record)
 {
     struct item_outcomes *all = state;
     if (record->kind == RECORD_CAMPAIGN) {
         all->campaign_ns = all->led_ns < NS_MAX ? record->at_ns : 0;
     } else if (record->kind == RECORD_BECAME_LEADER) {
         all->led_ns = min_u64(all->led_ns, record->at_ns);
-        finish_transfers(all, cluster, record->node);
+        mark_transfers_complete(all, cluster, record->node);
     } else if (record->kind == RECORD_ACTION_BEGIN) {
         on_action_begin(all, cluster, &cluster->deeds[record->value]);
     } else if (record->kind == RECORD_ACTION_END) {
         struct item_outcome *outcome = &all->items[record->index];
-        outcome->had_work = saw_activity(outcome, cluster, &cluster->deeds[record->value]);
+        outcome->had_work =
+            had_something_to_act_on(outcome, cluster, &cluster->deeds[record->value]);
     } else if (record->kind == RECORD_DISCONNECTED) {
         on_disconnect(all, cluster->scenario);
     } else if (record->kind == RECORD_WRITE_LOST) {
@@ -266,7 +272,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     } else if (record->kind == RECORD_ACTION_SKIPPED) {
         struct item_outcome *outcome = &all->items[record->index];
         if (!outcome->began && !outcome->missed_when_calm)
-            outcome->missed_when_calm = is_calm(cluster);
+            outcome->missed_when_calm = is_cluster_stable(cluster);
     } else if (record->kind == RECORD_CRASHED) {
         if (record->detail == CRASH_PLAN && cluster_knows(cluster, KNOWS_EVENTS))
             on_node_exit(all, cluster, record->node);
@@ -279,7 +285,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     }
 }
 
-static void close(void *state)
+static void free_action_outcomes(void *state)
 {
     struct item_outcomes *all = state;
     free(all->items);
@@ -291,7 +297,7 @@ const struct family family_items = {
                    RECORD_ACTION_SKIPPED, RECORD_WRITE_LOST, RECORD_CRASHED,
                    RECORD_PARTITION_CHANGED, RECORD_DISCONNECTED),
     .state_size = sizeof(struct item_outcomes),
-    .open = open,
-    .observe = observe,
-    .close = close,
+    .open = reset_action_outcomes,
+    .observe = track_action_outcomes,
+    .close = free_action_outcomes,
 };

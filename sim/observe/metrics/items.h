@@ -1,5 +1,5 @@
-/* Tracks what effect each scenario item had. This family has no metrics of its own; the harms
- * fault-not-fired and step-unfinished read its state. */
+/* Tracks what effect each of the scenario's faults and operator actions had. No metric comes from
+ * this data; the harms fault-not-fired and step-unfinished read it. */
 #ifndef SIM_OBSERVE_METRICS_ITEMS_H
 #define SIM_OBSERVE_METRICS_ITEMS_H
 
@@ -9,17 +9,18 @@ struct item_outcome {
     /* For a transfer, election or shutdown in the timeline: the number of nodes or partitions that
      * have not reached the requested state. */
     uint32_t unfinished;
-    uint64_t deadline_ns; /* when the item's "for" time ends, or NS_MAX */
-    /* The nodes' activity counter when the item last began; see item_had_work. */
+    uint64_t deadline_ns; /* when the action's "for" time ends, or NS_MAX */
+    /* A counter of writes, commits or membership changes, sampled when the action last began. If
+     * the counter has changed since, the action had something to act on. */
     uint64_t work_before;
     bool began, had_work;
-    bool changed; /* The item asked for a state other than the current one at least once. */
-    /* The item found no target, although there was a leader and no temporary or random fault. */
+    bool changed; /* The action asked for a state other than the current one at least once. */
+    /* The action found no target, although there was a leader and no temporary or random fault. */
     bool missed_when_calm;
 };
 
 struct requested_leader {
-    uint32_t item;   /* 1 + the index of the item that requested the election, or 0 */
+    uint32_t item;   /* 1 + the index of the action that requested the election, or 0 */
     uint32_t broker; /* the requested leader, or 0 for any */
 };
 
@@ -38,10 +39,10 @@ struct item_outcomes {
 
 #define EFFECTS_ON_TIMER (EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT))
 
-/* Returns true if the item, which must have begun, had something to act on. A disk fault needs a
- * write, a state machine stall needs a commit, and a membership change needs something to change.
- * All other actions return true. */
-bool item_had_work(const struct item_outcomes *all, const struct cluster_state *cluster,
-                   uint32_t item);
+/* Returns true if the scenario's action at index `item` had something to act on. The action must
+ * have begun. A disk fault needs a write, a state machine stall needs a commit, and a membership
+ * change needs something to change. For all other actions the result is true. */
+bool action_had_something_to_act_on(const struct item_outcomes *all,
+                                    const struct cluster_state *cluster, uint32_t item);
 
 #endif

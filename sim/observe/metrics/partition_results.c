@@ -19,8 +19,9 @@ static bool is_reelection(const struct partition_episode *episode)
            (episode->outcome == PARTITION_KEPT || episode->outcome == PARTITION_ELECTED);
 }
 
-static struct value value(const void *state, const struct measures *measures, uint32_t row,
-                          const struct period *period)
+static struct value partition_election_metric_value(const void *state,
+                                                    const struct measures *measures, uint32_t row,
+                                                    const struct period *period)
 {
     const struct partition_episode *episodes;
     uint32_t all = measures_completed_partitions(measures, &episodes), count = 0;
@@ -35,5 +36,5 @@ const struct family family_partition_results = {
     .metrics = metrics,
     .count = ROWS,
     .of_topics = true,
-    .value = value,
+    .value = partition_election_metric_value,
 };

@@ -33,7 +33,7 @@ struct produce_waits {
     uint64_t pending; /* records without an outcome */
 };
 
-static void open(void *state, const struct cluster_state *cluster)
+static void reset_produce_latencies(void *state, const struct cluster_state *cluster)
 {
     struct produce_waits *waits = state;
     size_t before = waits->room, periods = cluster->scenario->window_count + 1u;
@@ -47,7 +47,7 @@ static void open(void *state, const struct cluster_state *cluster)
 static void add_latency(struct produce_waits *waits, const struct cluster_state *cluster,
                         uint64_t sent_ns)
 {
-    if (sent_ns >= cluster->end_ns) /* like a window, the run excludes its last instant */
+    if (sent_ns >= cluster->end_ns) /* the run's time range excludes its end */
         return;
     latencies_add(&waits->latencies[0], cluster->now_ns - sent_ns);
     for (uint32_t i = 0; i < cluster->scenario->window_count; i++) {
@@ -57,7 +57,8 @@ static void add_latency(struct produce_waits *waits, const struct cluster_state 
     }
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void track_produce_latency(void *state, const struct cluster_state *cluster,
+                                  const struct record *record)
 {
     struct produce_waits *waits = state;
     const struct produced *produced = produced_at(brokers_of(cluster), record->value);
@@ -70,7 +71,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 }
 
 /* Adds the latencies of the records that are still pending, counted up to now. */
-static void finish(void *state, const struct cluster_state *cluster)
+static void add_pending_record_latencies(void *state, const struct cluster_state *cluster)
 {
     uint64_t pending = ((struct produce_waits *)state)->pending;
     for (uint64_t number = brokers_of(cluster)->records.count; pending > 0; number--) {
@@ -83,7 +84,7 @@ static void finish(void *state, const struct cluster_state *cluster)
     }
 }
 
-static void close(void *state)
+static void free_produce_latencies(void *state)
 {
     struct produce_waits *waits = state;
     for (size_t i = 0; i < waits->room; i++)
@@ -98,8 +99,8 @@ static struct value latency_p99(const struct produce_waits *waits, const struct 
     return rank ? value_ms(latencies_at(latencies, rank)) : (struct value){0};
 }
 
-static struct value value(const void *state, const struct measures *measures, uint32_t row,
-                          const struct period *period)
+static struct value produce_wait_metric_value(const void *state, const struct measures *measures,
+                                              uint32_t row, const struct period *period)
 {
     const struct produce_waits *waits = state;
     const struct service *service = measures_service(measures);
@@ -118,9 +119,9 @@ const struct family family_produce_waits = {
     .of_topics = true,
     .kinds = KINDS(RECORD_PRODUCED, RECORD_ACKED, RECORD_PRODUCE_GIVEN_UP),
     .state_size = sizeof(struct produce_waits),
-    .open = open,
-    .observe = observe,
-    .finish = finish,
-    .value = value,
-    .close = close,
+    .open = reset_produce_latencies,
+    .observe = track_produce_latency,
+    .finish = add_pending_record_latencies,
+    .value = produce_wait_metric_value,
+    .close = free_produce_latencies,
 };

@@ -1,5 +1,5 @@
-/* Metrics for a run's main results: convergence, elections and failover. The values per episode are
- * in episodes.c and partitions.c, and the term counts in terms.c. */
+/* Metrics for a run's main results: convergence, elections and failover. The values per failover
+ * are in episodes.c and partitions.c, and the term counts in terms.c. */
 #include "sim/observe/measure/partition_episode.h"
 
 enum row {
@@ -43,7 +43,7 @@ struct longest {
     bool of_start; /* only the cold start was measured */
 };
 
-static void add_time(struct longest *longest, uint64_t begin_ns, uint64_t end_ns)
+static void add_duration(struct longest *longest, uint64_t begin_ns, uint64_t end_ns)
 {
     longest->count++;
     if (end_ns == UINT64_MAX)
@@ -52,8 +52,8 @@ static void add_time(struct longest *longest, uint64_t begin_ns, uint64_t end_ns
         longest->ns = max_u64(longest->ns, end_ns - begin_ns);
 }
 
-static struct longest longest_raft_episode(const struct measures *measures, enum row row,
-                                           const struct period *period)
+static struct longest longest_raft_election(const struct measures *measures, enum row row,
+                                            const struct period *period)
 {
     const struct episode *episodes;
     uint32_t count = measures_completed_episodes(measures, &episodes);
@@ -62,8 +62,8 @@ static struct longest longest_raft_episode(const struct measures *measures, enum
         const struct episode *one = &episodes[i];
         if (period_has_episode(period, one->begin_ns) &&
             (row == FAILOVER || one->outcome != OUTCOME_RESUMED))
-            add_time(i ? &later : &start, one->begin_ns,
-                     row == FAILOVER ? one->end_ns : episode_converged_ns(one));
+            add_duration(i ? &later : &start, one->begin_ns,
+                         row == FAILOVER ? one->end_ns : episode_converged_ns(one));
     }
     if (row == FAILOVER)
         return later;
@@ -73,8 +73,8 @@ static struct longest longest_raft_episode(const struct measures *measures, enum
     return later;
 }
 
-static struct longest longest_episode(const struct measures *measures, enum row row,
-                                      const struct period *period)
+static struct longest longest_partition_or_raft_election(const struct measures *measures,
+                                                         enum row row, const struct period *period)
 {
     const struct partition_episode *episodes;
     uint32_t count = row == COLD_START ? 0 : measures_completed_partitions(measures, &episodes);
@@ -85,14 +85,14 @@ static struct longest longest_episode(const struct measures *measures, enum row 
         bool election =
             one->outcome == PARTITION_OPEN || (failover && one->outcome == PARTITION_ELECTED);
         if (period_has_episode(period, one->begin_ns) && (row == FAILOVER ? failover : election))
-            add_time(&longest, one->begin_ns,
-                     row == FAILOVER ? one->end_ns : partition_converged_ns(one));
+            add_duration(&longest, one->begin_ns,
+                         row == FAILOVER ? one->end_ns : partition_converged_ns(one));
     }
-    return longest.count ? longest : longest_raft_episode(measures, row, period);
+    return longest.count ? longest : longest_raft_election(measures, row, period);
 }
 
-static struct value count_elections(const struct measures *measures, enum row row,
-                                    const struct period *period)
+static struct value election_metric_value(const struct measures *measures, enum row row,
+                                          const struct period *period)
 {
     const struct episode *episodes;
     uint32_t count = measures_completed_episodes(measures, &episodes);
@@ -111,28 +111,30 @@ static struct value count_elections(const struct measures *measures, enum row ro
     return elections ? value_of((double)first_term / elections) : (struct value){0};
 }
 
-static void open(void *state, const struct cluster_state *cluster)
+static void note_whether_startup_is_timed(void *state, const struct cluster_state *cluster)
 {
     bool *start_is_timed = state;
     *start_is_timed = cluster_knows(cluster, KNOWS_START);
 }
 
-static struct value value(const void *state, const struct measures *measures, uint32_t row,
-                          const struct period *period)
+static struct value result_metric_value(const void *state, const struct measures *measures,
+                                        uint32_t row, const struct period *period)
 {
     const bool *start_is_timed = state;
     if (row == FIRST_TERM_SHARE || row == LEADER_CHANGES)
-        return count_elections(measures, row, period);
+        return election_metric_value(measures, row, period);
     if (row == NOT_CONVERGED)
-        return value_of(longest_raft_episode(measures, row, period).unended);
-    struct longest longest = longest_episode(measures, row, period);
+        return value_of(longest_raft_election(measures, row, period).unended);
+    struct longest longest = longest_partition_or_raft_election(measures, row, period);
     bool untimed = longest.of_start && !*start_is_timed;
     return longest.count && !longest.unended && !untimed ? value_ms(longest.ns) : (struct value){0};
 }
 
-static bool unended(const struct measures *measures, uint32_t row, const struct period *period)
+static bool is_measured_time_unfinished(const struct measures *measures, uint32_t row,
+                                        const struct period *period)
 {
-    return metrics[row].unit == UNIT_MS && longest_episode(measures, row, period).unended > 0;
+    return metrics[row].unit == UNIT_MS &&
+           longest_partition_or_raft_election(measures, row, period).unended > 0;
 }
 
 static const uint32_t row_needs[ROWS] = {[COLD_START] = KNOWS_START};
@@ -142,7 +144,7 @@ const struct family family_results = {
     .count = ROWS,
     .row_needs = row_needs,
     .state_size = sizeof(bool),
-    .open = open,
-    .value = value,
-    .unended = unended,
+    .open = note_whether_startup_is_timed,
+    .value = result_metric_value,
+    .unended = is_measured_time_unfinished,
 };

@@ -26,18 +26,18 @@ static const struct metric metrics[] = {
 static const uint32_t row_needs[ROWS] = {
     [OUTDATED] = KNOWS_LOGS, [CATCH_UP] = KNOWS_LOGS, [BEHIND] = KNOWS_LOGS};
 
-static void open(void *state, const struct cluster_state *cluster)
+static void reset_snapshot_metrics(void *state, const struct cluster_state *cluster)
 {
     (void)cluster;
     catch_ups_open(state);
 }
 
-static void finish(void *state, const struct cluster_state *cluster)
+static void finish_snapshot_metrics(void *state, const struct cluster_state *cluster)
 {
     catch_ups_finish(state, cluster);
 }
 
-static bool begins_in(const struct period *period, uint64_t at_ns)
+static bool is_time_in_period(const struct period *period, uint64_t at_ns)
 {
     return period->window == 0 || period_has(period, at_ns);
 }
@@ -47,12 +47,12 @@ static struct value count_snapshots(const struct catch_ups *all, uint32_t row,
 {
     uint32_t count = 0;
     for (size_t i = 0; i < all->snapshot_transfer_count; i++)
-        count += begins_in(period, all->snapshot_transfers[i].sent_ns) &&
+        count += is_time_in_period(period, all->snapshot_transfers[i].sent_ns) &&
                  (row == SENT || all->snapshot_transfers[i].outdated_by);
     return value_of(count);
 }
 
-static struct value count_behind(const struct catch_ups *all, const struct period *period)
+static struct value count_followers_behind(const struct catch_ups *all, const struct period *period)
 {
     uint32_t count = 0;
     for (size_t i = 0; i < all->count; i++) {
@@ -70,22 +70,23 @@ static struct value longest_catch_up(const struct catch_ups *all, uint32_t row,
     for (size_t i = 0; i < all->count; i++) {
         const struct catch_up *one = &all->items[i];
         uint64_t end_ns = row == DELIVERY ? min_u64(one->restored_ns, one->end_ns) : one->end_ns;
-        if (begins_in(period, one->begin_ns))
+        if (is_time_in_period(period, one->begin_ns))
             longest_ns = max_u64(longest_ns, end_ns - one->begin_ns);
     }
     return value_ms(longest_ns);
 }
 
-static struct value value(const void *state, const struct measures *measures, uint32_t row,
-                          const struct period *period)
+static struct value snapshot_metric_value(const void *state, const struct measures *measures,
+                                          uint32_t row, const struct period *period)
 {
     (void)measures;
     if (row == SENT || row == OUTDATED)
         return count_snapshots(state, row, period);
-    return row == BEHIND ? count_behind(state, period) : longest_catch_up(state, row, period);
+    return row == BEHIND ? count_followers_behind(state, period)
+                         : longest_catch_up(state, row, period);
 }
 
-static void close(void *state)
+static void free_snapshot_metrics(void *state)
 {
     catch_ups_close(state);
 }
@@ -97,9 +98,9 @@ const struct family family_snapshots = {
     .row_needs = row_needs,
     .kinds = KINDS(RECORD_SNAPSHOT_SENT),
     .state_size = sizeof(struct catch_ups),
-    .open = open,
+    .open = reset_snapshot_metrics,
     .observe = catch_ups_observe_sent,
-    .finish = finish,
-    .value = value,
-    .close = close,
+    .finish = finish_snapshot_metrics,
+    .value = snapshot_metric_value,
+    .close = free_snapshot_metrics,
 };

@@ -24,8 +24,8 @@ struct apply_stalls {
     uint64_t long_end_ns; /* when the last long stall ended */
 };
 
-/* Returns the stalls so far, counting open ones up to now. The scenario must have
- * `stalls_apply`. */
+/* Returns the state machine stalls so far, counting unfinished ones up to now. Call it only if
+ * scenario->stalls_apply is set. */
 struct apply_stalls apply_stalls_of(const struct measures *measures,
                                     const struct cluster_state *cluster);
 

@@ -12,7 +12,7 @@ static bool is_upper_bound(const struct bound *bound)
     return bound->op == BOUND_LE || bound->op == BOUND_LT;
 }
 
-static bool lists_metric_of(const char *list, const struct expectation *expectation)
+static bool is_expectation_metric_in(const char *list, const struct expectation *expectation)
 {
     return metric_list_contains(list, expectation->metric) ||
            metric_list_contains(list, expectation->text);
@@ -23,12 +23,12 @@ bool bound_limits_harm_time(enum harm_id id, const struct expectation *expectati
 {
     const struct harm *harm = harm_at(id);
     return harm->kind == HARM_STATE && bound->time && is_upper_bound(bound) &&
-           lists_metric_of(harm->counts_in, expectation);
+           is_expectation_metric_in(harm->counts_in, expectation);
 }
 
-/* Returns true if more time could increase the metric. A phase may have ended although its episode
- * has not. */
-static bool may_grow(const struct run *run, const struct expectation *expectation)
+/* Returns true if more simulated time could increase the expectation's metric. A metric of one
+ * failover phase cannot grow once that phase has ended, even if the failover has not. */
+static bool can_metric_still_grow(const struct run *run, const struct expectation *expectation)
 {
     struct metric_ref ref;
     const char *statistic;
@@ -49,14 +49,15 @@ uint64_t account_largest_bound_ns(const struct run *run, enum harm_id id)
             const struct expectation *expectation = &lists[list]->items[i];
             for (uint32_t b = 0; b < expectation->bound_count; b++)
                 if (bound_limits_harm_time(id, expectation, &expectation->bounds[b]) &&
-                    expectation->bounds[b].number > largest_ms && may_grow(run, expectation))
+                    expectation->bounds[b].number > largest_ms &&
+                    can_metric_still_grow(run, expectation))
                     largest_ms = expectation->bounds[b].number;
         }
     return largest_ms * NS_PER_MS < (double)NS_MAX ? (uint64_t)(largest_ms * NS_PER_MS) : NS_MAX;
 }
 
 /* Returns true if the expectation is on the harm's own metric, which covers all of the harm. */
-static bool is_own_metric(enum harm_id id, const struct expectation *expectation)
+static bool is_on_harm_metric(enum harm_id id, const struct expectation *expectation)
 {
     return strcmp(harm_at(id)->metric, expectation->text) == 0;
 }
@@ -67,7 +68,7 @@ static double harm_contribution(const struct harm_sign *sign, const struct bound
     return bound->time ? (double)sign->length_ns / (double)NS_PER_MS : (double)sign->count;
 }
 
-static bool word_matches(const char *word, const struct expectation *expectation)
+static bool matches_key_and_value_prefix(const char *word, const struct expectation *expectation)
 {
     size_t key = strlen(expectation->metric);
     if (!word || strncmp(word, expectation->metric, key) != 0 || word[key] != '=')
@@ -76,16 +77,16 @@ static bool word_matches(const char *word, const struct expectation *expectation
     return strncmp(value, expectation->word, strlen(value)) == 0;
 }
 
-/* Returns true if the lower bound really requires the harm. A bound that a healthy cluster meets
- * too, such as "leaders.count": ">= 1", does not. Nor does a range require a state to persist at
- * the end, because its upper bound says that the state ends. */
+/* Returns true if the lower bound is high enough to require the harm. A bound that a healthy
+ * cluster meets too, such as "leaders.count": ">= 1", is not. An expectation that also has an upper
+ * bound on the harm's time says that the condition ends, so it does not require a lasting harm. */
 static bool bound_exceeds_normal(enum harm_id id, const struct harm_sign *sign,
                                  const struct expectation_result *finding)
 {
     const struct expectation *expectation = finding->expectation;
     bool is_share =
         !finding->bound->time && finding->bound->number > 0 && finding->bound->number < 1;
-    if ((harm_at(id)->kind == HARM_STATE || is_share) && is_own_metric(id, expectation))
+    if ((harm_at(id)->kind == HARM_STATE || is_share) && is_on_harm_metric(id, expectation))
         return true;
     for (uint32_t i = 0; i < expectation->bound_count; i++)
         if (bound_limits_harm_time(id, expectation, &expectation->bounds[i]))
@@ -94,58 +95,60 @@ static bool bound_exceeds_normal(enum harm_id id, const struct harm_sign *sign,
            (finding->bound->time ? value_ms(sign->limit_ns).number : (double)sign->limit_count);
 }
 
-/* Returns true if the finding, which was met, could be met only with the harm. */
-static bool finding_requires_harm(const struct run *run, enum harm_id id,
-                                  const struct expectation_result *finding)
+/* Returns true if this expectation, which the run met, could not have been met without the harm. */
+static bool expectation_requires_harm(const struct run *run, enum harm_id id,
+                                      const struct expectation_result *finding)
 {
     const struct admissions *by = &harm_at(id)->admitted_by;
     const struct expectation *expectation = finding->expectation;
     const struct bound *bound = finding->bound;
     if (!bound)
-        return word_matches(by->word, expectation);
+        return matches_key_and_value_prefix(by->word, expectation);
     bool ends_earlier =
         expectation->window > 0 && run->scenario->windows[expectation->window - 1].to_ns <
                                        run->simulated_ns - run->account.signs[id].length_ns;
     if (harm_at(id)->kind == HARM_STATE && ends_earlier)
         return false;
     if (bound->op == BOUND_NULL)
-        return lists_metric_of(by->null, expectation) && finding->unended;
-    if (lists_metric_of(by->zero, expectation) && !bound_holds(bound, value_of(1)) &&
+        return is_expectation_metric_in(by->null, expectation) && finding->unended;
+    if (is_expectation_metric_in(by->zero, expectation) && !bound_holds(bound, value_of(1)) &&
         !(finding->got.number > 0))
         return true;
-    if (lists_metric_of(by->low, expectation) && !bound_holds(bound, value_of(1)))
+    if (is_expectation_metric_in(by->low, expectation) && !bound_holds(bound, value_of(1)))
         return true;
     double without = finding->got.number - harm_contribution(&run->account.signs[id], bound);
-    return lists_metric_of(by->high, expectation) && !is_upper_bound(bound) &&
+    return is_expectation_metric_in(by->high, expectation) && !is_upper_bound(bound) &&
            !bound_holds(bound, value_of(without > 0 ? without : 0)) &&
            bound_exceeds_normal(id, &run->account.signs[id], finding);
 }
 
-/* Returns true if the finding, which was met, is an upper bound that measured the whole harm. Two
- * metrics of one outage differ slightly, so if the bound exceeds the harm, half of it is enough. */
-static bool finding_tolerates_harm(const struct run *run, enum harm_id id,
-                                   const struct expectation_result *finding)
+/* Returns true if this expectation, which the run met, is an upper bound on a metric that included
+ * the whole harm. Different metrics time the same outage slightly differently. So if the bound
+ * itself is at least the harm's size, the metric need only include half of the harm. */
+static bool expectation_tolerates_harm(const struct run *run, enum harm_id id,
+                                       const struct expectation_result *finding)
 {
     const double rounding_ms = 1e-3;
     struct harm_sign whole = run->account.signs[id];
     whole.length_ns += run->account.lasted_on_ns[id];
     if (!finding->bound || !is_upper_bound(finding->bound) || finding->at_least ||
         harms_have(run->account.open, id) ||
-        !(lists_metric_of(harm_at(id)->counts_in, finding->expectation) ||
-          lists_metric_of(harm_at(id)->admitted_by.limit, finding->expectation)))
+        !(is_expectation_metric_in(harm_at(id)->counts_in, finding->expectation) ||
+          is_expectation_metric_in(harm_at(id)->admitted_by.limit, finding->expectation)))
         return false;
     double share = harm_contribution(&whole, finding->bound),
            seen = finding->got.number + rounding_ms;
-    return (!finding->bound->time && is_own_metric(id, finding->expectation)) || seen >= share ||
-           (finding->bound->number >= share && seen >= share / 2);
+    return (!finding->bound->time && is_on_harm_metric(id, finding->expectation)) ||
+           seen >= share || (finding->bound->number >= share && seen >= share / 2);
 }
 
-static uint32_t named_harms(const struct scenario *scenario)
+static uint32_t harms_expected_by_name(const struct scenario *scenario)
 {
     uint32_t named = 0;
     for (uint32_t i = 0; i < scenario->expected_harms.count; i++)
         named |= harms_read(scenario->expected_harms.items[i].name);
-    /* With shorter timeouts, the same outage also counts as long. */
+    /* Expecting not-survived also allows the two long-outage harms: with shorter timeouts, the same
+     * outage would count as long. */
     if (harms_have(named, HARM_not_survived))
         named |= HARM_BIT(long_outage) | HARM_BIT(client_outage);
     return named | (harms_implied(named) & OUTAGE_DETAILS);
@@ -155,13 +158,13 @@ static uint32_t named_harms(const struct scenario *scenario)
  * implies. */
 static uint32_t expected_harms_among(const struct run *run, uint32_t harms)
 {
-    uint32_t expected = harms & named_harms(run->scenario);
+    uint32_t expected = harms & harms_expected_by_name(run->scenario);
     for (uint32_t left = harms; left; left &= left - 1) {
         enum harm_id id = harms_first_in_table(left);
         for (uint32_t i = 0; i < run->finding_count; i++) {
             const struct expectation_result *finding = &run->findings[i];
-            if (finding->held && (finding_requires_harm(run, id, finding) ||
-                                  finding_tolerates_harm(run, id, finding)))
+            if (finding->held && (expectation_requires_harm(run, id, finding) ||
+                                  expectation_tolerates_harm(run, id, finding)))
                 expected |= 1U << id;
         }
     }
@@ -191,10 +194,10 @@ void account_open(struct run *run)
         account->expected = expected_harms_among(run, account->harms | account->open);
 }
 
-/* Returns true if a state that was open at the end of the run is a harm, which it is if it lasted
- * too long. If its length is unknown it is a harm too, unless the scenario's "until" ended the run
- * and the cluster could still recover. */
-static bool state_is_harm(const struct run *run, enum harm_id id)
+/* Returns true if a condition that was still going on at the end of the run counts as a harm. It
+ * counts if it lasted longer than its limit. It also counts if its end was never seen, unless the
+ * scenario's "until" stopped the run and the cluster could still recover. */
+static bool is_ongoing_condition_a_harm(const struct run *run, enum harm_id id)
 {
     const struct account *account = &run->account;
     const struct harm_sign *sign = &account->signs[id];
@@ -203,18 +206,19 @@ static bool state_is_harm(const struct run *run, enum harm_id id)
     return length_ns > sign->limit_ns || (in_doubt && length_ns >= sign->ordinary_ns);
 }
 
-/* Returns true if this objective replaces the harm's time limit. Its metric must have measured at
- * least half of the harm's time, unless it limits client waits and the whole harm fits within
- * it. */
-static bool objective_covers(const struct run *run, enum harm_id id,
-                             const struct expectation *objective)
+/* Returns true if this objective replaces the harm's built-in time limit. That requires the
+ * objective's metric to have measured at least half of the harm's time. For an objective on client
+ * waits, it is also enough that the whole harm is within the objective's limit. */
+static bool objective_replaces_harm_limit(const struct run *run, enum harm_id id,
+                                          const struct expectation *objective)
 {
     const struct account *account = &run->account;
-    bool on_waits = lists_metric_of(CLIENT_WAITS, objective);
+    bool on_waits = is_expectation_metric_in(CLIENT_WAITS, objective);
     uint64_t length_ns = account->signs[id].length_ns;
     struct metric_ref ref;
     const char *statistic;
-    if (objective->window || !(on_waits || lists_metric_of(harm_at(id)->counts_in, objective)) ||
+    if (objective->window ||
+        !(on_waits || is_expectation_metric_in(harm_at(id)->counts_in, objective)) ||
         !expectation_resolve(objective, &ref, &statistic))
         return false;
     const struct samples samples = measure_samples(run->measures, &ref, 0);
@@ -232,7 +236,7 @@ static bool objective_covers(const struct run *run, enum harm_id id,
 /* Removes the harms that an objective covers. Once the wait has ended, these harms only say that it
  * exceeded a limit derived from the timeouts. The user's objective replaces that limit, whether or
  * not it is met. */
-static void defer_to_objectives(struct run *run)
+static void drop_harms_covered_by_objectives(struct run *run)
 {
     const uint32_t timed = HARM_BIT(no_leader) | HARM_BIT(partitions_down) |
                            HARM_BIT(clients_unserved) | HARM_BIT(long_outage) |
@@ -243,7 +247,8 @@ static void defer_to_objectives(struct run *run)
         return;
     for (uint32_t left = account->harms & timed; left; left &= left - 1)
         for (uint32_t i = 0; i < objectives->count; i++)
-            if (objective_covers(run, harms_first_in_table(left), &objectives->items[i]))
+            if (objective_replaces_harm_limit(run, harms_first_in_table(left),
+                                              &objectives->items[i]))
                 account->harms &= ~(1U << harms_first_in_table(left));
 }
 
@@ -251,10 +256,10 @@ void account_close(struct run *run)
 {
     struct account *account = &run->account;
     for (uint32_t left = account->open_at_end; left; left &= left - 1)
-        if (state_is_harm(run, harms_first_in_table(left)))
+        if (is_ongoing_condition_a_harm(run, harms_first_in_table(left)))
             account->harms |= 1U << harms_first_in_table(left);
-    defer_to_objectives(run);
-    /* The sequel showed that the wait was long, so it is no longer ranked by time. */
+    drop_harms_covered_by_objectives(run);
+    /* The wait continued into the extra time, so clear its cost: no outage may outrank it now. */
     if (account->lasted_on_ns[HARM_clients_unserved])
         account->signs[HARM_clients_unserved].cost_ns = 0;
     account->outweighed = account->harms ? harms_outweighed(account->harms, account->signs) : 0;
@@ -271,9 +276,10 @@ uint32_t run_partition_outages(const struct run *run,
 
 /* ---- text ---- */
 
-/* Describes another wait if the longest one at the run's end ended in time and that other one
- * became the harm. Returns true if it added text. */
-static bool add_later_wait(const struct run *run, struct text *text)
+/* Handles the case in which the longest wait at the run's end finished within its limit, but
+ * another wait became the harm during the extra time. Describes that other wait and returns true.
+ * In any other case, appends nothing and returns false. */
+static bool describe_wait_in_extra_time(const struct run *run, struct text *text)
 {
     const enum harm_id id = HARM_clients_unserved;
     const struct account *account = &run->account;
@@ -296,7 +302,7 @@ void account_harm_text(const struct run *run, enum harm_id id, struct text *text
     const struct run *seen_in = harms_have(account->from_sequel, id) ? run->sequel : run;
     const struct harm_view view = harm_view_of(seen_in->cluster, seen_in->measures);
     must(harms_have(account->harms, id));
-    if (id == HARM_clients_unserved && add_later_wait(run, text))
+    if (id == HARM_clients_unserved && describe_wait_in_extra_time(run, text))
         return;
     harm_at(id)->text(&view, &account->signs[id], text);
     if (seen_in != run)
@@ -309,14 +315,14 @@ void account_harm_text(const struct run *run, enum harm_id id, struct text *text
                  short_span(account->lasted_on_ns[id]).text);
 }
 
-/* Returns true for a time limit on the whole run that covers the harm. A limit on one kind of
- * episode, or on a window, may be unrelated to the harm. */
-static bool limits_whole_run(const struct expectation *check, enum harm_id id)
+/* Returns true if the expectation is a time limit on a whole-run metric that the harm increases. A
+ * limit on one kind of failover, or on a window, may be unrelated to the harm. */
+static bool is_whole_run_limit_on_harm(const struct expectation *check, enum harm_id id)
 {
     struct metric_ref ref;
     const char *statistic = NULL;
     return check->bound_count == 1 && is_upper_bound(check->bounds) && check->bounds->time &&
-           !check->window && lists_metric_of(harm_at(id)->counts_in, check) &&
+           !check->window && is_expectation_metric_in(harm_at(id)->counts_in, check) &&
            expectation_resolve(check, &ref, &statistic) && ref.metric->kind == METRIC_RUN;
 }
 
@@ -325,9 +331,9 @@ void account_limit_text(const struct scenario *scenario, enum harm_id id, struct
     const struct expectation *limit = NULL;
     uint32_t count = 0;
     for (uint32_t i = 0; i < scenario->expect.count; i++)
-        if (limits_whole_run(&scenario->expect.items[i], id) && count++ == 0)
+        if (is_whole_run_limit_on_harm(&scenario->expect.items[i], id) && count++ == 0)
             limit = &scenario->expect.items[i];
-    if (count == 1 && !harms_have(named_harms(scenario), id))
+    if (count == 1 && !harms_have(harms_expected_by_name(scenario), id))
         text_add(text, " The scenario's limit is %s %s.", limit->text, limit->bounds->text);
 }
 

@@ -7,16 +7,19 @@
 
 #include "sim/observe/measure/partition_outage.h"
 
-/* Checks for all harms at the end of the run, and which of them the findings so far expect. */
+/* Detects the harms at the end of the run. If a harmful condition is still going on, also works out
+ * which harms the scenario expects, to decide whether the run needs extra time. */
 void account_open(struct run *run);
-/* Makes the final decision, using the results of the extra time and the final findings. */
+/* Decides finally which harms the run had and which were expected. Call it after any extra time has
+ * run and the expectations have their final results. */
 void account_close(struct run *run);
 
 /* Returns true if this is an upper bound on a time that keeps growing while the harm persists. */
 bool bound_limits_harm_time(enum harm_id id, const struct expectation *expectation,
                             const struct bound *bound);
-/* Returns the largest bound in ns for which bound_limits_harm_time is true, among the expectations
- * and objectives of the scenario and its sweep. Returns 0 if there is none. */
+/* Returns the largest upper bound, in ns, that the scenario sets on a time which grows while this
+ * harm persists. Expectations, sweep expectations and objectives all count. Returns 0 if there is
+ * no such bound. */
 uint64_t account_largest_bound_ns(const struct run *run, enum harm_id id);
 
 /* Returns the harms that the scenario does not expect. They fail a strict run. */
@@ -31,8 +34,8 @@ static inline enum harm_id account_most_serious(const struct account *account)
     return harms_most_serious(account->harms, account->outweighed);
 }
 
-/* Returns the HARM_STATE conditions that were present at the end of the run, ignoring waits that
- * were only a request in flight. */
+/* Returns the harmful conditions (HARM_STATE) that were still going on at the end of the run. A
+ * wait short enough to be a request in flight does not count. */
 uint32_t account_open_states(const struct account *account);
 
 /* Lists the worst partition outages, starting with those that caused the most serious harm. */

@@ -5,13 +5,13 @@
 #include "sim/observe/run/sequel.h"
 #include "sim/observe/run/steps.h"
 
-/* The numbers of Raft and partition episodes that began before the run ended. */
+/* How many Raft and partition elections, at startup or in failovers, began before the run ended. */
 struct cut_off {
     uint32_t episodes, partitions;
-    uint32_t converged; /* partition episodes below this index have converged */
+    uint32_t converged; /* partition elections below this index have converged */
 };
 
-static bool has_unfinished_episode(struct cut_off *cut, const struct run *later)
+static bool has_unfinished_failover(struct cut_off *cut, const struct run *later)
 {
     if (measures_awaits_leader(later->measures, cut->episodes))
         return true;
@@ -23,9 +23,9 @@ static bool has_unfinished_episode(struct cut_off *cut, const struct run *later)
     return false;
 }
 
-/* Returns when to stop waiting. After the last fault has ended and the last episode has begun,
- * allow an ordinary failover, plus the liveness deadline if there is no leader. A run that `until`
- * stopped gets at least its duration, as it would without `until`. */
+/* Returns the time at which to stop waiting for unfinished failovers. Counting from the last fault
+ * or failover, allow an ordinary failover, plus the liveness deadline if there is no leader. A run
+ * that `until` stopped gets at least its duration, as it would without `until`. */
 static uint64_t completion_limit_ns(const struct cut_off *cut, const struct run *later)
 {
     const struct scenario *scenario = later->scenario;
@@ -50,23 +50,24 @@ static uint64_t completion_limit_ns(const struct cut_off *cut, const struct run 
 
 static bool needs_more_time(struct cut_off *cut, const struct run *later)
 {
-    return has_unfinished_episode(cut, later) &&
+    return has_unfinished_failover(cut, later) &&
            later->cluster->now_ns < completion_limit_ns(cut, later);
 }
 
-/* Runs until the episodes have ended or the limit is reached. New faults move the limit, so it is
- * recalculated whenever it is reached. */
+/* Runs until the unfinished failovers have ended or the time limit is reached. New faults extend
+ * the limit, so it is recalculated whenever it is reached. */
 static void run_until_complete(struct cut_off *cut, struct run *later, uint64_t until_ns)
 {
-    while (run_step(later) && has_unfinished_episode(cut, later))
+    while (run_step(later) && has_unfinished_failover(cut, later))
         if (later->cluster->now_ns >= until_ns &&
             later->cluster->now_ns >= (until_ns = completion_limit_ns(cut, later)))
             return;
 }
 
-/* Returns true if the run itself can continue instead of being replayed. It cannot if a sweep reads
- * its windows or harms later, if it has topics, whose logs close at the end, or if it uses a user's
- * library, which needs a trial run first (sim/backends/guard.h). */
+/* Returns true if the run itself can continue instead of being replayed. A replay is needed in
+ * three cases: a sweep will read the run's windows or harms later; the run has topics, whose logs
+ * are closed at its end; or it uses a user's library, which needs a trial run first
+ * (sim/backends/guard.h). */
 static bool can_resume(const struct run *run)
 {
     const struct scenario *scenario = run->scenario;
@@ -76,7 +77,7 @@ static bool can_resume(const struct run *run)
            !scenario->nodes[1].backend.build;
 }
 
-static bool complete(struct run *run, bool in_place)
+static bool finish_cut_off_failovers(struct run *run, bool in_place)
 {
     const struct episode *episodes;
     const struct partition_episode *partitions;
@@ -89,7 +90,7 @@ static bool complete(struct run *run, bool in_place)
         return false;
     struct cut_off cut = {measures_episodes(run->measures, &episodes),
                           measures_partitions(run->measures, &partitions), 0};
-    if (!has_unfinished_episode(&cut, run))
+    if (!has_unfinished_failover(&cut, run))
         return false;
     uint64_t until_ns = completion_limit_ns(&cut, run);
     if (until_ns <= run->simulated_ns)
@@ -119,10 +120,10 @@ static bool complete(struct run *run, bool in_place)
 
 bool run_complete(struct run *run)
 {
-    return complete(run, false);
+    return finish_cut_off_failovers(run, false);
 }
 
 void run_complete_in_place(struct run *run)
 {
-    complete(run, true);
+    finish_cut_off_failovers(run, true);
 }

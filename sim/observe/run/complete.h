@@ -9,7 +9,8 @@
  * seed if necessary. Returns false if nothing was cut off, or if more time would not help. */
 bool run_complete(struct run *run);
 /* Like run_complete, but may continue the run's own simulation to avoid the replay. Afterwards only
- * the verdict, the account and the metrics for which metric_is_completed holds are valid. */
+ * the verdict, the harms and the failover and convergence times (see metric_is_completed) are
+ * valid. */
 void run_complete_in_place(struct run *run);
 
 #endif

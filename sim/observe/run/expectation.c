@@ -42,7 +42,7 @@ bool miss_is_final(const struct expectation *expectation, const struct bound *bo
     if (ref.metric->kind != METRIC_RUN)
         return !statistic || strcmp(statistic, "max") == 0 || strcmp(statistic, "first") == 0 ||
                strcmp(statistic, "count") == 0;
-    /* A harm's metric may count a state at the end of the run, and so may still decrease. */
+    /* A miss on a harm's metric is not final: the metric may count a condition that ends later. */
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
         if (strcmp(harm_at(id)->metric, ref.metric->name) == 0)
             return false;
@@ -134,8 +134,8 @@ static bool check_units(const struct scenario *scenario, const struct expectatio
 
 /* Returns true for an objective such as "availability.p99 >= 99%". It reads like "in 99 % of runs",
  * but would judge only the best runs. */
-static bool limits_best_runs(const struct expectation *objective, const struct metric *metric,
-                             const char *statistic)
+static bool judges_only_best_runs(const struct expectation *objective, const struct metric *metric,
+                                  const char *statistic)
 {
     uint64_t share, of;
     return metric->worse == WORSE_LOWER && statistic && percentile_parse(statistic, &share, &of) &&
@@ -143,10 +143,11 @@ static bool limits_best_runs(const struct expectation *objective, const struct m
            (objective->bounds->op == BOUND_GE || objective->bounds->op == BOUND_GT);
 }
 
-/* Checks the cause separately to give a better suggestion: "failover[kill].total_ms" is closer in
- * spelling to many other metrics than to the one with "crash". */
-static bool check_cause(const struct scenario *scenario, const struct expectation *expectation,
-                        struct error *error)
+/* Checks the CAUSE in a metric name "failover[CAUSE]...". A separate check gives a better
+ * suggestion: as a whole, "failover[kill].total_ms" is closer in spelling to many other metrics
+ * than to the one with "crash". */
+static bool check_failover_cause_name(const struct scenario *scenario,
+                                      const struct expectation *expectation, struct error *error)
 {
     static const char prefix[] = "failover[";
     char cause[SUGGEST_MAX];
@@ -196,9 +197,10 @@ static bool check_metric(const struct scenario *scenario, const struct expectati
     struct suggestion nearest;
     const char *statistic;
     if (!expectation_resolve(expectation, &ref, &statistic)) {
-        if (!check_cause(scenario, expectation, error))
+        if (!check_failover_cause_name(scenario, expectation, error))
             return false;
-        /* What looks like a statistic may be part of the name, as in "leaders.count". */
+        /* If the metric alone has no close match, try it with the statistic, which may be part of
+         * the name, as in "leaders.count". */
         char name[128];
         snprintf(name, sizeof name, "%s", expectation->metric);
         metric_resolve(name, &ref, &nearest);
@@ -217,7 +219,7 @@ static bool check_metric(const struct scenario *scenario, const struct expectati
                          "unknown statistic \"%s\": expected min, max, mean, count, first, last, "
                          "or a percentile such as p50, p99 or p999",
                          statistic);
-    if (is_objective && limits_best_runs(expectation, ref.metric, statistic))
+    if (is_objective && judges_only_best_runs(expectation, ref.metric, statistic))
         return refuse_at(
             error, scenario, &expectation->place,
             "%s of %s judges only the best runs; use min, or a low percentile such as p1",
@@ -231,8 +233,8 @@ static bool check_metric(const struct scenario *scenario, const struct expectati
     return check_units(scenario, expectation, unit_of(ref.metric, statistic), error);
 }
 
-static bool check_rule(const struct scenario *scenario, const struct place *place, const char *rule,
-                       struct error *error)
+static bool check_rule_name(const struct scenario *scenario, const struct place *place,
+                            const char *rule, struct error *error)
 {
     struct suggestion nearest = {.word = rule};
     for (size_t i = 0; i < invariant_count(); i++) {
@@ -251,7 +253,7 @@ static bool check_safety_value(const struct scenario *scenario,
 {
     const char *word = expectation->word;
     bool safety = strcmp(expectation->metric, "safety") == 0;
-    /* The parser has already validated the other words. */
+    /* Only "safety" values other than "holds" need a check; the parser has validated the rest. */
     if (!safety || strcmp(word, "holds") == 0)
         return true;
     if (strncmp(word, BROKEN, strlen(BROKEN)) != 0)
@@ -259,7 +261,7 @@ static bool check_safety_value(const struct scenario *scenario,
                          "expected \"holds\" or \"broken:RULE\", got \"%s\"", word);
     const char *rule = word + strlen(BROKEN);
     return strcmp(rule, LIBRARY_FAILED) == 0 ||
-           check_rule(scenario, &expectation->place, rule, error);
+           check_rule_name(scenario, &expectation->place, rule, error);
 }
 
 static bool uses_first_or_last(const struct expectation *expectation)
@@ -304,8 +306,8 @@ bool objectives_check_measured(const struct scenario *scenario, struct error *er
     return true;
 }
 
-static bool check_harm(const struct scenario *scenario, const struct given_name *harm,
-                       struct error *error)
+static bool check_harm_name(const struct scenario *scenario, const struct given_name *harm,
+                            struct error *error)
 {
     struct suggestion nearest = {.word = harm->name};
     if (harm_find(harm->name) < HARM_COUNT)
@@ -316,17 +318,17 @@ static bool check_harm(const struct scenario *scenario, const struct given_name 
                      suggest_hint(&nearest).text);
 }
 
-static bool check_name(const struct scenario *scenario, const struct given_names *list,
-                       const struct given_name *given, struct error *error)
+static bool check_harm_or_rule_name(const struct scenario *scenario, const struct given_names *list,
+                                    const struct given_name *given, struct error *error)
 {
     if (list == &scenario->expected_harms)
-        return check_harm(scenario, given, error);
+        return check_harm_name(scenario, given, error);
     if (list == &scenario->continue_after && strcmp(given->name, UNTIL_LOSS) == 0)
         return true;
     if (list == &scenario->accept && strcmp(given->name, LIBRARY_FAILED) == 0)
         return refuse_at(error, scenario, &given->place,
                          "cannot accept %s, because a run cannot continue after it", given->name);
-    return check_rule(scenario, &given->place, given->name, error);
+    return check_rule_name(scenario, &given->place, given->name, error);
 }
 
 static bool check_expectation(const struct scenario *scenario, const struct expectations *list,
@@ -349,7 +351,7 @@ bool expectations_check(struct scenario *scenario, struct error *error)
     struct error one;
     for (size_t k = 0; k < countof(names); k++)
         for (uint32_t i = 0; i < names[k]->count && !error_list_is_full(errors); i++)
-            if (!check_name(scenario, names[k], &names[k]->items[i], &one))
+            if (!check_harm_or_rule_name(scenario, names[k], &names[k]->items[i], &one))
                 error_list_add(errors, &names[k]->items[i].place, &one, error);
     for (size_t k = 0; k < countof(lists); k++)
         for (uint32_t i = 0; i < lists[k]->count && !error_list_is_full(errors); i++)

@@ -10,7 +10,8 @@
 /* Checks that the expectations use known metrics, statistics and rules, with the right units. Call
  * it once after reading the scenario, even if that failed: it adds to the scenario's errors. */
 bool expectations_check(struct scenario *scenario, struct error *error);
-/* Refuses objectives that cannot be measured because the runs stop at their failover. */
+/* Returns false, with an error, if the scenario stops each run at its failover and so cannot
+ * measure one of its objectives. */
 bool objectives_check_measured(const struct scenario *scenario, struct error *error);
 /* Looks up the expectation's metric, and returns false if it is unknown. `*statistic` becomes NULL
  * if there is none, or if the suffix is part of the metric's name, as in "term.last". */
@@ -21,21 +22,21 @@ bool expectation_is_measured(const struct scenario *scenario, const struct expec
                              const struct metric_ref *ref);
 /* Returns true if the value meets the bound. A null value meets only "== null". */
 bool bound_holds(const struct bound *bound, struct value value);
-/* Given a value that misses the bound in a run that was cut off, returns true if a longer run would
- * miss it too. That is the case only if the value is too high and can only grow. */
+/* Returns true if a bound that a cut-off run missed would be missed by a longer run too. That is
+ * the case only if the value is too high and can only grow. */
 bool miss_is_final(const struct expectation *expectation, const struct bound *bound,
                    struct value value);
 /* Formats a metric's value, for example as "326.4 ms", "3", "0.998" or "null". */
 void value_text(char *text, size_t size, const struct metric *metric, const char *statistic,
                 struct value value);
-/* Writes why a value is null, such as "no failover happened". `episodes` is the number of samples
- * of the metric that episodes_metric returns, and `unended` is true if some have not ended. */
+/* Writes why a value is null, such as "no failover happened". `episodes` is the number of failovers
+ * or startup elections that the metric covers. `unended` is true if some have not ended. */
 void null_reason_text(char *text, size_t size, const struct metric_ref *ref, uint64_t episodes,
                       bool unended);
 /* Returns true if a null value misses the bound only because there was no failover to measure. */
 bool lacks_only_failover(const struct bound *bound, const struct metric_ref *ref, bool unended);
-/* The name of the metric that has one sample per episode of a given metric, such as
- * "failover[crash].total_ms". */
+/* The name of the total-time metric that belongs to a failover or startup metric, such as
+ * "failover[crash].total_ms". It has one sample per failover or startup election. */
 struct episodes_metric {
     char name[64];
 };

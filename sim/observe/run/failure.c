@@ -42,10 +42,11 @@ static size_t source_location_length(const char *at)
     return is_place && number_length(at + word + 1) ? word + 1 + number_length(at + word + 1) : 0;
 }
 
-/* Appends the library's message with every number except line numbers replaced by N. Two assertions
- * then differ, but one assertion at two indexes does not. Only the start is used, because a verdict
- * truncates long messages at a point that depends on their numbers. */
-static void add_library_key(const struct judge *judge, struct text *key)
+/* Appends the library's failure message, with every number except line numbers replaced by N. The
+ * same assertion thus gives the same key at any log index, while different assertions differ. Only
+ * the start of the message is used, because long messages were truncated at a point that depends on
+ * their numbers. */
+static void append_library_failure_key(const struct judge *judge, struct text *key)
 {
     enum { KEY_BYTES = 80 };
     /* If the library wrote no message, use raftsim's description without the leading node name. */
@@ -75,7 +76,7 @@ struct run_failure failure_of_rule(const struct judge *judge)
                                   .library = strcmp(judge->rule, LIBRARY_FAILED) == 0};
     struct text key = {0};
     if (failure.library)
-        add_library_key(judge, &key);
+        append_library_failure_key(judge, &key);
     else
         text_add(&key, "%s", judge->rule);
     snprintf(failure.key, sizeof failure.key, "%s", text_of(&key));
@@ -93,7 +94,7 @@ const struct expectation *run_first_missed(const struct run *run)
     return NULL;
 }
 
-static const char *key_of_undecided(const struct run *run)
+static const char *undecided_failure_key(const struct run *run)
 {
     uint32_t harms = account_unexpected(&run->account);
     if (run->end == RUN_MISSED_TARGET)
@@ -124,7 +125,7 @@ struct run_failure run_failure(const struct run *run)
                 harms_most_serious(account_unexpected(&run->account), run->account.outweighed);
         key = failure.harm < HARM_COUNT ? harm_at(failure.harm)->name : missed->text;
     } else if (run->verdict == VERDICT_UNDECIDED) {
-        key = key_of_undecided(run);
+        key = undecided_failure_key(run);
     }
     snprintf(failure.key, sizeof failure.key, "%s", key);
     return failure;

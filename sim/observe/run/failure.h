@@ -1,5 +1,5 @@
-/* Summarizes how a run failed as a comparable value. Runs with equal values show the same
- * problem. */
+/* Summarizes how a run failed in a struct that can be compared. Runs with equal summaries show the
+ * same problem. */
 #ifndef SIM_OBSERVE_RUN_FAILURE_H
 #define SIM_OBSERVE_RUN_FAILURE_H
 

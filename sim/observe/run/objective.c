@@ -22,7 +22,7 @@ struct objective_pool {
     bool cut_off, unmeasured, not_stored;
 };
 
-static void count_unfired(struct objective_tally *tally, double item)
+static void count_unfired_fault(struct objective_tally *tally, double item)
 {
     if (!tally->scenario->objectives.count || !(item >= 0 && item < tally->scenario->item_count))
         return;
@@ -35,7 +35,7 @@ void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
                            struct expectation_sample sample)
 {
     if (sample.kind == SAMPLE_NOT_FIRED) {
-        count_unfired(tally, sample.value);
+        count_unfired_fault(tally, sample.value);
         return;
     }
     must(sample.expectation < tally->scenario->objectives.count);
@@ -91,10 +91,11 @@ static bool statistic_is(const char *statistic, const char *name)
     return statistic && strcmp(statistic, name) == 0;
 }
 
-/* Without a statistic, every value must be within the limit, so the worst one counts. The result is
- * not known if it depends on a time that never ended. */
-static struct value statistic_of(double *items, size_t count, const char *statistic,
-                                 const struct bound *limit)
+/* Sorts the samples and returns the statistic. If `statistic` is NULL, every sample must be within
+ * the limit, so the worst sample is returned. The result is unknown if it depends on a time that
+ * never ended. */
+static struct value compute_statistic(double *items, size_t count, const char *statistic,
+                                      const struct bound *limit)
 {
     must(count <= UINT32_MAX);
     if (count > 1)
@@ -117,8 +118,8 @@ static struct value statistic_of(double *items, size_t count, const char *statis
 struct statistic_range statistic_range(double *least, double *most, size_t count,
                                        const char *statistic, const struct bound *limit)
 {
-    struct value low = statistic_of(least, count, statistic, limit);
-    struct value high = statistic_of(most, count, statistic, limit);
+    struct value low = compute_statistic(least, count, statistic, limit);
+    struct value high = compute_statistic(most, count, statistic, limit);
     return (struct statistic_range){low, high,
                                     low.known && (!high.known || high.number > low.number)};
 }
@@ -129,9 +130,10 @@ static void leave_undecided(struct objective_answer *answer, const char *reason)
     snprintf(answer->reason, sizeof answer->reason, "%s", reason);
 }
 
-/* A time close to its limit keeps its decimals, so that a miss does not look like the limit. */
-static void describe_value(struct objective_answer *answer, const struct metric *metric,
-                           const char *statistic, bool at_least)
+/* Formats the measured value. A time close to its limit stays in ms with decimals, so that rounding
+ * does not make a miss look equal to the limit. */
+static void format_measured_value(struct objective_answer *answer, const struct metric *metric,
+                                  const char *statistic, bool at_least)
 {
     char text[32];
     double number = answer->value.number, limit = answer->limit->number;
@@ -166,7 +168,7 @@ static void judge_samples(struct objective_answer *answer, const struct objectiv
     bool low = least.known && (answer->beyond ? !is_too_high(answer) : is_lower_bound(limit));
     answer->has_seed = pool->count > 0 && !statistic_is(statistic, "count");
     answer->seed = low ? pool->lowest.seed : pool->highest.seed;
-    describe_value(answer, metric, statistic, range.can_grow);
+    format_measured_value(answer, metric, statistic, range.can_grow);
     if (!answer->beyond && !is_lower_bound(limit) && !bound_holds(limit, range.most))
         leave_undecided(answer, "it had not ended; set a longer duration");
 }
@@ -202,7 +204,7 @@ static void judge_limit(struct objective_answer *answer, const struct objective_
         judge_samples(answer, pool, ref.metric, statistic);
     }
     uint64_t needed = objective_runs_needed(answer->objective);
-    if (pool->count && pool->count < tally->runs) /* only some runs have a sample */
+    if (pool->count && pool->count < tally->runs) /* some runs have no sample, so more are needed */
         needed = (needed * tally->runs + pool->count - 1) / pool->count;
     if (pool->cut_off && (!is_too_high(answer) || ref.metric->unit == UNIT_FRACTION)) {
         leave_undecided(answer, "a run was stopped early");
@@ -215,7 +217,8 @@ static void judge_limit(struct objective_answer *answer, const struct objective_
 }
 
 /* Makes a met objective undecided if a random fault fired in no run, so that it was not tested. */
-static void mark_untested(struct objective_answer *answer, const struct objective_tally *tally)
+static void mark_undecided_if_untested(struct objective_answer *answer,
+                                       const struct objective_tally *tally)
 {
     for (uint32_t i = 0; tally->unfired && i < tally->scenario->item_count; i++) {
         if (answer->state != OBJECTIVE_MET || tally->unfired[i] < tally->runs)
@@ -242,13 +245,13 @@ struct objective_answers objectives_judge(struct objective_tally *tally)
                                                 .state = OBJECTIVE_UNDECIDED,
                                                 .value_text = "not measured"};
             judge_limit(answer, tally, tally->pools ? &tally->pools[i] : &none);
-            mark_untested(answer, tally);
+            mark_undecided_if_untested(answer, tally);
         }
     return answers;
 }
 
 /* Returns true if any batch with this run would miss the objective, whatever its other runs are. */
-static bool proves_miss(const struct objective_answer *answer)
+static bool does_one_run_prove_miss(const struct objective_answer *answer)
 {
     struct metric_ref ref;
     const char *statistic;
@@ -271,7 +274,7 @@ struct objective_answers run_objectives(const struct run *run)
         struct objective_answer *answer = &answers.items[i];
         bool too_few = answer->runs_needed || answer->untested ||
                        objective_is_needless(answer->objective) ||
-                       (answer->state == OBJECTIVE_MISSED && !proves_miss(answer));
+                       (answer->state == OBJECTIVE_MISSED && !does_one_run_prove_miss(answer));
         bool hidden = run->sequel_options.driver && answer->state == OBJECTIVE_UNDECIDED &&
                       !answer->value.known; /* real servers do not report every metric */
         answer->needs_sweep |= too_few || hidden;

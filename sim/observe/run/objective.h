@@ -1,4 +1,5 @@
-/* Decides whether runs meet the scenario's objectives. No other file compares a value with one. */
+/* Decides whether runs meet the scenario's objectives. All comparisons with objectives are made
+ * here. */
 #ifndef SIM_OBSERVE_RUN_OBJECTIVE_H
 #define SIM_OBSERVE_RUN_OBJECTIVE_H
 
@@ -7,7 +8,7 @@
 
 enum objective_state { OBJECTIVE_MET, OBJECTIVE_UNDECIDED, OBJECTIVE_MISSED };
 
-/* An answer says whether one limit is met. Its pointers point into the scenario. */
+/* The result of checking one limit of an objective. The pointers point into the scenario. */
 struct objective_answer {
     const struct expectation *objective;
     const struct bound *limit;
@@ -37,40 +38,44 @@ struct objective_tally {
     const struct scenario *scenario;
     uint64_t runs;
     struct objective_pool *pools; /* one per objective; NULL until the first sample */
-    uint64_t *unfired;            /* per item, the runs in which it never began; may be NULL */
+    uint64_t *unfired; /* per scenario action: runs in which it never began; may be NULL */
 };
 
-/* A statistic lies in a range if some of its times were still growing. */
+/* The lowest and highest value that a statistic can have. The two differ if some of the measured
+ * times were still growing when their runs ended. */
 struct statistic_range {
     struct value least, most;
     bool can_grow;
 };
-/* Returns the range of a statistic, and sorts both arrays. A time that was still growing is
- * INFINITY in `most`, and one that never ended is INFINITY in both. `limit` is an objective's
- * limit, or NULL for a check in sweep.expect. */
+/* Returns the range of a statistic, given a lower bound (`least`) and an upper bound (`most`) for
+ * each sample. Sorts both arrays. A time that was still growing is INFINITY in `most`, and a time
+ * that never ended is INFINITY in both. `limit` is an objective's limit, or NULL for a check in
+ * sweep.expect. */
 struct statistic_range statistic_range(double *least, double *most, size_t count,
                                        const char *statistic, const struct bound *limit);
 
 /* Adds a judged run. For a run from a worker or a store, see packed_objectives_add. */
 void objectives_add_run(struct objective_tally *tally, const struct run *run);
-/* Adds one sample; the caller counts the run in `runs`. */
+/* Adds one sample. The caller must increment tally->runs once per run. */
 void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
                            struct expectation_sample sample);
-/* Judges all objectives. needless_per_month stays undecided until objectives_answer_needless. */
+/* Judges all objectives except needless_per_month (the rate of unnecessary elections), which stays
+ * undecided until objectives_answer_needless is called. */
 struct objective_answers objectives_judge(struct objective_tally *tally);
 void objectives_close(struct objective_tally *tally);
 
-/* Judges the objectives on a single run. One counts as missed only if no other runs could change
- * that. */
+/* Judges the objectives on a single run. An objective counts as missed only if no additional runs
+ * could make it pass. */
 struct objective_answers run_objectives(const struct run *run);
 /* Returns the verdict of a single run, including its objectives. run->verdict ignores them, because
  * a batch judges them over all its runs. */
 enum verdict run_verdict_alone(const struct run *run);
 
-/* Returns the limit of needless_per_month, or 0 if the scenario has none. */
+/* Returns how many unnecessary elections per month the objective needless_per_month allows, or 0 if
+ * the scenario does not have that objective. */
 double objectives_needless_limit(const struct scenario *scenario);
-/* Judges needless_per_month by a rate and its bounds, all per month. `rate` is unknown if the
- * estimate has only its 95 % bounds. */
+/* Judges the objective needless_per_month, given the estimated number of unnecessary elections per
+ * month and its 95 % confidence bounds. `rate` is unknown if only the bounds could be estimated. */
 void objectives_answer_needless(struct objective_answers *answers, struct value rate,
                                 struct confidence bounds, const char *value_text);
 
@@ -85,7 +90,8 @@ enum verdict objectives_verdict(const struct objective_answers *answers, enum ve
 
 /* Returns the fewest runs that can meet the objective, which is 1 unless it is a percentile. */
 uint64_t objective_runs_needed(const struct expectation *objective);
-/* Returns `usual`, or a round number above it if a percentile needs more runs. */
+/* Returns the default number of runs: `usual`, or a larger round number if a percentile objective
+ * needs more runs. */
 uint64_t objectives_default_runs(const struct scenario *scenario, uint64_t usual);
 
 #endif

@@ -19,8 +19,8 @@ static bool has_producer(const struct scenario *scenario)
     return false;
 }
 
-/* Some of these metrics are 0 if the scenario lacks the matching client, and 0 would meet any
- * limit. */
+/* Returns why the scenario cannot measure the objective, or NULL. Missing clients are checked
+ * explicitly, because some client metrics are then 0, which would meet any upper limit. */
 const char *objective_obstacle(const struct scenario *scenario, const struct expectation *objective,
                                const struct metric_ref *ref)
 {
@@ -61,7 +61,7 @@ static void add_sample(struct run *run, uint32_t position, enum expectation_samp
 
 /* Returns true if the run ended normally, and `until` did not end it before the objective's
  * window. */
-static bool is_finished(const struct run *run, const struct expectation *objective)
+static bool is_run_complete_for(const struct run *run, const struct expectation *objective)
 {
     if (run->end == RUN_UNTIL)
         return !objective->window ||
@@ -71,8 +71,8 @@ static bool is_finished(const struct run *run, const struct expectation *objecti
 
 /* Returns true if `until` ended the run while the measured time was still growing, even if that
  * time is not yet long enough to be a harm. */
-static bool is_growing(const struct run *run, const struct expectation *objective,
-                       const struct metric_ref *ref)
+static bool is_time_still_growing(const struct run *run, const struct expectation *objective,
+                                  const struct metric_ref *ref)
 {
     if (run->end != RUN_UNTIL || objective->window || metric_is_completed(ref))
         return false;
@@ -85,9 +85,10 @@ static bool partitions_stay_down(const struct run *run)
     return harms_have(run->account.harms & run->account.open, HARM_partitions_down);
 }
 
-/* If no leader was ever elected, or a partition's stuck leader is never replaced, the run has no
- * failover, but must not meet a limit on one. */
-static bool lacks_failover(const struct run *run, const struct metric_ref *ref)
+/* Returns true if a needed failover never happened: no leader was ever elected, or a partition's
+ * stuck leader was never replaced. Such a run has no failover time, but must not pass a limit on
+ * it. */
+static bool is_needed_failover_missing(const struct run *run, const struct metric_ref *ref)
 {
     if (ref->metric->kind != METRIC_EPISODE && partitions_stay_down(run))
         return true;
@@ -96,8 +97,8 @@ static bool lacks_failover(const struct run *run, const struct metric_ref *ref)
            episodes[0].outcome == OUTCOME_OPEN;
 }
 
-/* These metrics time a partition's whole failover, whatever its cause, and also if the old leader
- * resumes. */
+/* Stuck leaders count only for the metrics that time a partition's whole failover, whatever its
+ * cause and even if the old leader resumes. */
 bool objective_counts_stuck_leaders(const struct metric_ref *ref)
 {
     if (ref->metric->kind == METRIC_PARTITION)
@@ -106,9 +107,10 @@ bool objective_counts_stuck_leaders(const struct metric_ref *ref)
     return metric_list_contains("failover_ms", ref->metric->name);
 }
 
-/* A stuck partition leader counts as a failover that lasts until the partition has a working
- * leader again, as a stuck Raft leader does. The sequel shows how the last ones end. */
-static void add_stuck_leaders(struct run *run, uint32_t position)
+/* Adds a failover sample for each stuck partition leader. The sample lasts until the partition has
+ * a working leader again, as for a stuck Raft leader. If the run was extended, the end times come
+ * from the extended rerun. */
+static void add_stuck_leader_samples(struct run *run, uint32_t position)
 {
     const struct expectation *objective = &run->scenario->objectives.items[position];
     struct interval within = {0, run->simulated_ns}, *stuck;
@@ -123,7 +125,7 @@ static void add_stuck_leaders(struct run *run, uint32_t position)
             continue;
         if (stuck[i].to_ns != NS_MAX)
             add_sample(run, position, SAMPLE_MEASURED, value_ms(stuck[i].to_ns - from_ns).number);
-        else if (partitions_stay_down(run) && is_finished(run, objective))
+        else if (partitions_stay_down(run) && is_run_complete_for(run, objective))
             add_sample(run, position, SAMPLE_MEASURED, NAN);
         else
             add_sample(run, position, SAMPLE_AT_LEAST,
@@ -132,8 +134,9 @@ static void add_stuck_leaders(struct run *run, uint32_t position)
     free(stuck);
 }
 
-/* Reduces the samples from `first` on to the longest, which can still grow if any of them can. */
-static void keep_longest(struct run *run, size_t first)
+/* Replaces the samples from index `first` on by the longest of them. The result is a lower bound if
+ * any of the samples was. */
+static void keep_longest_sample(struct run *run, size_t first)
 {
     while (run->objective_sample_count > first + 1) {
         struct expectation_sample *kept = &run->objective_samples[first];
@@ -148,7 +151,7 @@ static void keep_longest(struct run *run, size_t first)
 static void sample_objective(struct run *run, uint32_t position, const struct metric_ref *ref)
 {
     const struct expectation *objective = &run->scenario->objectives.items[position];
-    bool finished = is_finished(run, objective);
+    bool finished = is_run_complete_for(run, objective);
     if (objective_obstacle(run->scenario, objective, ref) || !measure_is_seen(run->measures, ref)) {
         add_sample(run, position, SAMPLE_UNMEASURED, 0);
         if (objective_needs_answer(run->scenario, objective))
@@ -159,26 +162,26 @@ static void sample_objective(struct run *run, uint32_t position, const struct me
         run_complete(run);
     bool at_least;
     struct samples samples = run_samples(run, objective, ref, &at_least);
-    at_least =
-        at_least || run_was_cut_short(run, objective, ref) || is_growing(run, objective, ref);
+    at_least = at_least || run_was_cut_short(run, objective, ref) ||
+               is_time_still_growing(run, objective, ref);
     size_t first = run->objective_sample_count;
     for (uint32_t i = 0; i < samples.count; i++)
         add_sample(run, position, at_least ? SAMPLE_AT_LEAST : SAMPLE_MEASURED, samples.items[i]);
     if (objective_counts_stuck_leaders(ref))
-        add_stuck_leaders(run, position);
+        add_stuck_leader_samples(run, position);
     if (run->objective_sample_count == first && !samples.unended && metric_is_completed(ref))
-        samples.unended = lacks_failover(run, ref);
+        samples.unended = is_needed_failover_missing(run, ref);
     for (uint32_t i = 0; finished && i < samples.unended; i++)
         add_sample(run, position, SAMPLE_MEASURED, NAN);
     if (ref->metric->kind == METRIC_RUN) /* such a metric has one value per run */
-        keep_longest(run, first);
+        keep_longest_sample(run, first);
     if (!finished)
         add_sample(run, position, SAMPLE_CUT_OFF, 0);
 }
 
-/* Records the random faults that never fired. This is done even without objectives, because they
- * can be applied to a store later. */
-static void sample_unfired_chaos(struct run *run)
+/* Adds a sample for each random fault that never fired. This is done even without objectives,
+ * because objectives can be applied to a results file later. */
+static void sample_unfired_random_faults(struct run *run)
 {
     const struct item_outcomes *outcomes = measures_state(run->measures, &family_items);
     for (uint32_t i = 0; i < run->scenario->item_count; i++) {
@@ -193,7 +196,7 @@ void run_sample_objectives(struct run *run)
 {
     const struct expectations *objectives = &run->scenario->objectives;
     run->objective_sample_count = 0;
-    sample_unfired_chaos(run);
+    sample_unfired_random_faults(run);
     for (uint32_t i = 0; i < objectives->count; i++) {
         struct metric_ref ref;
         const char *statistic;

@@ -9,8 +9,9 @@ void run_sample_objectives(struct run *run);
 /* Returns why no run of the scenario can measure the objective, or NULL if one can. */
 const char *objective_obstacle(const struct scenario *scenario, const struct expectation *objective,
                                const struct metric_ref *ref);
-/* Returns true with --strict, or if the limit comes from a flag. A run that cannot measure the
- * objective, because it stops at its failover, then counts as cut off. */
+/* Returns true if the objective must be decided: --strict was given, or the objective itself came
+ * from a command-line flag. A run that stops at its failover, too early to measure the objective,
+ * then counts as cut off. */
 bool objective_needs_answer(const struct scenario *scenario, const struct expectation *objective);
 /* Returns true if an objective on this metric counts a stuck partition leader as a failover. */
 bool objective_counts_stuck_leaders(const struct metric_ref *ref);

@@ -8,12 +8,12 @@
 /* The number of events between two progress checks. */
 enum { PACE_EVERY = 1 << 16 };
 
-/* A run is stuck if PACE_EVENTS events advance its clock by less than PACE_LEAST_NS, and by less
- * than half of the remaining time. A healthy cluster of 1,000 nodes needs a few million events per
- * minute. */
+/* A run counts as stuck if PACE_EVENTS events advance the simulated time by less than
+ * PACE_LEAST_NS, and by less than half of the remaining time. For comparison, a healthy cluster of
+ * 1,000 nodes needs a few million events per minute. */
 #define PACE_EVENTS UINT64_C(50000000)
 #define PACE_LEAST_NS (60 * NS_PER_S)
-/* More pending events than this count as a message storm. */
+/* Stop a run that has more pending events than this: its messages are multiplying without bound. */
 #define PACE_WAITING_MAX UINT64_C(2000000)
 
 enum pace_kind { PACE_GOOD, PACE_STUCK, PACE_STORM, PACE_QUEUE_FULL };

@@ -24,7 +24,8 @@ uint64_t partition_election_limit_ns(const struct scenario *scenario)
            scenario->connections.recovery_ns;
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void track_eligible_replicas(void *state, const struct cluster_state *cluster,
+                                    const struct record *record)
 {
     const struct metadata_partition *is =
         &cluster->brokers->items[record->node].metadata.partitions[record->index];
@@ -49,7 +50,7 @@ void partition_liveness_open(struct partition_liveness *state, const struct clus
     state->eligible = make_room(state->eligible, &state->room, count, sizeof *state->eligible);
     memset(state->eligible, 0, count * sizeof *state->eligible);
     cluster_subscribe(cluster, KINDS(RECORD_PARTITION_CHANGED),
-                      (struct subscription){.observe = observe, .state = state});
+                      (struct subscription){.observe = track_eligible_replicas, .state = state});
 }
 
 void partition_liveness_close(struct partition_liveness *state)
@@ -65,7 +66,7 @@ static bool reaches_controller(const struct cluster_state *cluster, uint32_t bro
     return broker_runs(cluster, broker) && link_up(cluster, broker, controller);
 }
 
-static bool is_healthy(const struct cluster_state *cluster, uint32_t id, uint32_t controller)
+static bool is_broker_healthy(const struct cluster_state *cluster, uint32_t id, uint32_t controller)
 {
     const struct broker *broker = &cluster->brokers->items[id];
     return liveness_can_talk(cluster, id, controller) && !broker->silenced && !broker->stops &&
@@ -82,15 +83,15 @@ static uint32_t healthy_replica(const struct partition_liveness *state,
     set = set ? set : metadata_all(layout, partition);
     for (uint32_t i = 0; i < layout->stride; i++) {
         uint32_t id = metadata_replica(layout, partition, i);
-        if (set & metadata_at(i) && is_healthy(cluster, id, health_of(cluster)->serving))
+        if (set & metadata_at(i) && is_broker_healthy(cluster, id, health_of(cluster)->serving))
             return id;
     }
     return 0;
 }
 
 /* Appends the step that the controller failed to take, according to its metadata. */
-static void add_reason(const struct cluster_state *cluster, uint32_t partition, uint32_t replica,
-                       struct text *text)
+static void append_why_leaderless(const struct cluster_state *cluster, uint32_t partition,
+                                  uint32_t replica, struct text *text)
 {
     uint32_t controller = health_of(cluster)->serving;
     const struct metadata *metadata = &cluster->brokers->items[controller].metadata;
@@ -140,8 +141,8 @@ static bool dead_replica_has_session(const struct cluster_state *cluster, uint32
 /* Returns true if the partition should have a leader but has none, and writes the reason to
  * state->stuck. A leader that still reaches the controller need not be replaced, even if it is
  * faulty. */
-static bool is_stuck(struct partition_liveness *state, const struct cluster_state *cluster,
-                     uint32_t partition)
+static bool is_partition_stuck(struct partition_liveness *state,
+                               const struct cluster_state *cluster, uint32_t partition)
 {
     uint32_t leader = partition_leader(cluster, partition);
     if (leader && reaches_controller(cluster, leader, health_of(cluster)->serving))
@@ -154,35 +155,36 @@ static bool is_stuck(struct partition_liveness *state, const struct cluster_stat
              "%s should have had a leader by %s, because %s was in sync and healthy. However, ",
              partition_name(cluster->scenario, partition).text, short_at(cluster->now_ns).text,
              node_name(cluster, replica));
-    add_reason(cluster, partition, replica, &text);
+    append_why_leaderless(cluster, partition, replica, &text);
     snprintf(state->stuck, sizeof state->stuck, "%s", text_of(&text));
     text_close(&text);
     return true;
 }
 
 /* Returns true if any partition that has lacked a working leader since `before_ns` is stuck. */
-static bool any_is_stuck(struct partition_liveness *state, const struct cluster_state *cluster,
-                         const struct measures *measures, uint64_t before_ns)
+static bool is_any_partition_stuck(struct partition_liveness *state,
+                                   const struct cluster_state *cluster,
+                                   const struct measures *measures, uint64_t before_ns)
 {
     const struct partition_gap *gaps;
     const struct partition_episode *episodes;
     for (size_t i = 0, count = measures_partition_gaps(measures, &gaps); i < count; i++)
         if (gaps[i].to_ns == NS_MAX && !gaps[i].waits && gaps[i].from_ns <= before_ns &&
-            is_stuck(state, cluster, gaps[i].partition))
+            is_partition_stuck(state, cluster, gaps[i].partition))
             return true;
     for (uint32_t i = 0, count = measures_partitions(measures, &episodes); i < count; i++)
         if (episodes[i].cause == PARTITION_LOST_START && episodes[i].outcome == PARTITION_OPEN &&
-            is_stuck(state, cluster, episodes[i].partition))
+            is_partition_stuck(state, cluster, episodes[i].partition))
             return true;
     return false;
 }
 
-/* Any change in the cluster restarts the wait, so the current conditions have held throughout
- * it. */
+/* Checks the partitions once the cluster has been unchanged for the election time limit. Any change
+ * restarts that wait, so the conditions seen now have held for the whole time. */
 void partition_liveness_check(struct partition_liveness *state, struct liveness *liveness,
                               const struct cluster_state *cluster, const struct measures *measures)
 {
-    enum { CHECKS_PER_WAIT = 4 }; /* checks per waiting period */
+    enum { CHECKS_PER_WAIT = 4 }; /* checks per election time limit */
     const struct health *health = health_of(cluster);
     uint64_t election_limit_ns = partition_election_limit_ns(cluster->scenario), until_ns;
     uint64_t quiet_ns = max_u64(liveness->quiet_since_ns, health->serving_since_ns);
@@ -193,7 +195,7 @@ void partition_liveness_check(struct partition_liveness *state, struct liveness 
         return;
     }
     if (!health->serving ||
-        !any_is_stuck(state, cluster, measures, cluster->now_ns - election_limit_ns))
+        !is_any_partition_stuck(state, cluster, measures, cluster->now_ns - election_limit_ns))
         return;
     /* Excuse the partition if no Raft leader is required: the controller may be unable to commit.
      */

@@ -5,13 +5,14 @@
 #include "sim/observe/run/steps.h"
 
 struct sequel_plan {
-    uint32_t bounded;  /* the open states that an expectation sets a time limit on */
-    uint64_t limit_ns; /* the time at which the sequel gives up */
+    uint32_t bounded;  /* the ongoing harms on which an expectation sets a time limit */
+    uint64_t limit_ns; /* the time at which the extended rerun gives up */
 };
 
-/* Returns true if the sequel should keep waiting for this state to end. It waits for a leader until
- * liveness can be judged, for a state with a time limit until it ends, and for any other state
- * until it is long enough to be a harm. */
+/* Returns true if the extended rerun should keep waiting for this harmful condition to end. If an
+ * expectation limits the condition's time, wait until it ends. If a leader is missing, wait until
+ * liveness can be judged. Otherwise wait until the condition has lasted long enough to be a
+ * harm. */
 static bool should_wait_for(const struct run *run, const struct sequel_plan *plan, enum harm_id id)
 {
     const struct account *account = &run->account;
@@ -35,8 +36,8 @@ static bool should_wait_for_any(const struct run *run, const struct sequel_plan 
     return false;
 }
 
-/* Returns the open states that have lasted longer than a request in flight. */
-static uint32_t unusually_long_states(const struct account *account)
+/* Returns the ongoing harmful conditions that have lasted longer than a request in flight. */
+static uint32_t unusually_long_conditions(const struct account *account)
 {
     uint32_t states = 0;
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
@@ -46,9 +47,9 @@ static uint32_t unusually_long_states(const struct account *account)
     return states;
 }
 
-/* Decides how long the sequel may run: until all temporary faults have ended, plus the liveness
- * deadline or the largest expected bound, whichever is longer. */
-static struct sequel_plan plan_sequel(const struct run *run)
+/* Decides how long the extended rerun may last: until all temporary faults have ended, plus the
+ * liveness deadline or the largest expected bound, whichever is longer. */
+static struct sequel_plan plan_extra_time(const struct run *run)
 {
     const struct cluster_state *cluster = run->cluster;
     const struct fault_query running = {.running = true};
@@ -74,8 +75,9 @@ static bool may_recur(const struct account *account, enum harm_id id)
     return harms_have(account->open_at_end, id) && account->signs[id].ordinary_ns == 0;
 }
 
-/* Extends the limit of clients-unserved, which covers several waits with separate limits. If the
- * most urgent wait has ended in time, the limit of the remaining ones applies. */
+/* Extends the time limit of the harm clients-unserved, which covers several waits with separate
+ * limits. If the wait that was closest to its limit has ended in time, the limits of the remaining
+ * waits apply. `later` is the harm as detected now, in the extra time. */
 static void extend_unserved_limit(struct account *account, const struct harm_sign *later)
 {
     struct harm_sign *sign = &account->signs[HARM_clients_unserved];
@@ -86,9 +88,9 @@ static void extend_unserved_limit(struct account *account, const struct harm_sig
     sign->limit_ns = max_u64(sign->limit_ns, sign->length_ns + account->ran_on_ns + left_ns);
 }
 
-/* Updates which of the states that were open at the run's end are still open. A leader that is lost
- * again at once continues the same outage, but a client's next wait is a new one. */
-static void update_open_states(struct run *run, const struct harm_view *view)
+/* Updates which of the harmful conditions at the run's end are still going on. If a new leader is
+ * lost again at once, the same outage continues. A client's next wait, however, is a new wait. */
+static void update_ongoing_conditions(struct run *run, const struct harm_view *view)
 {
     struct account *account = &run->account;
     uint64_t after_ns = account->ran_on_ns = view->cluster->now_ns - run->simulated_ns;
@@ -106,9 +108,9 @@ static void update_open_states(struct run *run, const struct harm_view *view)
     }
 }
 
-/* Returns the states that are open, or that ended within the last election timeout and may
- * recur. */
-static uint32_t unsettled_states(const struct account *account, uint64_t timeout_ns)
+/* Returns the harmful conditions that are still going on, or that ended within the last election
+ * timeout and may recur. */
+static uint32_t ongoing_or_recent_conditions(const struct account *account, uint64_t timeout_ns)
 {
     uint32_t states = account->open;
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
@@ -117,9 +119,9 @@ static uint32_t unsettled_states(const struct account *account, uint64_t timeout
     return states;
 }
 
-/* Returns the sequel's current time limit. Liveness may need longer than first estimated, on lossy
- * links or if few nodes can win. */
-static uint64_t current_limit_ns(const struct run *run, const struct sequel_plan *plan)
+/* Returns the extended rerun's current time limit. The planned limit is raised if judging liveness
+ * takes longer than estimated, as on lossy links or when few nodes can win an election. */
+static uint64_t current_rerun_limit_ns(const struct run *run, const struct sequel_plan *plan)
 {
     const struct run *sequel = run->sequel;
     uint64_t limit_ns = plan->limit_ns, judged_ns = 0;
@@ -145,17 +147,18 @@ static void run_extra_time(struct run *run, const struct sequel_plan *plan)
         at_ns += max_u64(view.timeout_ns / 20 + 1, (at_ns - run->simulated_ns) / 50);
         goes_on = run_until(sequel, at_ns);
         if (sequel->cluster->now_ns <= run->simulated_ns)
-            return; /* The sequel stopped before it reached the end of the original run. */
-        update_open_states(run, &view);
+            return; /* The rerun stopped before it reached the end of the original run. */
+        update_ongoing_conditions(run, &view);
         goes_on = goes_on &&
-                  should_wait_for_any(run, plan, unsettled_states(account, view.timeout_ns)) &&
-                  at_ns < current_limit_ns(run, plan);
+                  should_wait_for_any(run, plan,
+                                      ongoing_or_recent_conditions(account, view.timeout_ns)) &&
+                  at_ns < current_rerun_limit_ns(run, plan);
     }
 }
 
-/* Updates a harm from the sequel's result. Some harms appear only after the run's end, such as
- * records that the next leader lacks. */
-static void update_harm_from_sequel(struct run *run, enum harm_id id)
+/* Adds or removes a harm according to the extended rerun. Some harms appear only after the run's
+ * end, such as the loss of records that the next leader lacks. */
+static void update_harm_after_extra_time(struct run *run, enum harm_id id)
 {
     struct account *account = &run->account;
     const struct harm_view view = harm_view_of(run->sequel->cluster, run->sequel->measures);
@@ -182,16 +185,17 @@ struct run_options sequel_options(const struct run *run, uint64_t limit_ns)
 bool sequel_run(struct run *run)
 {
     struct account *account = &run->account;
-    /* An objective needs the full length of a wait that `until` cut off. */
+    /* Also extend a run that `until` stopped if it has objectives: they need each wait's full
+     * length. */
     bool for_objective =
         run->end == RUN_UNTIL && run->scenario->objectives.count && !run->scenario->until_failover;
     if (!account->open || (run->end != RUN_DURATION && !for_objective) || !run->may_run_on ||
         harms_have(account->expected, HARM_no_leader))
         return false;
-    if (!unusually_long_states(account))
+    if (!unusually_long_conditions(account))
         return false;
-    const struct sequel_plan plan = plan_sequel(run);
-    if (!should_wait_for_any(run, &plan, unusually_long_states(account)) ||
+    const struct sequel_plan plan = plan_extra_time(run);
+    if (!should_wait_for_any(run, &plan, unusually_long_conditions(account)) ||
         (for_objective && !plan.bounded))
         return false;
     const struct run_options options = sequel_options(run, plan.limit_ns);
@@ -202,7 +206,7 @@ bool sequel_run(struct run *run)
     run_finish(run->sequel);
     if (!account->ran_on_ns)
         return false;
-    update_harm_from_sequel(run, HARM_data_lost);
-    update_harm_from_sequel(run, HARM_not_survived);
+    update_harm_after_extra_time(run, HARM_data_lost);
+    update_harm_after_extra_time(run, HARM_not_survived);
     return true;
 }

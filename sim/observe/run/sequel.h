@@ -1,20 +1,21 @@
-/* Gives extra time to a run that ends during an outage, to see how the outage ends. This sequel is
- * a second run of the same seed with a later end, so the first keeps its hash, metrics and
- * observers. See "Extra time" in reports/methods.md. */
+/* Gives extra time to a run that ends during an outage, to see how the outage ends. The same seed
+ * is run again with a later end; the code calls this extended rerun the sequel. The original run
+ * keeps its hash, metrics and observers. See "Extra time" in reports/methods.md. */
 #ifndef SIM_OBSERVE_RUN_SEQUEL_H
 #define SIM_OBSERVE_RUN_SEQUEL_H
 
 #include "sim/observe/run/state.h"
 
-/* The most time and events that a sequel may add after the end of the run. */
+/* The most time and events that the extended rerun may add after the end of the original run. */
 #define SEQUEL_MAX_NS (3600 * NS_PER_S)
 enum { SEQUEL_EVENTS_MAX = 5000000 };
 
-/* Returns the options for continuing the run's seed past its end, probably until limit_ns. */
+/* Returns the options for rerunning the seed past the run's end. `limit_ns` is the expected new
+ * end; it only limits the trial run of a user's library. */
 struct run_options sequel_options(const struct run *run, uint64_t limit_ns);
-/* Runs the sequel if more time can change the result, and records in the account how long each
- * state lasted and which are still open. Call it after account_open. Returns false if it did not
- * run. */
+/* Reruns the seed with extra time if that can change the result. Stores in run->account how long
+ * each ongoing harmful condition lasted, and which never ended. Call it after account_open. Returns
+ * false if no extra time was simulated. */
 bool sequel_run(struct run *run);
 
 #endif

@@ -34,7 +34,7 @@ struct expectation_result {
     bool held;
     bool unchecked; /* neither met nor missed: the driver cannot observe it, or it is in doubt */
     bool in_doubt;  /* unchecked because even extra time did not decide it */
-    bool unended;   /* an episode that the metric measures has not ended */
+    bool unended;   /* a failover or election that the metric measures has not ended */
     bool nothing_happened; /* an upper bound failed only because there was no failover */
     bool at_least;         /* `got` is a lower bound, because the measured time has not ended */
     /* If nonzero, the result is in doubt: its percentile needs this many runs. */
@@ -48,16 +48,18 @@ struct asked {
     bool whole; /* the statistic is part of the metric's name */
 };
 
-/* The kinds of sample that a run reports. Objectives are judged from these samples alone.
- * sweep.expect is judged from the columns of a results file, which these samples correct. */
+/* The kinds of sample that a run reports for an objective or a sweep expectation. Objectives are
+ * judged from these samples alone. sweep.expect is judged from the metric values in the results
+ * file, and the samples only correct those values. */
 enum expectation_sample_kind {
     SAMPLE_MEASURED,
     SAMPLE_AT_LEAST,   /* a lower bound, because the measured time has not ended */
-    SAMPLE_REPLACED,   /* the run's other samples replace its values in the columns */
+    SAMPLE_REPLACED,   /* use the run's other samples instead of its stored metric values */
     SAMPLE_CUT_OFF,    /* no value: the run was stopped early */
     SAMPLE_UNMEASURED, /* no value: the run cannot measure the metric */
     SAMPLE_NOT_STORED, /* no value: the objective was added after the run was stored */
-    /* Applies to all objectives; the value identifies a chaos item that never began. */
+    /* A random fault never began. The value is its index among the scenario's actions. This sample
+     * applies to all objectives. */
     SAMPLE_NOT_FIRED,
     SAMPLE_KIND_COUNT
 };
@@ -65,7 +67,7 @@ enum expectation_sample_kind {
 struct expectation_sample {
     uint32_t expectation; /* its index; in a packed run, the objectives follow sweep.expect */
     uint32_t kind;        /* enum expectation_sample_kind */
-    double value;         /* NaN for an episode that has not ended */
+    double value;         /* NaN for a failover or outage that has not ended */
 };
 
 struct liveness_message {
@@ -79,9 +81,9 @@ struct run_options {
     const struct raft_backend *backend; /* NULL for the scenario's own backend */
     const struct scenario *yardstick;   /* see struct cluster_state; must outlive the run */
     const struct driver *driver;        /* NULL for the simulation; used only by run_execute */
-    bool stops_at_duration; /* never run a sequel; for callers that need metrics but no verdict */
-    uint64_t run_on_ns;     /* for a sequel: how long it may continue past the duration */
-    uint64_t rehearse_ns;   /* for a sequel: when a library's trial run stops; 0 for the end */
+    bool stops_at_duration; /* never add extra time; for callers that need only metrics */
+    uint64_t run_on_ns;     /* extended rerun: how long it may continue past the duration */
+    uint64_t rehearse_ns;   /* extended rerun: when a library's trial run stops; 0: the end */
     /* Subscribes extra observers, such as traces. It is called after the invariants have
      * subscribed. */
     void (*subscribe)(void *context, const struct cluster_state *cluster);
@@ -92,15 +94,15 @@ struct run_options {
 struct account {
     uint32_t harms;      /* 0 if the run had no harm */
     uint32_t expected;   /* the harms that the scenario lists, or that an expectation allows */
-    uint32_t outweighed; /* see harms_outweighed */
+    uint32_t outweighed; /* the harms that rank below long-outage in this run */
     struct harm_sign signs[HARM_COUNT]; /* as found at the run's end */
     /* The HARM_STATE conditions present at the end of the run, whether or not they count as
      * harms. */
     uint32_t open_at_end;
-    uint32_t open; /* the states that were still open at the end of the sequel */
-    uint64_t lasted_on_ns[HARM_COUNT]; /* how long after the run's end each state was last seen */
-    uint64_t ran_on_ns;                /* the extra time that the sequel ran, or 0 */
-    uint32_t from_sequel;              /* harms that only the sequel had */
+    uint32_t open; /* those conditions that still persisted after the extra time */
+    uint64_t lasted_on_ns[HARM_COUNT]; /* how long each condition outlasted the run */
+    uint64_t ran_on_ns;                /* the extra time that was simulated, or 0 */
+    uint32_t from_sequel;              /* harms that appeared only in the extra time */
 };
 
 /* Everything that a run needs: the world, observers and measures. It is reused from run to run. */
@@ -117,7 +119,7 @@ struct run {
     uint64_t seed;
     enum run_end end;
     enum verdict verdict;
-    char why[240]; /* for an undecided run: the limit reached, or the item without a target */
+    char why[240]; /* if undecided: the limit reached, or the action without a target */
     struct last_output last_output;  /* the last output of a user's program that failed */
     const char *linearizable;        /* "holds", "broken" or "unknown"; "holds" if not checked */
     bool liveness_absent;            /* no leader was elected although one was required */
@@ -126,11 +128,12 @@ struct run {
     /* The run is undecided only because "liveness": "holds" could not be judged. A sweep passes
      * such a run, unless all of its runs are like that. */
     bool only_unjudged;
-    const struct expectation_result *doubt; /* the first finding that is in doubt, or NULL */
+    const struct expectation_result *doubt; /* the first undecided expectation, or NULL */
     struct account account;
     bool may_run_on;
     struct run_options sequel_options;
-    /* NULL until needed; belongs to this run only if account.ran_on_ns is set. */
+    /* The extended rerun, or NULL until one is needed. It is reused, so it holds this run's data
+     * only if account.ran_on_ns is nonzero. */
     struct run *sequel;
     struct run *replay; /* NULL until run_complete needs one */
     bool completed;     /* run_complete has been called */

@@ -47,8 +47,9 @@ void run_free(struct run *run)
     free(run);
 }
 
-/* The loop is unrolled and inlined, so that the compiler can resolve each rule's conditions and
- * record kinds. Otherwise a short run spends 3 % of its instructions here. */
+/* Subscribes the safety rules that apply to this run. The loop is unrolled and inlined, so that
+ * each rule's conditions and event kinds are resolved at compile time. Otherwise a short run spends
+ * 3 % of its instructions here. */
 __attribute__((flatten)) static void subscribe_invariants(struct run *run)
 {
 #pragma GCC unroll 64
@@ -65,10 +66,11 @@ __attribute__((flatten)) static void subscribe_invariants(struct run *run)
     }
 }
 
-/* Subscribes the observers in order: each may depend on those before it. Health comes late, because
- * the records that it emits must follow the record that caused them. */
-static void subscribe(struct run *run, struct cluster_state *cluster, uint64_t seed,
-                      const struct run_options *options)
+/* Subscribes the observers in order: each may depend on those before it. The health observer comes
+ * late because it emits trace events of its own, which the others must see after the event that
+ * caused them. */
+static void subscribe_observers(struct run *run, struct cluster_state *cluster, uint64_t seed,
+                                const struct run_options *options)
 {
     cluster->observers = &run->observers;
     run->cluster = cluster;
@@ -94,8 +96,8 @@ static void subscribe(struct run *run, struct cluster_state *cluster, uint64_t s
     partition_liveness_open(&run->partition_liveness, cluster);
 }
 
-static void prepare(struct run *run, const struct scenario *scenario, uint64_t seed,
-                    const struct run_options *options)
+static void set_up_world_and_observers(struct run *run, const struct scenario *scenario,
+                                       uint64_t seed, const struct run_options *options)
 {
     struct world *world = run->world;
     world->forced_backend = options ? options->backend : NULL;
@@ -106,7 +108,7 @@ static void prepare(struct run *run, const struct scenario *scenario, uint64_t s
     if (options && options->time_limit_ns)
         world->time_limit_ns = options->time_limit_ns;
     world->run_on_ns = options ? options->run_on_ns : 0;
-    subscribe(run, &world->state, seed, options);
+    subscribe_observers(run, &world->state, seed, options);
     run->may_run_on = !options || !options->stops_at_duration;
     world_begin(world);
 }
@@ -118,10 +120,11 @@ struct rehearsal {
     struct run_options options;
 };
 
-static void rehearse(void *context)
+static void execute_trial_run(void *context)
 {
     const struct rehearsal *rehearsal = context;
-    prepare(rehearsal->run, rehearsal->scenario, rehearsal->seed, &rehearsal->options);
+    set_up_world_and_observers(rehearsal->run, rehearsal->scenario, rehearsal->seed,
+                               &rehearsal->options);
     uint64_t until_ns = rehearsal->options.rehearse_ns ? rehearsal->options.rehearse_ns : NS_MAX;
     while (run_step(rehearsal->run) && rehearsal->run->cluster->now_ns <= until_ns)
         ;
@@ -136,9 +139,9 @@ void run_prepare(struct run *run, const struct scenario *scenario, uint64_t seed
         if (options)
             rehearsal.options = *options;
         rehearsal.options.subscribe = NULL;
-        guard_rehearse(rehearse, &rehearsal);
+        guard_rehearse(execute_trial_run, &rehearsal);
     }
-    prepare(run, scenario, seed, options);
+    set_up_world_and_observers(run, scenario, seed, options);
 }
 
 /* Calls the observers whose deadlines have passed, and sets the next deadline. An observer that
@@ -228,7 +231,7 @@ static void run_with_driver(struct run *run, const struct scenario *scenario, ui
                             const struct run_options *options)
 {
     const struct driver *driver = options->driver;
-    subscribe(run, driver->open(driver->self, scenario, seed), seed, options);
+    subscribe_observers(run, driver->open(driver->self, scenario, seed), seed, options);
     run->may_run_on = false;
     driver->begin(driver->self);
     while ((run->end = driver->step(driver->self)) == RUN_GOES_ON)

@@ -19,7 +19,7 @@ bool run_until(struct run *run, uint64_t at_ns);
 /* Prepares the run and runs it to its end. */
 void run_to_end(struct run *run, const struct scenario *scenario, uint64_t seed,
                 const struct run_options *options);
-/* Resumes a finished run that `until` stopped, using the given sequel options. */
+/* Resumes a finished run that `until` stopped, with the extra time and event limit in `options`. */
 void run_resume(struct run *run, const struct run_options *options);
 /* Finishes the measurements and stores the trace hash. */
 void run_finish(struct run *run);

@@ -1,12 +1,12 @@
-/* Finds the cause of each stored record, in one pass from oldest to newest. */
+/* Finds the cause of each stored trace event, in one pass from oldest to newest. */
 #include <stdlib.h>
 
 #include "sim/base/map.h"
 #include "sim/cluster/faults.h"
 #include "sim/observe/timeline/recording.h"
 
-/* A node's last contact with its leader, and what it has done since. Records are given as 1 + their
- * index, or 0 for none. */
+/* A node's last contact with its leader, and what it has done since. Fields that refer to a trace
+ * event hold 1 + its index, or 0 for none. */
 struct node_history {
     uint32_t leader;
     uint32_t heard;    /* the last heartbeat received, or the node's own start */
@@ -23,11 +23,11 @@ struct pass {
     const struct cluster_state *cluster;
     struct node_history *nodes; /* [0 .. node_count] */
     struct map writes, refusals;
-    uint32_t *deeds; /* the begin records of the active deeds */
+    uint32_t *deeds; /* the RECORD_ACTION_BEGIN events of the active faults */
     size_t deed_count, deed_room;
 };
 
-static bool begins_event(const struct record *record)
+static bool triggers_simulation_event(const struct record *record)
 {
     return record->kind == RECORD_DELIVERED || record->kind == RECORD_DURABLE ||
            record->kind == RECORD_ACTION_BEGIN || record->kind == RECORD_ACTION_END ||
@@ -36,7 +36,7 @@ static bool begins_event(const struct record *record)
 
 /* ---- faults ---- */
 
-static void track_deed(struct pass *pass, uint32_t at)
+static void track_active_faults(struct pass *pass, uint32_t at)
 {
     const struct record *record = &pass->recording->recorded_events[at - 1].record;
     if (record->kind == RECORD_ACTION_BEGIN) {
@@ -92,7 +92,7 @@ static void mark_leader_silent(struct pass *pass, uint32_t leader, uint32_t at)
             pass->nodes[id].silenced = at;
 }
 
-static void track_node(struct pass *pass, uint32_t at)
+static void update_node_history(struct pass *pass, uint32_t at)
 {
     const struct record *record = &pass->recording->recorded_events[at - 1].record;
     struct node_history *node = &pass->nodes[record->node];
@@ -116,10 +116,10 @@ static void track_node(struct pass *pass, uint32_t at)
 
 /* ---- causes ---- */
 
-/* The records of one event: [first .. end). */
+/* The trace events [first .. end) that one simulation event produced. */
 struct event_range {
     uint32_t first, end;
-    uint32_t begun;     /* the record that it began with; 0: none */
+    uint32_t begun;     /* the trace event that triggered it, such as a delivery; 0: none */
     uint32_t campaigns; /* the number of campaigns that began in it */
 };
 
@@ -130,14 +130,14 @@ static struct event_range event_range_from(const struct recording *recording, ui
         const struct recorded_event *recorded = &recording->recorded_events[range.end - 1];
         if (recorded->event != recording->recorded_events[first - 1].event)
             break;
-        if (!range.begun && begins_event(&recorded->record))
+        if (!range.begun && triggers_simulation_event(&recorded->record))
             range.begun = range.end;
         range.campaigns += recorded->record.kind == RECORD_CAMPAIGN;
     }
     return range;
 }
 
-static void link_to_start(struct pass *pass, uint32_t at)
+static void link_to_send_or_write(struct pass *pass, uint32_t at)
 {
     struct recorded_event *recorded = &pass->recording->recorded_events[at - 1];
     const struct record *record = &recorded->record;
@@ -154,7 +154,7 @@ static void link_to_start(struct pass *pass, uint32_t at)
 }
 
 /* Links a granted vote to the candidate's previous vote in the same term. */
-static void link_vote(struct pass *pass, uint32_t at)
+static void link_to_previous_vote(struct pass *pass, uint32_t at)
 {
     struct recorded_event *recorded = &pass->recording->recorded_events[at - 1];
     struct node_history *node = &pass->nodes[recorded->record.node];
@@ -165,9 +165,9 @@ static void link_vote(struct pass *pass, uint32_t at)
     node->term = recorded->record.term;
 }
 
-/* Links a vote rejection to the record that has its reason. The two can be in different events,
- * because the reply may wait for the disk. */
-static void link_refusal(struct pass *pass, uint32_t at)
+/* Links a vote rejection to the RECORD_REFUSED that gives its reason. The two can be in different
+ * simulation events, because the reply may wait for the disk. */
+static void link_to_refusal_reason(struct pass *pass, uint32_t at)
 {
     struct recorded_event *recorded = &pass->recording->recorded_events[at - 1];
     const struct record *record = &recorded->record;
@@ -189,10 +189,10 @@ static void set_campaign_cause(struct pass *pass, struct recorded_event *recorde
     recorded->besides = node->campaign ? node->silenced : 0;
 }
 
-/* Returns a record's cause within its event: the node's campaign if it began one, or else the
- * record that started the event. */
-static uint32_t cause_within(const struct recording *recording, const struct event_range *event,
-                             uint32_t at)
+/* Returns the cause of trace event `at` within its simulation event: the node's campaign if it
+ * began one, or else the trigger of the simulation event, such as a delivery. */
+static uint32_t cause_within_event(const struct recording *recording,
+                                   const struct event_range *event, uint32_t at)
 {
     const struct record *record = &recording->recorded_events[at - 1].record;
     uint32_t campaigns = record->kind == RECORD_CAMPAIGN ? 0 : event->campaigns;
@@ -206,26 +206,26 @@ static uint32_t cause_within(const struct recording *recording, const struct eve
     return event->begun == at ? 0 : event->begun;
 }
 
-static void find_cause(struct pass *pass, const struct event_range *event, uint32_t at)
+static void set_event_cause(struct pass *pass, const struct event_range *event, uint32_t at)
 {
     struct recorded_event *recorded = &pass->recording->recorded_events[at - 1];
     enum record_kind kind = recorded->record.kind;
     recorded->cause = recorded->besides = 0;
     if (kind == RECORD_DELIVERED || kind == RECORD_LOST || kind == RECORD_DURABLE) {
-        link_to_start(pass, at);
+        link_to_send_or_write(pass, at);
         if (kind == RECORD_DELIVERED)
-            link_vote(pass, at);
+            link_to_previous_vote(pass, at);
         else if (kind == RECORD_LOST)
             recorded->besides = fault_of_lost_message(pass, &recorded->record);
     } else if (kind == RECORD_STALLED || kind == RECORD_DISCONNECTED) {
         recorded->cause = fault_of_connection(pass, &recorded->record);
     } else if (kind == RECORD_ACTION_BEGIN || kind == RECORD_ACTION_END) {
-        track_deed(pass, at);
+        track_active_faults(pass, at);
     } else {
         if (kind == RECORD_SENT || kind == RECORD_WRITE)
-            link_to_start(pass, at);
-        recorded->cause = cause_within(pass->recording, event, at);
-        link_refusal(pass, at);
+            link_to_send_or_write(pass, at);
+        recorded->cause = cause_within_event(pass->recording, event, at);
+        link_to_refusal_reason(pass, at);
         if (!recorded->cause && kind == RECORD_CAMPAIGN)
             set_campaign_cause(pass, recorded);
         if (!recorded->cause && kind == RECORD_PAUSED)
@@ -234,7 +234,7 @@ static void find_cause(struct pass *pass, const struct event_range *event, uint3
             pass->nodes[recorded->record.node].written = at;
     }
     if (recorded->record.node)
-        track_node(pass, at);
+        update_node_history(pass, at);
 }
 
 void recording_find_causes(struct recording *recording)
@@ -245,7 +245,7 @@ void recording_find_causes(struct recording *recording)
     for (uint32_t first = 1; first <= recording->count;) {
         struct event_range event = event_range_from(recording, first);
         for (uint32_t at = first; at < event.end; at++)
-            find_cause(&pass, &event, at);
+            set_event_cause(&pass, &event, at);
         first = event.end;
     }
     map_close(&pass.writes);

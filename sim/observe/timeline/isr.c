@@ -35,8 +35,8 @@ void isr_history_free(struct isr_history *history)
 
 /* Returns the partition's change at `now_ns`, and creates it if needed. All updates at one instant
  * share one change. */
-static struct isr_change *change_now(struct isr_history *history, uint32_t partition,
-                                     uint64_t now_ns)
+static struct isr_change *get_or_add_change_at(struct isr_history *history, uint32_t partition,
+                                               uint64_t now_ns)
 {
     struct latest *latest = &history->partitions[partition];
     struct isr_change change = {.at_ns = now_ns, .partition = partition, .before = latest->change};
@@ -56,8 +56,8 @@ static struct isr_change *change_now(struct isr_history *history, uint32_t parti
     return &history->changes[history->count - 1];
 }
 
-static void apply_metadata(struct isr_change *change, const struct cluster_state *cluster,
-                           const struct record *record)
+static void copy_partition_metadata(struct isr_change *change, const struct cluster_state *cluster,
+                                    const struct record *record)
 {
     const struct metadata_partition *is =
         &brokers_of(cluster)->items[record->node].metadata.partitions[change->partition];
@@ -70,8 +70,8 @@ static void apply_metadata(struct isr_change *change, const struct cluster_state
     change->metadata = true;
 }
 
-static void set_leader(struct isr_history *history, const struct cluster_state *cluster,
-                       struct isr_change *change)
+static void refresh_acting_leader(struct isr_history *history, const struct cluster_state *cluster,
+                                  struct isr_change *change)
 {
     uint16_t last_leader = history->partitions[change->partition].last_leader;
     bool leads =
@@ -84,7 +84,7 @@ static void observe_leadership(struct isr_history *history, const struct cluster
 {
     uint32_t partition = (uint32_t)record->index;
     struct latest *latest = &history->partitions[partition];
-    struct isr_change *change = change_now(history, partition, cluster->now_ns);
+    struct isr_change *change = get_or_add_change_at(history, partition, cluster->now_ns);
     uint16_t bit = metadata_bit(brokers_of(cluster)->layout, partition, record->node);
     if (record->kind == RECORD_PARTITION_LEFT) {
         change->leading &= (uint16_t)~bit;
@@ -95,7 +95,7 @@ static void observe_leadership(struct isr_history *history, const struct cluster
             latest->last_leader = (uint16_t)record->node;
         }
     }
-    set_leader(history, cluster, change);
+    refresh_acting_leader(history, cluster, change);
 }
 
 /* Updates the leader of each partition that the broker leads, after the broker is paused or
@@ -105,15 +105,18 @@ static void observe_pause_or_resume(struct isr_history *history,
 {
     for (uint32_t i = 0; i < history->partition_count; i++)
         if (history->partitions[i].last_leader == node)
-            set_leader(history, cluster, change_now(history, i, cluster->now_ns));
+            refresh_acting_leader(history, cluster,
+                                  get_or_add_change_at(history, i, cluster->now_ns));
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void track_isr_changes(void *state, const struct cluster_state *cluster,
+                              const struct record *record)
 {
     struct isr_history *history = state;
     if (record->kind == RECORD_PARTITION_CHANGED)
-        apply_metadata(change_now(history, (uint32_t)record->index, cluster->now_ns), cluster,
-                       record);
+        copy_partition_metadata(
+            get_or_add_change_at(history, (uint32_t)record->index, cluster->now_ns), cluster,
+            record);
     else if (record->kind == RECORD_PARTITION_LED || record->kind == RECORD_PARTITION_LEFT)
         observe_leadership(history, cluster, record);
     else
@@ -134,7 +137,7 @@ void isr_history_open(struct isr_history *history, const struct cluster_state *c
     cluster_subscribe(cluster,
                       KINDS(RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_PARTITION_LEFT,
                             RECORD_PAUSED, RECORD_RESUMED),
-                      (struct subscription){.observe = observe, .state = history});
+                      (struct subscription){.observe = track_isr_changes, .state = history});
 }
 
 const struct isr_change *isr_at(const struct isr_history *history, uint32_t partition,
@@ -165,7 +168,8 @@ const char *isr_gauge_words(enum isr_gauge gauge)
 }
 
 /* Returns a bit mask of the gauges that count the partition in this state. */
-static uint32_t gauges_of(const struct isr_change *change, const struct metadata_layout *layout)
+static uint32_t gauges_counting_partition(const struct isr_change *change,
+                                          const struct metadata_layout *layout)
 {
     uint32_t in_sync = metadata_count(change->isr);
     uint32_t least = metadata_min_insync(layout, change->partition, change->factor);
@@ -192,8 +196,8 @@ static void add_step(struct steps *steps, struct step step)
     steps->items[steps->count++] = step;
 }
 
-static void add_changes(struct steps *steps, const struct isr_history *history,
-                        const struct scenario *scenario)
+static void add_isr_gauge_steps(struct steps *steps, const struct isr_history *history,
+                                const struct scenario *scenario)
 {
     uint32_t *gauges = allocate(history->partition_count + 1u, sizeof *gauges);
     bool *begun = allocate(history->partition_count + 1u, sizeof *begun);
@@ -202,7 +206,7 @@ static void add_changes(struct steps *steps, const struct isr_history *history,
         begun[change->partition] |= change->leader != 0;
         if (!begun[change->partition] || is_offsets_partition(scenario, change->partition))
             continue;
-        uint32_t is = gauges_of(change, &scenario->layout);
+        uint32_t is = gauges_counting_partition(change, &scenario->layout);
         for (uint32_t gauge = 0; gauge < ISR_GAUGE_COUNT; gauge++)
             if ((is ^ gauges[change->partition]) >> gauge & 1)
                 add_step(steps, (struct step){change->at_ns, gauge, is >> gauge & 1});
@@ -212,7 +216,7 @@ static void add_changes(struct steps *steps, const struct isr_history *history,
     free(begun);
 }
 
-static void add_outages(struct steps *steps, const struct measures *measures)
+static void add_outage_gauge_steps(struct steps *steps, const struct measures *measures)
 {
     const struct partition_gap *gaps;
     const struct service *service = measures_service(measures);
@@ -231,9 +235,10 @@ static void add_outages(struct steps *steps, const struct measures *measures)
     }
 }
 
-/* Adds the steps of the consumer gauge. A partition counts once, however many groups wait for it.
- * Waits are sorted by end time, so each adds only the time before the later ones began. */
-static void add_consumers(struct steps *steps, const struct service *service)
+/* Adds the increments and decrements of the "consumer waits" gauge. A partition counts once,
+ * however many groups wait for it. To avoid overlaps, the waits are visited latest end first, and
+ * each adds only the time that no visited wait covers. */
+static void add_consumer_gauge_steps(struct steps *steps, const struct service *service)
 {
     uint32_t partitions = service->cluster->scenario->layout.partition_count;
     uint64_t *covered_from_ns = allocate(partitions + 1U, sizeof *covered_from_ns);
@@ -263,9 +268,9 @@ size_t isr_readings(const struct isr_history *history, const struct scenario *sc
                     const struct measures *measures, struct isr_reading **readings)
 {
     struct steps steps = {0};
-    add_changes(&steps, history, scenario);
-    add_consumers(&steps, measures_service(measures));
-    add_outages(&steps, measures);
+    add_isr_gauge_steps(&steps, history, scenario);
+    add_consumer_gauge_steps(&steps, measures_service(measures));
+    add_outage_gauge_steps(&steps, measures);
     stable_sort(steps.items, steps.count, sizeof *steps.items, compare_step_times);
     struct isr_reading *items = allocate(steps.count + 1, sizeof *items);
     size_t last = 0;

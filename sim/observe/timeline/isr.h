@@ -1,5 +1,5 @@
-/* An observer that records each partition's leader and in-sync replicas over a whole run, for
- * pictures and explanations. */
+/* Keeps the history of each partition's leader and in-sync replicas over a whole run, for diagrams
+ * and explanations. */
 #ifndef SIM_OBSERVE_TIMELINE_ISR_H
 #define SIM_OBSERVE_TIMELINE_ISR_H
 

@@ -1,5 +1,5 @@
-/* Stores a run's records. A long run has more heartbeats and data than a page can hold, so these
- * are kept only around the longest outages. */
+/* Stores a run's trace events. A long run has more heartbeats and data messages than an HTML page
+ * can hold, so those are kept only around the longest outages. */
 #include "sim/observe/timeline/recording.h"
 
 #include <stdlib.h>
@@ -11,8 +11,8 @@
 
 enum { FULL = 1 << 19, PAGE_MAX = 200000 };
 
-/* These records are about single entries and offsets. They are shown only as evidence of a broken
- * rule. */
+/* Trace events about single entries and offsets. They are shown only as evidence of a violated
+ * safety rule. */
 static const uint8_t *const evidence_only_kinds =
     KINDS(RECORD_LOG, RECORD_COMMITTED, RECORD_APPLIED, RECORD_APPLY_DISCARDED,
           RECORD_METADATA_APPLIED, RECORD_METADATA_PROPOSED, RECORD_HIGH_WATERMARK, RECORD_APPENDED,
@@ -21,7 +21,7 @@ static const uint8_t *const evidence_only_kinds =
 static const uint8_t *const ignored_kinds =
     KINDS(RECORD_DUPLICATED, RECORD_LINKS, RECORD_EFFECTIVE, RECORD_END);
 static const uint8_t *const message_kinds = KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST);
-/* These records are routine traffic, which may be dropped in long runs. */
+/* Trace events for routine traffic, which may be dropped in long runs. */
 static const uint8_t *const routine_kinds =
     KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST, RECORD_STALLED, RECORD_WRITE, RECORD_DURABLE,
           RECORD_PROPOSED, RECORD_PROPOSAL_FORWARDED, RECORD_CALLED, RECORD_ANSWERED,
@@ -29,7 +29,7 @@ static const uint8_t *const routine_kinds =
           RECORD_PARTITION_LEFT, RECORD_USER_LOG);
 static const uint8_t *const move_kinds =
     KINDS(RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_PARTITION_LEFT);
-/* A message is drawn as an arrow if it causes one of these records. */
+/* A message is drawn as an arrow if it causes one of these trace events. */
 static const uint8_t *const change_kinds = KINDS(
     RECORD_TERM, RECORD_BECAME_FOLLOWER, RECORD_BECAME_PRECANDIDATE, RECORD_BECAME_CANDIDATE,
     RECORD_BECAME_LEADER, RECORD_FOLLOWS, RECORD_VOTED, RECORD_REFUSED, RECORD_SERVING,
@@ -45,7 +45,7 @@ static bool has_kind_in(const struct recorded_event *recorded, const uint8_t *ki
 
 /* ---- which messages become arrows ---- */
 
-static void mark_votes(struct recording *recording)
+static void mark_vote_messages_as_arrows(struct recording *recording)
 {
     for (size_t i = 0; i < recording->count; i++) {
         struct recorded_event *recorded = &recording->recorded_events[i];
@@ -55,9 +55,9 @@ static void mark_votes(struct recording *recording)
     }
 }
 
-/* Marks messages as arrows if they changed something. A delivery starts its event, so it caused
- * every change in that event. */
-static void mark_changes(struct recording *recording)
+/* Marks a message to be drawn as an arrow if its delivery changed the receiver's state. A delivery
+ * starts a simulation event, so it caused every change in that event. */
+static void mark_state_changing_messages(struct recording *recording)
 {
     struct recorded_event *arrival = NULL;
     for (size_t i = 0; i < recording->count; i++) {
@@ -79,25 +79,26 @@ static void mark_changes(struct recording *recording)
 static void find_causes_and_arrows(struct recording *recording)
 {
     recording_find_causes(recording);
-    mark_votes(recording);
-    mark_changes(recording);
+    mark_vote_messages_as_arrows(recording);
+    mark_state_changing_messages(recording);
 }
 
 /* ---- what is left out ---- */
 
-static uint64_t length_of(const struct recording_excerpt *excerpt)
+static uint64_t excerpt_length_ns(const struct recording_excerpt *excerpt)
 {
     return excerpt->to_ns - excerpt->from_ns;
 }
 
-/* Inserts an excerpt into the list, which keeps only the longest ones, longest first. */
+/* Inserts an outage's time range into the list, which keeps only the longest ranges, longest
+ * first. */
 static void add_excerpt(struct excerpts *excerpts, const struct recording *recording,
                         uint64_t from_ns, uint64_t to_ns)
 {
     struct recording_excerpt excerpt = {
         from_ns, to_ns == UINT64_MAX ? recording->run->cluster->now_ns : to_ns};
     uint32_t at = excerpts->count;
-    while (at > 0 && length_of(&excerpt) > length_of(&excerpts->items[at - 1]))
+    while (at > 0 && excerpt_length_ns(&excerpt) > excerpt_length_ns(&excerpts->items[at - 1]))
         at--;
     if (at >= excerpts->most)
         return;
@@ -108,7 +109,8 @@ static void add_excerpt(struct excerpts *excerpts, const struct recording *recor
     excerpts->items[at] = excerpt;
 }
 
-static struct excerpts find_excerpts(const struct recording *recording, uint32_t most)
+static struct excerpts ranges_around_longest_outages(const struct recording *recording,
+                                                     uint32_t most)
 {
     struct excerpts excerpts = {.most = most};
     const struct episode *episodes;
@@ -122,7 +124,7 @@ static struct excerpts find_excerpts(const struct recording *recording, uint32_t
             add_excerpt(&excerpts, recording, partitions[i].begin_ns, partitions[i].end_ns);
     for (uint32_t i = 0; i < excerpts.count; i++) {
         struct recording_excerpt *excerpt = &excerpts.items[i];
-        uint64_t margin_ns = 100 * NS_PER_MS + length_of(excerpt) / 4;
+        uint64_t margin_ns = 100 * NS_PER_MS + excerpt_length_ns(excerpt) / 4;
         excerpt->from_ns = excerpt->from_ns > margin_ns ? excerpt->from_ns - margin_ns : 0;
         excerpt->to_ns += margin_ns;
     }
@@ -142,8 +144,8 @@ bool recording_is_complete_at(const struct recording *recording, uint64_t at_ns)
     return at_ns >= recording->whole_from_ns || excerpts_contain(&recording->excerpts, at_ns);
 }
 
-/* Removes the records marked as dropped. Returns true if there were any; the causes are then out of
- * date. */
+/* Removes the trace events marked as dropped. Returns true if there were any; the indexes in the
+ * cause links are then out of date. */
 static bool remove_dropped(struct recording *recording)
 {
     size_t kept = 0;
@@ -160,7 +162,7 @@ static bool remove_dropped(struct recording *recording)
  * was dropped. */
 static bool drop_routine_traffic(struct recording *recording, uint32_t most, size_t until)
 {
-    recording->excerpts = find_excerpts(recording, most);
+    recording->excerpts = ranges_around_longest_outages(recording, most);
     recording->whole_from_ns =
         until < recording->count ? recording->recorded_events[until].record.at_ns : NS_MAX;
     for (size_t i = 0; i < recording->count; i++) {
@@ -197,9 +199,10 @@ static void record_partition_change(struct recording *recording,
     };
 }
 
-/* Returns true if the record follows a longer stall on the same link at the same instant. Only the
- * first of the messages released together is kept, because it waited longest. */
-static bool repeats_stall(const struct recording *recording, const struct record *record)
+/* Returns true if this trace event is a message stall that directly follows a longer stall on the
+ * same link at the same instant. Of the messages released together, only the first one's stall is
+ * stored, because it waited longest. */
+static bool is_redundant_stall_event(const struct recording *recording, const struct record *record)
 {
     for (size_t i = recording->count; record->kind == RECORD_STALLED && i-- > 0;) {
         const struct record *before = &recording->recorded_events[i].record;
@@ -211,10 +214,11 @@ static bool repeats_stall(const struct recording *recording, const struct record
     return false;
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void store_trace_event(void *state, const struct cluster_state *cluster,
+                              const struct record *record)
 {
     struct recording *recording = state;
-    if (kinds_have(ignored_kinds, record->kind) || repeats_stall(recording, record))
+    if (kinds_have(ignored_kinds, record->kind) || is_redundant_stall_event(recording, record))
         return;
     bool begins = record->kind == RECORD_DELIVERED || record->kind == RECORD_DURABLE;
     if (recording->popped != cluster->popped || begins)
@@ -246,7 +250,7 @@ void recording_open(void *state, const struct cluster_state *cluster)
     struct recording *recording = state;
     recording->full = FULL;
     cluster_subscribe(cluster, record_all_kinds,
-                      (struct subscription){.observe = observe, .state = recording});
+                      (struct subscription){.observe = store_trace_event, .state = recording});
 }
 
 void recording_finish(struct recording *recording, const struct record *evidence, size_t count)

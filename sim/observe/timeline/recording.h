@@ -1,5 +1,5 @@
-/* An observer that stores a run's records for pictures, and links each record to its cause. In a
- * long run, it keeps routine traffic only around the longest outages. */
+/* Stores a run's trace events (struct record) for diagrams, and links each to its cause. In a long
+ * run, routine traffic is kept only around the longest outages. */
 #ifndef SIM_OBSERVE_TIMELINE_RECORDING_H
 #define SIM_OBSERVE_TIMELINE_RECORDING_H
 
@@ -11,15 +11,15 @@ enum recorded_flag {
     RECORDED_PREVOTE = 2,
     /* drawn as an arrow, because it is about votes or its arrival changed something */
     RECORDED_ARROW = 4,
-    RECORDED_EVIDENCE = 8, /* is evidence of the broken rule */
+    RECORDED_EVIDENCE = 8, /* part of the evidence for the violated safety rule */
 };
 
-/* A stored record. Its causes are given as 1 + the index of an earlier record, or 0 if none is
- * stored. */
+/* A stored trace event. Its causes are given as 1 + the index of an earlier trace event, or 0 if
+ * the cause is not stored. */
 struct recorded_event {
     struct record record;
-    uint64_t event; /* shared by the records of one event, or of one node's step in it */
-    /* the main and second cause; for a lost message, its sending and the fault */
+    uint64_t event; /* the same for all trace events of one simulation event or node step */
+    /* The main and the secondary cause. For a lost message, these are the send and the fault. */
     uint32_t cause, besides;
     uint8_t flags; /* enum recorded_flag */
     bool dropped;  /* marked for removal */
@@ -51,10 +51,10 @@ struct recording {
     struct recorded_event *recorded_events;
     size_t count, room;
     size_t full;   /* the count at which routine traffic is next dropped */
-    uint64_t seen; /* records observed, including dropped ones */
+    uint64_t seen; /* trace events observed, including dropped ones */
     uint64_t popped, event;
     uint64_t whole_from_ns;   /* routine traffic before this time has been dropped */
-    struct excerpts excerpts; /* periods in which it is kept anyway */
+    struct excerpts excerpts; /* periods whose routine traffic is kept anyway */
     struct partition_move *moves;
     size_t move_count, move_room;
     struct map sent; /* scratch map for recording_find_causes, kept to reuse its memory */
@@ -62,13 +62,14 @@ struct recording {
 
 /* Subscribes to the cluster. The signature matches run_options.subscribe. */
 void recording_open(void *recording, const struct cluster_state *cluster);
-/* Marks the evidence, drops the records that do not fit on the page, and finds causes. Call it
- * after the run. */
+/* Flags the trace events in `evidence`, drops events that do not fit on the HTML page, and links
+ * the rest to their causes. Call it after the run. */
 void recording_finish(struct recording *recording, const struct record *evidence, size_t count);
-/* Returns true if no heartbeats or data at that time have been dropped so far. */
+/* Returns true if the recording still has all routine traffic (heartbeats and data) at this
+ * time. */
 bool recording_is_complete_at(const struct recording *recording, uint64_t at_ns);
 void recording_close(struct recording *recording);
-/* Sets `cause` and `besides` of every stored record. */
+/* Sets the main and secondary cause (`cause` and `besides`) of every stored trace event. */
 void recording_find_causes(struct recording *recording);
 
 #endif

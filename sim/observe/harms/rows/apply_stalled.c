@@ -1,7 +1,7 @@
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/metrics/waits.h"
 
-static struct harm_sign find(const struct harm_view *view)
+static struct harm_sign detect_apply_stall(const struct harm_view *view)
 {
     if (!view->cluster->scenario->stalls_apply)
         return (struct harm_sign){0};
@@ -13,7 +13,8 @@ static struct harm_sign find(const struct harm_view *view)
                               .limit_ns = LONG_WAIT_NS};
 }
 
-static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe_apply_stall(const struct harm_view *view, const struct harm_sign *sign,
+                                 struct text *text)
 {
     text_add(text, "the state machine of %s stalled for %s",
              node_name(view->cluster, sign->subject), short_span(sign->length_ns).text);
@@ -31,6 +32,6 @@ const struct harm harm_apply_stalled = {
     .kind = HARM_EXCESS,
     .counts_in = "apply.stall_ms",
     .admitted_by = {.high = "apply.stall_ms"},
-    .find = find,
-    .text = describe,
+    .find = detect_apply_stall,
+    .text = describe_apply_stall,
 };

@@ -1,7 +1,7 @@
 #include "sim/observe/harms/outages.h"
 #include "sim/observe/judge/promise.h"
 
-static bool is_long(const struct harm_view *view, const struct backlog *backlog)
+static bool is_long_backlog(const struct harm_view *view, const struct backlog *backlog)
 {
     return backlog->stretch.to_ns - backlog->stretch.from_ns >
            max_u64(harm_failover_ns(view, view->cluster->brokers), LONG_WAIT_NS);
@@ -12,22 +12,24 @@ static bool is_long(const struct harm_view *view, const struct backlog *backlog)
 static const struct backlog *backlog_to_report(const struct harm_view *view)
 {
     const struct service *service = measures_service(view->measures);
-    return is_long(view, &service->backlog) ? &service->backlog : &service->consumer_backlog;
+    return is_long_backlog(view, &service->backlog) ? &service->backlog
+                                                    : &service->consumer_backlog;
 }
 
 /* The reported length is the latency of the slowest successful request. */
-static struct harm_sign find(const struct harm_view *view)
+static struct harm_sign detect_backlog(const struct harm_view *view)
 {
     const struct backlog *backlog = backlog_to_report(view);
-    if (!is_long(view, backlog))
+    if (!is_long_backlog(view, backlog))
         return (struct harm_sign){0};
     return (struct harm_sign){.count = backlog->stretch.count,
                               .length_ns = backlog->slowest_ns,
-                              .subject = flow_subject(backlog->flow),
+                              .subject = flow_id_encode(backlog->flow),
                               .limit_ns = LONG_WAIT_NS};
 }
 
-static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe_backlog(const struct harm_view *view, const struct harm_sign *sign,
+                             struct text *text)
 {
     const struct backlog *backlog = backlog_to_report(view);
     if (backlog->flow.kind == FLOW_CONSUMER) {
@@ -61,6 +63,6 @@ const struct harm harm_backlog = {
     .kind = HARM_EXCESS,
     .counts_in = LATENCIES,
     .admitted_by = {.high = LATENCIES},
-    .find = find,
-    .text = describe,
+    .find = detect_backlog,
+    .text = describe_backlog,
 };

@@ -6,8 +6,8 @@
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
-/* The periods in which a partition could not acknowledge writes are checked as an extra kind of
- * flow, separately from the waits of its records. */
+/* Index of an extra series per partition, for the periods in which it could not acknowledge writes.
+ * These periods are checked separately from the waits of its producers. */
 enum { FLOW_PARTITION_GAPS = FLOW_KINDS, JUDGED_KINDS };
 
 struct search {
@@ -24,7 +24,8 @@ static int compare_start_times(const void *a, const void *b)
                            &((const struct interval *)b)->from_ns);
 }
 
-static void add_if_long(struct intervals *all, struct interval outage, uint64_t limit_ns)
+static void add_outage_if_over_limit(struct intervals *all, struct interval outage,
+                                     uint64_t limit_ns)
 {
     if (outage.to_ns - outage.from_ns <= limit_ns)
         return;
@@ -33,17 +34,18 @@ static void add_if_long(struct intervals *all, struct interval outage, uint64_t 
 }
 
 /* Returns the long outages of the leader and of all partitions, sorted and with overlaps merged. */
-static struct intervals long_outages(const struct harm_view *view)
+static struct intervals merged_long_outages(const struct harm_view *view)
 {
     const struct episode *episodes;
     const struct partition_gap *gaps;
     struct intervals all = {0};
     size_t kept = 0;
     for (uint32_t i = measures_episodes(view->measures, &episodes); i-- > 0;)
-        add_if_long(&all, outage_of_episode(view, i), harm_failover_ns(view, false));
+        add_outage_if_over_limit(&all, leader_outage_interval(view, i),
+                                 harm_failover_ns(view, false));
     for (size_t i = measures_partition_gaps(view->measures, &gaps); i-- > 0;)
         if (!gaps[i].waits)
-            add_if_long(
+            add_outage_if_over_limit(
                 &all,
                 (struct interval){gaps[i].from_ns, min_u64(gaps[i].to_ns, view->cluster->now_ns)},
                 harm_failover_ns(view, true));
@@ -57,14 +59,14 @@ static struct intervals long_outages(const struct harm_view *view)
     return all;
 }
 
-static void keep_longest(struct search *search, struct harm_sign sign)
+static void keep_longest_outage(struct search *search, struct harm_sign sign)
 {
     if (sign.length_ns > search->worst.length_ns)
         search->worst = sign;
 }
 
-/* Checks one wait, alone and as part of a series. `sign` gives the flow and its limit. Waits must
- * be passed in time order. */
+/* Checks whether a wait is too long, by itself or as part of a series of short waits. `sign` says
+ * who waited and gives the limit. Waits must be passed in time order. */
 static void check_wait(struct search *search, struct outage_series *series, struct interval wait,
                        struct harm_sign sign)
 {
@@ -72,7 +74,7 @@ static void check_wait(struct search *search, struct outage_series *series, stru
     sign.count = 1;
     sign.length_ns = wait.to_ns - wait.from_ns;
     if (sign.length_ns - reported_ns > sign.limit_ns) {
-        keep_longest(search, sign);
+        keep_longest_outage(search, sign);
         return;
     }
     if (reported_ns || search->leader_has_many || !outage_series_add(series, wait, sign.limit_ns))
@@ -80,11 +82,12 @@ static void check_wait(struct search *search, struct outage_series *series, stru
     sign.limit_ns = series->limit_ns;
     sign.count = series->count;
     sign.length_ns = series->total_ns;
-    keep_longest(search, sign);
+    keep_longest_outage(search, sign);
 }
 
-/* A wait that is still open counts toward a series. If it is too long by itself, the harm
- * clients-unserved reports it instead. */
+/* Checks all recorded waits of clients and partitions. A wait that has not ended is skipped if it
+ * is too long by itself, because the harm clients-unserved reports it. Otherwise it counts toward a
+ * series of short waits. */
 static void check_flow_waits(struct search *search, const struct service *service)
 {
     const struct harm_view *view = search->view;
@@ -100,7 +103,7 @@ static void check_flow_waits(struct search *search, const struct service *servic
             continue;
         check_wait(search, &search->series[wait->flow.number][wait->flow.kind],
                    (struct interval){wait->from_ns, wait->to_ns},
-                   (struct harm_sign){.subject = flow_subject(wait->flow), .limit_ns = limit_ns});
+                   (struct harm_sign){.subject = flow_id_encode(wait->flow), .limit_ns = limit_ns});
     }
 }
 
@@ -112,7 +115,7 @@ static void check_partition_gaps(struct search *search, const struct partition_g
         if (gap->to_ns != NS_MAX && !gap->continued && gap->to_ns - gap->since_ns >= LONG_WAIT_NS)
             check_wait(search, &search->series[gap->partition][FLOW_PARTITION_GAPS],
                        (struct interval){gap->since_ns, gap->to_ns},
-                       (struct harm_sign){.subject = flow_subject(
+                       (struct harm_sign){.subject = flow_id_encode(
                                               (struct flow_id){gap->partition, FLOW_PARTITION}),
                                           .limit_ns = harm_failover_ns(search->view, true)});
 }
@@ -124,7 +127,7 @@ static void check_coordinator_waits(struct search *search, const struct service 
         if (!flow_consumer(scenario, id))
             continue;
         const struct coordinator_wait *wait = &service->coordinators[id.number - 1];
-        struct harm_sign sign = {.subject = flow_subject(id),
+        struct harm_sign sign = {.subject = flow_id_encode(id),
                                  .limit_ns = flow_limit_ns(search->view, id)};
         struct outage_series alone = {0}, repeated = {0};
         check_wait(search, &alone, wait->longest, sign);
@@ -135,15 +138,15 @@ static void check_coordinator_waits(struct search *search, const struct service 
 
 /* Returns the worst case: one long outage (count 1), or a series with its count and total
  * length. */
-static struct harm_sign find(const struct harm_view *view)
+static struct harm_sign detect_client_outage(const struct harm_view *view)
 {
     const struct service *service = measures_service(view->measures);
     const struct partition_gap *gaps;
     size_t gap_count = measures_partition_gaps(view->measures, &gaps);
     if (!gap_count && !service->wait_count && !service->coordinators)
         return (struct harm_sign){0};
-    struct search search = {view, long_outages(view), short_outages_add_up(view), NULL, {0}};
-    search.series = allocate(flow_number_limit(service), sizeof *search.series);
+    struct search search = {view, merged_long_outages(view), short_outages_add_up(view), NULL, {0}};
+    search.series = allocate(flow_array_size(service), sizeof *search.series);
     check_flow_waits(&search, service);
     check_partition_gaps(&search, gaps, gap_count);
     check_coordinator_waits(&search, service);
@@ -152,13 +155,14 @@ static struct harm_sign find(const struct harm_view *view)
     return search.worst;
 }
 
-static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe_client_outage(const struct harm_view *view, const struct harm_sign *sign,
+                                   struct text *text)
 {
     static const char *const verbs[FLOW_KINDS] = {[FLOW_COMMANDS] = "was not served",
                                                   [FLOW_READS] = "could not read",
                                                   [FLOW_PARTITION] = "acknowledged no writes",
                                                   [FLOW_CONSUMER] = "received nothing from "};
-    struct flow_id flow = flow_of_subject(sign->subject);
+    struct flow_id flow = flow_id_decode(sign->subject);
     flow_text(view->cluster->scenario, flow, text);
     bool commits = flow_is_of_client(flow) && flow_consumer(view->cluster->scenario, flow);
     text_add(text, " %s", commits ? "could not commit offsets" : verbs[flow.kind]);
@@ -183,6 +187,6 @@ const struct harm harm_client_outage = {
     .implies = CLIENT_TROUBLE,
     .counts_in = CLIENT_WAITS,
     .admitted_by = {.high = CLIENT_WAITS},
-    .find = find,
-    .text = describe,
+    .find = detect_client_outage,
+    .text = describe_client_outage,
 };

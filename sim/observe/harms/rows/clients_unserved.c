@@ -1,9 +1,10 @@
-/* Detects waits of clients and partitions that are still open. client-outage covers ended ones. */
+/* Detects clients and partitions that are still waiting for service. The harm client-outage covers
+ * waits that have ended. */
 #include "sim/observe/harms/outages.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
-/* A shorter wait is a request in flight, however fast the network is. */
+/* Treat any wait shorter than this as a request in flight, however fast the network is. */
 #define IN_FLIGHT_NS (250 * NS_PER_MS)
 
 struct search {
@@ -19,7 +20,7 @@ static void add_open_wait(struct search *search, struct flow_id flow, uint64_t s
     if (search->sign.subject && search->now_ns - since_ns <= search->sign.length_ns)
         return;
     search->sign.length_ns = search->now_ns - since_ns;
-    search->sign.subject = flow_subject(flow);
+    search->sign.subject = flow_id_encode(flow);
 }
 
 /* A partition whose leader waits for followers counts as waiting, even if no record was sent to
@@ -35,15 +36,15 @@ static void find_waiting_partitions(const struct harm_view *view, struct search 
                           flow_limit_ns(view, id));
     for (size_t i = 0, count = measures_partition_gaps(view->measures, &gaps); i < count; i++)
         if (gaps[i].waits && gaps[i].to_ns == NS_MAX) {
-            /* The wait cannot be just a request in flight. */
+            /* The leader is blocked, so do not dismiss even a short wait as a request in flight. */
             search->sign.ordinary_ns = min_u64(search->sign.ordinary_ns, 1);
             add_open_wait(search, (struct flow_id){gaps[i].partition, FLOW_PARTITION},
                           gaps[i].since_ns, harm_failover_ns(view, true));
         }
 }
 
-/* An offsets partition counts even if no group of the scenario uses it, because a real cluster has
- * other groups. */
+/* Adds the open waits of consumers, and the partitions of the offsets topic that are down. Such a
+ * partition counts even if no group in the scenario uses it: a real cluster has other groups. */
 static void find_waiting_consumers(const struct harm_view *view, struct search *search)
 {
     const struct service *service = measures_service(view->measures);
@@ -71,9 +72,9 @@ static void find_waiting_consumers(const struct harm_view *view, struct search *
     }
 }
 
-/* Reports the longest wait. `limit_ns` is the length that it will have reached when the first of
- * all waits becomes a harm. */
-static struct harm_sign find(const struct harm_view *view)
+/* Returns the longest open wait. Each wait has its own limit, so the result's `limit_ns` is the
+ * length that the longest wait will have when any wait first exceeds its limit. */
+static struct harm_sign detect_unserved_clients(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
     if (!cluster->scenario->client_count && !cluster->brokers)
@@ -102,7 +103,7 @@ static struct harm_sign find(const struct harm_view *view)
         return search.sign;
     search.sign.count = max_u64(search.sign.count, 1);
     search.sign.limit_ns = search.due_ns - (cluster->now_ns - search.sign.length_ns);
-    /* A wait that is still within its limit ranks below a longer outage. */
+    /* Give a wait that is within its limit a cost in time, so that a longer outage outranks it. */
     if (search.sign.length_ns <= search.sign.limit_ns)
         search.sign.cost_ns = max_u64(search.sign.length_ns, 1);
     return search.sign;
@@ -142,7 +143,7 @@ static void describe_coordinator_wait(const struct harm_view *view, const struct
         uint64_t since_ns =
             plan->group ? coordinator_down_since_ns(view->measures, plan->coordinator_partition)
                         : NS_MAX;
-        if (flow_consumer(scenario, flow_of_subject(sign->subject)) == plan)
+        if (flow_consumer(scenario, flow_id_decode(sign->subject)) == plan)
             since_ns = service->coordinators[i].since_ns;
         if (since_ns >= plan->until_ns)
             continue;
@@ -153,16 +154,17 @@ static void describe_coordinator_wait(const struct harm_view *view, const struct
     text_add(text,
              "groups outside this scenario would have no coordinator: %s was unavailable for the "
              "last %s",
-             partition_name(scenario, flow_of_subject(sign->subject).number).text,
+             partition_name(scenario, flow_id_decode(sign->subject).number).text,
              short_span(sign->length_ns).text);
 }
 
-static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe_unserved_clients(const struct harm_view *view, const struct harm_sign *sign,
+                                      struct text *text)
 {
     const struct scenario *scenario = view->cluster->scenario;
     const struct service *service = measures_service(view->measures);
     struct short_text length = short_span(sign->length_ns);
-    struct flow_id flow = flow_of_subject(sign->subject);
+    struct flow_id flow = flow_id_decode(sign->subject);
     if (flow.kind == FLOW_CONSUMER) {
         describe_consumer_wait(service, flow, text);
         return;
@@ -207,6 +209,6 @@ const struct harm harm_clients_unserved = {
     .counts_in = CLIENT_WAITS " partition.acked_ms",
     .admitted_by = {.zero = "command.acked produce.acked read.count entries.applied",
                     .high = "clients.unserved consume.stopped_groups " CLIENT_WAITS},
-    .find = find,
-    .text = describe,
+    .find = detect_unserved_clients,
+    .text = describe_unserved_clients,
 };

@@ -4,7 +4,7 @@
 #include "sim/observe/measure/partition_log.h"
 
 /* Returns the nodes that are down and that the scenario never restarts. The set is empty until the
- * duration is over, because a heal may still come. */
+ * scenario's duration is over, because a later "heal" action could restart them. */
 static struct raft_set permanently_down_nodes(const struct cluster_state *cluster)
 {
     const struct scenario *scenario = cluster->scenario;
@@ -37,7 +37,7 @@ static uint32_t add_nodes_with_lost_disks(const struct cluster_state *cluster,
 }
 
 /* Returns the last index up to which the node's log matches the committed log. */
-static uint64_t committed_prefix(const struct cluster_state *cluster, uint32_t id)
+static uint64_t committed_prefix_length(const struct cluster_state *cluster, uint32_t id)
 {
     uint64_t low = 0, high = chains_of(cluster)->committed_last;
     while (low < high) {
@@ -52,20 +52,21 @@ static uint64_t committed_prefix(const struct cluster_state *cluster, uint32_t i
 
 /* Counts the committed entries that only the `gone` nodes hold. Returns 0 if no client sent a
  * command, because then the log holds no user data. */
-static uint64_t stranded_entries(const struct cluster_state *cluster, const struct raft_set *gone)
+static uint64_t count_entries_only_on(const struct cluster_state *cluster,
+                                      const struct raft_set *gone)
 {
     uint64_t last = chains_of(cluster)->committed_last, kept = 0;
     if (!cluster->commands)
         return 0;
     for (uint32_t id = 1; id <= cluster->node_count && kept < last; id++)
         if (!raft_set_has(gone, id))
-            kept = max_u64(kept, committed_prefix(cluster, id));
+            kept = max_u64(kept, committed_prefix_length(cluster, id));
     return last - kept;
 }
 
-/* Counts the committed entries that the latest leader lacks. If the run continued after the loss,
- * that leader has the later commits, so the missing entries need not be a suffix of the log. */
-static uint64_t overwritten_entries(const struct cluster_state *cluster)
+/* Counts the committed entries that the latest leader lacks. Every index is compared, because that
+ * leader may have committed more entries after the lost ones. */
+static uint64_t count_overwritten_entries(const struct cluster_state *cluster)
 {
     const struct chains *chains = chains_of(cluster);
     uint32_t latest = 1, leader = cluster_leader(cluster);
@@ -92,10 +93,10 @@ static struct data_loss count_data_loss(const struct harm_view *view)
     struct raft_set gone = permanently_down_nodes(cluster);
     uint32_t erased = add_nodes_with_lost_disks(cluster, &gone);
     bool any_gone = raft_set_next(&gone, 0) != 0;
-    struct data_loss data = {.entries = any_gone ? stranded_entries(cluster, &gone) : 0,
+    struct data_loss data = {.entries = any_gone ? count_entries_only_on(cluster, &gone) : 0,
                              .erased = erased && raft_set_count(&gone) == erased};
     if (stream_find_loss(cluster->stream))
-        data.overwritten = overwritten_entries(cluster);
+        data.overwritten = count_overwritten_entries(cluster);
     if (data.overwritten)
         data.entries = 0; /* avoid counting them twice */
     if (!cluster->brokers || !cluster_knows(cluster, KNOWS_REPLICAS))
@@ -115,9 +116,10 @@ static uint64_t total_loss(struct data_loss data)
     return data.lost + data.stranded + data.entries + data.overwritten;
 }
 
-/* A safety rule can prove a loss that the logs do not show, such as a write that a library
- * acknowledged and never committed. That counts as one. */
-static struct harm_sign find(const struct harm_view *view)
+/* Counts the lost entries and records. The count is at least 1 if a violated safety rule proves a
+ * loss that the logs do not show, such as a write that a library acknowledged and never
+ * committed. */
+static struct harm_sign detect_data_loss(const struct harm_view *view)
 {
     bool proven = stream_find_loss(view->cluster->stream) != NULL;
     if (!proven && !view->cluster->brokers && !view->cluster->commands)
@@ -125,7 +127,8 @@ static struct harm_sign find(const struct harm_view *view)
     return (struct harm_sign){.count = max_u64(total_loss(count_data_loss(view)), proven)};
 }
 
-static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe_data_loss(const struct harm_view *view, const struct harm_sign *sign,
+                               struct text *text)
 {
     struct data_loss data = count_data_loss(view);
     (void)sign;
@@ -167,6 +170,6 @@ const struct harm harm_data_lost = {
     .implies = HARM_BIT(not_survived),
     .counts_in = "data.lost produce.lost",
     .admitted_by = {.word = "safety=broken:", .high = "data.lost produce.lost"},
-    .find = find,
-    .text = describe,
+    .find = detect_data_loss,
+    .text = describe_data_loss,
 };

@@ -1,6 +1,7 @@
-/* Detects scenario items that tested nothing, because they never began or had nothing to act on.
- * Message faults are judged from the scenario, so that one which missed by chance is not a harm.
- * Disk faults and operator requests are judged from what happened in the run. */
+/* Detects faults and operator actions that tested nothing, because they never began or had nothing
+ * to act on. A network fault is reported only if the scenario rules out any matching message, so a
+ * miss by chance is not a harm. Disk faults and operator requests are judged from what happened in
+ * the run. */
 #include "sim/cluster/faults.h"
 #include "sim/cluster/sets.h"
 #include "sim/observe/harms/harm.h"
@@ -14,7 +15,7 @@ struct evidence {
     const struct harm_view *view;
 };
 
-static bool has_target(const struct targets *targets, enum target_kind kind)
+static bool is_single_target_of_kind(const struct targets *targets, enum target_kind kind)
 {
     return targets && targets->count == 1 && targets->items[0].kind == kind;
 }
@@ -40,9 +41,11 @@ static const char *why_never_started(const struct evidence *run, const struct it
     if (first_ns >= item->until_ns ||
         (scenario->duration_given && first_ns > scenario->duration_ns))
         return "its \"every\" is longer than its time window";
-    /* These targets exist only at times that depend on elections, even in a healthy cluster. */
-    if (has_target(item->subject, TARGET_PARTITION_LEADER) ||
-        (has_target(item->subject, TARGET_CANDIDATE) && run->outcomes->campaign_ns > item->from_ns))
+    /* Do not report a missing partition leader or candidate: even in a healthy cluster, whether one
+     * exists at a given time depends on the timing of elections. */
+    if (is_single_target_of_kind(item->subject, TARGET_PARTITION_LEADER) ||
+        (is_single_target_of_kind(item->subject, TARGET_CANDIDATE) &&
+         run->outcomes->campaign_ns > item->from_ns))
         return NULL;
     if (!run->outcomes->items[index].missed_when_calm)
         return NULL;
@@ -50,11 +53,11 @@ static const char *why_never_started(const struct evidence *run, const struct it
                           : "it never found a target";
 }
 
-/* Returns the message kinds that cannot use the fault's links. If the fault is the scenario's only
- * item and causes no election, the roles stay fixed: a follower sends no appends, and a leader
- * sends no append replies. */
-static uint64_t kinds_ruled_out(const struct evidence *run, const struct item *item,
-                                const struct deed *first)
+/* Returns the message kinds that are never sent over the links that this fault affects. If it is
+ * the scenario's only action and causes no election, the roles stay fixed: a follower sends no
+ * appends, and a leader sends no append replies. */
+static uint64_t impossible_message_kinds(const struct evidence *run, const struct item *item,
+                                         const struct deed *first)
 {
     const struct scenario *scenario = run->cluster->scenario;
     const struct targets *from = item_param(item, "from", FIELD_TARGETS);
@@ -63,11 +66,13 @@ static uint64_t kinds_ruled_out(const struct evidence *run, const struct item *i
     if (first->both || first->began_ns <= run->outcomes->led_ns || run->outcomes->campaign_ns ||
         scenario->item_count > 1)
         return 0;
-    if (has_target(from, TARGET_FOLLOWER) || has_target(from, TARGET_FOLLOWERS) ||
-        has_target(to, TARGET_LEADER))
+    if (is_single_target_of_kind(from, TARGET_FOLLOWER) ||
+        is_single_target_of_kind(from, TARGET_FOLLOWERS) ||
+        is_single_target_of_kind(to, TARGET_LEADER))
         kinds |= RAFT_MSGS_OF_LEADER;
-    if (has_target(from, TARGET_LEADER) || has_target(to, TARGET_FOLLOWER) ||
-        has_target(to, TARGET_FOLLOWERS))
+    if (is_single_target_of_kind(from, TARGET_LEADER) ||
+        is_single_target_of_kind(to, TARGET_FOLLOWER) ||
+        is_single_target_of_kind(to, TARGET_FOLLOWERS))
         kinds |= RAFT_MSGS_OF_FOLLOWER;
     return kinds;
 }
@@ -77,7 +82,7 @@ static const char *why_no_message_affected(const struct evidence *run, const str
 {
     const uint64_t *given = item_param(item, "kinds", FIELD_KINDS);
     bool all = !given || !*given;
-    uint64_t kinds = all ? UINT64_MAX : *given & ~kinds_ruled_out(run, item, first);
+    uint64_t kinds = all ? UINT64_MAX : *given & ~impossible_message_kinds(run, item, first);
     const struct raft_set from =
         possible_target_nodes(run, item_param(item, "from", FIELD_TARGETS));
     const struct raft_set to = possible_target_nodes(run, item_param(item, "to", FIELD_TARGETS));
@@ -95,8 +100,8 @@ static const char *why_no_message_affected(const struct evidence *run, const str
     return "no messages of those kinds use those links";
 }
 
-/* Returns true if the timeline had already crashed the node by name, and the node stayed down for
- * as long as the deed could have had an effect. */
+/* Returns true if an earlier timeline entry had crashed this node by name, and the node stayed down
+ * for as long as the fault `deed` could have affected it. */
 static bool was_already_down(const struct cluster_state *cluster, const struct deed *deed,
                              uint32_t node)
 {
@@ -133,7 +138,7 @@ static const char *why_no_node_affected(const struct evidence *run, const struct
                              : "its nodes were already down";
 }
 
-static bool has_producer(const struct scenario *scenario, const struct deed *deed)
+static bool has_affected_producer(const struct scenario *scenario, const struct deed *deed)
 {
     for (uint32_t i = 0; i < scenario->client_count; i++)
         if (scenario->clients[i].kind == CLIENT_PRODUCES &&
@@ -151,8 +156,8 @@ static bool has_reader(const struct scenario *scenario)
     return false;
 }
 
-/* Returns true if random faults could give the item something to act on with another seed. */
-static bool missed_by_chance(const struct evidence *run, const struct item *item)
+/* Returns true if, with another seed, random faults could give this action something to act on. */
+static bool could_act_with_another_seed(const struct evidence *run, const struct item *item)
 {
     const struct scenario *scenario = run->cluster->scenario;
     const uint64_t passive = EFFECTS_ON_NEW_WRITES | EFFECT(STALLS_APPLY) | EFFECT(HEALS);
@@ -168,13 +173,15 @@ static const char *why_nothing_to_act_on(const struct evidence *run, const struc
                                          uint32_t index)
 {
     bool clients = run->cluster->scenario->client_count > 0;
-    if (item_had_work(run->outcomes, run->cluster, index) || missed_by_chance(run, item))
+    if (action_had_something_to_act_on(run->outcomes, run->cluster, index) ||
+        could_act_with_another_seed(run, item))
         return NULL;
     if (action_does(item->action, EFFECT(ADDS_MEMBER)))
         return "its node was already a member in that role";
     if (action_does(item->action, EFFECT(REMOVES_MEMBER)))
         return "its node was not a member";
-    /* A stall also has an effect if it delays reads or is a harm itself. */
+    /* A state machine stall with nothing to apply still has an effect if a client reads, or if the
+     * stall is long enough to be a harm. */
     if (action_does(item->action, EFFECT(STALLS_APPLY)))
         return has_reader(run->cluster->scenario) ||
                        harm_detect(HARM_apply_stalled, run->view).count
@@ -182,14 +189,15 @@ static const char *why_nothing_to_act_on(const struct evidence *run, const struc
                    : "there was nothing to apply while it lasted";
     if (!clients)
         return "it met no disk write (add a client that writes)";
-    /* Under load, whether a crash interrupts a write is a matter of chance. */
+    /* Do not report a fault that needs a crash during a write: with clients, that is down to
+     * chance. */
     return action_does(item->action, EFFECT(DAMAGES_PENDING))
                ? NULL
                : "its nodes wrote nothing to disk while it lasted";
 }
 
-/* Returns true if another item with one of these effects changed something, or could with another
- * seed. An item that only chooses the first leader does not count. */
+/* Returns true if another scenario action with one of these effects changed something, or could
+ * with another seed. An action that only chooses the first leader does not count. */
 static bool another_item_has_effect(const struct evidence *run, uint32_t index, uint64_t effects)
 {
     for (uint32_t i = 0; i < run->cluster->scenario->item_count; i++) {
@@ -207,9 +215,10 @@ static bool another_item_has_effect(const struct evidence *run, uint32_t index, 
     return false;
 }
 
-/* Returns why the item changed nothing, or NULL if that is no problem. Some steps are precautions,
- * such as a transfer before a restart, and need no effect if the run tests something else. Only
- * another reassignment excuses a reassignment, because faults do not move replicas. */
+/* Returns why the action changed nothing, or NULL if there is nothing to report. An action may be
+ * just a precaution, such as a transfer before a restart, so it is not reported if another action
+ * had an effect. For a reassignment, that other action must be a reassignment too, because faults
+ * do not move replicas. */
 static const char *why_no_change(const struct evidence *run, const struct item *item,
                                  uint32_t index)
 {
@@ -218,7 +227,7 @@ static const char *why_no_change(const struct evidence *run, const struct item *
     if (run->outcomes->items[index].changed || another_item_has_effect(run, index, tests))
         return NULL;
     if (action_does(item->action, EFFECT(TRANSFERS) | EFFECTS_ON_TIMER))
-        return item->chaos && !has_target(item->subject, TARGET_LEADER)
+        return item->chaos && !is_single_target_of_kind(item->subject, TARGET_LEADER)
                    ? NULL
                    : "its target is already the leader";
     if (action_does(item->action, EFFECT(ELECTS)))
@@ -229,7 +238,7 @@ static const char *why_no_change(const struct evidence *run, const struct item *
                      : "its parameters change nothing";
 }
 
-static bool has_turns_left(const struct cluster_state *cluster, uint32_t index)
+static bool has_unvisited_targets(const struct cluster_state *cluster, uint32_t index)
 {
     const struct fault_query query = {.item = index + 1};
     uint32_t left = cluster->scenario->items[index].turns;
@@ -238,8 +247,8 @@ static bool has_turns_left(const struct cluster_state *cluster, uint32_t index)
     return left > 0;
 }
 
-/* Returns why the item had no effect, "" for a timeline item that never began, or NULL if the item
- * is fine. */
+/* Returns why the scenario's action at `index` had no effect, "" if it is a timeline entry that
+ * never began, or NULL if there is nothing to report. */
 static const char *why_no_effect(const struct evidence *run, uint32_t index)
 {
     const struct item *item = &run->cluster->scenario->items[index];
@@ -247,7 +256,7 @@ static const char *why_no_effect(const struct evidence *run, uint32_t index)
         return NULL;
     if (!run->outcomes->items[index].began)
         return item->chaos ? why_never_started(run, item, index) : "";
-    if (has_turns_left(run->cluster, index))
+    if (has_unvisited_targets(run->cluster, index))
         return "the run ended before their turn";
     const struct deed *first =
         fault_next(run->cluster, &(struct fault_query){.item = index + 1}, NULL);
@@ -258,14 +267,15 @@ static const char *why_no_effect(const struct evidence *run, uint32_t index)
         !(run->traffic.effects & EFFECTS_ENDING_PROCESS))
         return "it needs a crash, and no node crashes in this scenario";
     if (action_does(item->action, EFFECT(STOPS_PRODUCERS)) &&
-        !has_producer(run->cluster->scenario, first))
+        !has_affected_producer(run->cluster->scenario, first))
         return "no client produces to its partitions";
-    if (action_does(item->action, EFFECT(TRANSFERS)) && has_target(item->subject, TARGET_LEADER))
+    if (action_does(item->action, EFFECT(TRANSFERS)) &&
+        is_single_target_of_kind(item->subject, TARGET_LEADER))
         return "its target is already the leader";
     const char *why = item_param(item, "from", FIELD_TARGETS)
                           ? why_no_message_affected(run, item, first)
                           : why_no_node_affected(run, item, first);
-    /* The scenario disables the item with "for": "0s". */
+    /* "for": "0s" disables the action on purpose, so it need not have an effect. */
     bool switched_off = item->for_given && fault_end_ns(first) == first->began_ns;
     if (why || switched_off)
         return why;
@@ -273,39 +283,41 @@ static const char *why_no_effect(const struct evidence *run, uint32_t index)
     return why ? why : why_no_change(run, item, index);
 }
 
-static struct evidence gather_evidence(const struct harm_view *view)
+static struct evidence gather_fault_evidence(const struct harm_view *view)
 {
     return (struct evidence){view->cluster, measures_state(view->measures, &family_items),
                              traffic_of(view->cluster->scenario), view};
 }
 
-/* Finds nothing if a broken rule, an event limit or a missing target stopped the run: that already
- * explains why later items did not fire. */
-static struct harm_sign find(const struct harm_view *view)
+/* Counts the scenario's actions that had no effect. Reports none if a safety violation, an event
+ * limit or a missing target stopped the run, which already explains why later actions did not
+ * fire. */
+static struct harm_sign detect_unfired_faults(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
     struct harm_sign sign = {0};
     if (cluster->missed_item || cluster->popped >= cluster->event_limit ||
         (cluster->stream->judge.broken && cluster->stream->stopped))
         return sign;
-    const struct evidence run = gather_evidence(view);
+    const struct evidence run = gather_fault_evidence(view);
     for (uint32_t i = 0; i < cluster->scenario->item_count; i++)
         if (why_no_effect(&run, i) && sign.count++ == 0)
             sign.subject = i;
     return sign;
 }
 
-static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe_unfired_faults(const struct harm_view *view, const struct harm_sign *sign,
+                                    struct text *text)
 {
     const struct item *item = &view->cluster->scenario->items[sign->subject];
-    const struct evidence run = gather_evidence(view);
+    const struct evidence run = gather_fault_evidence(view);
     const char *why = why_no_effect(&run, sign->subject);
     text_add(text, "the %s in %s %s", item->action->name, item->place.path,
              *why ? "had no effect" : "never fired");
     if (!*why && item->when.given)
         text_add(text, " (its trigger is %s event number %u)", record_info(item->when.kind)->name,
                  item->when.count ? item->when.count : 1);
-    if (*why && has_turns_left(view->cluster, sign->subject))
+    if (*why && has_unvisited_targets(view->cluster, sign->subject))
         text_add(text, " on some nodes");
     if (*why)
         text_add(text, " because %s", why);
@@ -324,6 +336,6 @@ const struct harm harm_fault_not_fired = {
     .kind = HARM_EVENT,
     .counts_in = "timeline.not_fired",
     .admitted_by = {.high = "timeline.not_fired"},
-    .find = find,
-    .text = describe,
+    .find = detect_unfired_faults,
+    .text = describe_unfired_faults,
 };

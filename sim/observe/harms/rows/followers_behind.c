@@ -3,7 +3,7 @@
 #include "sim/observe/measure/catch_up.h"
 #include "sim/observe/metrics/waits.h"
 
-static bool is_cut_off(const struct cluster_state *cluster, uint32_t id)
+static bool is_cut_off_from_leader(const struct cluster_state *cluster, uint32_t id)
 {
     uint32_t leader = health_of(cluster)->serving;
     return leader && !link_up(cluster, leader, id) && !link_up(cluster, id, leader);
@@ -14,15 +14,17 @@ static const struct catch_up *find_open_catch_up(const struct harm_view *view)
 {
     const struct catch_ups *all = measures_catch_ups(view->measures);
     for (size_t i = 0; i < all->count; i++)
-        if (all->items[i].end == CATCH_UP_OPEN && !is_cut_off(view->cluster, all->items[i].node))
+        if (all->items[i].end == CATCH_UP_OPEN &&
+            !is_cut_off_from_leader(view->cluster, all->items[i].node))
             return &all->items[i];
     return NULL;
 }
 
-/* Counts the follower that needs a snapshot, and the others if they lag for longer than entries in
- * flight explain. lag.count includes only running nodes. */
-static uint64_t count_behind(const struct harm_view *view, const struct catch_up *catch_up,
-                             struct lag lag)
+/* Returns the number of lagging followers, given that one is catching up from a snapshot. Other
+ * followers count only if they skipped entries or have lagged for over an election timeout.
+ * lag.count omits nodes that are not running, so the snapshot's receiver may have to be added. */
+static uint64_t count_lagging_followers(const struct harm_view *view,
+                                        const struct catch_up *catch_up, struct lag lag)
 {
     uint64_t lag_ns = view->cluster->now_ns - lag.since_ns + lag.before_ns;
     if (!lag.count || (!lag.skipped && lag_ns <= view->timeout_ns))
@@ -30,16 +32,16 @@ static uint64_t count_behind(const struct harm_view *view, const struct catch_up
     return lag.count + !node_runs(view->cluster, catch_up->node);
 }
 
-/* A follower that needs a snapshot counts as behind immediately. Any other lag is measured from the
- * last start or end of a fault, which may have removed its cause. A lag that was already long at
- * that point is never dismissed as ordinary. */
-static struct harm_sign find_lag(const struct harm_view *view)
+/* Finds lagging followers. A follower that needs a snapshot counts as behind immediately. Any other
+ * lag is timed from the last start or end of a fault, which may have removed its cause. If the lag
+ * already exceeded an election timeout then, it is never treated as normal replication delay. */
+static struct harm_sign find_lagging_followers(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
     const struct catch_up *catch_up = find_open_catch_up(view);
     struct lag lag = followers_lag(view->measures, cluster);
     if (catch_up)
-        return (struct harm_sign){.count = count_behind(view, catch_up, lag),
+        return (struct harm_sign){.count = count_lagging_followers(view, catch_up, lag),
                                   .length_ns = cluster->now_ns - catch_up->begin_ns,
                                   .subject = catch_up->node};
     if (!lag.count)
@@ -57,15 +59,17 @@ static struct harm_sign find_lag(const struct harm_view *view)
                               .limit_ns = harm_failover_ns(view, false)};
 }
 
-/* Skipped entries are never applied, so that case gets no cost in time. */
-static struct harm_sign find(const struct harm_view *view)
+/* Finds lagging followers and sets cost_ns, which ranks the harm against a long outage. Skipped
+ * entries are never applied, so they get no cost and are never outranked. */
+static struct harm_sign detect_followers_behind(const struct harm_view *view)
 {
-    struct harm_sign sign = find_lag(view);
+    struct harm_sign sign = find_lagging_followers(view);
     sign.cost_ns = sign.count && !sign.stuck ? max_u64(sign.length_ns, 1) : 0;
     return sign;
 }
 
-static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe_followers_behind(const struct harm_view *view, const struct harm_sign *sign,
+                                      struct text *text)
 {
     if (find_open_catch_up(view)) {
         catch_up_text(view->cluster, find_open_catch_up(view), text);
@@ -101,6 +105,6 @@ const struct harm harm_followers_behind = {
     .counts_in = "followers.lag_ms snapshots.catch_up_ms snapshots.delivery_ms",
     .admitted_by = {.zero = "entries.applied",
                     .high = "followers.* entries.discarded snapshots.behind snapshots.catch_up_ms"},
-    .find = find,
-    .text = describe,
+    .find = detect_followers_behind,
+    .text = describe_followers_behind,
 };

@@ -7,7 +7,7 @@ static void find_leader_outages(const struct harm_view *view, struct harm_sign *
     const struct episode *episodes;
     uint32_t count = measures_episodes(view->measures, &episodes);
     for (uint32_t i = 0; i < count; i++) {
-        struct interval outage = outage_of_episode(view, i);
+        struct interval outage = leader_outage_interval(view, i);
         uint64_t length_ns = outage.to_ns - outage.from_ns;
         if (length_ns <= harm_failover_ns(view, false))
             continue;
@@ -21,9 +21,9 @@ static void find_leader_outages(const struct harm_view *view, struct harm_sign *
     *sign = (struct harm_sign){.count = count, .length_ns = all_ns, .cost_ns = all_ns};
 }
 
-/* `subject` is 1 + the partition's number if a partition had the longest outage, and 0
- * otherwise. */
-static struct harm_sign find(const struct harm_view *view)
+/* Counts the long outages of the Raft leader and of partitions. In the result, `subject` is 1 + the
+ * partition's number if a partition had the longest outage, and 0 otherwise. */
+static struct harm_sign detect_long_outage(const struct harm_view *view)
 {
     struct harm_sign sign = {0};
     const struct partition_gap *gaps;
@@ -44,7 +44,8 @@ static struct harm_sign find(const struct harm_view *view)
     return sign;
 }
 
-static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe_long_outage(const struct harm_view *view, const struct harm_sign *sign,
+                                 struct text *text)
 {
     if (!sign->subject)
         harm_leaderless_text(view, text);
@@ -68,6 +69,6 @@ const struct harm harm_long_outage = {
                     .low = "availability",
                     .high = OUTAGE_TIMES,
                     .limit = CLIENT_WAITS},
-    .find = find,
-    .text = describe,
+    .find = detect_long_outage,
+    .text = describe_long_outage,
 };

@@ -1,6 +1,6 @@
 #include "sim/observe/harms/harm.h"
 
-static bool has_quorum(const struct cluster_state *cluster)
+static bool any_voter_reaches_quorum(const struct cluster_state *cluster)
 {
     for (uint32_t id = 1; id <= cluster->node_count; id++)
         if (node_runs(cluster, id) && is_voter(cluster, id) && health_has_quorum(cluster, id))
@@ -8,7 +8,7 @@ static bool has_quorum(const struct cluster_state *cluster)
     return false;
 }
 
-static struct harm_sign find(const struct harm_view *view)
+static struct harm_sign detect_missing_leader(const struct harm_view *view)
 {
     const struct episode *episodes;
     uint32_t count = measures_episodes(view->measures, &episodes);
@@ -18,10 +18,11 @@ static struct harm_sign find(const struct harm_view *view)
     return (struct harm_sign){.count = 1,
                               .length_ns = view->cluster->now_ns - episodes[count - 1].begin_ns,
                               .limit_ns = harm_failover_ns(view, false),
-                              .stuck = !has_quorum(view->cluster)};
+                              .stuck = !any_voter_reaches_quorum(view->cluster)};
 }
 
-static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe_missing_leader(const struct harm_view *view, const struct harm_sign *sign,
+                                    struct text *text)
 {
     uint64_t all_ns = view->cluster->now_ns;
     if (sign->length_ns == all_ns) {
@@ -54,6 +55,6 @@ const struct harm harm_no_leader = {
          .null = "startup.* failover*",
          .low = "availability",
          .high = "outage.open_ms outage.total_ms outage.longest_ms leaderless_ms commit_gap_ms"},
-    .find = find,
-    .text = describe,
+    .find = detect_missing_leader,
+    .text = describe_missing_leader,
 };

@@ -5,10 +5,11 @@
 #include "sim/observe/measure/partition_episode.h"
 #include "sim/observe/measure/stuck_leader.h"
 
-/* The longest tolerated time in which no failover is possible. */
+/* A cluster may lack a quorum, or a partition enough replicas, for this long without a harm. */
 #define NO_FAILOVER_MAX_NS (2 * NS_PER_S)
 
-/* The sign's `subject` is encoded as reason + REASONS * (node or flow). */
+/* Why no failover happened. harm_sign.subject holds reason + REASONS * who, where `who` is a node
+ * id or the result of flow_id_encode. */
 enum reason { NO_QUORUM, LEADER_STUCK, TOO_FEW_REPLICAS, FLOW_STUCK, REASONS };
 
 static void keep_longest_over_limit(struct harm_sign *sign, enum reason reason, uint32_t who,
@@ -24,7 +25,7 @@ static void keep_longest_over_limit(struct harm_sign *sign, enum reason reason, 
 }
 
 /* Returns the longest overlap of the outage with a fault that ended before the outage did. `item`
- * selects faults as in struct fault_query. */
+ * is 1 + the index of the only scenario action to consider, or 0 to consider all faults. */
 static uint64_t ended_fault_overlap_ns(const struct cluster_state *cluster, struct interval outage,
                                        uint32_t item)
 {
@@ -38,8 +39,9 @@ static uint64_t ended_fault_overlap_ns(const struct cluster_state *cluster, stru
     return longest_ns;
 }
 
-/* Returns true if `peer` was down at the start of `rest`, or was then impaired or cut off from `id`
- * by a fault that ended within `rest`. */
+/* Returns true if a fault kept `peer` from working with node `id` at the start of the interval
+ * `rest`. A fault that keeps the peer down always counts. Any other fault on the peer or on their
+ * link counts only if it ended within the interval. */
 static bool is_peer_impaired(const struct cluster_state *cluster, uint32_t id, uint32_t peer,
                              struct interval rest)
 {
@@ -74,26 +76,28 @@ static bool has_unaffected_quorum(const struct cluster_state *cluster, struct in
     return false;
 }
 
-/* Returns how long a fault disabled the quorum, or 0. Voters that are up and connected may still be
- * unusable, because their disks hang or their messages are held. That is assumed if the fault left
- * no quorum unaffected and the outage ended only after the fault. */
+/* Returns how long a fault made the quorum unusable, or 0. Voters that are up and connected may
+ * still be unusable, because their disks hang or their messages are held. The quorum counts as
+ * unusable if every possible quorum included an affected voter and the outage outlasted the
+ * fault. */
 static uint64_t quorum_impaired_ns(const struct cluster_state *cluster, struct interval outage,
                                    uint32_t item)
 {
     const struct interval rest = {outage.from_ns + NO_FAILOVER_MAX_NS, outage.to_ns};
     uint64_t length_ns = item ? ended_fault_overlap_ns(cluster, outage, item) : 0;
-    /* Another fault, too, may have kept the remaining voters from electing a leader. */
+    /* Also consider the other faults: one may have kept the remaining voters from electing a
+     * leader. */
     uint64_t any_ns = item ? ended_fault_overlap_ns(cluster, outage, 0) : 0;
     if (any_ns > STALL_MAX_NS)
         length_ns = any_ns;
-    /* Links that lose only some packets still allow a failover, so the longer stall limit
-     * applies. */
+    /* Links that lose only some packets still allow a failover, so tolerate up to STALL_MAX_NS. */
     if (item && length_ns <= STALL_MAX_NS &&
         action_does(cluster->scenario->items[item - 1].action, EFFECT(LOSES_PACKETS)))
         return 0;
     if (length_ns <= NO_FAILOVER_MAX_NS || has_unaffected_quorum(cluster, rest))
         return 0;
-    /* Short faults that overlap only briefly do not remove the quorum for the whole time. */
+    /* Ignore a short outage if a quorum was unaffected at its start: its faults overlapped only for
+     * part of the time. */
     return length_ns <= STALL_MAX_NS && has_unaffected_quorum(cluster, outage) ? 0 : length_ns;
 }
 
@@ -127,11 +131,12 @@ static void find_leader_outages(const struct harm_view *view, struct harm_sign *
         uint64_t without_ns = stopwatch_ns(&episode->no_quorum, outage.to_ns);
         const struct fault_query so_far = {.during = timespan_until(outage.to_ns), .lasting = true};
         bool has_fault = episode->item || fault_find(cluster, so_far);
-        if (i == 0) /* The time before a quorum has started is not caused by a fault. */
+        /* At startup, do not count the time before a quorum had started: no fault caused it. */
+        if (i == 0)
             without_ns -=
                 has_fault ? min_u64(without_ns, quorum_start_ns(cluster->scenario)) : without_ns;
-        /* Whether a slow write counts as a lost node depends on the timeouts. So without a fault,
-         * the longer stall limit applies. */
+        /* Without a fault, tolerate up to STALL_MAX_NS: a slow disk write may look like a lost
+         * node, depending on the timeouts. */
         if (without_ns <= (has_fault ? NO_FAILOVER_MAX_NS : STALL_MAX_NS))
             without_ns = quorum_impaired_ns(cluster, outage, episode->item);
         if (without_ns > NO_FAILOVER_MAX_NS)
@@ -148,17 +153,17 @@ static void find_partition_outages(const struct harm_view *view, const struct fa
     const struct partition_episodes *all = measures_state(view->measures, family);
     const struct partition_gap *gaps = all->gaps;
     for (size_t i = 0; i < all->gap_count; i++) {
-        uint32_t flow = flow_subject((struct flow_id){gaps[i].partition, FLOW_PARTITION});
+        uint32_t flow = flow_id_encode((struct flow_id){gaps[i].partition, FLOW_PARTITION});
         uint64_t to_ns = min_u64(gaps[i].to_ns, view->cluster->now_ns);
         keep_longest_over_limit(sign, TOO_FEW_REPLICAS, flow,
                                 stopwatch_ns(&gaps[i].too_few, to_ns));
-        /* Stalls of the offsets topic are reported through the consumers. */
+        /* Skip stalls of the offsets topic: they are reported as waits of the consumers. */
         if (gaps[i].ended_with_fault && !all->of_offsets)
             keep_longest_over_limit(sign, FLOW_STUCK, flow, to_ns - gaps[i].from_ns);
     }
 }
 
-/* Finds waits during which every leader seemed to work, such as behind a stalled state machine. */
+/* Finds long client waits that no leader outage explains, such as on a stalled state machine. */
 static void find_client_stalls(const struct harm_view *view, struct harm_sign *sign)
 {
     const struct service *service = measures_service(view->measures);
@@ -168,12 +173,12 @@ static void find_client_stalls(const struct harm_view *view, struct harm_sign *s
         if (wait_length_ns(wait) > STALL_MAX_NS &&
             ended_fault_overlap_ns(view->cluster, during, 0) >
                 STALL_MAX_NS + wait_explained_ns(view, wait))
-            keep_longest_over_limit(sign, FLOW_STUCK, flow_subject(wait->flow),
+            keep_longest_over_limit(sign, FLOW_STUCK, flow_id_encode(wait->flow),
                                     wait_length_ns(wait));
     }
 }
 
-static struct harm_sign find(const struct harm_view *view)
+static struct harm_sign detect_outage_without_failover(const struct harm_view *view)
 {
     struct harm_sign sign = {0};
     find_leader_outages(view, &sign);
@@ -186,7 +191,8 @@ static struct harm_sign find(const struct harm_view *view)
     return sign;
 }
 
-static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe_outage_without_failover(const struct harm_view *view,
+                                             const struct harm_sign *sign, struct text *text)
 {
     enum reason reason = sign->subject % REASONS;
     uint32_t who = sign->subject / REASONS;
@@ -197,11 +203,11 @@ static void describe(const struct harm_view *view, const struct harm_sign *sign,
         text_add(text, "%s stayed %s although it was stuck", node_name(view->cluster, who),
                  harm_leader_noun(view));
     } else if (reason == TOO_FEW_REPLICAS &&
-               is_offsets_partition(view->cluster->scenario, flow_of_subject(who).number)) {
+               is_offsets_partition(view->cluster->scenario, flow_id_decode(who).number)) {
         text_add(text, "part of the offsets topic had too few replicas, so any group stored there "
                        "could not commit");
     } else {
-        flow_text(view->cluster->scenario, flow_of_subject(who), text);
+        flow_text(view->cluster->scenario, flow_id_decode(who), text);
         text_add(text, reason == FLOW_STUCK ? " was stalled, without a failover,"
                                             : " had too few replicas to accept writes");
     }
@@ -223,6 +229,6 @@ const struct harm harm_not_survived = {
                     .low = "availability",
                     .high = OUTAGE_TIMES " " CLIENT_WAITS
                                          " partition.under_min_isr_ms partition.offline_ms"},
-    .find = find,
-    .text = describe,
+    .find = detect_outage_without_failover,
+    .text = describe_outage_without_failover,
 };

@@ -3,7 +3,8 @@
 #include "sim/observe/measure/partition_episode.h"
 
 /* Returns when the partition lost its working leader, or NS_MAX if it has one. A leader that only
- * waits for followers counts as working here; the client harms cover that case. */
+ * waits for followers counts as working here; clients-unserved and client-outage cover that
+ * case. */
 static uint64_t down_since_ns(const struct partition_episodes *all, uint32_t partition)
 {
     const struct partition_state *state = &all->states[partition];
@@ -13,7 +14,7 @@ static uint64_t down_since_ns(const struct partition_episodes *all, uint32_t par
     return gap && !gap->waits ? gap->from_ns : NS_MAX;
 }
 
-static struct harm_sign find(const struct harm_view *view)
+static struct harm_sign detect_leaderless_partitions(const struct harm_view *view)
 {
     struct harm_sign sign = {0};
     if (!view->cluster->brokers)
@@ -32,7 +33,8 @@ static struct harm_sign find(const struct harm_view *view)
     return sign;
 }
 
-static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe_leaderless_partitions(const struct harm_view *view,
+                                           const struct harm_sign *sign, struct text *text)
 {
     const struct scenario *scenario = view->cluster->scenario;
     struct short_text name = partition_name(scenario, sign->subject);
@@ -62,6 +64,6 @@ const struct harm harm_partitions_down = {
                     .null = "partition.* partition[*",
                     .high = "partition.leaderless partition.unavailable_ms "
                             "partition.longest_outage_ms partition.offline_ms"},
-    .find = find,
-    .text = describe,
+    .find = detect_leaderless_partitions,
+    .text = describe_leaderless_partitions,
 };

@@ -1,6 +1,6 @@
 #include "sim/observe/harms/outages.h"
 
-static struct harm_sign find(const struct harm_view *view)
+static struct harm_sign detect_dropped_records(const struct harm_view *view)
 {
     const struct scenario *scenario = view->cluster->scenario;
     struct harm_sign sign = {0};
@@ -10,7 +10,8 @@ static struct harm_sign find(const struct harm_view *view)
     return sign;
 }
 
-static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe_dropped_records(const struct harm_view *view, const struct harm_sign *sign,
+                                     struct text *text)
 {
     text_add(text, "%s gave up on %s",
              view->cluster->scenario->client_count - view->cluster->scenario->consumer_count == 1
@@ -28,6 +29,6 @@ const struct harm harm_records_dropped = {
     .kind = HARM_EXCESS,
     .counts_in = "produce.unknown",
     .admitted_by = {.high = "produce.unknown"},
-    .find = find,
-    .text = describe,
+    .find = detect_dropped_records,
+    .text = describe_dropped_records,
 };

@@ -3,7 +3,8 @@
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
-/* A restarted broker usually rejoins within REJOIN_USUAL_NS. After REJOIN_MAX_NS it is a harm. */
+/* A restarted broker usually rejoins the ISR within REJOIN_USUAL_NS. Staying out for longer than
+ * REJOIN_MAX_NS is a harm. */
 #define REJOIN_USUAL_NS (3 * NS_PER_S)
 #define REJOIN_MAX_NS (60 * NS_PER_S)
 
@@ -26,9 +27,9 @@ static uint64_t can_rejoin_since_ns(const struct cluster_state *cluster, uint32_
     return since_ns > cluster->now_ns ? NS_MAX : since_ns;
 }
 
-/* Counts the replicas that are out of sync. `subject` is the layout position of the one that has
- * been out longest. */
-static struct harm_sign find(const struct harm_view *view)
+/* Counts the replicas that are out of sync. The result's `subject` identifies the replica that has
+ * been out longest, as partition * layout->stride + its position in the replica list. */
+static struct harm_sign detect_out_of_sync_replica(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
     if (!cluster->brokers || !health_of(cluster)->serving)
@@ -54,7 +55,8 @@ static struct harm_sign find(const struct harm_view *view)
     return sign;
 }
 
-static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe_out_of_sync_replica(const struct harm_view *view, const struct harm_sign *sign,
+                                         struct text *text)
 {
     const struct scenario *scenario = view->cluster->scenario;
     const struct metadata_layout *layout = &scenario->layout;
@@ -77,6 +79,6 @@ const struct harm harm_replica_out_of_sync = {
     .needs = KNOWS_REPLICAS,
     .shares_metric = true,
     .admitted_by = {.zero = "partition.isr_expands", .high = "partition.under_replicated_ms"},
-    .find = find,
-    .text = describe,
+    .find = detect_out_of_sync_replica,
+    .text = describe_out_of_sync_replica,
 };

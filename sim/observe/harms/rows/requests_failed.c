@@ -1,7 +1,7 @@
 #include "sim/observe/harms/outages.h"
 
 /* Finds the client whose failures went on longest, and counts all of its failed requests. */
-static struct harm_sign find(const struct harm_view *view)
+static struct harm_sign detect_failed_requests(const struct harm_view *view)
 {
     const struct service *service = measures_service(view->measures);
     struct harm_sign sign = {0};
@@ -12,17 +12,18 @@ static struct harm_sign find(const struct harm_view *view)
             if (length_ns > sign.length_ns && length_ns > flow_limit_ns(view, id))
                 sign = (struct harm_sign){.count = client->failed,
                                           .length_ns = length_ns,
-                                          .subject = flow_subject(id),
+                                          .subject = flow_id_encode(id),
                                           .limit_count = FAILURE_BURSTS_MIN};
         }
     }
     return sign;
 }
 
-static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe_failed_requests(const struct harm_view *view, const struct harm_sign *sign,
+                                     struct text *text)
 {
     const struct scenario *scenario = view->cluster->scenario;
-    struct flow_id id = flow_of_subject(sign->subject);
+    struct flow_id id = flow_id_decode(sign->subject);
     const struct client_flow *client = client_flow_at(measures_service(view->measures), id);
     text_add(text, "%s of %s %s from ", short_count(client->failed).text,
              short_count(client->failed + client->succeeded).text,
@@ -48,6 +49,6 @@ const struct harm harm_requests_failed = {
     .implies = HARM_BIT(records_dropped),
     .counts_in = FAILURES_COUNTED,
     .admitted_by = {.high = FAILURES_COUNTED},
-    .find = find,
-    .text = describe,
+    .find = detect_failed_requests,
+    .text = describe_failed_requests,
 };

@@ -2,13 +2,14 @@
 
 #include "sim/observe/harms/harm.h"
 
-static struct harm_sign find(const struct harm_view *view)
+static struct harm_sign detect_safety_violation(const struct harm_view *view)
 {
     const struct stream *stream = view->cluster->stream;
     return (struct harm_sign){.count = stream->judge.broken ? 1 + stream->damage_count : 0};
 }
 
-static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe_safety_violation(const struct harm_view *view, const struct harm_sign *sign,
+                                      struct text *text)
 {
     const char *rule = view->cluster->stream->judge.rule;
     if (strcmp(rule, LIBRARY_FAILED) == 0)
@@ -28,6 +29,6 @@ const struct harm harm_safety = {
     .metric = "rules.broken",
     .kind = HARM_EVENT,
     .admitted_by = {.word = "safety=broken:"},
-    .find = find,
-    .text = describe,
+    .find = detect_safety_violation,
+    .text = describe_safety_violation,
 };

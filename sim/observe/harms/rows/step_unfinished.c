@@ -6,8 +6,9 @@
 #define REPEATED_REQUESTS (EFFECTS_ON_MEMBERS | EFFECT(REASSIGNS))
 #define LEAST_EXTRA_NS (60 * NS_PER_S)
 
-/* Returns true if the scenario expects an exact count of such steps. A check such as
- * "members.changed": "== 0" means that a step should be refused, so it replaces this harm. */
+/* Returns true if the scenario expects an exact number of these operator actions to complete. An
+ * expectation such as "members.changed": "== 0" means that the action should be refused, so the
+ * unfinished action is not reported as a harm. */
 static bool has_exact_count_check(const struct scenario *scenario, const struct action *action)
 {
     static const struct {
@@ -27,7 +28,7 @@ static bool has_exact_count_check(const struct scenario *scenario, const struct 
     return false;
 }
 
-static bool is_unfinished(const struct harm_view *view, const struct deed *deed)
+static bool is_action_unfinished(const struct harm_view *view, const struct deed *deed)
 {
     const struct scenario *scenario = view->cluster->scenario;
     const struct item_outcomes *all = measures_state(view->measures, &family_items);
@@ -41,9 +42,10 @@ static bool is_unfinished(const struct harm_view *view, const struct deed *deed)
            !has_exact_count_check(scenario, deed->action);
 }
 
-/* Returns how long the step may take, or 0 if it has already failed. Copying a log may take as long
- * as writing it did, so a request that is still being retried gets the run's length again. */
-static uint64_t step_limit_ns(const struct harm_view *view, const struct deed *deed)
+/* Returns how long the operator action may take, or 0 if it has already failed. An action that is
+ * still being retried gets at least the run's length as extra time, because copying a log may take
+ * as long as writing it did. */
+static uint64_t action_time_limit_ns(const struct harm_view *view, const struct deed *deed)
 {
     uint64_t now_ns = view->cluster->now_ns;
     uint64_t failover_ns = harm_failover_ns(view, view->cluster->brokers != NULL);
@@ -54,8 +56,9 @@ static uint64_t step_limit_ns(const struct harm_view *view, const struct deed *d
     return now_ns - deed->began_ns + max_u64(max_u64(now_ns, LEAST_EXTRA_NS), 3 * failover_ns);
 }
 
-/* Reports the first step that has failed or, if none has, the first that is still in progress. */
-static struct harm_sign find(const struct harm_view *view)
+/* Counts the unfinished operator actions. The result's `subject` is the first action that has
+ * failed or, if none has, the first that is still in progress. */
+static struct harm_sign detect_unfinished_actions(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
     struct harm_sign sign = {0};
@@ -63,19 +66,22 @@ static struct harm_sign find(const struct harm_view *view)
         const struct deed *deed = &cluster->deeds[i];
         if (!action_does(deed->action, REPEATED_REQUESTS | EFFECT(TRANSFERS) | EFFECT(ELECTS) |
                                            EFFECT(SHUTS_DOWN)) ||
-            !is_unfinished(view, deed))
+            !is_action_unfinished(view, deed))
             continue;
-        uint64_t length_ns = cluster->now_ns - deed->began_ns, limit = step_limit_ns(view, deed);
+        uint64_t length_ns = cluster->now_ns - deed->began_ns,
+                 limit = action_time_limit_ns(view, deed);
         if (sign.count++ == 0 || (length_ns > limit && sign.length_ns <= sign.limit_ns))
             sign = (struct harm_sign){
                 .count = sign.count, .length_ns = length_ns, .subject = i, .limit_ns = limit};
     }
-    /* A nonzero value keeps the sequel from mistaking a later step for this one. */
+    /* Set ordinary_ns to a nonzero value. Otherwise, when the run is extended, an action that
+     * begins later would count as a continuation of this one. */
     sign.ordinary_ns = 1;
     return sign;
 }
 
-static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe_unfinished_actions(const struct harm_view *view, const struct harm_sign *sign,
+                                        struct text *text)
 {
     const struct deed *deed = &view->cluster->deeds[sign->subject];
     text_add(text, "the %s at %s ", deed->action->name, short_at(deed->began_ns).text);
@@ -100,6 +106,6 @@ const struct harm harm_step_unfinished = {
     .metric = "steps.unfinished",
     .kind = HARM_STATE,
     .admitted_by = {.high = "steps.unfinished transfers.aborted"},
-    .find = find,
-    .text = describe,
+    .find = detect_unfinished_actions,
+    .text = describe_unfinished_actions,
 };

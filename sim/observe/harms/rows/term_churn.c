@@ -1,8 +1,8 @@
 #include "sim/observe/harms/harm.h"
 #include "sim/scenario/epochs.h"
 
-/* The limit is 10 terms within 30 election timeouts. Ten split votes in a row are practically
- * impossible, whereas a node that campaigns in vain begins a term at every timeout. */
+/* Report churn if 10 terms begin within 30 election timeouts. Ten split votes in a row are
+ * practically impossible, but a node that keeps losing elections begins a term at every timeout. */
 enum { TERMS_LIMIT = 10, WITHIN_TIMEOUTS = 30 };
 
 /* An operator would investigate a cluster that has this many unplanned elections in an hour. */
@@ -18,7 +18,8 @@ static bool is_necessary_term(const struct term_begun *terms, uint32_t at,
            (at == 0 || terms[at - 1].episode != episode);
 }
 
-/* Counts all unnecessary terms, provided that too many of them fell within a short period. */
+/* Returns the number of unnecessary terms in the run if TERMS_LIMIT of them began within
+ * WITHIN_TIMEOUTS election timeouts. Otherwise the count is 0. */
 static struct harm_sign find_excess_terms(const struct harm_view *view)
 {
     const struct term_begun *terms;
@@ -40,8 +41,9 @@ static struct harm_sign find_excess_terms(const struct harm_view *view)
     return (struct harm_sign){.count = churns ? needless : 0, .limit_count = TERMS_LIMIT};
 }
 
-/* Counts all unplanned elections, provided that too many fell within an hour. Sets `subject` to
- * 1. */
+/* Returns the number of unplanned elections in the run if UNPLANNED_LIMIT of them began within an
+ * hour. Otherwise the count is 0. Sets `subject` to 1 so that the text says elections, not
+ * terms. */
 static struct harm_sign find_unplanned_elections(const struct harm_view *view)
 {
     const struct episode *episodes;
@@ -60,13 +62,14 @@ static struct harm_sign find_unplanned_elections(const struct harm_view *view)
         .count = churns ? unplanned : 0, .subject = 1, .limit_count = UNPLANNED_LIMIT};
 }
 
-static struct harm_sign find(const struct harm_view *view)
+static struct harm_sign detect_term_churn(const struct harm_view *view)
 {
     struct harm_sign sign = find_excess_terms(view);
     return sign.count ? sign : find_unplanned_elections(view);
 }
 
-static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe_term_churn(const struct harm_view *view, const struct harm_sign *sign,
+                                struct text *text)
 {
     const struct term_begun *terms;
     uint32_t count = measures_terms(view->measures, &terms), failed = 0;
@@ -95,6 +98,6 @@ const struct harm harm_term_churn = {
     .counts_in = "terms.begun term.last elections.unplanned",
     .admitted_by = {.high = "terms.* term.last campaigns split_votes leaders.count "
                             "leaders.disrupted elections.unplanned"},
-    .find = find,
-    .text = describe,
+    .find = detect_term_churn,
+    .text = describe_term_churn,
 };

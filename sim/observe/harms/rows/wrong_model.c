@@ -1,14 +1,15 @@
 #include "sim/observe/harms/harm.h"
 #include "sim/scenario/preset.h"
 
-static struct harm_sign find(const struct harm_view *view)
+static struct harm_sign detect_misused_topics(const struct harm_view *view)
 {
     const struct scenario *scenario = view->cluster->scenario;
     bool wrong = scenario->elector && preset_group_unit(scenario->preset);
     return (struct harm_sign){.count = wrong ? scenario->layout.topic_count : 0};
 }
 
-static void describe(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+static void describe_misused_topics(const struct harm_view *view, const struct harm_sign *sign,
+                                    struct text *text)
 {
     const char *preset = view->cluster->scenario->preset;
     (void)sign;
@@ -23,6 +24,6 @@ const struct harm harm_wrong_model = {
             "system has one Raft group per partition",
     .metric = "topics.wrong_model",
     .kind = HARM_EVENT,
-    .find = find,
-    .text = describe,
+    .find = detect_misused_topics,
+    .text = describe_misused_topics,
 };
