@@ -12,8 +12,8 @@
 #include "sim/live/servers/possible.h"
 #include "sim/scenario/settings.h"
 
-/* If the kernel cannot hold syncs, ignore sync times of up to an election timeout divided by
- * this. */
+/* A sync time of up to election timeout / NEGLIGIBLE_SYNC is too short to matter, so it is accepted
+ * even if the kernel cannot delay syncs. */
 enum { NEGLIGIBLE_SYNC = 20 };
 
 struct check {
@@ -35,9 +35,9 @@ static const cJSON *find_key(const cJSON *value, const char *key)
     return found;
 }
 
-/* Reports the error `why` at the place of `path` in the file, and returns false. Each key of a path
- * such as "a.b" may be at any depth below the previous one. The error points at the last key that
- * was found. */
+/* Sets the error `why`, pointing at the key `path` in the scenario file, and returns false. In a
+ * path such as "a.b", "b" may be at any depth below "a". If a key is missing, the error points at
+ * the last key that was found. */
 static bool refuse_at_key(const struct check *check, const cJSON *from, const char *path,
                           const char *why)
 {
@@ -57,6 +57,7 @@ static bool refuse_at_key(const struct check *check, const cJSON *from, const ch
     return refuse_at(check->error, check->scenario, &place, "%s", why);
 }
 
+/* Returns true if `possible`. Otherwise sets the error "live cannot WHAT" at the key `path`. */
 static bool refuse_unless(const struct check *check, bool possible, const char *path,
                           const char *what)
 {
@@ -67,8 +68,8 @@ static bool refuse_unless(const struct check *check, bool possible, const char *
 
 /* ---- nodes ---- */
 
-/* Checks that the server supports the options. `where` is the item that sets them, or NULL for a
- * node's initial options. */
+/* Checks that the server supports the node options. `where` is the JSON of the timeline entry that
+ * sets them, or NULL for a node's initial options. */
 static bool accepts_options(const struct check *check, const struct node_options *options,
                             const cJSON *where)
 {
@@ -79,7 +80,7 @@ static bool accepts_options(const struct check *check, const struct node_options
     const struct node_options asked = requested_options(server, check->scenario, *options);
     if (server->system->accepts(server, check->scenario, &asked, &key, &why))
         return true;
-    fit_option(server, root, key, check->fit);
+    suggest_option_overrides(server, root, key, check->fit);
     if (where)
         return refuse_at_key(check, where, key, why.text);
     if (strchr(key, '.') || find_key(root, key))
@@ -109,18 +110,19 @@ static bool accepts_node(const struct check *check, uint32_t id)
            accepts_options(check, &options, NULL);
 }
 
-static bool can_hold_syncs(const struct check *check, const cJSON *from, const char *path)
+static bool check_syncs_can_be_delayed(const struct check *check, const cJSON *from,
+                                       const char *path)
 {
     struct error why, whole;
-    if (lab_can_hold_syncs(&why))
+    if (lab_can_delay_syncs(&why))
         return true;
     refuse(&whole, "live cannot slow a disk here: %s", why.text);
     return refuse_at_key(check, from, path, whole.text);
 }
 
-/* Checks that `blocks`, if given, matches what an fsync really blocks in the program, which cannot
- * be configured. */
-static bool accepts_blocks(const struct check *check, const cJSON *value, const char *path)
+/* The scenario's "blocks" key says which work waits during an fsync. A real program cannot be
+ * configured that way, so this accepts only the value that matches what the program does. */
+static bool accepts_fsync_blocking(const struct check *check, const cJSON *value, const char *path)
 {
     const struct scenario *scenario = check->scenario;
     const char *given = cJSON_GetStringValue(value ? json_member(value, "blocks") : NULL);
@@ -128,11 +130,11 @@ static bool accepts_blocks(const struct check *check, const cJSON *value, const 
         const char *own =
             sync_blocks_names[check->builtin
                                   ? sync_blocks_of(scenario, &scenario->nodes[id].host)
-                                  : server_options(check->plan->server).host.sync_blocks];
+                                  : server_preset_options(check->plan->server).host.sync_blocks];
         struct error why;
         if (strcmp(given, own) == 0)
             continue;
-        fit_add(check->fit, path, "blocks", "null");
+        add_setting_override(check->fit, path, "blocks", "null");
         refuse(&why, "an fsync on %s blocks \"%s\", not \"%s\"",
                check->builtin ? scenario->nodes[id].name : check->name, own, given);
         return refuse_at_key(check, value, "blocks", why.text);
@@ -146,11 +148,11 @@ static bool accepts_disk(const struct check *check)
     const struct raft_options *options = &scenario->nodes[1].options;
     const cJSON *root = check->tree->root;
     uint64_t timeout_ns = options->election_min * timer_unit_ns(options);
-    if (!must_hold_syncs(check->plan, scenario))
+    if (!must_intercept_syncs(check->plan, scenario))
         return true;
-    return accepts_blocks(check, json_member(root, "disk"), "disk") &&
+    return accepts_fsync_blocking(check, json_member(root, "disk"), "disk") &&
            (distribution_high(&scenario->fsync) <= timeout_ns / NEGLIGIBLE_SYNC ||
-            can_hold_syncs(check, root, "disk.fsync"));
+            check_syncs_can_be_delayed(check, root, "disk.fsync"));
 }
 
 static bool accepts_cluster(const struct check *check)
@@ -203,7 +205,8 @@ static bool accepts_client(const struct check *check, const struct client_plan *
 
 /* ---- actions ---- */
 
-static bool accepts_links(const struct check *check, const struct item *item, const cJSON *value)
+static bool accepts_link_fault(const struct check *check, const struct item *item,
+                               const cJSON *value)
 {
     struct link_effect effect = item->action->link_effect(item->params);
     bool by_network = effect.refusal == DISCONNECT_NONE || effect.refusal == DISCONNECT_REFUSED;
@@ -219,8 +222,8 @@ static bool accepts_links(const struct check *check, const struct item *item, co
                    : "live can block a server's connections only by \"firewall\" or \"port\"");
 }
 
-/* Checks the options that the item sets. Any node may restart with them, so all nodes are
- * checked. */
+/* Checks the node options that a timeline entry changes with "set". Any node may restart with the
+ * new options, so they are checked for every node. */
 static bool accepts_option_changes(const struct check *check, const struct item *item,
                                    const cJSON *value)
 {
@@ -238,8 +241,8 @@ static bool accepts_option_changes(const struct check *check, const struct item 
     return true;
 }
 
-/* Returns the item's JSON path, such as "timeline[2]". */
-static struct short_text path_of_item(const struct check *check, const struct item *item)
+/* Returns the JSON path of a timeline or chaos entry, such as "timeline[2]". */
+static struct short_text timeline_entry_path(const struct check *check, const struct item *item)
 {
     int index = (int)(item - check->scenario->items);
     int before = cJSON_GetArraySize(json_member(check->tree->root, "timeline"));
@@ -249,7 +252,7 @@ static struct short_text path_of_item(const struct check *check, const struct it
     return path;
 }
 
-static bool may_hit_broker(const struct scenario *scenario, const struct item *item)
+static bool may_target_broker(const struct scenario *scenario, const struct item *item)
 {
     const struct field *node = field_find(item->action->fields, "node");
     const struct targets *targets = (const void *)((const char *)item->params + node->offset);
@@ -269,18 +272,19 @@ static bool may_hit_broker(const struct scenario *scenario, const struct item *i
 static bool accepts_disk_fault(const struct check *check, const struct item *item,
                                const cJSON *value)
 {
-    if (may_hit_broker(check->scenario, item))
+    if (may_target_broker(check->scenario, item))
         return refuse_at_key(check, value, "node",
                              "live can only delay fsync, which brokers do not call for partitions: "
                              "choose a dedicated controller, or use `raftsim run`");
-    return accepts_blocks(check, value, path_of_item(check, item).text) &&
-           can_hold_syncs(check, value, "do");
+    return accepts_fsync_blocking(check, value, timeline_entry_path(check, item).text) &&
+           check_syncs_can_be_delayed(check, value, "do");
 }
 
-static bool accepts_item(const struct check *check, const struct item *item, const cJSON *value)
+static bool accepts_timeline_entry(const struct check *check, const struct item *item,
+                                   const cJSON *value)
 {
     const struct action *action = item->action;
-    /* A joint change is made in two steps. */
+    /* Do not require joint consensus: a live run makes such a membership change in two steps. */
     uint32_t inputs = action->inputs & ~(1u << ABILITY_JOINT_CHANGES);
     bool transfers =
         inputs & 1u << RAFT_CAMPAIGN && check->plan->server->system->inputs & 1u << RAFT_TRANSFER;
@@ -303,13 +307,14 @@ static bool accepts_item(const struct check *check, const struct item *item, con
         return refuse_at_key(
             check, value, "power",
             "live cannot drop a broker's page cache: remove this setting, or use `raftsim run`");
-    return (!action->link_effect || accepts_links(check, item, value)) &&
+    return (!action->link_effect || accepts_link_fault(check, item, value)) &&
            (!action_does(action, EFFECTS_DELAYING_WRITES) ||
             accepts_disk_fault(check, item, value)) &&
            accepts_option_changes(check, item, value);
 }
 
-/* Checks that the server logs the kind of record that the condition waits for. */
+/* Checks that the server's log shows the kind of event that a "when" or "until" condition waits
+ * for. */
 static bool accepts_condition(const struct check *check, const struct condition *condition,
                               const cJSON *value, const char *key)
 {
@@ -328,7 +333,7 @@ static bool accepts_condition(const struct check *check, const struct condition 
     return refuse_at_key(check, value, key, why);
 }
 
-static const cJSON *item_json(const struct check *check, uint32_t index)
+static const cJSON *timeline_entry_json(const struct check *check, uint32_t index)
 {
     const cJSON *timeline = json_member(check->tree->root, "timeline");
     int before = cJSON_GetArraySize(timeline);
@@ -351,8 +356,8 @@ static bool accepts_scenario(const struct live_plan *plan, const struct scenario
         ok = accepts_client(&check, &scenario->clients[i],
                             cJSON_GetArrayItem(json_member(tree->root, "clients"), (int)i));
     for (uint32_t i = 0; ok && i < scenario->item_count; i++) {
-        const cJSON *value = item_json(&check, i);
-        ok = accepts_item(&check, &scenario->items[i], value) &&
+        const cJSON *value = timeline_entry_json(&check, i);
+        ok = accepts_timeline_entry(&check, &scenario->items[i], value) &&
              accepts_condition(&check, &scenario->items[i].when, value, "when");
     }
     return ok;
@@ -360,9 +365,10 @@ static bool accepts_scenario(const struct live_plan *plan, const struct scenario
 
 /* ---- suggesting changes ---- */
 
-/* Returns the user's changes followed by those in `fit`. The caller frees the list. */
-static const char **list_changes(const struct settings *own, const struct text *fit,
-                                 uint32_t *count)
+/* Returns one list of PATH=VALUE overrides: the user's (`own`), then the suggested ones (`fit`,
+ * separated by zero bytes). The caller frees the list. */
+static const char **list_overrides(const struct settings *own, const struct text *fit,
+                                   uint32_t *count)
 {
     const char **items = allocate(own->count + fit->count + 1, sizeof *items);
     for (*count = 0; *count < own->count; ++*count)
@@ -374,13 +380,15 @@ static const char **list_changes(const struct settings *own, const struct text *
 
 enum trial { TRIAL_ACCEPTED, TRIAL_FITTED, TRIAL_REFUSED, TRIAL_INVALID };
 
-/* Checks the file with the changes so far, and appends to `fit` the changes that would fix the
- * first refusal. */
-static enum trial try_changes(const struct live_plan *plan, const char *file,
-                              const struct settings *own, struct text *fit, struct error *error)
+/* Checks whether the scenario can run live with the user's overrides (`own`) and those suggested so
+ * far (`fit`). If it cannot, appends to `fit` any overrides that fix the first problem, and then
+ * returns TRIAL_FITTED. */
+static enum trial check_and_suggest_overrides(const struct live_plan *plan, const char *file,
+                                              const struct settings *own, struct text *fit,
+                                              struct error *error)
 {
     uint32_t count;
-    const char **items = list_changes(own, fit, &count);
+    const char **items = list_overrides(own, fit, &count);
     const struct settings settings = {count, items};
     struct scenario scenario = {0};
     struct json tree = {0};
@@ -399,41 +407,41 @@ static enum trial try_changes(const struct live_plan *plan, const char *file,
     return trial;
 }
 
-static enum trial try_changes_repeatedly(const struct live_plan *plan, const char *file,
-                                         const struct settings *own, struct text *fit,
-                                         struct error *error)
+static enum trial collect_needed_overrides(const struct live_plan *plan, const char *file,
+                                           const struct settings *own, struct text *fit,
+                                           struct error *error)
 {
     enum trial trial = TRIAL_FITTED;
     for (size_t round = 0; trial == TRIAL_FITTED && round < option_count(); round++)
-        trial = try_changes(plan, file, own, fit, error);
+        trial = check_and_suggest_overrides(plan, file, own, fit, error);
     return trial;
 }
 
-/* Suggests changes only after checking that the scenario is accepted with them. If the changes
- * reveal another problem that no change fixes, reports that problem instead. */
+/* Suggests --set flags only after checking that the scenario can run with them. If they uncover
+ * another problem that no flag fixes, reports that problem instead. */
 bool live_accepts(const struct live_plan *plan, const char *file, const struct settings *settings,
                   struct text *refusal)
 {
     struct text fit = {0};
     struct error first, later;
-    const enum trial at_first = try_changes(plan, file, settings, &fit, &first);
+    const enum trial at_first = check_and_suggest_overrides(plan, file, settings, &fit, &first);
     enum trial trial = at_first;
     if (at_first == TRIAL_FITTED)
-        trial = try_changes_repeatedly(plan, file, settings, &fit, &later);
-    /* Some options are invalid without others that were removed, so retry from the server's
-     * preset. */
+        trial = collect_needed_overrides(plan, file, settings, &fit, &later);
+    /* Resetting options one by one failed, as it can when one option depends on another. Start
+     * again: drop all of cluster.raft and use the server's preset. */
     if (at_first == TRIAL_FITTED && trial != TRIAL_ACCEPTED && *plan->server->preset) {
         text_clear(&fit);
-        fit_add(&fit, "cluster.raft", "", "null");
-        fit_add(&fit, "cluster.raft", "preset", plan->server->preset);
-        trial = try_changes_repeatedly(plan, file, settings, &fit, &later);
+        add_setting_override(&fit, "cluster.raft", "", "null");
+        add_setting_override(&fit, "cluster.raft", "preset", plan->server->preset);
+        trial = collect_needed_overrides(plan, file, settings, &fit, &later);
     }
     if (at_first != TRIAL_ACCEPTED)
         text_add(refusal, "%s",
                  at_first == TRIAL_FITTED && trial == TRIAL_REFUSED ? later.text : first.text);
     if (at_first == TRIAL_FITTED && trial == TRIAL_ACCEPTED) {
         uint32_t count;
-        const char **items = list_changes(&(struct settings){.count = 0}, &fit, &count);
+        const char **items = list_overrides(&(struct settings){.count = 0}, &fit, &count);
         text_add(refusal, ". The scenario would run with");
         settings_add_flags(&(struct settings){count, items}, refusal);
         free(items);
@@ -444,67 +452,72 @@ bool live_accepts(const struct live_plan *plan, const char *file, const struct s
 
 /* ---- matching the scenario to real processes ---- */
 
-static uint32_t add_change(struct text *changes, bool needed, const char *change)
+/* Appends `change` if it is `needed`. Returns the number of overrides added, 0 or 1. */
+static uint32_t add_override_if(struct text *changes, bool needed, const char *change)
 {
     if (needed)
         text_bytes(changes, change, strlen(change) + 1);
     return needed;
 }
 
-/* Adds the changes that turn off the preset's host behaviour, because a built-in node runs in
- * raftsim's own host program. Returns their number. */
-static uint32_t add_builtin_changes(const struct scenario *scenario, struct text *changes)
+/* A preset also models the server around the Raft library, which built-in nodes imitate only in
+ * part. Appends overrides that turn the rest off, and returns their number. */
+static uint32_t add_builtin_node_overrides(const struct scenario *scenario, struct text *changes)
 {
     const struct host_options *host = &scenario->nodes[1].host;
     bool stops = scenario_has_effect(scenario, EFFECT(SHUTS_DOWN));
     uint32_t count =
-        add_change(changes, !scenario->connections.given, "network.connections.like=plain");
+        add_override_if(changes, !scenario->connections.given, "network.connections.like=plain");
+    count += add_override_if(changes, !scenario->connections.given,
+                             "network.connections.dial_ahead=true");
+    count += add_override_if(changes, stops && host->hands_to_oldest,
+                             "cluster.raft.hand_over_to=longest-log");
     count +=
-        add_change(changes, !scenario->connections.given, "network.connections.dial_ahead=true");
-    count += add_change(changes, stops && host->hands_to_oldest,
-                        "cluster.raft.hand_over_to=longest-log");
-    count += add_change(changes, stops && host->parting_ns > 0, "cluster.raft.hand_over_after=0s");
-    count += add_change(changes, stops && host->closes_clients,
-                        "cluster.raft.stop_refuses_clients=false");
-    count += add_change(changes, scenario->startup_of_preset, "cluster.startup=0s");
-    count += add_change(changes, host->proxies, "cluster.raft.followers=forward");
-    count += add_change(changes, host->awaits_proxied, "cluster.raft.new_leader_drains=false");
-    count += add_change(changes, host->boltdb, "cluster.raft.log_store=wal");
-    count += add_change(changes, host->apply_syncs, "cluster.raft.apply_syncs=false");
+        add_override_if(changes, stops && host->parting_ns > 0, "cluster.raft.hand_over_after=0s");
+    count += add_override_if(changes, stops && host->closes_clients,
+                             "cluster.raft.stop_refuses_clients=false");
+    count += add_override_if(changes, scenario->startup_of_preset, "cluster.startup=0s");
+    count += add_override_if(changes, host->proxies, "cluster.raft.followers=forward");
+    count += add_override_if(changes, host->awaits_proxied, "cluster.raft.new_leader_drains=false");
+    count += add_override_if(changes, host->boltdb, "cluster.raft.log_store=wal");
+    count += add_override_if(changes, host->apply_syncs, "cluster.raft.apply_syncs=false");
     if (syncs_may_be_slow(scenario)) {
-        count += add_change(changes, host->batch_interval_ns > 0, "cluster.raft.batch_interval=0s");
-        count += add_change(changes, host->applies_between_writes,
-                            "cluster.raft.applies_between_writes=false");
+        count +=
+            add_override_if(changes, host->batch_interval_ns > 0, "cluster.raft.batch_interval=0s");
+        count += add_override_if(changes, host->applies_between_writes,
+                                 "cluster.raft.applies_between_writes=false");
     }
-    count += add_change(changes, host->takeover_ns > 0, "cluster.raft.new_leader_waits=0s");
-    return count +
-           add_change(changes, host->restart_factor > 1, "cluster.raft.restart_timeout_factor=0");
+    count += add_override_if(changes, host->takeover_ns > 0, "cluster.raft.new_leader_waits=0s");
+    return count + add_override_if(changes, host->restart_factor > 1,
+                                   "cluster.raft.restart_timeout_factor=0");
 }
 
 uint32_t live_changes(const struct live_plan *plan, const struct scenario *scenario,
                       struct text *changes)
 {
     const struct node_plan *first = &scenario->nodes[1];
-    uint32_t count = add_change(changes, !scenario->tcp, "network.transport=tcp");
+    uint32_t count = add_override_if(changes, !scenario->tcp, "network.transport=tcp");
     if (server_reports_steps(plan->server))
-        count += add_builtin_changes(scenario, changes);
-    count += add_change(changes,
-                        must_hold_syncs(plan, scenario) &&
-                            !lab_can_hold_syncs(&(struct error){.text = ""}),
-                        "disk.fsync=0s");
+        count += add_builtin_node_overrides(scenario, changes);
+    count += add_override_if(changes,
+                             must_intercept_syncs(plan, scenario) &&
+                                 !lab_can_delay_syncs(&(struct error){.text = ""}),
+                             "disk.fsync=0s");
     uint64_t dead_ns = first->host.dead_after_ns;
-    count += add_change(changes,
-                        dead_ns && dead_ns == preset_dead_after_ns(scenario) &&
-                            (!scenario->duration_given || scenario->duration_ns > dead_ns),
-                        "cluster.raft.remove_dead_after=0s");
-    count += add_change(changes, !scenario->warm_start && distribution_high(&scenario->startup) > 0,
+    count += add_override_if(changes,
+                             dead_ns && dead_ns == preset_dead_after_ns(scenario) &&
+                                 (!scenario->duration_given || scenario->duration_ns > dead_ns),
+                             "cluster.raft.remove_dead_after=0s");
+    count +=
+        add_override_if(changes, !scenario->warm_start && distribution_high(&scenario->startup) > 0,
                         "cluster.warm_start=true");
     for (uint32_t i = 0; i < scenario->client_count; i++) {
         const struct client_plan *client = &scenario->clients[i];
         char change[80];
         snprintf(change, sizeof change, "clients[%u].timeout=%s", i,
                  duration_write(client_timeout_ns(&first->host, &first->options)).text);
-        count += add_change(changes, client->kind == CLIENT_PROPOSES && !client->listens, change);
+        count +=
+            add_override_if(changes, client->kind == CLIENT_PROPOSES && !client->listens, change);
     }
     return count;
 }

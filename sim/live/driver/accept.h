@@ -10,9 +10,9 @@
 bool live_accepts(const struct live_plan *plan, const char *file, const struct settings *settings,
                   struct text *refusal);
 
-/* Appends the settings that make the scenario match how real processes always behave: for example,
- * they use TCP, and their clients wait for answers. Each is PATH=VALUE and a zero byte. They apply
- * to both the live run and its simulation. Returns their number. */
+/* Appends overrides that make the scenario match how real processes always behave: for example,
+ * they use TCP, and their clients wait for answers. Each override is PATH=VALUE and a zero byte.
+ * The overrides apply to both the live run and its simulation. Returns their number. */
 uint32_t live_changes(const struct live_plan *plan, const struct scenario *scenario,
                       struct text *changes);
 

@@ -25,7 +25,8 @@ static bool write_to_server(struct live *live, uint32_t id, uint32_t client, uin
     const struct cluster_state *cluster = &live->world->state;
     uint32_t leader = latest_leader(live);
     struct raft_view *view = &live->mirrors[leader].view;
-    /* A forwarded write may never reach the leader, so it can prolong a wait but not begin one. */
+    /* Raising view->last marks the leader as having a write to commit. A write sent to a follower
+     * may never reach the leader, so count it only if other writes are already uncommitted. */
     bool joins = view->last > view->commit && node_runs(cluster, id) &&
                  link_up(cluster, id, leader) && link_up(cluster, leader, id);
     view->last += (id == leader || joins) && command && !live->mirrors[leader].sets_up;
@@ -80,10 +81,10 @@ void clients_disconnect(struct live *live, uint32_t id)
     }
 }
 
-/* Makes clients wait beyond their timeouts while there is a leader, because a late reply still
- * shows that it commits. Without a leader they disconnect on time, because the next leader may wait
- * for their open requests. */
-static void update_linger(struct live *live)
+/* Tells the clients whether to wait beyond their timeouts. While there is a leader they do, because
+ * even a late reply proves that the leader commits. Without a leader they disconnect on time,
+ * because the next leader may wait for their open requests to end. */
+static void update_client_lingering(struct live *live)
 {
     const struct cluster_state *cluster = &live->world->state;
     bool linger = live->has_leader && !server_reports_steps(live->plan.server);
@@ -96,12 +97,14 @@ static void update_linger(struct live *live)
             lab_send(live->lab, cluster->node_count + i + 1, order, strlen(order));
 }
 
-uint64_t clients_probe(struct live *live)
+/* Sends a test write to a new leader to find out whether it commits. Returns the run time at which
+ * to call this again, or NS_MAX. */
+uint64_t clients_probe_new_leader(struct live *live)
 {
     const struct cluster_state *cluster = &live->world->state;
     uint32_t leader = latest_leader(live);
     struct mirror *mirror = &live->mirrors[leader];
-    update_linger(live);
+    update_client_lingering(live);
     if (!leader || !mirror->probe_ns)
         return NS_MAX;
     if (mirror->probe_ns > cluster->now_ns)
@@ -121,8 +124,9 @@ void clients_observe_leader(void *self, const struct cluster_state *cluster,
         live->outage_ns = record->node ? 0 : cluster->now_ns - record->value;
 }
 
-/* A late answer to a write from before the present outage does not show that the leader works. */
-static bool shows_leader_works(const struct live *live, struct write write)
+/* Returns true if the acknowledgement of `write` is new evidence that its leader commits. It is not
+ * if the write was sent before the current outage and is already known to be committed. */
+static bool ack_proves_leader_commits(const struct live *live, struct write write)
 {
     const struct mirror *leader = &live->mirrors[write.leader];
     return write.sent_ns >= live->outage_ns || write.index > leader->view.commit ||
@@ -139,7 +143,7 @@ static void handle_write_answer(struct live *live, struct write write, enum call
     if (same && outcome == CALL_OK && write.sent_ns > leader->transfer_ns)
         leader->view.transferee = RAFT_NONE; /* a leader accepts no writes during a transfer */
     leader->sets_up &= !(same && outcome == CALL_OK);
-    if (same && outcome == CALL_OK && shows_leader_works(live, write))
+    if (same && outcome == CALL_OK && ack_proves_leader_commits(live, write))
         server_record_commit(leader, write.index);
     else if (same && !write.command && leader->committed_term != write.term)
         leader->probe_ns = live->world->state.now_ns + PROBE_AGAIN_NS;
@@ -152,9 +156,9 @@ void clients_handle_line(struct live *live, uint32_t client, const char *line)
     static const char *const words[] = {
         [CALL_OK] = "ok ", [CALL_REFUSED] = "refused ", [CALL_UNKNOWN] = "unknown "};
     if (strcmp(line, "ready") == 0)
-        live_host_started(live, live->world->state.node_count + client);
+        live_mark_host_started(live, live->world->state.node_count + client);
     if (starts_with(line, "consumed "))
-        partitions_consumed(live, line + strlen("consumed "));
+        partitions_handle_consumed(live, line + strlen("consumed "));
     if (starts_with(line, "denied ")) {
         char *why;
         uint64_t id = strtoull(line + strlen("denied "), &why, 10);
@@ -166,7 +170,7 @@ void clients_handle_line(struct live *live, uint32_t client, const char *line)
             continue;
         uint64_t id = strtoull(line + strlen(words[outcome]), NULL, 10);
         if (live->world->state.brokers)
-            partitions_answered(live, id, outcome);
+            partitions_record_outcome(live, id, outcome);
         else if (id >= 1 && id <= live->write_count)
             handle_write_answer(live, live->writes[id - 1], outcome);
     }

@@ -7,16 +7,17 @@
 #include "sim/live/driver/parts.h"
 #include "sim/live/servers/possible.h"
 
-/* Returns true if `disk.fsync` is added to each sync. With --data, a server has the real disk's
- * times instead. */
-static bool adds_fsync(const struct live_plan *plan)
+/* Returns true if each sync is delayed by the scenario's `disk.fsync`. With --data, an external
+ * server uses a real disk, whose own sync times apply instead. */
+static bool should_add_fsync_delay(const struct live_plan *plan)
 {
     return !plan->data || server_reports_steps(plan->server);
 }
 
-/* Built-in nodes add the `disk.fsync` delay themselves, on any kernel, so for them only disk faults
- * need held syncs. */
-bool must_hold_syncs(const struct live_plan *plan, const struct scenario *scenario)
+/* Returns true if the driver must intercept and delay the nodes' syncs. Built-in nodes add the
+ * `disk.fsync` delay themselves, so their syncs are intercepted only if the scenario has disk
+ * faults. */
+bool must_intercept_syncs(const struct live_plan *plan, const struct scenario *scenario)
 {
     return scenario_has_effect(scenario, EFFECTS_DELAYING_WRITES) ||
            (!server_reports_steps(plan->server) && !plan->data &&
@@ -28,14 +29,15 @@ static uint64_t draw_sync_ns(struct live *live, uint32_t id)
     struct world *world = live->world;
     uint64_t number = live->disks[id].syncs++;
     uint64_t bits = chance_draw(rng_key(world->seed, RNG_DISK, id, 0), number);
-    uint64_t usual_ns =
-        adds_fsync(&live->plan) ? distribution_sample(&world->state.scenario->fsync, bits) : 0;
+    uint64_t usual_ns = should_add_fsync_delay(&live->plan)
+                            ? distribution_sample(&world->state.scenario->fsync, bits)
+                            : 0;
     return plan_write_ns(world, id, number, usual_ns);
 }
 
-/* Queues a sync until it is due. It is released at once during the warm-up, when the clock is
- * stopped, and while a built-in node reads its file, which takes a simulated node no disk time
- * either. */
+/* Blocks an intercepted sync until its drawn duration has passed. Syncs are not delayed during the
+ * warm-up, when the run's clock is stopped. Nor are they delayed while a built-in node loads its
+ * log, because a simulated node loads its log instantly. */
 void disks_handle_sync(struct live *live, const struct lab_event *event)
 {
     struct held_syncs *disk = &live->disks[event->host];

@@ -1,4 +1,4 @@
-/* The results of a live run that are not in its records, such as scheduling delays and unexpected
+/* The results of a live run that are not in its trace, such as scheduling delays and unexpected
  * exits. */
 #ifndef SIM_LIVE_DRIVER_FACTS_H
 #define SIM_LIVE_DRIVER_FACTS_H
@@ -19,12 +19,12 @@ struct live_incident {
 
 struct live_facts {
     const struct server *server;
-    struct settings changes; /* copied from the plan */
+    struct settings changes; /* the overrides applied to the scenario */
     uint64_t warm_up_ns;     /* from the launch of the first process to time 0 */
-    /* How late a sleeping process was woken, or an action was carried out. */
+    /* The machine's scheduling delays: how late it woke a test process or ran an action. */
     struct lateness lateness;
     struct machine_stalls stalls;
-    bool spoiled; /* the machine was so late that election times cannot be trusted */
+    bool spoiled; /* scheduling delays were too long to trust the election times */
     struct process_times times;
     struct live_incident *incidents;
     size_t incident_count, incident_room;

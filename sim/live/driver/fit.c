@@ -9,13 +9,14 @@ struct fitting {
     struct text *changes;
 };
 
-void fit_add(struct text *changes, const char *path, const char *key, const char *value)
+void add_setting_override(struct text *changes, const char *path, const char *key,
+                          const char *value)
 {
     text_add(changes, "%s%s%s=%s", path, *key ? "." : "", key, value);
     text_bytes(changes, "", 1);
 }
 
-static bool is_option(const char *key)
+static bool is_raft_option(const char *key)
 {
     for (size_t i = 0; i < option_count(); i++)
         if (strcmp(option_at(i)->name, key) == 0)
@@ -23,45 +24,48 @@ static bool is_option(const char *key)
     return false;
 }
 
-/* Returns true if `other` must be reset together with `key`. Timers depend on each other, so they
- * are all reset if one is. */
+/* Returns true if resetting the option `key` must also reset the option `other`. Timer options
+ * depend on each other, so resetting one resets them all. */
 static bool is_reset_with(const char *key, const char *other)
 {
     return strcmp(key, other) == 0 || (option_is_timer(key) && option_is_timer(other));
 }
 
-/* Adds the changes that undo the unsupported option. A cluster-wide boolean is inverted; any other
- * value is removed, so that the preset's value applies. An item's "set" that would be left empty is
- * removed. */
-static void reset_option(const struct fitting *fitting, const cJSON *options, const char *path)
+/* Appends the overrides that undo the unsupported option in the JSON object `options`. A
+ * cluster-wide boolean is inverted. Any other value is removed, so that the preset's value applies.
+ * If that would empty a timeline entry's "set", the whole "set" is removed. */
+static void suggest_option_reset(const struct fitting *fitting, const cJSON *options,
+                                 const char *path)
 {
     bool keeps_any = false;
     for (const cJSON *option = options->child; option; option = option->next)
         keeps_any |= !is_reset_with(fitting->key, option->string);
     if (!keeps_any && strcmp(options->string, "set") == 0) {
-        fit_add(fitting->changes, path, "", "null");
+        add_setting_override(fitting->changes, path, "", "null");
         return;
     }
     for (const cJSON *option = options->child; option; option = option->next) {
         bool turns = cJSON_IsBool(option) && strcmp(path, "cluster.raft") == 0;
         if (is_reset_with(fitting->key, option->string))
-            fit_add(fitting->changes, path, option->string,
-                    !turns                 ? "null"
-                    : cJSON_IsTrue(option) ? "false"
-                                           : "true");
+            add_setting_override(fitting->changes, path, option->string,
+                                 !turns                 ? "null"
+                                 : cJSON_IsTrue(option) ? "false"
+                                                        : "true");
     }
 }
 
-static void change_preset(const struct fitting *fitting, const cJSON *options, const char *path)
+static void suggest_server_preset(const struct fitting *fitting, const cJSON *options,
+                                  const char *path)
 {
     const char *given = cJSON_GetStringValue(json_member(options, "preset"));
     if (given && preset_find(given) != preset_find(fitting->server->preset))
-        fit_add(fitting->changes, path, "preset", fitting->server->preset);
+        add_setting_override(fitting->changes, path, "preset", fitting->server->preset);
 }
 
 typedef void options_visitor(const struct fitting *fitting, const cJSON *options, const char *path);
 
-/* Visits the options of single nodes and those that items set. */
+/* Calls `visit` for each per-node object in cluster.overrides, and for the "set" object of each
+ * timeline or chaos entry. */
 static void visit_overrides(const struct fitting *fitting, const cJSON *root,
                             options_visitor *visit)
 {
@@ -87,25 +91,25 @@ static void visit_overrides(const struct fitting *fitting, const cJSON *root,
     text_close(&path);
 }
 
-/* Tries the smallest change first. The caller checks the scenario again, and calls this for the
- * next change if needed. */
-void fit_option(const struct server *server, const cJSON *root, const char *key,
-                struct text *changes)
+/* Suggests overrides that make the option `key` acceptable to the server. Each call makes only the
+ * smallest change that is left; the caller checks the scenario again and calls again if needed. */
+void suggest_option_overrides(const struct server *server, const cJSON *root, const char *key,
+                              struct text *changes)
 {
     const struct fitting fitting = {server, key, changes};
     const cJSON *raft = json_member(json_member(root, "cluster"), "raft");
     const char *preset = raft ? cJSON_GetStringValue(json_member(raft, "preset")) : NULL;
     const size_t before = changes->count;
-    if (!is_option(key))
+    if (!is_raft_option(key))
         return;
     if (*server->preset && !preset)
-        fit_add(changes, "cluster.raft", "preset", server->preset);
+        add_setting_override(changes, "cluster.raft", "preset", server->preset);
     if (changes->count == before)
-        visit_overrides(&fitting, root, reset_option);
+        visit_overrides(&fitting, root, suggest_option_reset);
     if (changes->count == before && raft)
-        reset_option(&fitting, raft, "cluster.raft");
+        suggest_option_reset(&fitting, raft, "cluster.raft");
     if (changes->count == before && *server->preset) {
-        change_preset(&fitting, raft, "cluster.raft");
-        visit_overrides(&fitting, root, change_preset);
+        suggest_server_preset(&fitting, raft, "cluster.raft");
+        visit_overrides(&fitting, root, suggest_server_preset);
     }
 }

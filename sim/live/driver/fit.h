@@ -6,10 +6,11 @@
 #include "sim/live/servers/system.h"
 
 /* Appends PATH.KEY=VALUE (PATH=VALUE if `key` is empty) and a zero byte to `changes`. */
-void fit_add(struct text *changes, const char *path, const char *key, const char *value);
+void add_setting_override(struct text *changes, const char *path, const char *key,
+                          const char *value);
 /* Appends the changes that reset the `raft` option `key` to the server's own value, wherever `root`
  * sets it. Appends nothing if there is no such option, or nothing is left to change. */
-void fit_option(const struct server *server, const struct cJSON *root, const char *key,
-                struct text *changes);
+void suggest_option_overrides(const struct server *server, const struct cJSON *root,
+                              const char *key, struct text *changes);
 
 #endif

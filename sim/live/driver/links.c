@@ -7,6 +7,7 @@ static uint64_t combined_loss(uint64_t a, uint64_t b)
     return a == 0 || b == 0 ? a + b : a + ((UINT64_MAX - a) >> 32) * (b >> 32);
 }
 
+/* Returns false if the link already has LINK_DELAYS_MAX delays. */
 static bool add_delay(struct lab_link *link, const struct distribution *delay)
 {
     size_t count = 0;
@@ -18,9 +19,11 @@ static bool add_delay(struct lab_link *link, const struct distribution *delay)
     return true;
 }
 
-/* Applies the active actions to the link. Returns the reason (enum disconnect) for which the sender
- * must make its own dials fail, if any. */
-static uint8_t apply_deeds(struct live *live, struct lab_link *link, uint32_t from, uint32_t to)
+/* Applies the active network faults to the link. Some dial failures, such as a bad certificate,
+ * must be produced by the sending node itself. Returns such a failure (enum disconnect), or
+ * DISCONNECT_NONE. */
+static uint8_t apply_link_faults(struct live *live, struct lab_link *link, uint32_t from,
+                                 uint32_t to)
 {
     const struct cluster_state *cluster = &live->world->state;
     uint8_t spoiled = DISCONNECT_NONE;
@@ -59,7 +62,7 @@ static void configure_node_link(struct live *live, struct lab_link *link, uint32
     link->bandwidth = class->bandwidth;
     if (world->state.cuts[at] > 0)
         link->packets = world->resets[at] == world->state.cuts[at] ? LINK_RESETS : LINK_DROPS;
-    uint8_t spoiled = apply_deeds(live, link, from, to);
+    uint8_t spoiled = apply_link_faults(live, link, from, to);
     if (spoiled == live->deployment.spoiled[from][to])
         return;
     live->deployment.spoiled[from][to] = spoiled;
@@ -73,8 +76,9 @@ static bool is_unpowered(const struct world *world, uint32_t host)
     return host <= world->state.node_count && world->nodes[host].unpowered > 0;
 }
 
-/* The scenario's clients have the network's latency and none of its faults, as in the simulation.
- * raftsim's own client has neither. */
+/* Applies the current delays and faults to all links. As in the simulation, links to the scenario's
+ * clients get the network's latency but none of its faults. Links to raftsim's own probing client
+ * get neither. */
 void links_update(struct live *live)
 {
     const struct scenario *scenario = live->world->state.scenario;

@@ -5,8 +5,9 @@
 #include "sim/base/stopwatch.h"
 #include "sim/live/driver/parts.h"
 
-/* A run is spoiled if the machine is later than the shortest election timeout divided by these: by
- * OFTEN_LATE at the 99th percentile, or by ONCE_LATE even once. */
+/* A run's timings are marked unreliable if the 99th percentile of the scheduling delay exceeds
+ * timeout / OFTEN_LATE, or if any single delay exceeds timeout / ONCE_LATE. `timeout` is the
+ * shortest election timeout. */
 enum { OFTEN_LATE = 50, ONCE_LATE = 4 };
 #define GATE_POLL_NS (50 * NS_PER_MS)
 
@@ -25,6 +26,7 @@ struct live *live_new(const struct live_plan *plan)
 
 /* ---- opening ---- */
 
+/* Returns the KNOWS_* flags for what raftsim can observe of this server. */
 static uint32_t observable_flags(const struct server *server)
 {
     uint32_t knows = KNOWS_START | (server->system->shows_grants ? KNOWS_GRANTS : 0) |
@@ -41,7 +43,7 @@ static uint32_t count_hosts(const struct server *server, const struct scenario *
     return scenario->node_count + scenario->client_count + !server->system->shows_commits;
 }
 
-static bool has_delays(const struct scenario *scenario)
+static bool has_network_delays(const struct scenario *scenario)
 {
     bool any = scenario->any_bandwidth;
     for (uint32_t i = 0; i < scenario->class_count; i++)
@@ -53,9 +55,10 @@ static bool has_delays(const struct scenario *scenario)
     return any;
 }
 
-/* The clock stays at 0 during the warm-up, so an election that begins then cannot be timed. */
-static void observe_campaign(void *state, const struct cluster_state *cluster,
-                             const struct record *record)
+/* If an election begins during the warm-up, marks the startup time as unknown: the run's clock is
+ * still stopped at 0, so the election cannot be timed. */
+static void detect_warm_up_election(void *state, const struct cluster_state *cluster,
+                                    const struct record *record)
 {
     struct live *live = state;
     (void)cluster, (void)record;
@@ -74,25 +77,27 @@ static struct cluster_state *open_run(void *self, const struct scenario *scenari
     world->state.knows = observable_flags(server);
     world_open(world, scenario, seed);
     cluster_subscribe(&world->state, KINDS(RECORD_CAMPAIGN),
-                      (struct subscription){.observe = observe_campaign, .state = live});
+                      (struct subscription){.observe = detect_warm_up_election, .state = live});
     cluster_subscribe(&world->state, KINDS(RECORD_SERVING, RECORD_EFFECTIVE),
                       (struct subscription){.observe = clients_observe_leader, .state = live});
-    measure_times(live);
-    live->lab = lab_open(&(struct lab_plan){.seed = seed,
-                                            .data = live->plan.data,
-                                            .host_count = live->host_count,
-                                            .delays = has_delays(scenario),
-                                            .holds_syncs = must_hold_syncs(&live->plan, scenario),
-                                            .buffer_bytes = scenario->buffer_bytes},
-                         &live->facts.failure);
-    live->deployment = (struct deployment){.server = server,
-                                           .scenario = scenario,
-                                           .lab = live->lab,
-                                           .seed = seed,
-                                           .holds_syncs = must_hold_syncs(&live->plan, scenario),
-                                           .state = allocate(1, server->system->state_size),
-                                           .emit = server_apply_record,
-                                           .context = live};
+    start_measuring_process_times(live);
+    live->lab =
+        lab_open(&(struct lab_plan){.seed = seed,
+                                    .data = live->plan.data,
+                                    .host_count = live->host_count,
+                                    .delays = has_network_delays(scenario),
+                                    .holds_syncs = must_intercept_syncs(&live->plan, scenario),
+                                    .buffer_bytes = scenario->buffer_bytes},
+                 &live->facts.failure);
+    live->deployment =
+        (struct deployment){.server = server,
+                            .scenario = scenario,
+                            .lab = live->lab,
+                            .seed = seed,
+                            .holds_syncs = must_intercept_syncs(&live->plan, scenario),
+                            .state = allocate(1, server->system->state_size),
+                            .emit = server_apply_record,
+                            .context = live};
     if (!live->lab)
         live_fail(live, 0);
     return &world->state;
@@ -102,16 +107,16 @@ static void begin_run(void *self)
 {
     struct live *live = self;
     world_begin(live->world);
-    /* This alarm keeps the event queue from running empty. */
+    /* Schedule an event at the end of the run, so that the event queue is never empty. */
     cluster_alarm(&live->world->state, live->world->state.end_ns);
     live->opened_ns = wall_ns();
 }
 
 /* ---- steps ---- */
 
-/* Starts the clock once plan.may_begin allows it. Until then, keeps reading the output of the
- * processes. */
-static void begin_when_allowed(struct live *live)
+/* Starts the run's clock if the caller's may_begin callback allows it. Otherwise waits briefly for
+ * process output and handles it. */
+static void start_clock_when_allowed(struct live *live)
 {
     if (live->plan.may_begin && !live->plan.may_begin(live->plan.gate)) {
         struct lab_event event = lab_wait(live->lab, wall_ns() + GATE_POLL_NS);
@@ -121,17 +126,17 @@ static void begin_when_allowed(struct live *live)
     live->zero_ns = wall_ns();
     live->facts.warm_up_ns = live->zero_ns - live->opened_ns;
     lab_lateness(live->lab);
-    partitions_begin(live);
+    partitions_start_clients(live);
 }
 
 /* Handles one event of the warm-up. Real servers need seconds to start, which no scenario allows
  * for, so the clock stays at 0 until all initial processes are ready. */
-static void warm_up(struct live *live)
+static void step_warm_up(struct live *live)
 {
     uint32_t awaited = processes_next_to_start(live);
     const struct system *system = live->plan.server->system;
     if (!awaited && (!system->is_warm || system->is_warm(&live->deployment))) {
-        begin_when_allowed(live);
+        start_clock_when_allowed(live);
         return;
     }
     uint64_t limit_ns = system->start_ns;
@@ -149,9 +154,10 @@ static void warm_up(struct live *live)
     processes_handle_event(live, &event);
 }
 
-/* Runs the world's next event and applies it to links and processes. An action keeps its scheduled
- * time; if it took effect much later, the delay is recorded as a stall. */
-static enum run_end step_world(struct live *live)
+/* Runs the next scheduled event, then updates the real links and processes to match. The trace
+ * shows the event at its scheduled time; if it took effect much later, the delay is recorded as a
+ * stall of the machine. */
+static enum run_end run_scheduled_event(struct live *live)
 {
     enum run_end end = world_step(live->world);
     if (end != RUN_GOES_ON)
@@ -177,16 +183,17 @@ static void collect_stalls(struct live *live)
                                          stall.to_ns - zero_ns});
 }
 
-static bool is_action(const struct event *event)
+static bool is_action_event(const struct event *event)
 {
     return event &&
            (event->kind == EVENT_BEGIN || event->kind == EVENT_END || event->kind == EVENT_DEED);
 }
 
-/* Handles the next event of the world or the lab. When raftsim is late, output keeps the time at
- * which it was written, so overdue events of the world go first. An overdue action is the
- * exception: it has not taken effect yet, so all output so far precedes it. */
-static enum run_end step(void *self)
+/* Handles whichever comes first: a scheduled event, or output from a process. If raftsim is running
+ * late, an overdue event goes before any output that was written after it was due. An overdue
+ * action, such as a fault, is the exception: it has not taken effect yet, so all output so far goes
+ * first. */
+static enum run_end step_run(void *self)
 {
     struct live *live = self;
     struct cluster_state *cluster = &live->world->state;
@@ -195,20 +202,20 @@ static enum run_end step(void *self)
     again_ns = min_u64(again_ns, servers_end_transfers(live));
     uint64_t next_ns = min_u64(queue_next_ns(&live->world->queue), cluster->end_ns);
     if (live->world->stream.stopped || (!live->zero_ns && next_ns == 0))
-        return step_world(live);
+        return run_scheduled_event(live);
     collect_stalls(live);
     if (!live->zero_ns) {
-        warm_up(live);
+        step_warm_up(live);
         return RUN_GOES_ON;
     }
-    uint64_t due_ns = min_u64(next_ns, min_u64(again_ns, clients_probe(live)));
+    uint64_t due_ns = min_u64(next_ns, min_u64(again_ns, clients_probe_new_leader(live)));
     uint64_t until_ns = min_u64(processes_update(live), live->zero_ns + due_ns);
     bool world_is_next = until_ns == live->zero_ns + next_ns;
-    struct lab_event event = world_is_next && is_action(queue_peek(&live->world->queue))
+    struct lab_event event = world_is_next && is_action_event(queue_peek(&live->world->queue))
                                  ? lab_wait(live->lab, until_ns)
-                                 : lab_wait_strictly(live->lab, until_ns);
+                                 : lab_wait_no_later_than(live->lab, until_ns);
     if (event.kind == LAB_TIME && world_is_next)
-        return step_world(live);
+        return run_scheduled_event(live);
     uint64_t at_ns = event.kind == LAB_TIME ? until_ns : max_u64(event.at_ns, live->zero_ns);
     cluster->now_ns = max_u64(cluster->now_ns, min_u64(at_ns - live->zero_ns, next_ns));
     processes_handle_event(live, &event);
@@ -217,7 +224,7 @@ static enum run_end step(void *self)
 
 struct driver live_driver(struct live *live)
 {
-    return (struct driver){.self = live, .open = open_run, .begin = begin_run, .step = step};
+    return (struct driver){.self = live, .open = open_run, .begin = begin_run, .step = step_run};
 }
 
 /* ---- the end ---- */

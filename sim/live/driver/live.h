@@ -1,6 +1,7 @@
-/* Runs a scenario on real processes; this is the second driver, besides the simulation. The world
- * still schedules the scenario's actions and clients, but by the real clock. This folder applies
- * the world's state to processes and links, and turns what the processes report into records. */
+/* Runs a scenario on real processes instead of simulated nodes. The simulator's `struct world`
+ * still schedules the scenario's actions and clients, but by the real clock. This folder makes the
+ * real processes and links match the world's state, and turns what the processes report into trace
+ * events. */
 #ifndef SIM_LIVE_DRIVER_LIVE_H
 #define SIM_LIVE_DRIVER_LIVE_H
 
@@ -16,7 +17,7 @@ struct live;
 struct live *live_new(const struct live_plan *plan);
 /* Returns the driver. It ends the run at once after an error or Ctrl-C. */
 struct driver live_driver(struct live *live);
-/* Kills all processes. The facts and the driver's state last until live_free. */
+/* Kills all processes and returns the run's results, which stay valid until live_free. */
 const struct live_facts *live_finish(struct live *live);
 void live_free(struct live *live);
 

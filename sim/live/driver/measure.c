@@ -6,7 +6,8 @@
 #include "sim/cluster/world/net.h"
 #include "sim/live/driver/parts.h"
 
-/* A network delay that varies by more than this would hide the time of a step. */
+/* The time of a Raft step is measured only on links with at most this much jitter; more would hide
+ * it. */
 #define JITTER_MAX_NS (2 * NS_PER_MS)
 
 /* ---- steps ---- */
@@ -22,7 +23,7 @@ static bool has_steady_latency(const struct world *world, uint32_t from, uint32_
 
 /* Returns true if a fault that could delay a vote has been in effect since `from_ns`. A node that
  * is down or paused the whole time does not count, because it simply does not vote. */
-static bool was_disturbed(const struct cluster_state *cluster, uint64_t from_ns)
+static bool had_vote_delaying_fault(const struct cluster_state *cluster, uint64_t from_ns)
 {
     for (uint32_t i = 0; i < cluster->deed_count; i++) {
         const struct deed *deed = &cluster->deeds[i];
@@ -35,14 +36,14 @@ static bool was_disturbed(const struct cluster_state *cluster, uint64_t from_ns)
     return false;
 }
 
-/* Samples the step time from the election that `id` has just won. The voting takes one round trip
- * and two steps, the voter's and the candidate's. Rounds that waited for a disk give no sample,
- * because syncs would be counted too. */
+/* Estimates how long a node takes to process a message, from the election that `id` has just won.
+ * Voting takes one round trip plus two such steps, the voter's and the candidate's. No sample is
+ * taken if disk syncs or faults may have added time. */
 static void sample_step_time(struct live *live, uint32_t id, uint64_t from_ns)
 {
     const struct cluster_state *cluster = &live->world->state;
     if (!from_ns || live->plan.data || distribution_high(&cluster->scenario->fsync) > 0 ||
-        was_disturbed(cluster, from_ns))
+        had_vote_delaying_fault(cluster, from_ns))
         return;
     uint64_t trips_ns[LAB_HOSTS_MAX];
     uint32_t count = 0, needed = raft_set_count(&cluster->members.voters) / 2;
@@ -74,16 +75,16 @@ static void sample_start_time(struct live *live, uint32_t id)
                   wall_ns() - live->processes[id].launched_ns);
 }
 
-/* Takes the time samples from the records. The simulation models a hand-over separately, so a
- * shutdown is timed from the hand-over's end: when the broker is fenced and the old leader knows
- * the next one. */
-static void sample_times(void *state, const struct cluster_state *cluster,
-                         const struct record *record)
+/* Measures step, start and shutdown times from trace events. A shutdown is timed from the end of
+ * the leadership hand-over, because the simulation models the hand-over separately. The hand-over
+ * ends when the broker is fenced and the old leader knows its successor. */
+static void sample_process_times(void *state, const struct cluster_state *cluster,
+                                 const struct record *record)
 {
     struct live *live = state;
     uint32_t id = record->kind == RECORD_BROKER_FENCED ? record->peer : record->node;
     struct node_process *process = &live->processes[id];
-    /* The last campaign before a victory is the real vote, not the pre-vote. */
+    /* Keep only the latest campaign's time, so that the real vote is timed, not the pre-vote. */
     if (record->kind == RECORD_CAMPAIGN) {
         process->campaigned_ns = cluster->now_ns;
     } else if (record->kind == RECORD_BECAME_LEADER) {
@@ -98,10 +99,10 @@ static void sample_times(void *state, const struct cluster_state *cluster,
     }
 }
 
-void measure_times(struct live *live)
+void start_measuring_process_times(struct live *live)
 {
     cluster_subscribe(&live->world->state,
                       KINDS(RECORD_CAMPAIGN, RECORD_BECAME_LEADER, RECORD_STARTED, RECORD_CRASHED,
                             RECORD_BROKER_FENCED, RECORD_FOLLOWS),
-                      (struct subscription){.observe = sample_times, .state = live});
+                      (struct subscription){.observe = sample_process_times, .state = live});
 }

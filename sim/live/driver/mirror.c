@@ -1,5 +1,6 @@
-/* Implements the mirror, a backend that represents a real node in the world, and updates it from
- * the reports of built-in nodes. */
+/* A mirror is a copy of a real node's Raft state, which the simulator reads as if it were a Raft
+ * backend. This file implements that backend, and updates mirrors from the reports of built-in
+ * nodes. */
 #include <inttypes.h>
 
 #include "sim/cluster/calls.h"
@@ -32,9 +33,10 @@ static void *open_mirror(void *memory, const struct raft_config *config,
     return &live->mirrors[config->id];
 }
 
-/* RAFT_RECEIVE stands for a step that the process has already taken, and only outputs its notes.
- * Inputs from the scenario are forwarded to the process. */
-static void step(void *self, const struct raft_input *input, struct raft_output *output)
+/* Implements the backend's step. mirror_publish passes RAFT_RECEIVE for a step that the real
+ * process has already taken, so only that step's notes are output. Inputs from the scenario, such
+ * as a leadership transfer, are forwarded to the process. */
+static void step_mirror(void *self, const struct raft_input *input, struct raft_output *output)
 {
     struct mirror *mirror = self;
     const struct system *system = mirror->live->plan.server->system;
@@ -52,12 +54,12 @@ static void step(void *self, const struct raft_input *input, struct raft_output 
                                                 .value = input->value});
 }
 
-static const struct raft_view *view(const void *self)
+static const struct raft_view *mirror_view(const void *self)
 {
     return &((const struct mirror *)self)->view;
 }
 
-static struct raft_entry entry(const void *self, uint64_t index)
+static struct raft_entry mirror_entry(const void *self, uint64_t index)
 {
     const struct mirror *mirror = self;
     if (index == 0)
@@ -80,9 +82,9 @@ struct raft_backend mirror_backend(struct live *live)
                                                                       : server->system->name,
                                  .context = live,
                                  .open = open_mirror,
-                                 .step = step,
-                                 .view = view,
-                                 .entry = entry,
+                                 .step = step_mirror,
+                                 .view = mirror_view,
+                                 .entry = mirror_entry,
                                  .close = close_mirror};
 }
 
@@ -96,7 +98,7 @@ void mirror_publish(struct mirror *mirror, const struct raft_note *notes, uint32
 
 /* ---- the log and its file ---- */
 
-static bool same_entry(struct raft_entry a, struct raft_entry b)
+static bool is_same_entry(struct raft_entry a, struct raft_entry b)
 {
     return a.term == b.term && a.id == b.id;
 }
@@ -107,14 +109,14 @@ static void store_entries(struct mirror *mirror, const struct member_entries *en
                             sizeof *mirror->log);
     for (uint64_t i = 0, index = entries->from; i < entries->count; i++, index++) {
         bool differs =
-            index <= mirror->view.last && !same_entry(mirror->log[index - 1], entries->items[i]);
+            index <= mirror->view.last && !is_same_entry(mirror->log[index - 1], entries->items[i]);
         if (differs && (!mirror->rewritten_from || index < mirror->rewritten_from))
             mirror->rewritten_from = index;
         mirror->log[index - 1] = entries->items[i];
     }
 }
 
-void mirror_forget_writes(struct mirror *mirror)
+void mirror_drop_pending_writes(struct mirror *mirror)
 {
     struct disk *disk = &node_of(mirror)->state.disk;
     mirror->untouched = disk->durable.count;
@@ -123,14 +125,15 @@ void mirror_forget_writes(struct mirror *mirror)
             mirror->untouched = min_u64(mirror->untouched, disk->queue[disk->head].write.from - 1);
 }
 
-/* Checks that the file holds everything that its node had reported as durable. It may hold more. */
+/* Checks that a restarted node's log file still holds everything that the node had reported as
+ * durable. It may hold more. */
 static void check_durability(const struct mirror *mirror, const struct raft_view *file)
 {
     const struct cluster_state *cluster = &mirror->live->world->state;
     const struct raft_durable *durable = &cluster->nodes[mirror->id]->disk.durable;
     uint64_t required = min_u64(mirror->untouched, durable->count), found = 0;
     while (found < min_u64(required, file->last) &&
-           same_entry(mirror->log[found], durable->entries[found]))
+           is_same_entry(mirror->log[found], durable->entries[found]))
         found++;
     bool forgot_vote = file->term < durable->term || (file->term == durable->term &&
                                                       durable->vote && file->vote != durable->vote);
@@ -151,7 +154,9 @@ static void set_view(struct mirror *mirror, const struct raft_view *view)
     mirror->rewritten_from = 0;
 }
 
-static void handle_opened(struct mirror *mirror, const struct raft_view *file)
+/* Handles a built-in node's first report after a start: the state that it loaded from its log
+ * file. */
+static void handle_loaded_state(struct mirror *mirror, const struct raft_view *file)
 {
     struct disk *disk = &node_of(mirror)->state.disk;
     uint64_t lost_from = mirror->rewritten_from           ? mirror->rewritten_from
@@ -171,13 +176,14 @@ static void handle_opened(struct mirror *mirror, const struct raft_view *file)
                                           .entry_count = (uint32_t)file->last});
     set_view(mirror, file);
     mirror->view.changed_from = 0;
-    live_host_started(mirror->live, mirror->id);
+    live_mark_host_started(mirror->live, mirror->id);
 }
 
 /* ---- steps ---- */
 
 /* Completes the client's request for `command`, if that request was sent to this node. */
-static void answer_command(const struct mirror *mirror, uint64_t command, enum call_outcome outcome)
+static void complete_client_request(const struct mirror *mirror, uint64_t command,
+                                    enum call_outcome outcome)
 {
     struct world *world = mirror->live->world;
     if (world->state.calls && command > 0 && command <= world->state.commands &&
@@ -185,7 +191,7 @@ static void answer_command(const struct mirror *mirror, uint64_t command, enum c
         call_answered(world, command, outcome);
 }
 
-static void handle_step(struct mirror *mirror, const struct member_step *step)
+static void handle_step_report(struct mirror *mirror, const struct member_step *step)
 {
     struct live *live = mirror->live;
     set_view(mirror, &step->view);
@@ -197,7 +203,7 @@ static void handle_step(struct mirror *mirror, const struct member_step *step)
     }
 }
 
-static void handle_record(struct mirror *mirror, const struct record *record)
+static void handle_trace_event(struct mirror *mirror, const struct record *record)
 {
     struct live *live = mirror->live;
     if (record->kind == RECORD_DURABLE) {
@@ -209,11 +215,11 @@ static void handle_record(struct mirror *mirror, const struct record *record)
     world_emit(live->world, *record);
     if (record->kind == RECORD_APPLIED)
         for (uint64_t index = record->value; index < record->index; index++)
-            answer_command(mirror, mirror->log[index].id, CALL_OK);
+            complete_client_request(mirror, mirror->log[index].id, CALL_OK);
     else if (record->kind == RECORD_PROPOSAL_DROPPED)
-        answer_command(mirror, record->value, CALL_REFUSED);
+        complete_client_request(mirror, record->value, CALL_REFUSED);
     else if (record->kind == RECORD_DISCONNECTED && record->detail >= DISCONNECT_CERTIFICATE)
-        live_incident(live, record->node, record->peer, record->detail);
+        live_count_incident(live, record->node, record->peer, record->detail);
 }
 
 bool mirror_apply_report(struct mirror *mirror, const struct member_report *report)
@@ -226,13 +232,13 @@ bool mirror_apply_report(struct mirror *mirror, const struct member_report *repo
         store_entries(mirror, &report->entries);
         break;
     case MEMBER_OPENED:
-        handle_opened(mirror, &report->step.view);
+        handle_loaded_state(mirror, &report->step.view);
         break;
     case MEMBER_STEPPED:
-        handle_step(mirror, &report->step);
+        handle_step_report(mirror, &report->step);
         return !report->step.panicked;
     case MEMBER_RECORD:
-        handle_record(mirror, &report->record);
+        handle_trace_event(mirror, &report->record);
         break;
     }
     return true;

@@ -1,5 +1,5 @@
-/* Stores the partitions of real brokers and the records of real producers in the simulator's
- * structures, where the observers read them. */
+/* Copies the partition state of real brokers, and the Kafka records of real producers, into the
+ * simulator's structures, so that the same checks and metrics can read them. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,7 +8,7 @@
 #include "sim/cluster/brokers/broker.h"
 #include "sim/live/driver/parts.h"
 
-static void update_leadership(struct world *world, struct record record)
+static void update_partition_leadership(struct world *world, struct record record)
 {
     struct replica *replica = broker_replica(&world->state, record.node, (uint32_t)record.index);
     bool leads = record.kind == RECORD_PARTITION_LED;
@@ -45,14 +45,15 @@ void partitions_apply_record(struct live *live, struct record record)
     if (!live->world->state.brokers)
         return;
     if (record.kind == RECORD_PARTITION_LED || record.kind == RECORD_PARTITION_LEFT)
-        update_leadership(live->world, record);
+        update_partition_leadership(live->world, record);
     else if (record.kind == RECORD_PARTITION_CHANGED)
         apply_partition_change(live->world, record);
     else
         world_emit(live->world, record);
 }
 
-void partitions_answered(struct live *live, uint64_t number, enum call_outcome outcome)
+/* Stores the outcome of the producer's Kafka record `number`, and emits it as a trace event. */
+void partitions_record_outcome(struct live *live, uint64_t number, enum call_outcome outcome)
 {
     struct brokers *brokers = live->world->state.brokers;
     if (number < 1 || number > brokers->records.count)
@@ -67,7 +68,7 @@ void partitions_answered(struct live *live, uint64_t number, enum call_outcome o
                                .value = number});
 }
 
-void partitions_consumed(struct live *live, const char *words)
+void partitions_handle_consumed(struct live *live, const char *words)
 {
     const struct cluster_state *cluster = &live->world->state;
     char *rest;
@@ -84,7 +85,7 @@ static bool send_to_clients(struct live *live, const char *line)
     return lab_send(live->lab, live->world->state.node_count + 1, line, strlen(line));
 }
 
-void partitions_begin(struct live *live)
+void partitions_start_clients(struct live *live)
 {
     if (live->world->state.brokers)
         send_to_clients(live, "begin\n");
@@ -93,7 +94,7 @@ void partitions_begin(struct live *live)
 /* ---- hooks ---- */
 
 /* Sends a producer's next record. The producer cycles through the partitions of its topic. */
-static void produce(struct world *world, struct event *event)
+static void produce_next_record(struct world *world, struct event *event)
 {
     struct live *live = world->processes->self;
     struct brokers *brokers = world->state.brokers;
@@ -123,7 +124,7 @@ static void produce(struct world *world, struct event *event)
     snprintf(line, sizeof line, "write %u %u %" PRIu64 " %u\n", number, partition, plan->bytes,
              client);
     if (!send_to_clients(live, line))
-        partitions_answered(live, number, CALL_REFUSED);
+        partitions_record_outcome(live, number, CALL_REFUSED);
 }
 
 static void start_broker(struct world *world, struct node *node)
@@ -136,9 +137,9 @@ static void stop_broker(struct world *world, struct node *node)
 {
     const struct replica_list *held = &world->state.brokers->items[node->state.id].held;
     for (size_t i = 0; i < held->count; i++)
-        update_leadership(world, (struct record){.kind = RECORD_PARTITION_LEFT,
-                                                 .node = node->state.id,
-                                                 .index = held->items[i]->partition});
+        update_partition_leadership(world, (struct record){.kind = RECORD_PARTITION_LEFT,
+                                                           .node = node->state.id,
+                                                           .index = held->items[i]->partition});
 }
 
 static void ignore_node_event(struct world *world, struct node *node)
@@ -151,8 +152,8 @@ static void ignore_wipe(struct world *world, uint32_t id)
     (void)world, (void)id;
 }
 
-/* The hooks that are left NULL are called only by simulated nodes, or for scenarios that
- * live_accepts refuses. */
+/* Some hooks are left NULL because a live run never calls them: they serve only simulated nodes, or
+ * scenarios that live_accepts refuses. */
 struct broker_hooks partitions_hooks(void)
 {
     return (struct broker_hooks){.open = broker_hooks.open,
@@ -160,7 +161,7 @@ struct broker_hooks partitions_hooks(void)
                                  .partition_leader = broker_hooks.partition_leader,
                                  .start = start_broker,
                                  .stop = stop_broker,
-                                 .event = produce,
+                                 .event = produce_next_record,
                                  .role = ignore_node_event,
                                  .stays = ignore_node_event,
                                  .wipe = ignore_wipe};

@@ -1,5 +1,5 @@
-/* Declares the functions that the driver's files share. Each file calls only the files that are
- * listed after it, and state.h. */
+/* Declares the functions that the driver's files share. To avoid cycles, a file may call only the
+ * files listed below it here, and the functions in state.h. */
 #ifndef SIM_LIVE_DRIVER_PARTS_H
 #define SIM_LIVE_DRIVER_PARTS_H
 
@@ -7,8 +7,8 @@
 
 /* ---- process.c ---- */
 
-/* Starts, stops and resumes processes to match the world. Returns when to call it again, by
- * wall_ns, or NS_MAX if that is needed only after a change. */
+/* Starts, stops and resumes processes to match the state that the scenario has given each node.
+ * Returns the wall_ns time at which to call it again, or NS_MAX if no launch is scheduled. */
 uint64_t processes_update(struct live *live);
 /* Returns the first host in start order that has not started yet, or 0 if all have. */
 uint32_t processes_next_to_start(const struct live *live);
@@ -20,8 +20,9 @@ struct short_text process_name(const struct live *live, uint32_t host);
 
 /* ---- measure.c ---- */
 
-/* Subscribes an observer that fills facts.times from the records of the run. */
-void measure_times(struct live *live);
+/* Starts measuring how long the processes take to step, start and stop. The samples go to
+ * facts.times. */
+void start_measuring_process_times(struct live *live);
 
 /* ---- links.c ---- */
 
@@ -31,7 +32,7 @@ void links_update(struct live *live);
 /* ---- disks.c ---- */
 
 /* Returns true if the driver must intercept and delay the nodes' syncs in this scenario. */
-bool must_hold_syncs(const struct live_plan *plan, const struct scenario *scenario);
+bool must_intercept_syncs(const struct live_plan *plan, const struct scenario *scenario);
 void disks_handle_sync(struct live *live, const struct lab_event *event);
 /* Releases the syncs that are due. Returns when to be called again, in the run's time. */
 uint64_t disks_release_due(struct live *live);
@@ -46,12 +47,14 @@ void clients_disconnect(struct live *live, uint32_t id);
 /* Tracks whether there is a working leader, from RECORD_SERVING and RECORD_EFFECTIVE. */
 void clients_observe_leader(void *self, const struct cluster_state *cluster,
                             const struct record *record);
-/* Sends a probe write to a new leader. Returns when to call it again, in run time, or NS_MAX. */
-uint64_t clients_probe(struct live *live);
+/* Sends a test write to a new leader to find out whether it commits. Returns the run time at which
+ * to call this again, or NS_MAX. */
+uint64_t clients_probe_new_leader(struct live *live);
 
 /* ---- server.c ---- */
 
-/* Applies a record that was parsed from a server's log. Implements deployment.emit. */
+/* Updates a node's mirror from a trace event that was parsed from a server's log. Implements
+ * deployment.emit. */
 void server_apply_record(void *live, struct record record);
 /* Ends the leadership transfers that have lasted an election timeout: a leader gives up then, but
  * etcd does not log it. Returns when to call it again, in run time. */
@@ -76,7 +79,7 @@ void members_record_denial(struct live *live, uint32_t id, const char *why);
 /* ---- mirror.c ---- */
 
 struct raft_backend mirror_backend(struct live *live);
-/* Passes the mirror's changed view and these notes to the world, which emits the records. */
+/* Makes the simulator emit trace events for the changes in the mirror's view, and for `notes`. */
 void mirror_publish(struct mirror *mirror, const struct raft_note *notes, uint32_t count);
 void mirror_send_order(struct live *live, uint32_t id, struct member_order order);
 /* Applies a built-in node's report. Returns false if its Raft has panicked; the caller must then
@@ -84,19 +87,19 @@ void mirror_send_order(struct live *live, uint32_t id, struct member_order order
 bool mirror_apply_report(struct mirror *mirror, const struct member_report *report);
 /* Drops the pending writes of a process that has ended. At the next start, its file will show which
  * of them became durable. */
-void mirror_forget_writes(struct mirror *mirror);
+void mirror_drop_pending_writes(struct mirror *mirror);
 
 /* ---- partitions.c ---- */
 
 /* Returns the broker hooks for a live run, in which the simulated brokers only store state and
  * never act. */
 struct broker_hooks partitions_hooks(void);
-/* Emits RECORD_CONSUMED. `words` is the rest of a "consumed" line: the record number and the
- * client. */
-void partitions_consumed(struct live *live, const char *words);
+/* Emits RECORD_CONSUMED for a client's line "consumed ID CLIENT". `words` is the "ID CLIENT" part;
+ * ID is the number of the Kafka record. */
+void partitions_handle_consumed(struct live *live, const char *words);
 /* Notifies the Kafka clients that the run has reached time 0. */
-void partitions_begin(struct live *live);
+void partitions_start_clients(struct live *live);
 void partitions_apply_record(struct live *live, struct record record);
-void partitions_answered(struct live *live, uint64_t number, enum call_outcome outcome);
+void partitions_record_outcome(struct live *live, uint64_t number, enum call_outcome outcome);
 
 #endif

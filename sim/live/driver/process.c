@@ -39,7 +39,7 @@ static bool needs_start(const struct live *live, uint32_t host)
 
 /* Returns the host's sort key in the start order. The node that starts first is more likely to
  * become the first leader, so the order is drawn from the seed. Clients come last. */
-static uint64_t start_order(const struct live *live, uint32_t host)
+static uint64_t start_order_key(const struct live *live, uint32_t host)
 {
     uint64_t key = rng_key(live->world->seed, RNG_START_ORDER, host, 0);
     return is_node(live, host) ? chance_draw(key, 0) : UINT64_MAX;
@@ -50,7 +50,7 @@ uint32_t processes_next_to_start(const struct live *live)
     uint32_t first = 0;
     for (uint32_t host = 1; host <= live->host_count; host++)
         if (needs_start(live, host) &&
-            (!first || start_order(live, host) < start_order(live, first)))
+            (!first || start_order_key(live, host) < start_order_key(live, first)))
             first = host;
     return first;
 }
@@ -65,7 +65,7 @@ static bool launch_node(struct live *live, const struct node *node)
                                                    error);
 }
 
-static void launch(struct live *live, uint32_t host)
+static void launch_process(struct live *live, uint32_t host)
 {
     struct node_process *process = &live->processes[host];
     uint32_t nodes = live->world->state.node_count;
@@ -80,9 +80,9 @@ static void launch(struct live *live, uint32_t host)
         live_fail(live, 0);
 }
 
-/* Launches the host if its time has come; otherwise returns that time. Servers that start together
- * tick together, and would split votes more often than in a real cluster. So each first waits for
- * the tick phase that the simulation draws. */
+/* Launches the host's process if it is due, and returns NS_MAX; otherwise returns when it is due.
+ * In the warm-up each server first waits a random fraction of a tick, as in the simulation. Servers
+ * that started together would tick together, and split votes more often than in a real cluster. */
 static uint64_t launch_when_due(struct live *live, uint32_t host)
 {
     struct node_process *process = &live->processes[host];
@@ -92,10 +92,11 @@ static uint64_t launch_when_due(struct live *live, uint32_t host)
             wall_ns() + (waits ? node_tick_phase(live->world, &live->world->nodes[host]) : 0);
     if (wall_ns() < process->launch_ns)
         return process->launch_ns;
-    launch(live, host);
+    launch_process(live, host);
     return NS_MAX;
 }
 
+/* Sends SIGTERM, SIGSTOP or SIGCONT if the scenario has stopped, paused or resumed the node. */
 static void signal_node(struct live *live, uint32_t id)
 {
     struct node_process *process = &live->processes[id];
@@ -111,8 +112,9 @@ static void signal_node(struct live *live, uint32_t id)
     }
 }
 
-/* In the warm-up most servers start one after another, because new etcd members that start together
- * wait a second for each other. Clients start once all nodes run. */
+/* Launches and signals processes to match the scenario's current state. In the warm-up most servers
+ * start one after another, because new etcd members that start together wait a second for each
+ * other. Clients start once all nodes run. */
 uint64_t processes_update(struct live *live)
 {
     const struct server *server = live->plan.server;
@@ -183,7 +185,7 @@ static struct short_text describe_exit(int status)
 
 /* Marks the node as down after SIGTERM has ended its process. If the `stop` action is already over,
  * the node restarts at once. */
-static void finish_stop(struct live *live, struct node *node)
+static void finish_graceful_stop(struct live *live, struct node *node)
 {
     bool returns = node->stops == 0;
     node->stops -= !returns;
@@ -203,7 +205,7 @@ static void record_unexpected_exit(struct live *live, const struct lab_event *ev
         text_add(&words, ": ");
         text_escape(&words, process->last_lines[(process->line_count - 1) % LAST_LINES]);
     }
-    struct live_incident *incident = live_incident(live, event->host, 0, DISCONNECT_NONE);
+    struct live_incident *incident = live_count_incident(live, event->host, 0, DISCONNECT_NONE);
     size_t size = words.count < sizeof incident->words ? words.count : sizeof incident->words - 3;
     while ((words.data[size] & 0xc0) == 0x80) /* do not cut within a UTF-8 character */
         size--;
@@ -231,10 +233,10 @@ static void handle_exit(struct live *live, const struct lab_event *event)
         live_fail(live, host);
         return;
     }
-    mirror_forget_writes(&live->mirrors[host]);
+    mirror_drop_pending_writes(&live->mirrors[host]);
     clients_disconnect(live, host);
     if (process->terminated)
-        finish_stop(live, &live->world->nodes[host]);
+        finish_graceful_stop(live, &live->world->nodes[host]);
     else if (!is_non_member(live, host))
         record_unexpected_exit(live, event);
     else if (live->world->nodes[host].state.running)
@@ -280,6 +282,6 @@ void process_kill(void *self, uint32_t id)
     drain_output(live);
     if (process->phase != PROCESS_NONE)
         process->phase = PROCESS_DIES;
-    mirror_forget_writes(&live->mirrors[id]);
+    mirror_drop_pending_writes(&live->mirrors[id]);
     clients_disconnect(live, id);
 }

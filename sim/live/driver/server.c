@@ -1,4 +1,5 @@
-/* Updates a real server's mirror from the records that were parsed from its log. */
+/* Updates a server's mirror (raftsim's copy of its Raft state) from the events parsed from its
+ * log. */
 #include "sim/live/driver/parts.h"
 
 static void enter_term(struct raft_view *view, uint64_t term)
@@ -26,7 +27,7 @@ static void handle_started(struct mirror *mirror, uint64_t term)
                                       .configured = mirror->view.configured};
     mirror->probe_ns = 0;
     mirror->takes_over = false;
-    live_host_started(live, mirror->id);
+    live_mark_host_started(live, mirror->id);
 }
 
 static void become_candidate(struct mirror *mirror, const struct record *record)
@@ -49,7 +50,7 @@ static void become_candidate(struct mirror *mirror, const struct record *record)
     mirror_publish(mirror, &note, 1);
 }
 
-static void lead(struct mirror *mirror, uint64_t term)
+static void become_leader(struct mirror *mirror, uint64_t term)
 {
     const struct live *live = mirror->live;
     enter_term(&mirror->view, term);
@@ -108,7 +109,7 @@ uint64_t servers_end_transfers(struct live *live)
     return next_ns;
 }
 
-/* Applies the records that do not announce a start or a new role. */
+/* Applies a parsed log event other than a start or a role change. */
 static void apply_other_record(struct mirror *mirror, struct record record)
 {
     struct raft_view *view = &mirror->view;
@@ -147,8 +148,10 @@ static void apply_other_record(struct mirror *mirror, struct record record)
     }
 }
 
-/* A role change is applied whatever its term is, so that the safety rules can see a term that goes
- * backwards. Other records may come from a peer's log and be out of date. */
+/* Applies a parsed log event to its node's mirror. A role change is applied even if its term is
+ * old, so that the safety checks can detect a term that goes backwards. Votes and reports of a
+ * leader are ignored if their term is old, because they may come from a peer's log and be out of
+ * date. */
 void server_apply_record(void *self, struct record record)
 {
     struct live *live = self;
@@ -166,7 +169,7 @@ void server_apply_record(void *self, struct record record)
     else if (record.kind == RECORD_BECAME_PRECANDIDATE || record.kind == RECORD_BECAME_CANDIDATE)
         become_candidate(mirror, &record);
     else if (record.kind == RECORD_BECAME_LEADER)
-        lead(mirror, record.term);
+        become_leader(mirror, record.term);
     else
         apply_other_record(mirror, record);
 }

@@ -16,8 +16,8 @@ void live_fail(struct live *live, uint32_t host)
     live->facts.failed = live->world->stream.stopped = true;
 }
 
-struct live_incident *live_incident(struct live *live, uint32_t node, uint32_t peer,
-                                    uint8_t refusal)
+struct live_incident *live_count_incident(struct live *live, uint32_t node, uint32_t peer,
+                                          uint8_t refusal)
 {
     struct live_facts *facts = &live->facts;
     struct live_incident *incident = facts->incidents;
@@ -42,7 +42,7 @@ struct live_incident *live_add_incident(struct live *live, const struct live_inc
     return added;
 }
 
-void live_host_started(struct live *live, uint32_t id)
+void live_mark_host_started(struct live *live, uint32_t id)
 {
     struct node_process *process = &live->processes[id];
     if (process->phase != PROCESS_STARTS)

@@ -1,4 +1,4 @@
-/* The state of a live run, and the changes to it that several parts of the driver make. */
+/* The state of a live run, and the functions on it that several of the driver's files need. */
 #ifndef SIM_LIVE_DRIVER_STATE_H
 #define SIM_LIVE_DRIVER_STATE_H
 
@@ -16,7 +16,8 @@ struct node_process {
     bool killed, terminated, stopped; /* whether it was sent SIGKILL, SIGTERM, SIGSTOP */
     uint64_t launch_ns;               /* when to launch it, by wall_ns; 0 if no launch is planned */
     uint64_t launched_ns;             /* when it was launched, by wall_ns */
-    /* When it last campaigned, and when it got SIGTERM or finished its hand-over. */
+    /* campaigned_ns is when it last campaigned. closes_ns is when its shutdown began: at SIGTERM,
+     * or at the end of its leadership hand-over. */
     uint64_t campaigned_ns, closes_ns;
     struct text line; /* the incomplete last line of its output */
     char last_lines[LAST_LINES][LAST_LINE_SIZE];
@@ -27,8 +28,8 @@ struct node_process {
  * runs. */
 enum joining { JOIN_NONE, JOIN_ADDED, JOIN_STARTS };
 
-/* The Raft state of a node, as far as its process has reported it. The world uses it as a
- * backend. */
+/* A copy of a node's Raft state, as far as its process has reported it. The simulator reads it in
+ * place of a Raft backend. */
 struct mirror {
     struct live *live;
     uint32_t id;
@@ -40,8 +41,8 @@ struct mirror {
     size_t log_room;
     uint64_t rewritten_from; /* the lowest index that differs from the log of `view`, or 0 */
     uint64_t untouched; /* the node's file must still hold the durable entries up to this index */
-    /* The next fields are for other servers. Their log entries are not visible, so `view` counts
-     * the writes that were sent to them. */
+    /* The next fields are for external servers. Their log entries are not visible, so the log
+     * indexes in `view` are estimated by counting the writes sent to them. */
     uint64_t committed_term; /* the last term in which it committed as the leader */
     uint64_t probe_ns;       /* when to send a write to see whether it commits; 0 for never */
     uint64_t transfer_ns;    /* when its latest transfer began */
@@ -98,14 +99,14 @@ struct live {
 /* Aborts the run; the caller has put the reason in facts.failure. The last output of `host` is
  * saved with it, unless `host` is 0. */
 void live_fail(struct live *live, uint32_t host);
-/* Counts an occurrence of the incident with this node, peer and refusal, and returns it. Adds the
- * incident if it is new. */
-struct live_incident *live_incident(struct live *live, uint32_t node, uint32_t peer,
-                                    uint8_t refusal);
+/* Finds or adds the incident with this node, peer and refusal reason, counts one occurrence, and
+ * returns the incident. */
+struct live_incident *live_count_incident(struct live *live, uint32_t node, uint32_t peer,
+                                          uint8_t refusal);
 /* Adds an incident whose first occurrence is now. */
 struct live_incident *live_add_incident(struct live *live, const struct live_incident *incident);
 /* Records that a node's Raft is running, or that a client is ready. */
-void live_host_started(struct live *live, uint32_t id);
+void live_mark_host_started(struct live *live, uint32_t id);
 /* Sends "write ID TARGET BYTES" to a client's process. Returns false if the line could not be
  * sent. */
 bool live_send_write(struct live *live, uint32_t client, uint64_t id, uint32_t target);

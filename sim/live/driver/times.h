@@ -5,7 +5,7 @@
 #include "sim/base/base.h"
 
 enum process_time {
-    TIME_STEP,        /* half of a round of voting, minus the network delay */
+    TIME_STEP,        /* processing one message: (voting time - round trip) / 2 */
     TIME_FIRST_START, /* from the launch of a node until its Raft runs */
     TIME_RESTART,     /* from when the scenario lets a node restart until its Raft runs */
     TIME_SHUTDOWN,    /* from SIGTERM, or the end of the hand-over, until the exit */
