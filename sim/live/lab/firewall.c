@@ -43,79 +43,81 @@ struct rule {
     enum link_block verdict;
 };
 
-static void put_number(struct netlink *batch, int type, uint32_t number)
+static void put_be32_attribute(struct netlink *batch, int type, uint32_t number)
 {
-    netlink_u32(batch, type, htonl(number));
+    netlink_put_u32(batch, type, htonl(number));
 }
 
-static void put_data(struct netlink *batch, int type, const void *bytes, size_t size)
+static void put_data_attribute(struct netlink *batch, int type, const void *bytes, size_t size)
 {
-    netlink_begin(batch, type);
+    netlink_begin_nested(batch, type);
     netlink_put(batch, NFTA_DATA_VALUE, bytes, size);
-    netlink_end(batch);
+    netlink_end_nested(batch);
 }
 
-static void mark_batch(struct netlink *batch, int mark)
+static void add_batch_delimiter(struct netlink *batch, int mark)
 {
     struct nfgenmsg header = {.res_id = htons(NFNL_SUBSYS_NFTABLES)};
-    netlink_message(batch, mark, 0, &header, sizeof header);
+    netlink_begin_message(batch, mark, 0, &header, sizeof header);
 }
 
 static void begin_command(struct netlink *batch, int command, int flags)
 {
     struct nfgenmsg header = {.nfgen_family = NFPROTO_IPV4};
-    netlink_message(batch, NFNL_SUBSYS_NFTABLES << 8 | command, flags, &header, sizeof header);
+    netlink_begin_message(batch, NFNL_SUBSYS_NFTABLES << 8 | command, flags, &header,
+                          sizeof header);
 }
 
 static void begin_expression(struct netlink *batch, const char *name)
 {
-    netlink_begin(batch, NFTA_LIST_ELEM);
-    netlink_string(batch, NFTA_EXPR_NAME, name);
-    netlink_begin(batch, NFTA_EXPR_DATA);
+    netlink_begin_nested(batch, NFTA_LIST_ELEM);
+    netlink_put_string(batch, NFTA_EXPR_NAME, name);
+    netlink_begin_nested(batch, NFTA_EXPR_DATA);
 }
 
 static void end_expression(struct netlink *batch)
 {
-    netlink_end(batch);
-    netlink_end(batch);
+    netlink_end_nested(batch);
+    netlink_end_nested(batch);
 }
 
-/* The expressions below work on one register. */
-static void load_header(struct netlink *batch, uint32_t header, uint32_t offset, uint32_t size)
+/* The nftables expressions below pass their values through one register, NFT_REG_1. */
+static void load_header_field(struct netlink *batch, uint32_t header, uint32_t offset,
+                              uint32_t size)
 {
     begin_expression(batch, "payload");
-    put_number(batch, NFTA_PAYLOAD_DREG, NFT_REG_1);
-    put_number(batch, NFTA_PAYLOAD_BASE, header);
-    put_number(batch, NFTA_PAYLOAD_OFFSET, offset);
-    put_number(batch, NFTA_PAYLOAD_LEN, size);
+    put_be32_attribute(batch, NFTA_PAYLOAD_DREG, NFT_REG_1);
+    put_be32_attribute(batch, NFTA_PAYLOAD_BASE, header);
+    put_be32_attribute(batch, NFTA_PAYLOAD_OFFSET, offset);
+    put_be32_attribute(batch, NFTA_PAYLOAD_LEN, size);
     end_expression(batch);
 }
 
 static void load_random(struct netlink *batch)
 {
     begin_expression(batch, "meta");
-    put_number(batch, NFTA_META_DREG, NFT_REG_1);
-    put_number(batch, NFTA_META_KEY, NFT_META_PRANDOM);
+    put_be32_attribute(batch, NFTA_META_DREG, NFT_REG_1);
+    put_be32_attribute(batch, NFTA_META_KEY, NFT_META_PRANDOM);
     end_expression(batch);
 }
 
 static void apply_mask(struct netlink *batch, uint8_t mask)
 {
     begin_expression(batch, "bitwise");
-    put_number(batch, NFTA_BITWISE_SREG, NFT_REG_1);
-    put_number(batch, NFTA_BITWISE_DREG, NFT_REG_1);
-    put_number(batch, NFTA_BITWISE_LEN, 1);
-    put_data(batch, NFTA_BITWISE_MASK, &mask, 1);
-    put_data(batch, NFTA_BITWISE_XOR, &(uint8_t){0}, 1);
+    put_be32_attribute(batch, NFTA_BITWISE_SREG, NFT_REG_1);
+    put_be32_attribute(batch, NFTA_BITWISE_DREG, NFT_REG_1);
+    put_be32_attribute(batch, NFTA_BITWISE_LEN, 1);
+    put_data_attribute(batch, NFTA_BITWISE_MASK, &mask, 1);
+    put_data_attribute(batch, NFTA_BITWISE_XOR, &(uint8_t){0}, 1);
     end_expression(batch);
 }
 
 static void add_comparison(struct netlink *batch, uint32_t relation, const void *bytes, size_t size)
 {
     begin_expression(batch, "cmp");
-    put_number(batch, NFTA_CMP_SREG, NFT_REG_1);
-    put_number(batch, NFTA_CMP_OP, relation);
-    put_data(batch, NFTA_CMP_DATA, bytes, size);
+    put_be32_attribute(batch, NFTA_CMP_SREG, NFT_REG_1);
+    put_be32_attribute(batch, NFTA_CMP_OP, relation);
+    put_data_attribute(batch, NFTA_CMP_DATA, bytes, size);
     end_expression(batch);
 }
 
@@ -123,15 +125,15 @@ static void add_verdict(struct netlink *batch, enum link_block verdict)
 {
     if (verdict == LINK_RESETS) { /* packets other than TCP are just dropped */
         begin_expression(batch, "reject");
-        put_number(batch, NFTA_REJECT_TYPE, NFT_REJECT_TCP_RST);
+        put_be32_attribute(batch, NFTA_REJECT_TYPE, NFT_REJECT_TCP_RST);
     } else {
         begin_expression(batch, "immediate");
-        put_number(batch, NFTA_IMMEDIATE_DREG, NFT_REG_VERDICT);
-        netlink_begin(batch, NFTA_IMMEDIATE_DATA);
-        netlink_begin(batch, NFTA_DATA_VERDICT);
-        put_number(batch, NFTA_VERDICT_CODE, verdict == LINK_DROPS ? NF_DROP : NF_ACCEPT);
-        netlink_end(batch);
-        netlink_end(batch);
+        put_be32_attribute(batch, NFTA_IMMEDIATE_DREG, NFT_REG_VERDICT);
+        netlink_begin_nested(batch, NFTA_IMMEDIATE_DATA);
+        netlink_begin_nested(batch, NFTA_DATA_VERDICT);
+        put_be32_attribute(batch, NFTA_VERDICT_CODE, verdict == LINK_DROPS ? NF_DROP : NF_ACCEPT);
+        netlink_end_nested(batch);
+        netlink_end_nested(batch);
     }
     end_expression(batch);
 }
@@ -139,21 +141,22 @@ static void add_verdict(struct netlink *batch, enum link_block verdict)
 static void begin_rule(struct netlink *batch, int command, int flags)
 {
     begin_command(batch, command, flags);
-    netlink_string(batch, NFTA_RULE_TABLE, TABLE);
-    netlink_string(batch, NFTA_RULE_CHAIN, CHAIN);
+    netlink_put_string(batch, NFTA_RULE_TABLE, TABLE);
+    netlink_put_string(batch, NFTA_RULE_CHAIN, CHAIN);
 }
 
 static void add_rule(struct netlink *batch, struct rule rule)
 {
     uint32_t addresses[] = {htonl(LAB_SUBNET + rule.from), htonl(LAB_SUBNET + rule.to)};
     begin_rule(batch, NFT_MSG_NEWRULE, NLM_F_CREATE | NLM_F_APPEND);
-    netlink_begin(batch, NFTA_RULE_EXPRESSIONS);
-    load_header(batch, NFT_PAYLOAD_NETWORK_HEADER, offsetof(struct iphdr, saddr), sizeof addresses);
+    netlink_begin_nested(batch, NFTA_RULE_EXPRESSIONS);
+    load_header_field(batch, NFT_PAYLOAD_NETWORK_HEADER, offsetof(struct iphdr, saddr),
+                      sizeof addresses);
     add_comparison(batch, NFT_CMP_EQ, addresses, sizeof addresses);
     if (rule.flag_mask) {
-        load_header(batch, NFT_PAYLOAD_NETWORK_HEADER, offsetof(struct iphdr, protocol), 1);
+        load_header_field(batch, NFT_PAYLOAD_NETWORK_HEADER, offsetof(struct iphdr, protocol), 1);
         add_comparison(batch, NFT_CMP_EQ, &(uint8_t){IPPROTO_TCP}, 1);
-        load_header(batch, NFT_PAYLOAD_TRANSPORT_HEADER, TCP_FLAGS_OFFSET, 1);
+        load_header_field(batch, NFT_PAYLOAD_TRANSPORT_HEADER, TCP_FLAGS_OFFSET, 1);
         apply_mask(batch, rule.flag_mask);
         add_comparison(batch, NFT_CMP_EQ, &rule.flags, 1);
     }
@@ -162,11 +165,12 @@ static void add_rule(struct netlink *batch, struct rule rule)
         add_comparison(batch, NFT_CMP_LTE, &(uint32_t){htonl(rule.share)}, sizeof rule.share);
     }
     add_verdict(batch, rule.verdict);
-    netlink_end(batch);
+    netlink_end_nested(batch);
 }
 
-static void add_link(struct netlink *batch, uint32_t from, uint32_t to, const struct lab_link *link,
-                     const struct lab_link *back)
+/* Adds the rules for the packets from `from` to `to`. `back` is the opposite direction's link. */
+static void add_link_rules(struct netlink *batch, uint32_t from, uint32_t to,
+                           const struct lab_link *link, const struct lab_link *back)
 {
     uint32_t loss = (uint32_t)(link->loss >> 32);
     /* Let the resets that reject the opposite direction pass, even if this link is cut. */
@@ -182,7 +186,7 @@ static void add_link(struct netlink *batch, uint32_t from, uint32_t to, const st
         add_rule(batch, (struct rule){from, to, TH_SYN | TH_ACK, TH_SYN, 0, link->dials});
 }
 
-static bool firewall_error(struct error *error)
+static bool set_firewall_error(struct error *error)
 {
     return refuse(error, "cannot configure the private network's firewall (%s): %s",
                   strerror(errno),
@@ -194,18 +198,19 @@ bool firewall_set(struct firewall *firewall, const struct lab_link *links, struc
 {
     struct netlink batch = {0};
     uint32_t width = firewall->host_count + 1;
-    mark_batch(&batch, NFNL_MSG_BATCH_BEGIN);
+    add_batch_delimiter(&batch, NFNL_MSG_BATCH_BEGIN);
     begin_rule(&batch, NFT_MSG_DELRULE, 0); /* deletes all rules of the chain */
     for (uint32_t from = 1; from < width; from++)
         for (uint32_t to = 1; to < width; to++)
             if (from != to)
-                add_link(&batch, from, to, &links[from * width + to], &links[to * width + from]);
-    mark_batch(&batch, NFNL_MSG_BATCH_END);
+                add_link_rules(&batch, from, to, &links[from * width + to],
+                               &links[to * width + from]);
+    add_batch_delimiter(&batch, NFNL_MSG_BATCH_END);
 
     bool same = batch.bytes.count == firewall->in_force.count &&
                 !memcmp(batch.bytes.data, firewall->in_force.data, batch.bytes.count);
     if (!same && !netlink_send(&batch, firewall->kernel)) {
-        firewall_error(error);
+        set_firewall_error(error);
         text_close(&batch.bytes);
         return false;
     }
@@ -217,19 +222,19 @@ bool firewall_set(struct firewall *firewall, const struct lab_link *links, struc
 static bool add_chain(int kernel, uint32_t hook)
 {
     struct netlink batch = {0};
-    mark_batch(&batch, NFNL_MSG_BATCH_BEGIN);
+    add_batch_delimiter(&batch, NFNL_MSG_BATCH_BEGIN);
     begin_command(&batch, NFT_MSG_NEWTABLE, NLM_F_CREATE);
-    netlink_string(&batch, NFTA_TABLE_NAME, TABLE);
+    netlink_put_string(&batch, NFTA_TABLE_NAME, TABLE);
     begin_command(&batch, NFT_MSG_NEWCHAIN, NLM_F_CREATE);
-    netlink_string(&batch, NFTA_CHAIN_TABLE, TABLE);
-    netlink_string(&batch, NFTA_CHAIN_NAME, CHAIN);
-    netlink_begin(&batch, NFTA_CHAIN_HOOK);
-    put_number(&batch, NFTA_HOOK_HOOKNUM, hook);
-    put_number(&batch, NFTA_HOOK_PRIORITY, 0);
-    netlink_end(&batch);
+    netlink_put_string(&batch, NFTA_CHAIN_TABLE, TABLE);
+    netlink_put_string(&batch, NFTA_CHAIN_NAME, CHAIN);
+    netlink_begin_nested(&batch, NFTA_CHAIN_HOOK);
+    put_be32_attribute(&batch, NFTA_HOOK_HOOKNUM, hook);
+    put_be32_attribute(&batch, NFTA_HOOK_PRIORITY, 0);
+    netlink_end_nested(&batch);
     /* This rule matches nothing. It loads the kernel's modules now, and not at the first fault. */
     add_rule(&batch, (struct rule){.verdict = LINK_RESETS});
-    mark_batch(&batch, NFNL_MSG_BATCH_END);
+    add_batch_delimiter(&batch, NFNL_MSG_BATCH_END);
     bool added = netlink_send(&batch, kernel);
     text_close(&batch.bytes);
     return added;
@@ -239,16 +244,17 @@ struct firewall *firewall_open(const struct lab_plan *plan, struct error *error)
 {
     int kernel = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_NETFILTER), size = BATCH_MAX;
     if (kernel < 0) {
-        firewall_error(error);
+        set_firewall_error(error);
         return NULL;
     }
     setsockopt(kernel, SOL_SOCKET, SO_SNDBUF, &size, sizeof size);
     struct firewall *firewall = allocate(1, sizeof *firewall);
     *firewall = (struct firewall){.kernel = kernel, .host_count = plan->host_count};
-    /* Packets from the relay count as the hub's own output, not as forwarded. */
+    /* With delays, the relay process resends every packet, so hook the chain into the router's
+     * output path instead of its forwarding path. */
     if (add_chain(kernel, plan->delays ? NF_INET_LOCAL_OUT : NF_INET_FORWARD))
         return firewall;
-    firewall_error(error);
+    set_firewall_error(error);
     firewall_close(firewall);
     return NULL;
 }

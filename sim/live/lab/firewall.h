@@ -1,6 +1,6 @@
-/* Implements cuts, resets and packet loss with one nftables chain in the hub. A packet passes the
- * chain after its delay, as it leaves for its receiver, so the sender's TCP is not notified of a
- * drop. */
+/* Implements network cuts, resets and packet loss with one nftables chain in the hub, the router
+ * between all hosts. The chain sees a packet only after its delay, as it leaves for its receiver.
+ * So, as on a real network, the sender's TCP is not notified of a drop. */
 #ifndef SIM_LIVE_LAB_FIREWALL_H
 #define SIM_LIVE_LAB_FIREWALL_H
 

@@ -1,5 +1,5 @@
-/* The plain data types of a lab: its plan, the links between its hosts, their processes and their
- * events. */
+/* The data types of a lab, the private network in which real servers run: its options, links,
+ * processes and events. */
 #ifndef SIM_LIVE_LAB_HOSTS_H
 #define SIM_LIVE_LAB_HOSTS_H
 
@@ -22,8 +22,8 @@ enum link_block { LINK_PASSES, LINK_DROPS, LINK_RESETS };
 
 /* What happens to the packets from one host to another. A zeroed struct lets them pass at once. */
 struct lab_link {
-    /* The delays are summed; NULL ends the list. They must exist from before lab_open until
-     * lab_close. */
+    /* Each packet is delayed by the sum of one sample from each distribution; NULL ends the list.
+     * The distributions must exist from before lab_open until lab_close. */
     const struct distribution *delays[LINK_DELAYS_MAX];
     uint64_t bandwidth;      /* bits per second, or 0 for no limit; needs lab_plan.delays */
     uint64_t loss;           /* the loss rate, as a fraction of 2^64 */
@@ -31,9 +31,9 @@ struct lab_link {
     enum link_block dials;   /* applies to the packets that open a connection */
 };
 
-/* A program to run, or a function that runs in a fork of the caller and returns the exit status.
- * Its standard input, output and error are one socket that preserves message boundaries: a read
- * that is too short for a message loses the rest. */
+/* What a host runs: either a program (`argv`), or a `function` that runs in a fork of the caller
+ * and returns the exit status. Standard input, output and error are one socket that preserves
+ * message boundaries, so a read into too small a buffer loses the rest of the message. */
 struct lab_process {
     char *const *argv;
     char *const *environment; /* NAME=VALUE entries; only PATH and HOME are set besides these */
@@ -56,7 +56,7 @@ struct lab_event {
 /* A scheduling delay of at least this length counts as a stall. Shorter ones are normal. */
 #define LAB_STALL_NS (5 * NS_PER_MS)
 
-/* How late the machine woke a process that slept for a few milliseconds at a time. */
+/* The machine's scheduling delays, measured as how late a test process woke from short sleeps. */
 struct lateness {
     uint64_t wakes, p99_ns, max_ns;
 };

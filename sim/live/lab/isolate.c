@@ -28,7 +28,8 @@ static pid_t fork_into_namespace(void)
 #endif
 }
 
-static void keep_descriptors(const int *descriptors, int count)
+/* Renumbers the descriptors as 0, 1, 2 and so on, and closes all others. */
+static void keep_only_descriptors(const int *descriptors, int count)
 {
     int copies[ISOLATE_DESCRIPTORS_MAX];
     for (int i = 0; i < count; i++)
@@ -62,12 +63,12 @@ pid_t isolate_fork(const int *descriptors, int count, struct error *error)
         close(ends[0]);
         system_die_with_parent();
         setsid();
-        /* The parent may have died before system_die_with_parent took effect. Its answer proves
-         * that it has not. */
+        /* Exchange a byte with the parent, and exit if that fails: the parent may have died before
+         * system_die_with_parent took effect. */
         if (send(ends[1], &byte, 1, MSG_NOSIGNAL) != 1 || read(ends[1], &byte, 1) != 1)
             _exit(0);
         reset_signals();
-        keep_descriptors(descriptors, count);
+        keep_only_descriptors(descriptors, count);
         return 0;
     }
     if (child < 0)

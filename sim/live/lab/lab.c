@@ -45,7 +45,7 @@ struct lab {
     struct relay *relay; /* NULL without delays */
     struct sleeper *sleeper;
     int timer;
-    uint64_t offset_ns; /* the state of stamp_to_wall */
+    uint64_t offset_ns; /* CLOCK_REALTIME minus wall_ns; kept by realtime_to_wall_ns */
     uint64_t last_ns;   /* the time of the last event */
     uint64_t due_ns;    /* when lab_wait found its deadline passed; 0 once it returned LAB_TIME */
 };
@@ -160,7 +160,7 @@ bool lab_start(struct lab *lab, uint32_t host, const struct lab_process *process
 void lab_signal(struct lab *lab, uint32_t host, int signal)
 {
     process_signal(process_of(lab, host), signal);
-    lab->due_ns = 0; /* the next LAB_TIME follows all that was written before the signal */
+    lab->due_ns = 0; /* so lab_wait returns all earlier output before its next timeout */
 }
 
 bool lab_send(struct lab *lab, uint32_t host, const void *bytes, size_t size)
@@ -169,7 +169,7 @@ bool lab_send(struct lab *lab, uint32_t host, const void *bytes, size_t size)
     return process->open && send(process->socket, bytes, size, MSG_DONTWAIT | MSG_NOSIGNAL) >= 0;
 }
 
-bool lab_can_hold_syncs(struct error *error)
+bool lab_can_delay_syncs(struct error *error)
 {
     return syncs_can_be_intercepted(error);
 }
@@ -183,7 +183,7 @@ void lab_release_sync(struct lab *lab, uint32_t host, uint64_t sync)
 
 /* Fills sockets[1 .. host_count] with the hosts' output sockets, and the next host_count entries
  * with their sync listeners. A host that already has an event pending gets -1. */
-static void list_sockets(const struct lab *lab, struct pollfd *sockets)
+static void fill_poll_set(const struct lab *lab, struct pollfd *sockets)
 {
     for (uint32_t host = 1; host <= lab->host_count; host++) {
         const struct child_process *process = &lab->processes[host];
@@ -194,11 +194,12 @@ static void list_sockets(const struct lab *lab, struct pollfd *sockets)
     }
 }
 
-/* Polls every socket without waiting. Returns the host with the earliest event, or 0. */
+/* Reads each host's next event, if it has one, without waiting. Returns the host with the earliest
+ * event, or 0. */
 static uint32_t read_events(struct lab *lab)
 {
     struct pollfd sockets[2 * LAB_HOSTS_MAX + 1];
-    list_sockets(lab, sockets);
+    fill_poll_set(lab, sockets);
     while (poll(sockets + 1, 2 * (nfds_t)lab->host_count, 0) < 0 && errno == EINTR)
         continue;
     uint32_t first = 0;
@@ -212,10 +213,10 @@ static uint32_t read_events(struct lab *lab)
     return first;
 }
 
-static void sleep_until(const struct lab *lab, uint64_t until_ns)
+static void sleep_until_event_or_time(const struct lab *lab, uint64_t until_ns)
 {
     struct pollfd awaited[2 * LAB_HOSTS_MAX + 1] = {{.fd = lab->timer, .events = POLLIN}};
-    list_sockets(lab, awaited);
+    fill_poll_set(lab, awaited);
     alarm_set(lab->timer, until_ns);
     /* Block signals, so that one that arrives between the check and ppoll still ends the sleep. */
     sigset_t all, before;
@@ -228,16 +229,17 @@ static void sleep_until(const struct lab *lab, uint64_t until_ns)
 
 /* Waits for the next event, or until `until_ns`. Events after `latest_ns` are left for a later
  * call. */
-static struct lab_event next_event(struct lab *lab, uint64_t until_ns, uint64_t latest_ns)
+static struct lab_event wait_for_event(struct lab *lab, uint64_t until_ns, uint64_t latest_ns)
 {
     while (!interrupt_signal()) {
         uint64_t now_ns = wall_ns();
-        /* Remember when the deadline was seen to pass. Later output must wait, or a process that
-         * writes endlessly would hold back LAB_TIME. */
+        /* Remember when the deadline was first seen to have passed. Output written after that is
+         * left for a later call; otherwise a process that writes endlessly would block the timeout
+         * (LAB_TIME) forever. */
         if (lab->due_ns < max_u64(until_ns, 1))
             lab->due_ns = now_ns >= until_ns ? now_ns : 0;
-        /* The poll below sees every write that ended before now. A later write waits for the next
-         * poll, because the write that caused it may be in a socket that was polled too early. */
+        /* To keep cause before effect, return only output written before the poll below began.
+         * Later output may be a reaction to a write on another socket that the poll just missed. */
         uint64_t known_ns = min_u64(lab->due_ns ? lab->due_ns : now_ns, latest_ns);
         uint32_t host = read_events(lab);
         const struct lab_event *next = &lab->processes[host].next;
@@ -252,14 +254,14 @@ static struct lab_event next_event(struct lab *lab, uint64_t until_ns, uint64_t 
             return (struct lab_event){.kind = LAB_TIME, .at_ns = known_ns};
         }
         if (!host)
-            sleep_until(lab, until_ns);
+            sleep_until_event_or_time(lab, until_ns);
     }
     return (struct lab_event){.kind = LAB_INTERRUPT, .at_ns = wall_ns()};
 }
 
-/* Keeps event times from going backwards. They could, because a write is stamped a moment before it
- * can be read, and the machine's date can be set. */
-static struct lab_event keep_in_order(struct lab *lab, struct lab_event event)
+/* Raises the event's time to that of the previous event if it is earlier. That can happen because a
+ * write is timestamped just before it becomes readable, or because the system clock was set. */
+static struct lab_event make_time_monotonic(struct lab *lab, struct lab_event event)
 {
     lab->last_ns = event.at_ns = max_u64(event.at_ns, lab->last_ns);
     return event;
@@ -267,12 +269,12 @@ static struct lab_event keep_in_order(struct lab *lab, struct lab_event event)
 
 struct lab_event lab_wait(struct lab *lab, uint64_t until_ns)
 {
-    return keep_in_order(lab, next_event(lab, until_ns, NS_MAX));
+    return make_time_monotonic(lab, wait_for_event(lab, until_ns, NS_MAX));
 }
 
-struct lab_event lab_wait_strictly(struct lab *lab, uint64_t until_ns)
+struct lab_event lab_wait_no_later_than(struct lab *lab, uint64_t until_ns)
 {
-    return keep_in_order(lab, next_event(lab, until_ns, until_ns));
+    return make_time_monotonic(lab, wait_for_event(lab, until_ns, until_ns));
 }
 
 bool lab_next_stall(struct lab *lab, struct interval *stall)

@@ -39,17 +39,18 @@ void lab_signal(struct lab *lab, uint32_t host, int signal);
  * process is gone or its input buffer is full. */
 bool lab_send(struct lab *lab, uint32_t host, const void *bytes, size_t size);
 
-/* Returns true if this machine supports `holds_syncs`. Otherwise `error` gives the reason. */
-bool lab_can_hold_syncs(struct error *error);
-/* Lets a held sync of the host's current process proceed. */
+/* Returns true if this machine lets the lab intercept and delay fsync calls. Otherwise `error`
+ * gives the reason. */
+bool lab_can_delay_syncs(struct error *error);
+/* Lets an intercepted fsync of the host's current process proceed. */
 void lab_release_sync(struct lab *lab, uint32_t host, uint64_t sync);
 
 /* Waits for the next event, in time order. Returns LAB_TIME once `until_ns` has passed and all
  * output so far has been returned. The exit of a process follows all its output. */
 struct lab_event lab_wait(struct lab *lab, uint64_t until_ns);
-/* Works like lab_wait, but returns LAB_TIME before any event later than `until_ns`, however late
- * the caller is. */
-struct lab_event lab_wait_strictly(struct lab *lab, uint64_t until_ns);
+/* Works like lab_wait, but never returns an event that happened after `until_ns`, even if the call
+ * is made later. It returns LAB_TIME instead. */
+struct lab_event lab_wait_no_later_than(struct lab *lab, uint64_t until_ns);
 /* Returns the machine's scheduling delays since the last call. */
 struct lateness lab_lateness(struct lab *lab);
 /* Pops the machine's oldest stall, timed by wall_ns. Returns false if there is none. */

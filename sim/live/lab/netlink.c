@@ -8,7 +8,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-void netlink_bytes(struct netlink *request, const void *bytes, size_t size)
+void netlink_put_raw(struct netlink *request, const void *bytes, size_t size)
 {
     text_bytes(&request->bytes, bytes, size);
     text_bytes(&request->bytes, "\0\0\0", -size % NLMSG_ALIGNTO);
@@ -16,40 +16,41 @@ void netlink_bytes(struct netlink *request, const void *bytes, size_t size)
     memcpy(request->bytes.data + request->message, &length, sizeof length);
 }
 
-void netlink_message(struct netlink *request, int type, int flags, const void *header, size_t size)
+void netlink_begin_message(struct netlink *request, int type, int flags, const void *header,
+                           size_t size)
 {
     struct nlmsghdr head = {.nlmsg_type = (uint16_t)type,
                             .nlmsg_flags = (uint16_t)(flags | NLM_F_REQUEST)};
     request->message = request->bytes.count;
-    netlink_bytes(request, &head, sizeof head);
-    netlink_bytes(request, header, size);
+    netlink_put_raw(request, &head, sizeof head);
+    netlink_put_raw(request, header, size);
 }
 
 void netlink_put(struct netlink *request, int type, const void *value, size_t size)
 {
     struct nlattr head = {.nla_len = (uint16_t)(sizeof head + size), .nla_type = (uint16_t)type};
-    netlink_bytes(request, &head, sizeof head);
-    netlink_bytes(request, value, size);
+    netlink_put_raw(request, &head, sizeof head);
+    netlink_put_raw(request, value, size);
 }
 
-void netlink_u32(struct netlink *request, int type, uint32_t value)
+void netlink_put_u32(struct netlink *request, int type, uint32_t value)
 {
     netlink_put(request, type, &value, sizeof value);
 }
 
-void netlink_string(struct netlink *request, int type, const char *value)
+void netlink_put_string(struct netlink *request, int type, const char *value)
 {
     netlink_put(request, type, value, strlen(value) + 1);
 }
 
-void netlink_begin(struct netlink *request, int type)
+void netlink_begin_nested(struct netlink *request, int type)
 {
     must(request->depth < countof(request->nests));
     request->nests[request->depth++] = request->bytes.count;
     netlink_put(request, type | NLA_F_NESTED, "", 0);
 }
 
-void netlink_end(struct netlink *request)
+void netlink_end_nested(struct netlink *request)
 {
     size_t start = request->nests[--request->depth];
     uint16_t length = (uint16_t)(request->bytes.count - start);
@@ -60,7 +61,8 @@ bool netlink_send(const struct netlink *request, int descriptor)
 {
     if (send(descriptor, request->bytes.data, request->bytes.count, 0) < 0)
         return false;
-    /* No message asks for an acknowledgement, so each answer is an error. */
+    /* The kernel replies only on failure, because no message asks for an acknowledgement. Read all
+     * replies and keep the first error. */
     struct {
         struct nlmsghdr head;
         struct nlmsgerr body;

@@ -13,14 +13,15 @@ struct netlink {
 };
 
 /* Begins a message with the fixed header of its type. The other calls add to it. */
-void netlink_message(struct netlink *request, int type, int flags, const void *header, size_t size);
-void netlink_bytes(struct netlink *request, const void *bytes, size_t size);
+void netlink_begin_message(struct netlink *request, int type, int flags, const void *header,
+                           size_t size);
+void netlink_put_raw(struct netlink *request, const void *bytes, size_t size);
 void netlink_put(struct netlink *request, int type, const void *value, size_t size);
-void netlink_u32(struct netlink *request, int type, uint32_t value);
-void netlink_string(struct netlink *request, int type, const char *value);
-/* Begins a nested attribute, which contains everything that is added until netlink_end. */
-void netlink_begin(struct netlink *request, int type);
-void netlink_end(struct netlink *request);
+void netlink_put_u32(struct netlink *request, int type, uint32_t value);
+void netlink_put_string(struct netlink *request, int type, const char *value);
+/* Begins a nested attribute, which contains everything that is added until netlink_end_nested. */
+void netlink_begin_nested(struct netlink *request, int type);
+void netlink_end_nested(struct netlink *request);
 
 /* Sends the messages; the kernel has executed them when this returns. On failure, returns false
  * with the first error in errno. */

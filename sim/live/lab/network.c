@@ -25,7 +25,7 @@ enum { LOOPBACK = 1, HOST_PORT = 2, GATEWAY = LAB_SUBNET + 254, CREATE = NLM_F_C
 /* All veths can share this MAC address, because each is connected only to its peer. */
 static const uint8_t hardware_address[6] = {2, 0, 0, 0, 0, 1};
 
-static bool write_setting(const char *path, const char *value)
+static bool write_proc_file(const char *path, const char *value)
 {
     int file = open(path, O_WRONLY | O_CLOEXEC);
     if (file < 0)
@@ -35,7 +35,7 @@ static bool write_setting(const char *path, const char *value)
     return written;
 }
 
-static bool namespace_error(struct error *error)
+static bool explain_namespace_error(struct error *error)
 {
     static const struct {
         const char *path, *forbids, *remedy;
@@ -69,8 +69,9 @@ static bool enter_user_namespace(void)
     char user[32], group[32];
     snprintf(user, sizeof user, "0 %u 1", geteuid());
     snprintf(group, sizeof group, "0 %u 1", getegid());
-    return !unshare(CLONE_NEWUSER) && write_setting("/proc/self/setgroups", "deny") &&
-           write_setting("/proc/self/uid_map", user) && write_setting("/proc/self/gid_map", group);
+    return !unshare(CLONE_NEWUSER) && write_proc_file("/proc/self/setgroups", "deny") &&
+           write_proc_file("/proc/self/uid_map", user) &&
+           write_proc_file("/proc/self/gid_map", group);
 }
 
 /* Enters a new network namespace. Returns its descriptor, or -1. */
@@ -79,41 +80,41 @@ static int enter_new_network(void)
     if (unshare(CLONE_NEWNET))
         return -1;
     /* Ignore a failure: the file is missing if the kernel has no IPv6. */
-    write_setting("/proc/sys/net/ipv6/conf/default/disable_ipv6", "1");
+    write_proc_file("/proc/sys/net/ipv6/conf/default/disable_ipv6", "1");
     return open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
 }
 
-static void bring_up(struct netlink *request, int device)
+static void bring_device_up(struct netlink *request, int device)
 {
     struct ifinfomsg link = {.ifi_index = device, .ifi_flags = IFF_UP, .ifi_change = IFF_UP};
-    netlink_message(request, RTM_NEWLINK, 0, &link, sizeof link);
+    netlink_begin_message(request, RTM_NEWLINK, 0, &link, sizeof link);
 }
 
 static void add_veth(struct netlink *request, uint32_t host, int hub)
 {
     struct ifinfomsg near = {.ifi_index = HOST_PORT}, far = {.ifi_index = HUB_PORTS + (int)host};
-    netlink_message(request, RTM_NEWLINK, CREATE, &near, sizeof near);
-    netlink_string(request, IFLA_IFNAME, "eth0");
+    netlink_begin_message(request, RTM_NEWLINK, CREATE, &near, sizeof near);
+    netlink_put_string(request, IFLA_IFNAME, "eth0");
     netlink_put(request, IFLA_ADDRESS, hardware_address, sizeof hardware_address);
     /* Send one TCP segment per packet, so that each is lost independently. */
-    netlink_u32(request, IFLA_GSO_MAX_SEGS, 1);
-    netlink_begin(request, IFLA_LINKINFO);
-    netlink_string(request, IFLA_INFO_KIND, "veth");
-    netlink_begin(request, IFLA_INFO_DATA);
-    netlink_begin(request, VETH_INFO_PEER);
-    netlink_bytes(request, &far, sizeof far);
+    netlink_put_u32(request, IFLA_GSO_MAX_SEGS, 1);
+    netlink_begin_nested(request, IFLA_LINKINFO);
+    netlink_put_string(request, IFLA_INFO_KIND, "veth");
+    netlink_begin_nested(request, IFLA_INFO_DATA);
+    netlink_begin_nested(request, VETH_INFO_PEER);
+    netlink_put_raw(request, &far, sizeof far);
     netlink_put(request, IFLA_ADDRESS, hardware_address, sizeof hardware_address);
-    netlink_u32(request, IFLA_NET_NS_FD, (uint32_t)hub);
-    netlink_end(request);
-    netlink_end(request);
-    netlink_end(request);
+    netlink_put_u32(request, IFLA_NET_NS_FD, (uint32_t)hub);
+    netlink_end_nested(request);
+    netlink_end_nested(request);
+    netlink_end_nested(request);
 }
 
 static void add_address(struct netlink *request, uint32_t address)
 {
     struct ifaddrmsg header = {.ifa_family = AF_INET, .ifa_prefixlen = 32, .ifa_index = HOST_PORT};
-    netlink_message(request, RTM_NEWADDR, CREATE, &header, sizeof header);
-    netlink_u32(request, IFA_LOCAL, htonl(address));
+    netlink_begin_message(request, RTM_NEWADDR, CREATE, &header, sizeof header);
+    netlink_put_u32(request, IFA_LOCAL, htonl(address));
 }
 
 /* Adds a permanent neighbour entry, to avoid ARP and the delays that it would add. */
@@ -121,8 +122,8 @@ static void add_neighbour(struct netlink *request, int device, uint32_t address)
 {
     struct ndmsg header = {
         .ndm_family = AF_INET, .ndm_ifindex = device, .ndm_state = NUD_PERMANENT};
-    netlink_message(request, RTM_NEWNEIGH, CREATE, &header, sizeof header);
-    netlink_u32(request, NDA_DST, htonl(address));
+    netlink_begin_message(request, RTM_NEWNEIGH, CREATE, &header, sizeof header);
+    netlink_put_u32(request, NDA_DST, htonl(address));
     netlink_put(request, NDA_LLADDR, hardware_address, sizeof hardware_address);
 }
 
@@ -137,17 +138,17 @@ static void add_route(struct netlink *request, int device, uint32_t address)
                            .rtm_scope = direct ? RT_SCOPE_LINK : RT_SCOPE_UNIVERSE,
                            .rtm_type = RTN_UNICAST,
                            .rtm_flags = direct ? 0 : RTNH_F_ONLINK};
-    netlink_message(request, RTM_NEWROUTE, CREATE, &header, sizeof header);
-    netlink_u32(request, RTA_DST, htonl(address));
-    netlink_u32(request, RTA_OIF, (uint32_t)device);
+    netlink_begin_message(request, RTM_NEWROUTE, CREATE, &header, sizeof header);
+    netlink_put_u32(request, RTA_DST, htonl(address));
+    netlink_put_u32(request, RTA_OIF, (uint32_t)device);
     if (direct)
         return;
-    netlink_u32(request, RTA_GATEWAY, htonl(GATEWAY));
-    /* Fix the congestion control, so that recovery from loss does not depend on the machine's
-     * default. */
-    netlink_begin(request, RTA_METRICS);
-    netlink_string(request, RTAX_CC_ALGO, "cubic");
-    netlink_end(request);
+    netlink_put_u32(request, RTA_GATEWAY, htonl(GATEWAY));
+    /* Always use CUBIC congestion control, so that recovery from loss does not depend on the
+     * machine's default. */
+    netlink_begin_nested(request, RTA_METRICS);
+    netlink_put_string(request, RTAX_CC_ALGO, "cubic");
+    netlink_end_nested(request);
 }
 
 /* Carries out the request in the caller's present namespace, and frees it. */
@@ -165,8 +166,8 @@ static bool configure_host(uint32_t host, int hub)
 {
     struct netlink request = {0};
     add_veth(&request, host, hub);
-    bring_up(&request, LOOPBACK);
-    bring_up(&request, HOST_PORT);
+    bring_device_up(&request, LOOPBACK);
+    bring_device_up(&request, HOST_PORT);
     add_address(&request, LAB_SUBNET + host);
     add_neighbour(&request, HOST_PORT, GATEWAY);
     add_route(&request, HOST_PORT, LAB_SUBNET);
@@ -176,12 +177,13 @@ static bool configure_host(uint32_t host, int hub)
 static bool configure_hub(const struct lab_plan *plan)
 {
     struct netlink request = {0};
-    bring_up(&request, LOOPBACK);
+    bring_device_up(&request, LOOPBACK);
     for (uint32_t host = 1; host <= plan->host_count; host++) {
         int port = HUB_PORTS + (int)host;
-        bring_up(&request, port);
+        bring_device_up(&request, port);
         add_neighbour(&request, port, LAB_SUBNET + host);
-        /* The relay reads the loopback too, so it delays the firewall's resets like any answer. */
+        /* With delays, route the hub's own packets (the firewall's TCP resets) to the loopback
+         * device. The relay picks them up there and delays them like any other packet. */
         add_route(&request, plan->delays ? LOOPBACK : port, LAB_SUBNET + host);
     }
     return send_request(&request);
@@ -191,16 +193,16 @@ static bool connect_hosts(const struct lab_plan *plan, int hub, int *namespaces,
                           struct error *error)
 {
     /* Always set ip_forward, because a new namespace inherits it from the machine. */
-    if (!write_setting("/proc/sys/net/ipv4/ip_forward", plan->delays ? "0" : "1"))
-        return namespace_error(error);
+    if (!write_proc_file("/proc/sys/net/ipv4/ip_forward", plan->delays ? "0" : "1"))
+        return explain_namespace_error(error);
     for (uint32_t host = 1; host <= plan->host_count; host++) {
         namespaces[host] = enter_new_network();
         if (namespaces[host] < 0)
-            return namespace_error(error);
+            return explain_namespace_error(error);
         if (configure_host(host, hub))
             continue;
         if (errno == EPERM)
-            return namespace_error(error);
+            return explain_namespace_error(error);
         return refuse(error, "cannot connect a host (%s): the kernel needs veth and tcp_cubic",
                       strerror(errno));
     }
@@ -212,10 +214,10 @@ static bool connect_hosts(const struct lab_plan *plan, int hub, int *namespaces,
 bool network_open(const struct lab_plan *plan, int *namespaces, struct error *error)
 {
     if (unshare(CLONE_NEWNS) && (!enter_user_namespace() || unshare(CLONE_NEWNS)))
-        return namespace_error(error);
+        return explain_namespace_error(error);
     int hub = enter_new_network();
     if (hub < 0)
-        return namespace_error(error);
+        return explain_namespace_error(error);
     bool built = connect_hosts(plan, hub, namespaces, error);
     close(hub);
     return built;

@@ -21,13 +21,14 @@
 #include "sim/live/lab/syncs.h"
 #include "sim/live/lab/timing.h"
 
-/* The keeper's descriptors beside the standard ones. */
+/* The descriptors of the keeper (the supervising parent of a host's process), after stdin, stdout
+ * and stderr. */
 enum { REPORT = 3, NETWORK };
 /* The size of a socket's buffer, which no write can exceed. net.core.wmem_max may allow less. */
 enum { WRITE_MAX = 2 << 20 };
 
 /* Sends `number` from the keeper to the lab, together with `descriptor` unless that is -1. */
-static void report(int number, int descriptor)
+static void send_keeper_report(int number, int descriptor)
 {
     _Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof descriptor)] = "";
     struct msghdr message = {.msg_iov = &(struct iovec){&number, sizeof number}, .msg_iovlen = 1};
@@ -44,7 +45,8 @@ static void report(int number, int descriptor)
         _exit(MUST_STATUS);
 }
 
-/* Waits for the keeper's first report. Returns the errno of the start, or 0 on success. */
+/* Waits until the keeper reports whether the process started. Returns 0 on success, otherwise an
+ * errno value. */
 static int await_start(struct child_process *process)
 {
     int failure = ECHILD;
@@ -61,9 +63,9 @@ static int await_start(struct child_process *process)
     return message.msg_flags & MSG_CTRUNC ? EMFILE : failure;
 }
 
-static _Noreturn void fail_to_start(void)
+static _Noreturn void report_errno_and_exit(void)
 {
-    report(errno, -1);
+    send_keeper_report(errno, -1);
     _exit(127);
 }
 
@@ -79,7 +81,8 @@ static void set_environment(char *const *settings, const char *folder)
         putenv(*settings);
 }
 
-/* Runs the host's program or function in the keeper's child. `started` is closed when it begins. */
+/* Runs the host's program or function in the keeper's child. The keeper learns of a successful
+ * start when the descriptor `started` closes; otherwise it reads an errno value from it. */
 static _Noreturn void run_child(const struct lab_process *what, struct process_place place,
                                 int started)
 {
@@ -93,29 +96,31 @@ static _Noreturn void run_child(const struct lab_process *what, struct process_p
     }
     execvp(what->argv[0], what->argv);
     dup2(started, REPORT);
-    fail_to_start();
+    report_errno_and_exit();
 }
 
+/* The keeper's main function: forks the host's process, then reports its start and its exit status
+ * to the lab. */
 static _Noreturn void run_keeper(const struct lab_process *what, struct process_place place)
 {
     int started[2], failure = 0, status = 0;
     if (setns(NETWORK, CLONE_NEWNET) || close(NETWORK) || chdir(place.folder) ||
         fcntl(REPORT, F_SETFD, FD_CLOEXEC) ||
         socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, started))
-        fail_to_start();
+        report_errno_and_exit();
     int syncs = place.holds_syncs ? syncs_intercept() : -1;
     if (place.holds_syncs && syncs < 0)
-        fail_to_start();
+        report_errno_and_exit();
     pid_t child = fork();
     if (child < 0)
-        fail_to_start();
+        report_errno_and_exit();
     if (child == 0)
         run_child(what, place, started[1]);
     close(started[1]);
-    report(read(started[0], &failure, sizeof failure) < 0 ? errno : failure, syncs);
+    send_keeper_report(read(started[0], &failure, sizeof failure) < 0 ? errno : failure, syncs);
     for (pid_t ended = 0; ended != child && ended >= 0;) /* this also reaps orphans */
         ended = wait(&status);
-    report(status, -1);
+    send_keeper_report(status, -1);
     _exit(0);
 }
 
@@ -179,7 +184,7 @@ void process_signal(struct child_process *process, int signal)
         shutdown(process->socket, SHUT_RD);
 }
 
-static struct lab_event exit_event(const struct child_process *process)
+static struct lab_event make_exit_event(const struct child_process *process)
 {
     struct lab_event event = {.kind = LAB_EXIT, .at_ns = wall_ns()};
     /* The keeper reports the status, unless it was killed together with its process. */
@@ -189,7 +194,7 @@ static struct lab_event exit_event(const struct child_process *process)
     return event;
 }
 
-static void read_sync(struct child_process *process)
+static void read_intercepted_sync(struct child_process *process)
 {
     uint64_t sync;
     process->has_next = process->syncs >= 0 && syncs_receive(process->syncs, &sync);
@@ -210,18 +215,18 @@ void process_read(struct child_process *process, uint64_t *offset_ns)
         if (size < 0 && errno == ECONNRESET)
             continue; /* the process ended with unread input; its output can still be read */
         if (size < 0) {
-            read_sync(process);
+            read_intercepted_sync(process);
             return;
         }
         struct cmsghdr *stamped = CMSG_FIRSTHDR(&message);
-        if (stamped) { /* an empty write has a stamp, the end of the output has none */
+        if (stamped) { /* only end of file has no timestamp; even an empty write has one */
             memcpy(&stamp, CMSG_DATA(stamped), sizeof stamp);
             process->next = (struct lab_event){.kind = LAB_OUTPUT,
-                                               .at_ns = stamp_to_wall(offset_ns, stamp),
+                                               .at_ns = realtime_to_wall_ns(offset_ns, stamp),
                                                .bytes = process->buffer,
                                                .size = (size_t)size};
         } else {
-            process->next = exit_event(process);
+            process->next = make_exit_event(process);
         }
         process->has_next = size > 0 || !stamped;
     }

@@ -21,7 +21,8 @@ struct child_process {
     pid_t keeper; /* the keeper's pid; 0 once it is reaped */
     bool open;    /* true from the start until LAB_EXIT is returned */
     int socket;   /* its standard input, output and error */
-    /* A socket on which the keeper sends the start's errno with `syncs`, then the exit status. */
+    /* A socket on which the keeper sends two messages: first the errno of the start (0 on success)
+     * with the `syncs` descriptor, later the exit status. */
     int report;
     int syncs;     /* the seccomp listener (see syncs.h), or -1 */
     bool has_next; /* `next` holds an event that has not been returned yet */
@@ -33,12 +34,12 @@ bool process_start(struct child_process *process, const struct lab_process *what
                    struct process_place place, struct error *error);
 void process_signal(struct child_process *process, int signal);
 /* Reads the next event into `next` if there is one, without waiting. `offset_ns` is passed to
- * stamp_to_wall. */
+ * realtime_to_wall_ns. */
 void process_read(struct child_process *process, uint64_t *offset_ns);
 /* Removes and returns the event in `next`. A write larger than LAB_MESSAGE_MAX is returned in
  * pieces. */
 struct lab_event process_pop_event(struct child_process *process);
-/* Kills what still runs, and waits until its files and ports are free. */
+/* Kills the process and its descendants, and waits until their files and ports are free. */
 void process_close(struct child_process *process);
 
 #endif

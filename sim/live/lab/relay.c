@@ -25,7 +25,8 @@
 #include "sim/live/lab/network.h"
 #include "sim/live/lab/timing.h"
 
-/* Packets wait in a ring until the relay runs: an ordinary user's socket buffer holds too few. */
+/* Incoming packets wait in a memory-mapped ring until the relay reads them, because an unprivileged
+ * socket's buffer would hold too few. */
 enum { FRAME_SIZE = 2048, FRAMES = 4096, BLOCK_SIZE = 65536, RING_SIZE = FRAMES * FRAME_SIZE };
 /* A link queues at most this many bytes and drops further packets, as a router does. */
 enum { QUEUE_MAX = 8 << 20 };
@@ -89,8 +90,8 @@ static bool reserve_bandwidth(const struct relay *relay, struct queue *queue, ui
     return true;
 }
 
-static void enqueue(struct relay *relay, struct queue *queues, const struct tpacket2_hdr *frame,
-                    uint64_t sent_ns)
+static void enqueue_packet(struct relay *relay, struct queue *queues,
+                           const struct tpacket2_hdr *frame, uint64_t sent_ns)
 {
     const char *bytes = (const char *)frame + frame->tp_net;
     struct iphdr header;
@@ -144,8 +145,9 @@ static void send_to_host(struct packet *packet, uint32_t to)
     sendmsg(DEPARTURES, &message, 0);
 }
 
-/* Sends the packet that has been due longest, if any. Returns when to call again. */
-static uint64_t send_next(const struct relay *relay, struct queue *queues)
+/* Sends the most overdue packet and returns 0. If none is due, returns when the next one will be,
+ * or NS_MAX. */
+static uint64_t send_next_due_packet(const struct relay *relay, struct queue *queues)
 {
     uint32_t link = 0;
     uint64_t due_ns = NS_MAX;
@@ -171,14 +173,15 @@ static _Noreturn void run_relay(struct relay *relay, void *ring)
     for (size_t next = 0;;) {
         struct tpacket2_hdr *frame = (void *)((char *)ring + next * FRAME_SIZE);
         if (__atomic_load_n(&frame->tp_status, __ATOMIC_ACQUIRE) & TP_STATUS_USER) {
-            /* The delay counts from the kernel's stamp: the time to wake up is part of it. */
+            /* Count the delay from the kernel's receive timestamp, so that the relay's own wake-up
+             * time does not add to it. */
             struct timespec stamp = {.tv_sec = frame->tp_sec, .tv_nsec = frame->tp_nsec};
-            enqueue(relay, queues, frame, stamp_to_wall(&offset_ns, stamp));
+            enqueue_packet(relay, queues, frame, realtime_to_wall_ns(&offset_ns, stamp));
             __atomic_store_n(&frame->tp_status, TP_STATUS_KERNEL, __ATOMIC_RELEASE);
             next = (next + 1) % FRAMES;
             continue;
         }
-        uint64_t due_ns = send_next(relay, queues);
+        uint64_t due_ns = send_next_due_packet(relay, queues);
         if (!due_ns)
             continue;
         if (due_ns != timer_ns)
@@ -187,7 +190,7 @@ static _Noreturn void run_relay(struct relay *relay, void *ring)
     }
 }
 
-static void *map_ring(int arrivals)
+static void *map_receive_ring(int arrivals)
 {
     int version = TPACKET_V2;
     struct tpacket_req ring = {.tp_block_size = BLOCK_SIZE,
@@ -206,7 +209,7 @@ static bool start_relay(struct relay *relay, const int *descriptors, struct erro
 {
     bool opened =
         descriptors[ARRIVALS] >= 0 && descriptors[DEPARTURES] >= 0 && descriptors[TIMER] >= 0;
-    void *ring = opened ? map_ring(descriptors[ARRIVALS]) : MAP_FAILED;
+    void *ring = opened ? map_receive_ring(descriptors[ARRIVALS]) : MAP_FAILED;
     if (ring == MAP_FAILED)
         return refuse(error, "cannot delay packets (%s): allow packet sockets and raw sockets",
                       strerror(errno));

@@ -23,7 +23,7 @@ struct sleeper {
     _Atomic uint64_t stalls_added, stalls_taken;
 };
 
-static uint64_t next_bound(uint64_t bound_ns)
+static uint64_t next_bucket_bound(uint64_t bound_ns)
 {
     return bound_ns + bound_ns / 16;
 }
@@ -39,7 +39,8 @@ static _Noreturn void run_sleeper(struct sleeper *sleeper)
         uint64_t late_ns = woke_ns - due_ns;
         if (late_ns >= LAB_STALL_NS && !stalled_ns)
             stalled_ns = due_ns;
-        /* If the ring is full, the stall is extended until there is room to store it. */
+        /* Store the stall. If the ring buffer is full, the stall stays open and grows until there
+         * is room. */
         if (stalled_ns && sleeper->stalls_added - sleeper->stalls_taken < STALLS) {
             sleeper->stalls[sleeper->stalls_added % STALLS] =
                 (struct interval){stalled_ns, woke_ns};
@@ -49,7 +50,7 @@ static _Noreturn void run_sleeper(struct sleeper *sleeper)
         size_t bucket = 0;
         for (uint64_t bound_ns = FIRST_BOUND_NS; bound_ns < late_ns && bucket < BUCKETS - 1;
              bucket++)
-            bound_ns = next_bound(bound_ns);
+            bound_ns = next_bucket_bound(bound_ns);
         if (late_ns > sleeper->max_ns)
             sleeper->max_ns = late_ns;
         sleeper->wakes[bucket]++;
@@ -81,7 +82,7 @@ struct lateness sleeper_read_lateness(struct sleeper *sleeper)
     uint64_t rank = quantile_rank(lateness.wakes, 99, 100), bound_ns = FIRST_BOUND_NS;
     for (size_t i = 0; i < BUCKETS && rank > wakes[i]; i++) {
         rank -= wakes[i];
-        bound_ns = next_bound(bound_ns);
+        bound_ns = next_bucket_bound(bound_ns);
     }
     lateness.p99_ns = min_u64(bound_ns, lateness.max_ns);
     return lateness;

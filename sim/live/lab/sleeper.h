@@ -9,8 +9,8 @@
 struct sleeper;
 
 struct sleeper *sleeper_open(struct error *error);
-/* Returns the lateness since the last call. The 99th percentile is rounded up by at most a
- * sixteenth. */
+/* Returns the scheduling delays since the last call. The 99th percentile comes from a histogram, so
+ * it may be up to a sixteenth too high. */
 struct lateness sleeper_read_lateness(struct sleeper *sleeper);
 /* Pops the oldest stall, timed by wall_ns. Returns false if there is none. */
 bool sleeper_next_stall(struct sleeper *sleeper, struct interval *stall);

@@ -42,7 +42,8 @@ bool syncs_receive(int listener, uint64_t *sync)
 {
     struct pollfd waiting = {.fd = listener, .events = POLLIN};
     struct seccomp_notif call = {.id = 0};
-    /* The ioctl fails if a signal has interrupted the call since; the kernel then repeats it. */
+    /* The ioctl fails if a signal interrupted the sync after the poll. That is harmless: the kernel
+     * restarts the sync and notifies the listener again. */
     if (poll(&waiting, 1, 0) <= 0 || !(waiting.revents & POLLIN) ||
         syscall(SYS_ioctl, listener, SECCOMP_IOCTL_NOTIF_RECV, &call))
         return false;
@@ -75,7 +76,8 @@ void syncs_release(int listener, uint64_t sync)
 }
 #endif
 
-/* A filter cannot be removed, so try it in a child process. */
+/* Tests the seccomp filter in a child process, because a filter cannot be removed once
+ * installed. */
 bool syncs_can_be_intercepted(struct error *error)
 {
     int status = 0;

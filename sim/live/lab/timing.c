@@ -7,22 +7,22 @@
 
 #include "sim/base/stopwatch.h"
 
-static uint64_t to_ns(struct timespec instant)
+static uint64_t timespec_to_ns(struct timespec instant)
 {
     return (uint64_t)instant.tv_sec * NS_PER_S + (uint64_t)instant.tv_nsec;
 }
 
-uint64_t stamp_to_wall(uint64_t *offset_ns, struct timespec stamp)
+uint64_t realtime_to_wall_ns(uint64_t *offset_ns, struct timespec stamp)
 {
     for (;;) {
         struct timespec date;
         uint64_t before = wall_ns();
         clock_gettime(CLOCK_REALTIME, &date);
-        uint64_t after = wall_ns(), now = to_ns(date) - *offset_ns;
+        uint64_t after = wall_ns(), now = timespec_to_ns(date) - *offset_ns;
         if (now + 20 * NS_PER_US >= before && now <= after + 20 * NS_PER_US)
-            return min_u64(to_ns(stamp) - *offset_ns, after);
+            return min_u64(timespec_to_ns(stamp) - *offset_ns, after);
         if (after - before <= 20 * NS_PER_US) /* otherwise we were preempted, so measure again */
-            *offset_ns = to_ns(date) - after;
+            *offset_ns = timespec_to_ns(date) - after;
     }
 }
 

@@ -8,7 +8,7 @@
 
 /* Converts a CLOCK_REALTIME stamp to the clock of wall_ns. `*offset_ns` must be 0 at first. It
  * changes only when the machine's date is set, so that stamps keep their order. */
-uint64_t stamp_to_wall(uint64_t *offset_ns, struct timespec stamp);
+uint64_t realtime_to_wall_ns(uint64_t *offset_ns, struct timespec stamp);
 
 /* Returns a descriptor that becomes readable at the time given to alarm_set, or -1. The timeout of
  * poll is too imprecise: the kernel lets it be 0.1 % late. */

@@ -62,7 +62,7 @@ bool lab_send(struct lab *lab, uint32_t host, const void *bytes, size_t size)
     return false;
 }
 
-bool lab_can_hold_syncs(struct error *error)
+bool lab_can_delay_syncs(struct error *error)
 {
     return lab_is_supported(error);
 }
@@ -78,7 +78,7 @@ struct lab_event lab_wait(struct lab *lab, uint64_t until_ns)
     return (struct lab_event){.kind = LAB_TIME, .at_ns = until_ns};
 }
 
-struct lab_event lab_wait_strictly(struct lab *lab, uint64_t until_ns)
+struct lab_event lab_wait_no_later_than(struct lab *lab, uint64_t until_ns)
 {
     return lab_wait(lab, until_ns);
 }
