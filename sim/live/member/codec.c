@@ -33,10 +33,10 @@ void codec_encode(struct bytes *out, uint64_t id, const struct raft_message *mes
         put_u64(out, words[i]);
 }
 
-/* Checks that the body holds what the fields announce, because the core relies on that. Also
- * rejects membership changes: the core would trust their node ids, and a live cluster never makes
- * one. */
-static bool is_body_complete(const struct raft_message *message, const uint64_t *body, size_t words)
+/* Checks that the body is as long as the message's kind and entry count require, because the Raft
+ * core relies on that. Also rejects membership changes: built-in live nodes never make one, and the
+ * core would use their node ids unchecked. */
+static bool is_body_valid(const struct raft_message *message, const uint64_t *body, size_t words)
 {
     if (message->kind == RAFT_MSG_PROPOSE)
         return words == 1 && body[0] != 0 && !raft_is_change(body[0]);
@@ -77,5 +77,5 @@ bool codec_decode(const uint8_t *bytes, size_t size, struct decoded_message *dec
         make_room(decoded_message->body, &decoded_message->body_room, words, WORD);
     for (size_t i = 0; i < words; i++)
         decoded_message->body[i] = read_be64(&at);
-    return is_body_complete(message, decoded_message->body, words);
+    return is_body_valid(message, decoded_message->body, words);
 }

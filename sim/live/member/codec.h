@@ -18,7 +18,7 @@ enum { CODEC_ENTRIES_MAX = 65536 };
 /* A decoded message. Zero it before the first codec_decode, which reuses `body`. The owner frees
  * `body`. */
 struct decoded_message {
-    uint64_t id;                 /* pairs the reports of sender and receiver */
+    uint64_t id;                 /* matches the send event with the receive event */
     struct raft_message message; /* `from` and `to` travel in the frame, and are 0 here */
     uint64_t *body;
     size_t body_room;

@@ -2,8 +2,8 @@
 
 #include "sim/live/member/encoding.h"
 
-/* MAGIC is "RAFT". The preamble, the magic number and the version, is the same in every version of
- * the format. */
+/* MAGIC is "RAFT" in ASCII. PREAMBLE is the size of the magic number plus the version field, which
+ * begin a frame in every version of the format. */
 enum { MAGIC = 0x52414654, PREAMBLE = 8 };
 
 void frame_encode(struct bytes *out, const struct frame *frame)

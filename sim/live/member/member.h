@@ -16,14 +16,15 @@ struct member_plan {
     const struct node_options *options;
     const struct member_keys *keys;
     const struct sockaddr_in *addresses; /* indexed by node id, 1 .. node_count */
-    const uint8_t *spoiled; /* for each peer, the MEMBER_SPOIL_DIALS value at this start */
-    const char *file;       /* the path of the log file, which is created if missing */
+    const uint8_t *spoiled;              /* per peer: how dials to it must fail (enum disconnect) */
+    const char *file;                    /* the path of the log file, which is created if missing */
     uint64_t seed;
     uint64_t origin_ns; /* a past time, by wall_ns, from which tick phases are counted */
     uint32_t id;
     uint32_t start; /* how often this node was started before */
     int listener;   /* a TCP socket that is bound to its address */
-    /* The driver delays syncs; otherwise the node stretches them to disk.fsync. */
+    /* If true, the driver delays this node's syncs. If false, the node itself makes each sync last
+     * as long as the scenario's disk.fsync. */
     bool syncs_are_held;
 };
 

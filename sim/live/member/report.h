@@ -13,9 +13,9 @@ enum member_report_kind {
     /* These entries replace the log from index `from` on. Any number of these reports may precede
      * an OPENED or a STEPPED. */
     MEMBER_ENTRIES,
-    /* The core was opened with what the file holds, and has not stepped yet. */
+    /* The node has loaded its log file into the Raft core, which has not stepped yet. */
     MEMBER_OPENED,
-    /* A step changed the view, made a note or asked for a write. */
+    /* A Raft step changed the node's state, produced a note or requested a disk write. */
     MEMBER_STEPPED,
     /* A record of one of these kinds:
      *

@@ -5,7 +5,8 @@
 
 #include "sim/base/base.h"
 
-/* Sends the bytes of reporter->report that lie before `end`. */
+/* Sends reporter->report, but only up to the address `end`, so that the unused rest of the struct
+ * is not sent. */
 static void send_report(struct reporter *reporter, enum member_report_kind kind, const void *end)
 {
     struct member_report *report = &reporter->report;
@@ -53,7 +54,7 @@ static bool is_same_view(const struct raft_view *a, const struct raft_view *b)
            a->configured == b->configured && a->transferee == b->transferee;
 }
 
-void reporter_step(struct reporter *reporter, const struct raft_output *output)
+void reporter_send_step(struct reporter *reporter, const struct raft_output *output)
 {
     const struct raft_view *view = raft_core.view(reporter->core);
     struct member_step step = {.view = reporter->reported};
@@ -78,7 +79,7 @@ void reporter_step(struct reporter *reporter, const struct raft_output *output)
         report_view(reporter, MEMBER_STEPPED, &step);
 }
 
-void reporter_record(struct reporter *reporter, struct record record)
+void reporter_send_event(struct reporter *reporter, struct record record)
 {
     reporter->report.record = record;
     send_report(reporter, MEMBER_RECORD, &reporter->report.record + 1);

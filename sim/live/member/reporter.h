@@ -14,7 +14,7 @@ struct reporter {
 /* Reports the whole log and the view of a core that has not stepped yet. */
 void reporter_open(struct reporter *reporter, const void *core);
 /* Reports what the core's last step changed, if anything. */
-void reporter_step(struct reporter *reporter, const struct raft_output *output);
-void reporter_record(struct reporter *reporter, struct record record);
+void reporter_send_step(struct reporter *reporter, const struct raft_output *output);
+void reporter_send_event(struct reporter *reporter, struct record record);
 
 #endif

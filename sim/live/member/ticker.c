@@ -1,6 +1,6 @@
 #include "sim/live/member/ticker.h"
 
-static uint64_t ticks_until(const struct ticker *ticker, uint64_t at_ns)
+static uint64_t count_ticks_up_to(const struct ticker *ticker, uint64_t at_ns)
 {
     return (at_ns - ticker->phase_ns) / ticker->tick_ns;
 }
@@ -8,8 +8,8 @@ static uint64_t ticks_until(const struct ticker *ticker, uint64_t at_ns)
 uint64_t ticker_read(struct ticker *ticker, uint64_t machine_ns)
 {
     if (ticker->tick_ns) {
-        uint64_t elapsed = ticks_until(ticker, machine_ns - ticker->behind_ns) -
-                           ticks_until(ticker, ticker->now_ns);
+        uint64_t elapsed = count_ticks_up_to(ticker, machine_ns - ticker->behind_ns) -
+                           count_ticks_up_to(ticker, ticker->now_ns);
         if (elapsed > 1)
             ticker->behind_ns += (elapsed - 1) * ticker->tick_ns;
     }
@@ -20,7 +20,7 @@ uint64_t ticker_read(struct ticker *ticker, uint64_t machine_ns)
 uint64_t ticker_next(const struct ticker *ticker, uint64_t deadline_ns)
 {
     if (ticker->tick_ns) {
-        uint64_t ticks = ticks_until(ticker, ticker->now_ns) + 1;
+        uint64_t ticks = count_ticks_up_to(ticker, ticker->now_ns) + 1;
         deadline_ns = min_u64(deadline_ns, ticker->phase_ns + ticks * ticker->tick_ns);
     }
     if (deadline_ns == UINT64_MAX)

@@ -1,6 +1,6 @@
-/* The clock that a node's core sees. Real Raft libraries count ticks, and Go's time.Ticker buffers
- * only one tick for a late reader. So a process that was paused loses the other ticks, and this
- * clock falls behind likewise. */
+/* The clock that a node's Raft core sees. Real Raft libraries count ticks, and Go's time.Ticker
+ * buffers only one. So a paused process loses all but one of the ticks that it missed. This clock
+ * imitates that by falling behind the machine's clock. */
 #ifndef SIM_LIVE_MEMBER_TICKER_H
 #define SIM_LIVE_MEMBER_TICKER_H
 

@@ -58,8 +58,9 @@ static enum wal_status decode_record(const uint8_t *record, size_t size, struct 
     struct raft_write write = {0};
     if (size < FIELDS + CHECKSUM)
         return WAL_TORN;
-    /* The fields have their own checksum, or a damaged count could reach beyond the end of the
-     * file, and all later records would be cut as a torn one. */
+    /* The fixed fields have their own checksum. Otherwise a damaged entry count could point past
+     * the end of the file. That would look like a torn write, and all later records would be cut
+     * off. */
     if (!checksum_matches(record, FIELDS))
         return WAL_DAMAGED;
     write.term = read_be64(&at);
@@ -84,8 +85,8 @@ static enum wal_status decode_record(const uint8_t *record, size_t size, struct 
 enum wal_status wal_decode(const uint8_t *bytes, size_t size, struct wal *wal)
 {
     *wal = (struct wal){.durable = {.first = 1}};
-    /* After a power failure a file may be longer than what was written; the rest reads as zeros.
-     * No record ends in a zero, because of its end mark. */
+    /* Ignore trailing zeros: after a power failure, a file may be longer than what was written. A
+     * complete record ends in END_MARK, so none of its bytes are skipped. */
     size_t written = size;
     while (written > 0 && bytes[written - 1] == 0)
         written--;

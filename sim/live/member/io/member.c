@@ -1,6 +1,7 @@
-/* The event loop around the core. Messages, orders, deadlines and finished syncs become inputs, and
- * outputs go to the log file and the mesh. A node always ends by exiting immediately, so a stop and
- * a crash leave the same state behind, and nothing here is freed. */
+/* The event loop of a built-in live node. Messages, commands from raftsim, timeouts and finished
+ * syncs become inputs of the Raft core. Its outputs go to the log file and to the peers. A node
+ * always ends by exiting immediately, so a stop and a crash leave the same state behind, and
+ * nothing here is freed. */
 #include "sim/live/member/member.h"
 
 #include <errno.h>
@@ -48,7 +49,8 @@ struct member {
     struct storage storage;
     struct raft_write *writes; /* the writes after `persisted`, oldest first */
     size_t write_count, write_room;
-    /* The last ticket that is on disk, and the last that was passed to the core. */
+    /* Tickets number the writes. `durable` is the last write that is on disk; `persisted` is the
+     * last one that the core has been told is on disk. */
     uint64_t durable, persisted;
     bool blocked; /* a sync is blocking the core's clock, sending and applying */
 
@@ -65,27 +67,28 @@ struct member {
     uint64_t *acknowledged; /* for each peer id, the last log index that it acknowledged */
 };
 
-static _Noreturn void fail(const char *message)
+static _Noreturn void exit_with_error(const char *message)
 {
     dprintf(STDERR_FILENO, "%s\n", message);
     _exit(1);
 }
 
-static bool has_fault(const struct member *member, enum host_fault fault)
+static bool has_host_fault(const struct member *member, enum host_fault fault)
 {
     return member->host->faults >> fault & 1;
 }
 
-static void report(struct member *member, struct record record)
+static void report_event(struct member *member, struct record record)
 {
     record.node = member->plan->id;
-    reporter_record(&member->reporter, record);
+    reporter_send_event(&member->reporter, record);
 }
 
 /* ---- sending ---- */
 
-static struct record message_record(enum record_kind kind, const struct raft_message *message,
-                                    uint32_t peer, uint64_t id)
+static struct record trace_event_for_message(enum record_kind kind,
+                                             const struct raft_message *message, uint32_t peer,
+                                             uint64_t id)
 {
     return (struct record){.kind = (uint8_t)kind,
                            .peer = peer,
@@ -107,16 +110,17 @@ static uint64_t new_message_id(struct member *member)
 static void report_loss(struct member *member, const struct raft_message *message, uint64_t id,
                         enum loss_reason why)
 {
-    struct record lost = message_record(RECORD_LOST, message, message->to, id);
+    struct record lost = trace_event_for_message(RECORD_LOST, message, message->to, id);
     lost.detail = (uint8_t)why;
-    report(member, lost);
+    report_event(member, lost);
 }
 
-static void transmit(struct member *member, const struct raft_message *message, const void *body)
+static void transmit_message(struct member *member, const struct raft_message *message,
+                             const void *body)
 {
     struct bytes *encoded = &member->encoded;
     uint64_t id = new_message_id(member);
-    report(member, message_record(RECORD_SENT, message, message->to, id));
+    report_event(member, trace_event_for_message(RECORD_SENT, message, message->to, id));
     encoded->size = 0;
     codec_encode(encoded, id, message, body);
     mesh_send(member->mesh, &(struct mesh_message){message->to, encoded->data, encoded->size});
@@ -128,8 +132,8 @@ static bool may_send(const struct member *member, const struct raft_message *mes
     return message->wait <= member->persisted && !member->blocked;
 }
 
-static void hold_message(struct member *member, const struct raft_message *message,
-                         const void *body)
+static void defer_message(struct member *member, const struct raft_message *message,
+                          const void *body)
 {
     struct held *held = allocate(1, sizeof *held + message->body_size);
     held->message = *message;
@@ -139,7 +143,7 @@ static void hold_message(struct member *member, const struct raft_message *messa
     member->held_end = &held->next;
 }
 
-static void release_held(struct member *member)
+static void send_unblocked_messages(struct member *member)
 {
     struct held **at = &member->held;
     while (*at) {
@@ -149,7 +153,7 @@ static void release_held(struct member *member)
             continue;
         }
         *at = held->next;
-        transmit(member, &held->message, held->body);
+        transmit_message(member, &held->message, held->body);
         free(held);
     }
     member->held_end = at;
@@ -161,14 +165,14 @@ static void send_output(struct member *member)
     for (uint32_t i = 0; i < output->message_count; i++) {
         const struct raft_message *message = &output->messages[i];
         const void *body = message->body_size > 0 ? output->bodies + message->body : NULL;
-        if (has_fault(member, HOST_NO_LOOP))
+        if (has_host_fault(member, HOST_NO_LOOP))
             report_loss(member, message, new_message_id(member), LOSS_DISCARDED);
-        else if (has_fault(member, HOST_NO_TRANSPORT))
+        else if (has_host_fault(member, HOST_NO_TRANSPORT))
             report_loss(member, message, new_message_id(member), LOSS_NO_TRANSPORT);
         else if (may_send(member, message))
-            transmit(member, message, body);
+            transmit_message(member, message, body);
         else
-            hold_message(member, message, body);
+            defer_message(member, message, body);
     }
 }
 
@@ -179,7 +183,7 @@ static uint64_t core_time(struct member *member)
     return member->blocked ? member->ticker.now_ns : ticker_read(&member->ticker, wall_ns());
 }
 
-static void step(struct member *member, struct raft_input input)
+static void step_core(struct member *member, struct raft_input input)
 {
     const struct member_plan *plan = member->plan;
     struct raft_output *output = &member->output;
@@ -187,14 +191,15 @@ static void step(struct member *member, struct raft_input input)
     input.now_ns = core_time(member);
     input.chance_key = rng_key(plan->seed, RNG_ELECTION, plan->id, 0);
     raft_core.step(member->core, &input, output);
-    if (has_fault(member, HOST_NO_LOOP)) {
+    if (has_host_fault(member, HOST_NO_LOOP)) {
         output->has_write = false;
         output->apply_to = 0;
         output->deadline_ns = UINT64_MAX;
     }
-    reporter_step(&member->reporter, output);
+    reporter_send_step(&member->reporter, output);
     if (output->end != RAFT_GOES_ON)
-        fail("the log lacks entries that this node acknowledged: restore it, or replace this node");
+        exit_with_error(
+            "the log lacks entries that this node acknowledged: restore it, or replace this node");
     if (output->has_write) {
         storage_append(&member->storage, &output->write);
         member->writes = make_room(member->writes, &member->write_room, member->write_count + 1,
@@ -208,15 +213,15 @@ static void step(struct member *member, struct raft_input input)
 
 /* Applies the committed entries. There is no state machine, so this only reports them and notifies
  * the core. */
-static void apply(struct member *member)
+static void apply_committed(struct member *member)
 {
     if (member->apply_to <= member->view->applied || member->blocked)
         return;
-    report(member, (struct record){.kind = RECORD_APPLIED,
-                                   .term = member->view->term,
-                                   .index = member->apply_to,
-                                   .value = member->view->applied});
-    step(member, (struct raft_input){.kind = RAFT_APPLIED, .value = member->apply_to});
+    report_event(member, (struct record){.kind = RECORD_APPLIED,
+                                         .term = member->view->term,
+                                         .index = member->apply_to,
+                                         .value = member->view->applied});
+    step_core(member, (struct raft_input){.kind = RAFT_APPLIED, .value = member->apply_to});
 }
 
 static void set_alarm(struct member *member)
@@ -242,7 +247,7 @@ static uint64_t draw_sync_ns(const struct member *member)
 static void finish_event(struct member *member)
 {
     enum sync_blocks blocks = sync_blocks_of(member->plan->scenario, member->host);
-    apply(member);
+    apply_committed(member);
     if (storage_can_sync(&member->storage)) {
         member->blocked = blocks == SYNC_BLOCKS_LOOP;
         storage_sync(&member->storage, blocks == SYNC_BLOCKS_NODE ? NULL : &member->loop,
@@ -258,17 +263,17 @@ static void on_synced(void *context, uint64_t ticket, const struct error *error)
     struct member *member = context;
     size_t consumed = 0;
     if (error)
-        fail(error->text);
-    report(member, (struct record){.kind = RECORD_DURABLE, .value = ticket});
+        exit_with_error(error->text);
+    report_event(member, (struct record){.kind = RECORD_DURABLE, .value = ticket});
     member->durable = ticket;
     member->blocked = false;
     while (member->persisted < member->durable) {
         /* Copy the write, because a step may reallocate the array. */
         struct raft_write write = member->writes[consumed++];
         member->persisted = write.ticket;
-        release_held(member);
-        step(member, (struct raft_input){.kind = RAFT_PERSISTED, .write = &write});
-        apply(member);
+        send_unblocked_messages(member);
+        step_core(member, (struct raft_input){.kind = RAFT_PERSISTED, .write = &write});
+        apply_committed(member);
     }
     member->write_count -= consumed;
     memmove(member->writes, member->writes + consumed,
@@ -276,7 +281,7 @@ static void on_synced(void *context, uint64_t ticket, const struct error *error)
     finish_event(member);
 }
 
-static bool on_received(void *context, const struct mesh_message *received)
+static bool on_message_received(void *context, const struct mesh_message *received)
 {
     struct member *member = context;
     struct decoded_message *decoded_message = &member->received;
@@ -287,14 +292,15 @@ static bool on_received(void *context, const struct mesh_message *received)
     message->to = member->plan->id;
     if (message->kind == RAFT_MSG_APPEND_REPLY && !message->reject)
         member->acknowledged[message->from] = message->index;
-    report(member, message_record(RECORD_DELIVERED, message, message->from, decoded_message->id));
-    step(member, (struct raft_input){
-                     .kind = RAFT_RECEIVE, .message = message, .body = decoded_message->body});
+    report_event(member, trace_event_for_message(RECORD_DELIVERED, message, message->from,
+                                                 decoded_message->id));
+    step_core(member, (struct raft_input){
+                          .kind = RAFT_RECEIVE, .message = message, .body = decoded_message->body});
     finish_event(member);
     return true;
 }
 
-static void on_lost(void *context, const struct mesh_message *lost, enum loss_reason why)
+static void on_message_lost(void *context, const struct mesh_message *lost, enum loss_reason why)
 {
     struct decoded_message decoded_message = {0};
     must(codec_decode(lost->bytes, lost->size, &decoded_message));
@@ -306,36 +312,37 @@ static void on_lost(void *context, const struct mesh_message *lost, enum loss_re
 static void on_connection_changed(void *context, uint32_t peer, enum disconnect why)
 {
     struct member *member = context;
-    report(member, (struct record){.kind = why ? RECORD_DISCONNECTED : RECORD_CONNECTED,
-                                   .peer = peer,
-                                   .index = member->channel,
-                                   .detail = (uint8_t)why});
+    report_event(member, (struct record){.kind = why ? RECORD_DISCONNECTED : RECORD_CONNECTED,
+                                         .peer = peer,
+                                         .index = member->channel,
+                                         .detail = (uint8_t)why});
 }
 
-/* Handles the timer. It need not be read, because setting it again also clears it. */
+/* Steps the core if its deadline has passed. The timerfd need not be read, because finish_event
+ * sets it again, which clears it. */
 static void on_alarm(uv_poll_t *poll, int status, int events)
 {
     struct member *member = poll->loop->data;
     (void)events;
     must(status == 0);
     if (core_time(member) >= member->deadline_ns)
-        step(member, (struct raft_input){.kind = RAFT_TIMEOUT});
+        step_core(member, (struct raft_input){.kind = RAFT_TIMEOUT});
     finish_event(member);
 }
 
-static void propose(struct member *member, const struct member_order *order)
+static void propose_command(struct member *member, const struct member_order *order)
 {
     const struct raft_view *view = member->view;
     struct record record = {.kind = RECORD_PROPOSED, .term = view->term, .value = order->value};
     if (order->awaited && member->host->refuses && view->role != RAFT_LEADER) {
         record.kind = RECORD_PROPOSAL_DROPPED;
         record.peer = view->lead;
-        report(member, record);
+        report_event(member, record);
         return;
     }
     record.index = order->node;
-    report(member, record);
-    step(member, (struct raft_input){.kind = RAFT_PROPOSE, .value = order->value});
+    report_event(member, record);
+    step_core(member, (struct raft_input){.kind = RAFT_PROPOSE, .value = order->value});
 }
 
 static void set_dial_fault(struct member *member, uint32_t peer, enum disconnect why)
@@ -344,7 +351,7 @@ static void set_dial_fault(struct member *member, uint32_t peer, enum disconnect
     mesh_dial_as(member->mesh, peer, &shown);
 }
 
-static void on_order(uv_poll_t *poll, int status, int events)
+static void on_driver_command(uv_poll_t *poll, int status, int events)
 {
     struct member *member = poll->loop->data;
     struct member_order order;
@@ -358,10 +365,10 @@ static void on_order(uv_poll_t *poll, int status, int events)
     if (order.kind == MEMBER_SPOIL_DIALS) {
         set_dial_fault(member, order.node, (enum disconnect)order.value);
     } else if (order.input == RAFT_PROPOSE) {
-        propose(member, &order);
+        propose_command(member, &order);
     } else {
-        step(member,
-             (struct raft_input){.kind = order.input, .node = order.node, .value = order.value});
+        step_core(member, (struct raft_input){
+                              .kind = order.input, .node = order.node, .value = order.value});
     }
     finish_event(member);
 }
@@ -369,10 +376,10 @@ static void on_order(uv_poll_t *poll, int status, int events)
 enum { DIAL_AHEAD_MS = 100 };
 
 /* Connects to all members in advance, because followers send each other nothing until their leader
- * is lost. Otherwise the first vote request and its reply would each wait for a handshake, during
- * which a rival may time out. Without this, over 310 failovers, the pre-vote took 22 ms instead of
- * 2.5, and 3 % of the votes split. */
-static void dial_all(uv_timer_t *timer)
+ * is lost. Otherwise the first vote request and its reply would each wait for a TLS handshake,
+ * during which a rival may time out. Measured over 310 failovers without this, the pre-vote took 22
+ * ms instead of 2.5 ms, and 3 % of the votes split. */
+static void dial_all_members(uv_timer_t *timer)
 {
     const struct member *member = timer->loop->data;
     for (uint32_t id = 1; id <= member->plan->scenario->node_count; id++)
@@ -382,7 +389,8 @@ static void dial_all(uv_timer_t *timer)
 
 /* ---- what etcd does at a start and at a stop ---- */
 
-static void skip_ticks_leaving(struct member *member, uint64_t left)
+/* Advances the core's clock until `left` ticks of the base election timeout remain. */
+static void fast_forward_election_ticks(struct member *member, uint64_t left)
 {
     const struct raft_options *options = &member->plan->options->raft;
     if (options->election_base > left)
@@ -390,8 +398,8 @@ static void skip_ticks_leaving(struct member *member, uint64_t left)
     finish_event(member);
 }
 
-/* For skip_first_ticks: dials the peers, and skips the ticks once two are connected. Gives up after
- * five seconds. */
+/* Dials the peers and, once two are connected, advances the election timer until two ticks are
+ * left, as etcd does at startup. Gives up after five seconds. */
 static void skip_ticks_when_connected(uv_timer_t *timer)
 {
     struct member *member = timer->loop->data;
@@ -404,7 +412,7 @@ static void skip_ticks_when_connected(uv_timer_t *timer)
     if (connected >= 2 || wall_ns() - member->started_ns >= 5 * NS_PER_S)
         uv_timer_stop(timer);
     if (connected >= 2)
-        skip_ticks_leaving(member, 2);
+        fast_forward_election_ticks(member, 2);
 }
 
 static void skip_first_ticks(struct member *member)
@@ -412,7 +420,7 @@ static void skip_first_ticks(struct member *member)
     enum { POLL_MS = 50 };
     const struct raft_members *members = member->view->members;
     if (raft_set_count(&members->voters) + raft_set_count(&members->learners) == 1)
-        skip_ticks_leaving(member, 1);
+        fast_forward_election_ticks(member, 1);
     else
         uv_timer_start(&member->start_timer, skip_ticks_when_connected, 0, POLL_MS);
 }
@@ -429,6 +437,7 @@ static uint32_t choose_successor(const struct member *member)
     return best;
 }
 
+/* Exits once another node leads, or when the time allowed for the leadership transfer is over. */
 static void exit_if_replaced(uv_timer_t *timer)
 {
     const struct member *member = timer->loop->data;
@@ -437,8 +446,8 @@ static void exit_if_replaced(uv_timer_t *timer)
         _exit(0);
 }
 
-/* Exits on SIGTERM. With stop_hands_over, a leader first tries to transfer its leadership, for the
- * request timeout or two election timeouts, whichever is longer. */
+/* Exits on SIGTERM. With stop_hands_over, a leader first tries to transfer its leadership. It waits
+ * for at most the request timeout or two election timeouts, whichever is longer. */
 static void on_sigterm(uv_poll_t *poll, int status, int events)
 {
     struct member *member = poll->loop->data;
@@ -454,7 +463,7 @@ static void on_sigterm(uv_poll_t *poll, int status, int events)
                                              2 * options->election_base * unit_ns);
     uint64_t beat_ms = max_u64(options->heartbeat * unit_ns / NS_PER_MS, 1);
     uv_timer_start(&member->stop_timer, exit_if_replaced, beat_ms, beat_ms);
-    step(member, (struct raft_input){.kind = RAFT_TRANSFER, .node = to});
+    step_core(member, (struct raft_input){.kind = RAFT_TRANSFER, .node = to});
     finish_event(member);
 }
 
@@ -474,11 +483,11 @@ static void open_storage(struct member *member, struct wal *wal)
     struct error error;
     member->storage = (struct storage){.path = plan->file, .context = member, .synced = on_synced};
     if (!storage_open(&member->storage, plan->start == 0 ? &planned : &wiped, wal, &error))
-        fail(error.text);
+        exit_with_error(error.text);
     free(entries);
 }
 
-static uint64_t tick_phase(const struct member_plan *plan)
+static uint64_t choose_tick_phase(const struct member_plan *plan)
 {
     const struct node_plan *node = &plan->scenario->nodes[plan->id];
     uint64_t tick_ns = plan->options->raft.tick_ns;
@@ -496,15 +505,16 @@ static void open_core(struct member *member, const struct raft_durable *durable)
     struct raft_config config = {
         .id = plan->id,
         .nodes = plan->scenario->node_count,
-        .tick_phase_ns = tick_phase(plan),
+        .tick_phase_ns = choose_tick_phase(plan),
         .options = plan->options->raft,
-        .members = has_fault(member, HOST_NO_VOTERS) ? &nobody : &plan->scenario->members,
+        .members = has_host_fault(member, HOST_NO_VOTERS) ? &nobody : &plan->scenario->members,
     };
     if (config.options.entries_max == 0 || config.options.entries_max > CODEC_ENTRIES_MAX)
         config.options.entries_max = CODEC_ENTRIES_MAX;
     member->core = raft_core.open(NULL, &config, durable);
     member->view = raft_core.view(member->core);
-    /* The core's time begins a tick before the origin, so that it is never below the phase. */
+    /* Count the core's time from one tick before origin_ns: the ticker requires that the time is
+     * never less than the tick phase. */
     uint64_t behind_ns = plan->origin_ns - config.options.tick_ns;
     member->started_ns = wall_ns();
     member->ticker = (struct ticker){.tick_ns = plan->options->burst ? 0 : config.options.tick_ns,
@@ -513,7 +523,8 @@ static void open_core(struct member *member, const struct raft_durable *durable)
                                      .behind_ns = behind_ns};
 }
 
-/* Returns the limits of the simulation's `plain` connections, with the scenario's overrides. */
+/* Returns the timeouts and queue sizes of peer connections. The defaults are those of the simulated
+ * connection style "plain"; the scenario can override the times. */
 static struct mesh_limits connection_limits(const struct member_plan *plan)
 {
     const struct channel_rule *plain = connection_style_of(NULL)->channels;
@@ -538,14 +549,14 @@ static void open_mesh(struct member *member)
                                    .node_count = plan->scenario->node_count,
                                    .listener = plan->listener,
                                    .context = member,
-                                   .received = on_received,
-                                   .lost = on_lost,
+                                   .received = on_message_received,
+                                   .lost = on_message_lost,
                                    .changed = on_connection_changed};
     struct error error;
     member->channel = plan->scenario->connections.channel_of[RAFT_MSG_APPEND];
     member->mesh = mesh_open(&member->loop, &mesh, &error);
     if (!member->mesh)
-        fail(error.text);
+        exit_with_error(error.text);
     for (uint32_t peer = 1; peer <= mesh.node_count; peer++)
         set_dial_fault(member, peer, plan->spoiled[peer]);
 }
@@ -574,9 +585,9 @@ static void open_loop(struct member *member)
     member->alarm = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
     if (uv_loop_init(loop) != 0 ||
         !watch_readable(loop, &member->alarm_poll, member->alarm, on_alarm) ||
-        !watch_readable(loop, &member->order_poll, STDIN_FILENO, on_order) ||
+        !watch_readable(loop, &member->order_poll, STDIN_FILENO, on_driver_command) ||
         !watch_readable(loop, &member->sigterm_poll, open_sigterm(), on_sigterm))
-        fail("cannot open an event loop: raise the limit of open files (ulimit -n)");
+        exit_with_error("cannot open an event loop: raise the limit of open files (ulimit -n)");
     uv_timer_init(loop, &member->dial_timer);
     uv_timer_init(loop, &member->start_timer);
     uv_timer_init(loop, &member->stop_timer);
@@ -602,10 +613,10 @@ void member_run(const struct member_plan *plan)
     open_core(member, &wal.durable);
     free(wal.entries);
     reporter_open(&member->reporter, member->core);
-    step(member, (struct raft_input){.kind = RAFT_START});
+    step_core(member, (struct raft_input){.kind = RAFT_START});
     finish_event(member);
     if (member->plan->scenario->connections.dial_ahead)
-        uv_timer_start(&member->dial_timer, dial_all, DIAL_AHEAD_MS, DIAL_AHEAD_MS);
+        uv_timer_start(&member->dial_timer, dial_all_members, DIAL_AHEAD_MS, DIAL_AHEAD_MS);
     if (member->host->skip_first_ticks)
         skip_first_ticks(member);
     uv_run(&member->loop, UV_RUN_DEFAULT);

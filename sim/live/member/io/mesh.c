@@ -3,8 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* At most UNVERIFIED_MAX accepted connections may still lack a certificate. A further one closes
- * the oldest, so that silent connections can neither use up the descriptors nor keep peers out. */
+/* At most UNVERIFIED_MAX accepted connections may be waiting for their TLS handshake. Accepting
+ * another closes the oldest, so that silent connections can neither use up the descriptors nor keep
+ * peers out. */
 enum { UNVERIFIED_MAX = 64, BACKLOG = 128 };
 
 struct queued_message {
@@ -35,8 +36,8 @@ struct mesh {
     struct peer peers[];                       /* indexed by node id, 1 .. node_count */
 };
 
-static struct stream_plan stream_plan(const struct mesh *mesh, const struct identity *self,
-                                      const struct stream_handlers *handlers, void *owner)
+static struct stream_plan make_stream_plan(const struct mesh *mesh, const struct identity *self,
+                                           const struct stream_handlers *handlers, void *owner)
 {
     return (struct stream_plan){.self = *self,
                                 .dial_ns = mesh->plan.limits.dial_ns,
@@ -76,7 +77,9 @@ static void send_queued(void *owner, struct stream *stream)
     }
 }
 
-static void set_failure(struct peer *peer, enum disconnect failure)
+/* Stores the state of the outgoing connection (DISCONNECT_NONE if it works), and notifies the owner
+ * if it changed. */
+static void update_connection_state(struct peer *peer, enum disconnect failure)
 {
     const struct mesh_plan *plan = &peer->mesh->plan;
     peer->connected = failure == DISCONNECT_NONE;
@@ -86,12 +89,12 @@ static void set_failure(struct peer *peer, enum disconnect failure)
     plan->changed(plan->context, peer->id, failure);
 }
 
-static void on_greeted(void *owner, struct stream *stream)
+static void on_greeting_received(void *owner, struct stream *stream)
 {
     struct peer *peer = owner;
     (void)stream;
     peer->backoff_ns = 0;
-    set_failure(peer, DISCONNECT_NONE);
+    update_connection_state(peer, DISCONNECT_NONE);
 }
 
 static void on_backoff_over(uv_timer_t *timer)
@@ -103,15 +106,15 @@ static void on_backoff_over(uv_timer_t *timer)
 
 /* Drops the queued messages and backs off: a peer that comes back should not first get a backlog of
  * stale messages. */
-static void on_dialed_failed(void *owner, struct stream *stream, enum disconnect why)
+static void on_outgoing_stream_failed(void *owner, struct stream *stream, enum disconnect why)
 {
     struct peer *peer = owner;
     const struct mesh_plan *plan = &peer->mesh->plan;
     (void)stream;
     peer->out = NULL;
     bool idle = !peer->first && !peer->connected;
-    set_failure(peer, why);
-    if (idle) /* no message waited for this dial, so none should wait for a back-off */
+    update_connection_state(peer, why);
+    if (idle) /* no message was waiting, so skip the back-off */
         return;
     while (peer->first) {
         struct queued_message *queued = dequeue(peer);
@@ -126,12 +129,13 @@ static void on_dialed_failed(void *owner, struct stream *stream, enum disconnect
 
 void mesh_dial(struct mesh *mesh, uint32_t id)
 {
-    static const struct stream_handlers handlers = {
-        .opened = on_greeted, .writable = send_queued, .failed = on_dialed_failed};
+    static const struct stream_handlers handlers = {.opened = on_greeting_received,
+                                                    .writable = send_queued,
+                                                    .failed = on_outgoing_stream_failed};
     struct peer *peer = &mesh->peers[id];
     if (peer->out || uv_is_active((uv_handle_t *)&peer->backoff))
         return;
-    struct stream_plan plan = stream_plan(mesh, &peer->shown, &handlers, peer);
+    struct stream_plan plan = make_stream_plan(mesh, &peer->shown, &handlers, peer);
     peer->out = stream_dial(mesh->listener.loop, &plan, id, &mesh->plan.addresses[id]);
 }
 
@@ -170,7 +174,7 @@ void mesh_dial_as(struct mesh *mesh, uint32_t peer, const struct identity *ident
 
 /* ---- receiving ---- */
 
-static void forget_accepted(struct mesh *mesh, const struct stream *stream)
+static void forget_incoming_stream(struct mesh *mesh, const struct stream *stream)
 {
     for (size_t i = 0; i < UNVERIFIED_MAX; i++)
         if (mesh->unverified[i] == stream)
@@ -180,13 +184,13 @@ static void forget_accepted(struct mesh *mesh, const struct stream *stream)
             mesh->peers[id].in = NULL;
 }
 
-/* Replaces the peer's previous incoming connection. A peer dials again only after giving that one
- * up, which this end may never notice. */
-static void on_verified(void *owner, struct stream *stream)
+/* Makes a newly authenticated stream the peer's incoming connection, and closes the previous one.
+ * The peer has abandoned that connection, which this end might otherwise never notice. */
+static void on_peer_authenticated(void *owner, struct stream *stream)
 {
     struct mesh *mesh = owner;
     uint32_t id = stream_peer(stream);
-    forget_accepted(mesh, stream);
+    forget_incoming_stream(mesh, stream);
     if (id > mesh->plan.node_count || id == mesh->plan.self.id) {
         stream_close(stream);
         return;
@@ -201,21 +205,22 @@ static bool on_received(void *owner, struct stream *stream, const uint8_t *bytes
     return plan->received(plan->context, &(struct mesh_message){stream_peer(stream), bytes, size});
 }
 
-static void on_accepted_failed(void *owner, struct stream *stream, enum disconnect why)
+static void on_incoming_stream_failed(void *owner, struct stream *stream, enum disconnect why)
 {
     (void)why;
-    forget_accepted(owner, stream);
+    forget_incoming_stream(owner, stream);
 }
 
 static void on_connection(uv_stream_t *listener, int status)
 {
-    static const struct stream_handlers handlers = {
-        .opened = on_verified, .received = on_received, .failed = on_accepted_failed};
+    static const struct stream_handlers handlers = {.opened = on_peer_authenticated,
+                                                    .received = on_received,
+                                                    .failed = on_incoming_stream_failed};
     struct mesh *mesh = listener->data;
     if (status < 0)
         return;
     struct stream **place = &mesh->unverified[mesh->accepts++ % UNVERIFIED_MAX];
-    struct stream_plan plan = stream_plan(mesh, &mesh->plan.self, &handlers, mesh);
+    struct stream_plan plan = make_stream_plan(mesh, &mesh->plan.self, &handlers, mesh);
     close_stream(place);
     *place = stream_accept(&mesh->listener, &plan);
 }

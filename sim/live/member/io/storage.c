@@ -32,7 +32,7 @@ static bool append_durably(int file, const struct bytes *bytes)
     return fdatasync(file) == 0;
 }
 
-/* A new file's name is durable only once its folder is synced. */
+/* Syncs the folder that contains `path`: a new file's name is durable only after that. */
 static bool sync_folder_of(const char *path)
 {
     char *copy = copy_text(path);
@@ -45,7 +45,7 @@ static bool sync_folder_of(const char *path)
     return synced;
 }
 
-static bool file_error(struct error *error, const char *verb, const char *path, int reason)
+static bool set_file_error(struct error *error, const char *verb, const char *path, int reason)
 {
     return refuse(error, "cannot %s %s: %s", verb, path, strerror(reason));
 }
@@ -53,8 +53,8 @@ static bool file_error(struct error *error, const char *verb, const char *path, 
 /* Decodes the file, cuts off a torn tail, and initialises a new file. It syncs even if nothing
  * changed: what a killed process wrote may be only in the page cache, and the node is about to
  * treat it as durable. */
-static bool recover(struct storage *storage, struct bytes *contents, const struct raft_write *first,
-                    struct wal *wal, struct error *error)
+static bool recover_log_file(struct storage *storage, struct bytes *contents,
+                             const struct raft_write *first, struct wal *wal, struct error *error)
 {
     const struct bytes nothing = {0};
     if (wal_decode(contents->data, contents->size, wal) == WAL_DAMAGED)
@@ -62,7 +62,7 @@ static bool recover(struct storage *storage, struct bytes *contents, const struc
                       storage->path, wal->valid_size);
     bool is_new = wal->valid_size == 0;
     if (ftruncate(storage->file, (off_t)wal->valid_size) < 0)
-        return file_error(error, "cut", storage->path, errno);
+        return set_file_error(error, "cut", storage->path, errno);
     if (is_new) {
         contents->size = 0;
         wal_encode_header(contents);
@@ -71,7 +71,7 @@ static bool recover(struct storage *storage, struct bytes *contents, const struc
     }
     return (append_durably(storage->file, is_new ? contents : &nothing) &&
             sync_folder_of(storage->path)) ||
-           file_error(error, "write", storage->path, errno);
+           set_file_error(error, "write", storage->path, errno);
 }
 
 bool storage_open(struct storage *storage, const struct raft_write *first, struct wal *wal,
@@ -80,8 +80,8 @@ bool storage_open(struct storage *storage, const struct raft_write *first, struc
     struct bytes contents = {0};
     storage->file = open(storage->path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
     bool opened = storage->file >= 0 && read_all(storage->file, &contents)
-                      ? recover(storage, &contents, first, wal, error)
-                      : file_error(error, "read", storage->path, errno);
+                      ? recover_log_file(storage, &contents, first, wal, error)
+                      : set_file_error(error, "read", storage->path, errno);
     free(contents.data);
     return opened;
 }
@@ -114,7 +114,7 @@ static void on_batch_synced(uv_work_t *work, int status)
     must(status == 0);
     storage->syncing = false;
     if (storage->failure)
-        file_error(&error, "write", storage->path, storage->failure);
+        set_file_error(&error, "write", storage->path, storage->failure);
     storage->synced(storage->context, storage->batch_ticket, storage->failure ? &error : NULL);
 }
 

@@ -9,8 +9,9 @@
 enum state {
     HANDSHAKING,
     OPEN,
-    /* The stream has refused the dialer and waits for it to close. Closing with unread data would
-     * send a reset, which can overtake the greeting or alert that gives the reason. */
+    /* The stream has refused the peer that dialed, and waits for that peer to close. Closing first,
+     * with unread data, would send a TCP reset, which can overtake the message that explains the
+     * refusal. */
     REFUSING,
     FAILING, /* a call has failed; the timer will notify the owner */
     CLOSED,
@@ -64,7 +65,7 @@ void stream_close(struct stream *stream)
     uv_close((uv_handle_t *)&stream->tcp, on_socket_closed);
 }
 
-static void fail(struct stream *stream, enum disconnect why)
+static void fail_stream(struct stream *stream, enum disconnect why)
 {
     if (stream->state == CLOSED)
         return;
@@ -75,10 +76,10 @@ static void fail(struct stream *stream, enum disconnect why)
 static void on_timer(uv_timer_t *timer)
 {
     struct stream *stream = timer->data;
-    fail(stream, stream->why);
+    fail_stream(stream, stream->why);
 }
 
-static void fail_after(struct stream *stream, uint64_t ns, enum disconnect why)
+static void schedule_failure(struct stream *stream, uint64_t ns, enum disconnect why)
 {
     stream->why = why;
     uv_update_time(stream->timer.loop);
@@ -87,20 +88,20 @@ static void fail_after(struct stream *stream, uint64_t ns, enum disconnect why)
 
 /* Fails the stream from the event loop. Use this for errors within a call from the owner, which
  * must not be called back during that call. */
-static void fail_soon(struct stream *stream, enum disconnect why)
+static void fail_asynchronously(struct stream *stream, enum disconnect why)
 {
     stream->state = FAILING;
-    fail_after(stream, 0, why);
+    schedule_failure(stream, 0, why);
 }
 
 static void refuse_peer(struct stream *stream, enum disconnect why)
 {
     if (stream->dialed) {
-        fail(stream, why);
+        fail_stream(stream, why);
         return;
     }
     stream->state = REFUSING;
-    fail_after(stream, stream->plan.dial_ns, why);
+    schedule_failure(stream, stream->plan.dial_ns, why);
 }
 
 static enum disconnect disconnect_reason(ssize_t status)
@@ -115,22 +116,22 @@ static void on_written(uv_write_t *request, int status)
     struct stream *stream = request->handle->data;
     free(request);
     if (status < 0)
-        fail(stream, disconnect_reason(status));
+        fail_stream(stream, disconnect_reason(status));
     else if (stream->dialed && stream_is_writable(stream))
         stream->plan.handlers->writable(stream->plan.owner, stream);
 }
 
-static void flush(struct stream *stream)
+static void flush_tls_output(struct stream *stream)
 {
     size_t size = tls_output_size(stream->tls);
     if (size == 0)
         return;
     struct write *write = allocate(1, sizeof *write + size);
     uv_buf_t buffer = uv_buf_init(write->bytes, (unsigned)size);
-    tls_output(stream->tls, write->bytes, size);
+    tls_take_output(stream->tls, write->bytes, size);
     if (uv_write(&write->request, socket_of(stream), &buffer, 1, on_written) < 0) {
         free(write);
-        fail_soon(stream, DISCONNECT_RESET);
+        fail_asynchronously(stream, DISCONNECT_RESET);
     }
 }
 
@@ -152,24 +153,25 @@ void stream_send(struct stream *stream, const uint8_t *bytes, size_t size)
                                                .payload = bytes,
                                                .size = size});
     tls_send(stream->tls, stream->out.data, stream->out.size);
-    flush(stream);
+    flush_tls_output(stream);
 }
 
 /* ---- reading ---- */
 
-static void opened(struct stream *stream)
+static void notify_opened(struct stream *stream)
 {
     uv_timer_stop(&stream->timer);
     stream->plan.handlers->opened(stream->plan.owner, stream);
 }
 
-/* Opens the stream after the TLS handshake. The dialer sends without waiting for the greeting:
- * waiting would cost a round trip, and the other end checks each frame anyway. */
+/* Opens the stream after the TLS handshake. The accepting end sends its greeting, an empty frame.
+ * The dialer starts sending without waiting for it: waiting would cost a round trip, and the other
+ * end checks each frame anyway. */
 static void end_handshake(struct stream *stream)
 {
     uint32_t peer = tls_peer(stream->tls);
     if (stream->dialed && peer != stream->peer) {
-        fail(stream, DISCONNECT_CERTIFICATE);
+        fail_stream(stream, DISCONNECT_CERTIFICATE);
         return;
     }
     stream->state = OPEN;
@@ -180,7 +182,7 @@ static void end_handshake(struct stream *stream)
     }
     stream_send(stream, NULL, 0);
     if (stream->state == OPEN)
-        opened(stream);
+        notify_opened(stream);
 }
 
 static void handle_frame(struct stream *stream, const struct frame *frame)
@@ -191,9 +193,9 @@ static void handle_frame(struct stream *stream, const struct frame *frame)
     else if (frame->from != stream->peer || frame->to != plan->self.id)
         refuse_peer(stream, DISCONNECT_CERTIFICATE);
     else if (stream->dialed)
-        opened(stream);
+        notify_opened(stream);
     else if (!plan->handlers->received(plan->owner, stream, frame->payload, frame->size))
-        fail(stream, DISCONNECT_RESET);
+        fail_stream(stream, DISCONNECT_RESET);
 }
 
 static void handle_frames(struct stream *stream)
@@ -209,7 +211,7 @@ static void handle_frames(struct stream *stream)
         if (status == FRAME_OTHER_VERSION) {
             refuse_peer(stream, DISCONNECT_VERSION);
         } else if (status == FRAME_DAMAGED) {
-            fail(stream, DISCONNECT_RESET);
+            fail_stream(stream, DISCONNECT_RESET);
         } else {
             taken += frame_length(&frame);
             handle_frame(stream, &frame);
@@ -231,15 +233,15 @@ static void on_read(uv_stream_t *tcp, ssize_t size, const uv_buf_t *buffer)
 {
     struct stream *stream = tcp->data;
     if (size < 0)
-        fail(stream, disconnect_reason(size));
+        fail_stream(stream, disconnect_reason(size));
     if (size <= 0 || (stream->state != HANDSHAKING && stream->state != OPEN))
         return;
     enum tls_status status = tls_receive(stream->tls, buffer->base, (size_t)size, &stream->in);
-    flush(stream);
+    flush_tls_output(stream);
     if (status == TLS_BAD_CERTIFICATE)
         refuse_peer(stream, DISCONNECT_CERTIFICATE);
     else if (status == TLS_BROKEN)
-        fail(stream, DISCONNECT_RESET);
+        fail_stream(stream, DISCONNECT_RESET);
     else if (stream->state == HANDSHAKING && tls_peer(stream->tls))
         end_handshake(stream);
     handle_frames(stream);
@@ -255,13 +257,13 @@ static struct stream *stream_new(uv_loop_t *loop, const struct stream_plan *plan
     stream->tls = tls_new(plan->self.credentials, dialed);
     must(uv_tcp_init(loop, &stream->tcp) == 0 && uv_timer_init(loop, &stream->timer) == 0);
     stream->tcp.data = stream->timer.data = stream;
-    fail_after(stream, plan->dial_ns, DISCONNECT_DIAL_TIMEOUT);
+    schedule_failure(stream, plan->dial_ns, DISCONNECT_DIAL_TIMEOUT);
     return stream;
 }
 
-/* Sets the socket options and starts the TLS handshake. A write succeeds once the kernel has the
- * bytes, so only the kernel can detect that none get through. Without TCP_USER_TIMEOUT it would
- * retransmit for 15 minutes. */
+/* Sets the socket options and starts the TLS handshake. TCP_USER_TIMEOUT makes the kernel close a
+ * connection whose bytes stay unacknowledged. Without it, writes would keep succeeding while the
+ * kernel retransmits for 15 minutes. */
 static void begin_handshake(struct stream *stream)
 {
     unsigned timeout_ms = (unsigned)(stream->plan.timeout_ns / NS_PER_MS);
@@ -270,16 +272,16 @@ static void begin_handshake(struct stream *stream)
         setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof timeout_ms) < 0 ||
         uv_tcp_nodelay(&stream->tcp, true) < 0 ||
         uv_read_start(socket_of(stream), on_alloc, on_read) < 0)
-        fail_soon(stream, DISCONNECT_RESET);
+        fail_asynchronously(stream, DISCONNECT_RESET);
     else
-        flush(stream);
+        flush_tls_output(stream);
 }
 
 static void on_connected(uv_connect_t *connect, int status)
 {
     struct stream *stream = connect->handle->data;
     if (status < 0)
-        fail(stream, status == UV_ETIMEDOUT ? DISCONNECT_DIAL_TIMEOUT : DISCONNECT_REFUSED);
+        fail_stream(stream, status == UV_ETIMEDOUT ? DISCONNECT_DIAL_TIMEOUT : DISCONNECT_REFUSED);
     else
         begin_handshake(stream);
 }
@@ -291,7 +293,7 @@ struct stream *stream_dial(uv_loop_t *loop, const struct stream_plan *plan, uint
     const struct sockaddr *to = (const struct sockaddr *)address;
     stream->peer = peer;
     if (uv_tcp_connect(&stream->connect, &stream->tcp, to, on_connected) < 0)
-        fail_soon(stream, DISCONNECT_REFUSED);
+        fail_asynchronously(stream, DISCONNECT_REFUSED);
     return stream;
 }
 
@@ -299,7 +301,7 @@ struct stream *stream_accept(uv_tcp_t *listener, const struct stream_plan *plan)
 {
     struct stream *stream = stream_new(listener->loop, plan, false);
     if (uv_accept((uv_stream_t *)listener, socket_of(stream)) < 0)
-        fail_soon(stream, DISCONNECT_RESET);
+        fail_asynchronously(stream, DISCONNECT_RESET);
     else
         begin_handshake(stream);
     return stream;

@@ -1,9 +1,9 @@
-/* One connection that carries frames over TLS over TCP. Messages go from the end that dials to the
- * end that accepts. The accepting end sends one empty frame, the greeting, from which the dialer
- * learns whether the two agree on version, cluster and each other's ids. The dialer must be the one
- * to report a mismatch, because its messages are not getting through; a refused certificate reaches
- * it as a TLS alert. Each frame must name the certificate's node as its sender and the reader as
- * its receiver.
+/* One connection that carries frames over TLS over TCP. Messages go only from the end that dials to
+ * the end that accepts. The accepting end sends one empty frame, the greeting. From it the dialer
+ * learns whether both ends agree on the version, the cluster and each other's ids. The dialer
+ * reports a mismatch, because its messages are the ones that get lost. It learns of a refused
+ * certificate from a TLS alert. In each frame, the sender must be the node named in the
+ * certificate, and the receiver must be the node that reads it.
  *
  * TCP_NODELAY is set, or a small message could wait 40 ms for the acknowledgement of the previous
  * one. */

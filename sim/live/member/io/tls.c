@@ -60,7 +60,7 @@ static X509 *certificate_new(const char *name, EVP_PKEY *key, const char *constr
     return certificate;
 }
 
-static void sign(X509 *certificate, const struct authority *issuer)
+static void sign_certificate(X509 *certificate, const struct authority *issuer)
 {
     must(X509_set_issuer_name(certificate, X509_get_subject_name(issuer->certificate)) &&
          X509_sign(certificate, issuer->key, EVP_sha256()) > 0);
@@ -71,7 +71,7 @@ struct authority *authority_new(void)
     struct authority *authority = allocate(1, sizeof *authority);
     authority->key = key_new();
     authority->certificate = certificate_new("raftsim", authority->key, "critical,CA:TRUE");
-    sign(authority->certificate, authority);
+    sign_certificate(authority->certificate, authority);
     return authority;
 }
 
@@ -89,13 +89,14 @@ struct credentials *credentials_new(uint32_t id, const struct authority *issuer,
     snprintf(name, sizeof name, "%s%" PRIu32, node_prefix, id);
     EVP_PKEY *key = key_new();
     X509 *certificate = certificate_new(name, key, "critical,CA:FALSE");
-    sign(certificate, issuer);
+    sign_certificate(certificate, issuer);
     SSL_CTX *context = SSL_CTX_new(TLS_method());
     must(context && SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION) &&
          SSL_CTX_use_certificate(context, certificate) && SSL_CTX_use_PrivateKey(context, key) &&
          X509_STORE_add_cert(SSL_CTX_get_cert_store(context), trusted->certificate) &&
          SSL_CTX_set_num_tickets(context, 0));
-    /* An election waits for handshakes, and P-384, which some systems prefer, makes them slow. */
+    /* Offer only fast key exchanges. Some systems prefer P-384, whose slow handshakes would delay
+     * elections. */
     must(SSL_CTX_set1_groups_list(context, (char[]){"X25519:P-256"}));
     SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
     SSL_CTX_set_mode(context, SSL_MODE_NO_AUTO_CHAIN); /* the peer already has the CA certificate */
@@ -195,7 +196,7 @@ size_t tls_output_size(const struct tls *tls)
     return BIO_ctrl_pending(SSL_get_wbio(tls->ssl));
 }
 
-void tls_output(struct tls *tls, void *into, size_t size)
+void tls_take_output(struct tls *tls, void *into, size_t size)
 {
     size_t count;
     must(BIO_read_ex(SSL_get_wbio(tls->ssl), into, size, &count) && count == size);

@@ -1,4 +1,4 @@
-/* Mutual TLS 1.3 as a filter on bytes; it touches no socket and no file. */
+/* Mutual TLS 1.3 on memory buffers. The caller does all socket I/O. */
 #ifndef SIM_LIVE_MEMBER_IO_TLS_H
 #define SIM_LIVE_MEMBER_IO_TLS_H
 
@@ -40,8 +40,8 @@ uint32_t tls_peer(const struct tls *tls);
 void tls_send(struct tls *tls, const void *plain, size_t size);
 
 /* Any call above may leave bytes for the network: a handshake, data, or the alert that says why
- * the connection fails. tls_output moves `size` of them to `into`. */
+ * the connection fails. tls_take_output moves `size` of them to `into`. */
 size_t tls_output_size(const struct tls *tls);
-void tls_output(struct tls *tls, void *into, size_t size);
+void tls_take_output(struct tls *tls, void *into, size_t size);
 
 #endif
