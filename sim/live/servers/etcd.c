@@ -41,7 +41,7 @@ static bool accepts_timers(const struct node_options *options, const char **key,
 
 #define SETTABLE "tick, election_ticks, pre_vote, skip_first_ticks, snapshot.every"
 
-static bool is_since_3_6(const struct server *server)
+static bool is_3_6_or_later(const struct server *server)
 {
     return !preset_is_of("etcd-3.4 etcd-3.5", server->preset);
 }
@@ -50,31 +50,32 @@ static bool accepts_options(const struct server *server, const struct scenario *
                             const struct node_options *options, const char **key,
                             struct error *error)
 {
-    struct node_options possible = server_options(server);
+    struct node_options possible = server_preset_options(server);
     if (options->raft.tick_ns) {
         possible.raft.tick_ns = options->raft.tick_ns;
         possible.raft.election_base = possible.raft.election_min = options->raft.election_base;
         possible.raft.election_max = 2 * options->raft.election_base - 1;
     }
-    /* Accept any value here: etcd cannot change it, but it moves an election by at most one
-     * fsync. */
+    /* Accept any self_vote setting. etcd cannot be configured to match it, but it changes the
+     * election time by at most one fsync. */
     possible.raft.self_vote_durable = options->raft.self_vote_durable;
     possible.raft.pre_vote = options->raft.pre_vote;
     possible.host.skip_first_ticks = options->host.skip_first_ticks;
     uint64_t every = options->host.snapshot.every, keep = options->host.snapshot.keep;
-    if (every && (!is_since_3_6(server) || every <= possible.host.snapshot.every))
+    if (every && (!is_3_6_or_later(server) || every <= possible.host.snapshot.every))
         possible.host.snapshot.every = every;
-    if (keep && is_since_3_6(server))
+    if (keep && is_3_6_or_later(server))
         possible.host.snapshot.keep = keep;
     *key = first_differing_option(options, &possible);
     if (*key)
         return refuse_unsupported_option(
             server, *key,
-            is_since_3_6(server) ? SETTABLE " up to 100, and snapshot.keep" : SETTABLE, error);
+            is_3_6_or_later(server) ? SETTABLE " up to 100, and snapshot.keep" : SETTABLE, error);
     return accepts_timers(options, key, error) && http_client_accepts(scenario, key, error);
 }
 
-static void add_addresses(struct arguments *flags, const struct raft_members *members, uint32_t id)
+static void add_address_flags(struct arguments *flags, const struct raft_members *members,
+                              uint32_t id)
 {
     struct short_text own = lab_address(id);
     struct text all = {0};
@@ -90,8 +91,9 @@ static void add_addresses(struct arguments *flags, const struct raft_members *me
     text_close(&all);
 }
 
-/* Every start of a member uses the same flags, as under an init system. So a wiped member exits if
- * a peer remembers it: etcd requires it to be removed and added again. */
+/* Starts an etcd member, with the same flags on every restart, as an init system would. So a member
+ * whose disk was wiped exits if a peer remembers it: etcd requires it to be removed and added
+ * again. */
 static bool start_member(struct deployment *deployment, uint32_t id,
                          const struct node_options *options, struct error *error)
 {
@@ -102,8 +104,9 @@ static bool start_member(struct deployment *deployment, uint32_t id,
     arguments_add(&flags, "--data-dir=data");
     arguments_add(&flags, "--logger=zap");
     arguments_add(&flags, "--log-outputs=stderr");
-    bool joined = etcd_has_joined(deployment, id);
-    add_addresses(&flags, joined ? etcd_members(deployment) : &deployment->scenario->members, id);
+    bool joined = etcd_was_added_later(deployment, id);
+    add_address_flags(&flags, joined ? etcd_members(deployment) : &deployment->scenario->members,
+                      id);
     if (joined)
         arguments_add(&flags, "--initial-cluster-state=existing");
     arguments_add(&flags, "--heartbeat-interval=%" PRIu64, tick_ms);
@@ -111,12 +114,13 @@ static bool start_member(struct deployment *deployment, uint32_t id,
     arguments_add(&flags, "--pre-vote=%s", options->raft.pre_vote ? "true" : "false");
     arguments_add(&flags, "--initial-election-tick-advance=%s",
                   options->host.skip_first_ticks ? "true" : "false");
-    const struct snapshot_options usual = server_options(deployment->server).host.snapshot;
+    const struct snapshot_options usual = server_preset_options(deployment->server).host.snapshot;
     if (options->host.snapshot.every != usual.every)
         arguments_add(&flags, "--snapshot-count=%" PRIu64, options->host.snapshot.every);
     if (options->host.snapshot.keep != usual.keep)
         arguments_add(&flags, "--snapshot-catchup-entries=%" PRIu64, options->host.snapshot.keep);
-    bool started = logged_start(deployment, id, (struct lab_process){.argv = flags.items}, error);
+    bool started =
+        logged_start_member(deployment, id, (struct lab_process){.argv = flags.items}, error);
     arguments_close(&flags);
     return started;
 }
@@ -136,8 +140,8 @@ static bool start_client(struct deployment *deployment, uint32_t number, struct 
 
 /* ---- log lines ---- */
 
-/* Returns the node with this etcd member id, or 0 if unknown. A member logs its own id when its
- * Raft starts, so before any peer can mention it. */
+/* Returns the node with this etcd member id, or 0 if unknown. Each member logs its own id when its
+ * Raft starts, so the id is known before any peer mentions it. */
 static uint32_t node_by_member_id(const struct deployment *deployment, uint64_t name)
 {
     for (uint32_t id = 1; name && id <= deployment->scenario->node_count; id++)
@@ -146,7 +150,7 @@ static uint32_t node_by_member_id(const struct deployment *deployment, uint64_t 
     return 0;
 }
 
-static bool is_log_behind(const struct fact *fact)
+static bool is_candidate_log_behind(const struct fact *fact)
 {
     return fact->peer_term < fact->log_term ||
            (fact->peer_term == fact->log_term && fact->peer_last < fact->log_index);
@@ -154,8 +158,8 @@ static bool is_log_behind(const struct fact *fact)
 
 /* Emits a refused vote. The line gives the voter's term, vote and log but no reason, so the reason
  * is derived by the library's rules. */
-static void handle_rejection(struct deployment *deployment, uint32_t id, uint32_t candidate,
-                             const struct match *match)
+static void handle_vote_rejection(struct deployment *deployment, uint32_t id, uint32_t candidate,
+                                  const struct match *match)
 {
     const struct fact *fact = &match->fact;
     uint64_t term = logged_member(deployment, candidate)->campaign_term;
@@ -167,7 +171,7 @@ static void handle_rejection(struct deployment *deployment, uint32_t id, uint32_
         why = RAFT_NOTE_REFUSED_STALE;
     else if (term == fact->term && vote && vote != fact->peer)
         why = RAFT_NOTE_REFUSED_VOTED;
-    else if (is_log_behind(fact))
+    else if (is_candidate_log_behind(fact))
         why = RAFT_NOTE_REFUSED_LOG;
     else if (term == fact->term && !vote)
         why = RAFT_NOTE_REFUSED_LEADER;
@@ -176,7 +180,8 @@ static void handle_rejection(struct deployment *deployment, uint32_t id, uint32_
     logged_emit_refusal(deployment, id, candidate, fact->prevote, why);
 }
 
-/* The kinds of log line that map directly to one record, with the line's term and peer. */
+/* The kinds of log line that translate directly into one trace event, which gets the line's term
+ * and peer. */
 static const struct {
     enum fact_kind fact;
     enum record_kind record;
@@ -195,7 +200,8 @@ static const struct {
     {.fact = FACT_TIMEOUT_NOW, .record = RECORD_DELIVERED, .message = RAFT_MSG_TIMEOUT_NOW},
 };
 
-static void handle_match(struct deployment *deployment, uint32_t id, const struct match *match)
+static void handle_parsed_line(struct deployment *deployment, uint32_t id,
+                               const struct match *match)
 {
     const struct fact *fact = &match->fact;
     if (fact->kind == FACT_START)
@@ -204,18 +210,19 @@ static void handle_match(struct deployment *deployment, uint32_t id, const struc
     if ((fact->peer && !peer) || (fact->kind == FACT_VOTED && fact->prevote))
         return;
     if (fact->kind == FACT_GRANT || fact->kind == FACT_REFUSAL)
-        logged_emit_answer(deployment, id, peer, fact);
+        logged_emit_vote_reply(deployment, id, peer, fact);
     else if (fact->kind == FACT_IGNORED)
         logged_emit_refusal(deployment, id, peer, fact->prevote, RAFT_NOTE_REFUSED_LEASE);
     else if (fact->kind == FACT_REJECTED && peer)
-        handle_rejection(deployment, id, peer, match);
+        handle_vote_rejection(deployment, id, peer, match);
     for (size_t i = 0; i < countof(direct_records); i++)
         if (direct_records[i].fact == fact->kind)
-            logged_emit(deployment, (struct record){.kind = (uint8_t)direct_records[i].record,
-                                                    .message = (uint8_t)direct_records[i].message,
-                                                    .node = id,
-                                                    .peer = peer,
-                                                    .term = fact->term});
+            logged_emit_event(deployment,
+                              (struct record){.kind = (uint8_t)direct_records[i].record,
+                                              .message = (uint8_t)direct_records[i].message,
+                                              .node = id,
+                                              .peer = peer,
+                                              .term = fact->term});
 }
 
 /* The snapshot lines, which the etcd server logs in zap's JSON format. */
@@ -229,7 +236,7 @@ static const struct {
      "\"incoming-leader-snapshot-index\":", RECORD_SNAPSHOT_RESTORED},
 };
 
-static void read_snapshot(struct deployment *deployment, uint32_t id, const char *line)
+static void read_snapshot_line(struct deployment *deployment, uint32_t id, const char *line)
 {
     for (size_t i = 0; i < countof(snapshot_lines); i++) {
         if (!strstr(line, snapshot_lines[i].message))
@@ -237,7 +244,7 @@ static void read_snapshot(struct deployment *deployment, uint32_t id, const char
         uint32_t peer =
             node_by_member_id(deployment, etcd_number_after(line, "\"remote-peer-id\":\"", 16));
         if (peer || snapshot_lines[i].record == RECORD_SNAPSHOT_RESTORED)
-            logged_emit(
+            logged_emit_event(
                 deployment,
                 (struct record){.kind = (uint8_t)snapshot_lines[i].record,
                                 .node = id,
@@ -247,11 +254,11 @@ static void read_snapshot(struct deployment *deployment, uint32_t id, const char
     }
 }
 
-static void read_line(struct deployment *deployment, uint32_t id, const char *line)
+static void read_log_line(struct deployment *deployment, uint32_t id, const char *line)
 {
-    read_snapshot(deployment, id, line);
+    read_snapshot_line(deployment, id, line);
     etcd_members_read(deployment, id, line);
-    logged_read(deployment, id, line, &(struct log_reader){&log_etcd, handle_match});
+    logged_read_line(deployment, id, line, &(struct log_reader){&log_etcd, handle_parsed_line});
 }
 
 const struct system system_etcd = {
@@ -266,7 +273,7 @@ const struct system system_etcd = {
     .accepts = accepts_options,
     .start_member = start_member,
     .start_client = start_client,
-    .read = read_line,
-    .operate = etcd_operate,
+    .read = read_log_line,
+    .operate = etcd_send_operator_request,
     .close = etcd_close,
 };

@@ -12,8 +12,8 @@ struct etcd_member_entry {
     uint64_t name;
     uint32_t node;    /* 0 if not known yet */
     bool was_learner; /* it was added as a learner */
-    /* The numbers of the changes that added, promoted and removed it, or 0. `added` is 0 for a
-     * founding member. */
+    /* Which membership changes (counted from 1) added, promoted and removed this member; 0 if none
+     * did. `added` is 0 for a founding member. */
     size_t added, promoted, removed;
 };
 
@@ -54,14 +54,14 @@ static const struct etcd_member_entry *latest_member_of(const struct etcd_cluste
     return NULL;
 }
 
-bool etcd_has_joined(const struct deployment *deployment, uint32_t id)
+bool etcd_was_added_later(const struct deployment *deployment, uint32_t id)
 {
     const struct etcd_member_entry *member = latest_member_of(deployment->state, id);
     return member && member->added;
 }
 
 /* Appends a membership change to the history, and returns its number. */
-static size_t add_change(struct deployment *deployment, struct raft_step step)
+static size_t append_membership_change(struct deployment *deployment, struct raft_step step)
 {
     struct etcd_cluster *cluster = deployment->state;
     struct raft_members members = *etcd_members(deployment);
@@ -72,7 +72,9 @@ static size_t add_change(struct deployment *deployment, struct raft_step step)
     return cluster->change_count;
 }
 
-static void emit_change(struct deployment *deployment, uint32_t id, size_t number)
+/* Emits that node `id` has applied the `number`-th membership change. Does nothing if `number` is
+ * 0. */
+static void emit_membership_change(struct deployment *deployment, uint32_t id, size_t number)
 {
     const struct etcd_cluster *cluster = deployment->state;
     if (number == 0)
@@ -82,7 +84,7 @@ static void emit_change(struct deployment *deployment, uint32_t id, size_t numbe
     for (uint32_t node = 1; node <= deployment->scenario->node_count; node++)
         bits |= (uint64_t)raft_set_has(&members->voters, node) << (node - 1) |
                 (uint64_t)raft_set_has(&members->learners, node) << (node - 1 + LAB_HOSTS_MAX);
-    logged_emit(
+    logged_emit_event(
         deployment,
         (struct record){.kind = RECORD_MEMBERS, .node = id, .index = number, .value = bits});
 }
@@ -97,7 +99,9 @@ static struct short_text peer_url(uint32_t id)
     return url;
 }
 
-static size_t read_addition(struct deployment *deployment, const char *line, uint64_t name)
+/* Handles a log line about the addition of etcd member `name`. Returns the number of that change in
+ * the membership history, or 0 if there is none. */
+static size_t read_member_addition(struct deployment *deployment, const char *line, uint64_t name)
 {
     struct etcd_member_entry *member = find_or_add_member(deployment->state, name);
     for (uint32_t id = 1; !member->node && id <= deployment->scenario->node_count; id++) {
@@ -105,18 +109,21 @@ static size_t read_addition(struct deployment *deployment, const char *line, uin
             continue;
         member->node = id;
         if (!members_have(etcd_members(deployment), id))
-            member->added = add_change(
+            member->added = append_membership_change(
                 deployment,
                 (struct raft_step){member->was_learner ? RAFT_ADD_LEARNER : RAFT_ADD_VOTER, id});
     }
     return member->added;
 }
 
-static size_t read_removal(struct deployment *deployment, uint64_t name)
+/* Handles the removal of etcd member `name`. Returns the number of that change in the membership
+ * history, or 0 if there is none. */
+static size_t read_member_removal(struct deployment *deployment, uint64_t name)
 {
     struct etcd_member_entry *member = find_or_add_member(deployment->state, name);
     if (member->node && !member->removed)
-        member->removed = add_change(deployment, (struct raft_step){RAFT_REMOVE, member->node});
+        member->removed =
+            append_membership_change(deployment, (struct raft_step){RAFT_REMOVE, member->node});
     return member->removed;
 }
 
@@ -130,9 +137,9 @@ static struct etcd_member_entry *parse_next_member(struct etcd_cluster *cluster,
     return name ? find_or_add_member(cluster, name) : NULL;
 }
 
-/* Reads a "switched to configuration" line, which the raft library logs before the server logs the
- * change. In 3.4, only this line shows learners and promotions. Returns the number of the latest
- * promotion in it, or 0. */
+/* Reads learners and promotions from a "switched to configuration" line; in etcd 3.4 no other line
+ * shows them. The raft library logs this line before the server logs the change. Returns the
+ * history number of the latest promotion of any listed voter, or 0. */
 static size_t read_configuration(struct deployment *deployment, const char *line)
 {
     const char *voters = strchr(line, '('), *learners = strstr(line, "learners=(");
@@ -144,8 +151,8 @@ static size_t read_configuration(struct deployment *deployment, const char *line
     for (struct etcd_member_entry *member;
          (member = parse_next_member(deployment->state, &voters));) {
         if (member->was_learner && member->node && !member->promoted)
-            member->promoted =
-                add_change(deployment, (struct raft_step){RAFT_ADD_VOTER, member->node});
+            member->promoted = append_membership_change(
+                deployment, (struct raft_step){RAFT_ADD_VOTER, member->node});
         latest = max_u64(latest, member->promoted);
     }
     return latest;
@@ -158,13 +165,14 @@ void etcd_members_read(struct deployment *deployment, uint32_t id, const char *l
     uint64_t added = etcd_number_after(line, "\"added-peer-id\":\"", 16);
     uint64_t removed = etcd_number_after(line, "\"removed-remote-peer-id\":\"", 16);
     if (configuration)
-        emit_change(deployment, id, read_configuration(deployment, configuration));
+        emit_membership_change(deployment, id, read_configuration(deployment, configuration));
     else if (added)
-        emit_change(deployment, id, read_addition(deployment, line, added));
+        emit_membership_change(deployment, id, read_member_addition(deployment, line, added));
     else if (removed && strstr(line, "\"msg\":\"removed member\""))
-        emit_change(deployment, id, read_removal(deployment, removed));
-    else if (strstr(line, "\"msg\":\"applied snapshot\"")) /* its changes are not logged */
-        emit_change(deployment, id, cluster->change_count);
+        emit_membership_change(deployment, id, read_member_removal(deployment, removed));
+    else if (strstr(line, "\"msg\":\"applied snapshot\""))
+        /* The changes inside a snapshot are not logged, so assume that it has them all. */
+        emit_membership_change(deployment, id, cluster->change_count);
 }
 
 /* ---- requests ---- */
@@ -177,8 +185,8 @@ static uint64_t member_id_of(const struct deployment *deployment, uint32_t id)
 
 /* Returns the next step of a change, or NULL if none is left; etcd's API changes one member at a
  * time. In a replacement the removal comes first, as etcd's operations guide recommends. */
-static const struct raft_step *next_step(const struct raft_members *members,
-                                         const struct raft_change *change)
+static const struct raft_step *next_membership_step(const struct raft_members *members,
+                                                    const struct raft_change *change)
 {
     const struct raft_step *addition = NULL;
     for (const struct raft_step *step = change->steps; step < change->steps + change->count;
@@ -191,11 +199,12 @@ static const struct raft_step *next_step(const struct raft_members *members,
     return addition;
 }
 
-static void request_change(struct deployment *deployment, uint32_t id, uint64_t change_id)
+static void request_membership_change(struct deployment *deployment, uint32_t id,
+                                      uint64_t change_id)
 {
     const struct raft_members *members = etcd_members(deployment);
     const struct raft_change change = raft_change_of(change_id);
-    const struct raft_step *step = next_step(members, &change);
+    const struct raft_step *step = next_membership_step(members, &change);
     char body[120];
     if (!step)
         return;
@@ -213,11 +222,12 @@ static void request_change(struct deployment *deployment, uint32_t id, uint64_t 
     http_client_post(deployment, id, path, body);
 }
 
-void etcd_operate(struct deployment *deployment, uint32_t id, const struct raft_input *input)
+void etcd_send_operator_request(struct deployment *deployment, uint32_t id,
+                                const struct raft_input *input)
 {
     char body[60];
     if (input->kind == RAFT_PROPOSE && raft_is_change(input->value)) {
-        request_change(deployment, id, input->value);
+        request_membership_change(deployment, id, input->value);
     } else if (input->kind == RAFT_TRANSFER) {
         snprintf(body, sizeof body, "{\"targetID\":\"%" PRIu64 "\"}",
                  member_id_of(deployment, input->node));

@@ -10,8 +10,9 @@ enum { ETCD_CLIENT_PORT = 2379, ETCD_PEER_PORT = 2380 };
 /* The state of an etcd deployment. */
 struct etcd_cluster {
     struct logged logged; /* must be the first field; see logged.h */
-    /* One entry for each member id seen so far. etcd never reuses an id, so each change happens
-     * once, and a line that repeats it comes from another member or from a replay of the log. */
+    /* One entry for each member id seen so far. The entries detect duplicate log lines: etcd never
+     * reuses an id, so a second line about the same change comes from another member or a log
+     * replay. */
     struct etcd_member_entry *entries;
     size_t entry_count, entry_room;
     struct raft_members *history; /* element n - 1 holds the members after the n-th change */
@@ -22,11 +23,12 @@ struct etcd_cluster {
 const struct raft_members *etcd_members(const struct deployment *deployment);
 /* Returns true if the node was added to the running cluster, rather than being a founding
  * member. */
-bool etcd_has_joined(const struct deployment *deployment, uint32_t id);
+bool etcd_was_added_later(const struct deployment *deployment, uint32_t id);
 /* Emits RECORD_MEMBERS if the line shows that the member applied a membership change. */
 void etcd_members_read(struct deployment *deployment, uint32_t id, const char *line);
 /* These two implement `operate` and `close` of struct system. */
-void etcd_operate(struct deployment *deployment, uint32_t id, const struct raft_input *input);
+void etcd_send_operator_request(struct deployment *deployment, uint32_t id,
+                                const struct raft_input *input);
 void etcd_close(struct deployment *deployment);
 
 /* Returns the number that follows `key` in the line, or 0 if the key is missing. */

@@ -13,7 +13,7 @@ enum { MULTIPLIER_MAX = 10 };
 
 /* ---- settings ---- */
 
-uint64_t hashicorp_multiplier(const struct node_options *options)
+uint64_t hashicorp_timeout_multiplier(const struct node_options *options)
 {
     return min_u64(max_u64(options->raft.election_min / LIBRARY_TIMEOUT_NS, 1), MULTIPLIER_MAX);
 }
@@ -21,13 +21,13 @@ uint64_t hashicorp_multiplier(const struct node_options *options)
 struct node_options hashicorp_nearest_options(const struct server *server,
                                               const struct node_options *options)
 {
-    struct node_options nearest = server_options(server);
+    struct node_options nearest = server_preset_options(server);
     struct raft_options *raft = &nearest.raft;
-    uint64_t own = hashicorp_multiplier(&nearest);
+    uint64_t own = hashicorp_timeout_multiplier(&nearest);
     uint64_t *timers[] = {&raft->election_base, &raft->election_min,  &raft->election_max,
                           &raft->candidate_min, &raft->candidate_max, &raft->quorum_timeout};
     for (size_t i = 0; i < countof(timers); i++)
-        *timers[i] = *timers[i] / own * hashicorp_multiplier(options);
+        *timers[i] = *timers[i] / own * hashicorp_timeout_multiplier(options);
     return nearest;
 }
 
@@ -55,7 +55,7 @@ struct short_text hashicorp_server_id(uint32_t id)
 /* ---- log lines ---- */
 
 /* Returns the node with this address (on any port) or server id, or 0 if unknown. */
-static uint32_t node_named(const struct deployment *deployment, const char *name)
+static uint32_t node_by_address_or_id(const struct deployment *deployment, const char *name)
 {
     for (uint32_t id = 1; *name && id <= deployment->scenario->node_count; id++) {
         struct short_text address = lab_address(id);
@@ -67,38 +67,38 @@ static uint32_t node_named(const struct deployment *deployment, const char *name
     return 0;
 }
 
-static void emit(struct deployment *deployment, enum record_kind kind, uint32_t id, uint32_t peer,
-                 uint64_t term)
+static void emit_event(struct deployment *deployment, enum record_kind kind, uint32_t id,
+                       uint32_t peer, uint64_t term)
 {
-    logged_emit(deployment,
-                (struct record){.kind = (uint8_t)kind, .node = id, .peer = peer, .term = term});
+    logged_emit_event(
+        deployment, (struct record){.kind = (uint8_t)kind, .node = id, .peer = peer, .term = term});
 }
 
-/* Emits a record for the follower `peer` that was inferred from a line of `id`. Does nothing if the
- * peer is not a follower, or is already beyond `term`. */
+/* Emits a trace event for the follower `peer`, inferred from a log line of node `id`. Does nothing
+ * if `peer` is not a follower, or its term is already higher than `term`. */
 static void emit_for_follower(struct deployment *deployment, enum record_kind kind, uint32_t id,
                               uint32_t peer, uint64_t term)
 {
     const struct logged_member *follower = peer ? logged_member(deployment, peer) : NULL;
     if (follower && follower->role == RAFT_FOLLOWER && follower->term <= term)
-        emit(deployment, kind, peer, id, term);
+        emit_event(deployment, kind, peer, id, term);
 }
 
-/* Emits that `id` became a follower, and then its leader, because hashicorp/raft forgets the leader
- * on every role change. */
-static void handle_follower(struct deployment *deployment, uint32_t id, uint32_t leader,
-                            uint64_t term)
+/* Emits two events: that `id` became a follower, and which leader it follows (0 for none). The
+ * second is always needed, because hashicorp/raft forgets the leader on every role change. */
+static void handle_became_follower(struct deployment *deployment, uint32_t id, uint32_t leader,
+                                   uint64_t term)
 {
-    emit(deployment, RECORD_BECAME_FOLLOWER, id, 0, term);
+    emit_event(deployment, RECORD_BECAME_FOLLOWER, id, 0, term);
     if (leader &&
         logged_member(deployment, leader)->won_term >= logged_member(deployment, id)->term)
         term = logged_member(deployment, leader)->won_term;
-    emit(deployment, RECORD_FOLLOWS, id, leader, term);
+    emit_event(deployment, RECORD_FOLLOWS, id, leader, term);
 }
 
 /* Returns the leader that has asked `id` to take over, or 0. Neither side logs that request, so the
  * successor is taken to be the follower that campaigns before its timer has expired. */
-static uint32_t transferring_leader(const struct deployment *deployment, uint32_t id)
+static uint32_t infer_transferring_leader(const struct deployment *deployment, uint32_t id)
 {
     const struct logged_member *member = logged_member(deployment, id);
     for (uint32_t other = 1; other <= deployment->scenario->node_count; other++)
@@ -113,25 +113,26 @@ static uint32_t transferring_leader(const struct deployment *deployment, uint32_
  * derived from the server's version. The target of a transfer skips the pre-vote. */
 static void handle_campaign(struct deployment *deployment, uint32_t id, uint64_t term)
 {
-    uint32_t leader = transferring_leader(deployment, id);
+    uint32_t leader = infer_transferring_leader(deployment, id);
     logged_member(deployment, id)->timed_out = false;
     if (leader) {
         logged_member(deployment, leader)->hands_over = false;
-        emit(deployment, RECORD_TRANSFERRING, leader, id, 0);
-        logged_emit(deployment, (struct record){.kind = RECORD_DELIVERED,
-                                                .message = RAFT_MSG_TIMEOUT_NOW,
-                                                .node = id,
-                                                .peer = leader});
+        emit_event(deployment, RECORD_TRANSFERRING, leader, id, 0);
+        logged_emit_event(deployment, (struct record){.kind = RECORD_DELIVERED,
+                                                      .message = RAFT_MSG_TIMEOUT_NOW,
+                                                      .node = id,
+                                                      .peer = leader});
     }
-    if (term > 0 && !leader && server_options(deployment->server).raft.pre_vote)
-        emit(deployment, RECORD_BECAME_PRECANDIDATE, id, 0, term - 1);
+    if (term > 0 && !leader && server_preset_options(deployment->server).raft.pre_vote)
+        emit_event(deployment, RECORD_BECAME_PRECANDIDATE, id, 0, term - 1);
     else
-        emit(deployment, RECORD_BECAME_CANDIDATE, id, 0, term);
+        emit_event(deployment, RECORD_BECAME_CANDIDATE, id, 0, term);
 }
 
 /* Returns the candidate that voter `id` refused because it had already voted in `term`; the line
  * does not name it. Returns 0 unless exactly one candidate fits. */
-static uint32_t refused_candidate(const struct deployment *deployment, uint32_t id, uint64_t term)
+static uint32_t infer_refused_candidate(const struct deployment *deployment, uint32_t id,
+                                        uint64_t term)
 {
     const struct logged_member *voter = logged_member(deployment, id);
     uint32_t rival = 0, count = 0;
@@ -156,43 +157,45 @@ static void handle_vote_answer(struct deployment *deployment, uint32_t id, uint3
         return;
     if (!fact->prevote)
         emit_for_follower(deployment, RECORD_VOTED, id, voter, fact->term);
-    logged_emit_answer(deployment, id, voter, fact);
+    logged_emit_vote_reply(deployment, id, voter, fact);
 }
 
-/* Returns true if a campaign line is out of date. A follower's term is inferred from its peers'
- * lines, which may be read before an earlier line of its own. So only two of its own lines can
- * prove that its term went backwards. */
-static bool is_outdated(struct deployment *deployment, uint32_t id, const struct fact *fact)
+/* Returns true if a campaign line should be ignored because a peer's log, read earlier, has already
+ * shown a higher term for this node. A line whose term is below one of the node's own earlier lines
+ * is kept: it proves that the term went backwards. Also updates `own_term`. */
+static bool is_stale_campaign_line(struct deployment *deployment, uint32_t id,
+                                   const struct fact *fact)
 {
     struct logged_member *member = logged_member(deployment, id);
     if (!fact->term ||
         (fact->kind != FACT_CAMPAIGN && fact->kind != FACT_CANDIDATE && fact->kind != FACT_ASKED))
         return false;
     uint64_t term = fact->term - (fact->kind == FACT_CAMPAIGN &&
-                                  server_options(deployment->server).raft.pre_vote);
+                                  server_preset_options(deployment->server).raft.pre_vote);
     bool overtaken = term < member->term && term >= member->own_term;
     member->own_term = max_u64(member->own_term, term);
     return overtaken;
 }
 
-static void handle_match(struct deployment *deployment, uint32_t id, const struct match *match)
+static void handle_parsed_line(struct deployment *deployment, uint32_t id,
+                               const struct match *match)
 {
     const struct fact *fact = &match->fact;
     struct logged_member *member = logged_member(deployment, id);
-    uint32_t peer = node_named(deployment, match->peer);
-    if ((*match->peer && !peer) || is_outdated(deployment, id, fact))
+    uint32_t peer = node_by_address_or_id(deployment, match->peer);
+    if ((*match->peer && !peer) || is_stale_campaign_line(deployment, id, fact))
         return;
     switch (fact->kind) {
     case FACT_START:
-        emit(deployment, RECORD_STARTED, id, 0, 0);
+        emit_event(deployment, RECORD_STARTED, id, 0, 0);
         break;
     case FACT_FOLLOWER:
     case FACT_FOLLOWS:
-        handle_follower(deployment, id, peer, fact->term);
+        handle_became_follower(deployment, id, peer, fact->term);
         break;
     case FACT_LEADER_LOST:
         member->timed_out = true;
-        emit(deployment, RECORD_FOLLOWS, id, 0, 0);
+        emit_event(deployment, RECORD_FOLLOWS, id, 0, 0);
         break;
     case FACT_CAMPAIGN:
         handle_campaign(deployment, id, fact->term);
@@ -200,12 +203,12 @@ static void handle_match(struct deployment *deployment, uint32_t id, const struc
     case FACT_CANDIDATE:
     case FACT_ASKED:
         if (member->role != RAFT_CANDIDATE || member->campaign_term != fact->term)
-            emit(deployment, RECORD_BECAME_CANDIDATE, id, 0, fact->term);
+            emit_event(deployment, RECORD_BECAME_CANDIDATE, id, 0, fact->term);
         break;
     case FACT_LEADER:
         member->hands_over = false;
         if (fact->term) /* only "election won" has a term; the line after it has none */
-            emit(deployment, RECORD_BECAME_LEADER, id, 0, fact->term);
+            emit_event(deployment, RECORD_BECAME_LEADER, id, 0, fact->term);
         break;
     case FACT_GRANT:
     case FACT_REFUSAL:
@@ -216,14 +219,14 @@ static void handle_match(struct deployment *deployment, uint32_t id, const struc
         break;
     case FACT_REJECTED:
         logged_emit_refusal(deployment, id,
-                            peer ? peer : refused_candidate(deployment, id, fact->term),
+                            peer ? peer : infer_refused_candidate(deployment, id, fact->term),
                             fact->prevote, peer ? RAFT_NOTE_REFUSED_LOG : RAFT_NOTE_REFUSED_VOTED);
         break;
     case FACT_TRANSFER:
         member->hands_over = true;
         break;
     case FACT_QUORUM_LOST:
-        emit(deployment, RECORD_STEPPED_DOWN, id, 0, 0);
+        emit_event(deployment, RECORD_STEPPED_DOWN, id, 0, 0);
         break;
     case FACT_CONNECTED: /* the peer has accepted entries of this leader */
         if (member->role == RAFT_LEADER)
@@ -237,7 +240,8 @@ static void handle_match(struct deployment *deployment, uint32_t id, const struc
     }
 }
 
-void hashicorp_read(struct deployment *deployment, uint32_t id, const char *line)
+void hashicorp_read_log_line(struct deployment *deployment, uint32_t id, const char *line)
 {
-    logged_read(deployment, id, line, &(struct log_reader){&log_hashicorp, handle_match});
+    logged_read_line(deployment, id, line,
+                     &(struct log_reader){&log_hashicorp, handle_parsed_line});
 }

@@ -10,12 +10,13 @@
 
 /* Returns the integer multiplier (1 to 10) of the library's timeouts that approximates the
  * options. */
-uint64_t hashicorp_multiplier(const struct node_options *options);
+uint64_t hashicorp_timeout_multiplier(const struct node_options *options);
 /* Returns the server's options with its timeouts, but not its heartbeat, scaled by
- * hashicorp_multiplier. */
+ * hashicorp_timeout_multiplier. */
 struct node_options hashicorp_nearest_options(const struct server *server,
                                               const struct node_options *options);
-/* Performs the checks of a system's `accepts` that do not concern node options. */
+/* Checks the scenario against the limits that Nomad and Vault share: all voters must start at time
+ * 0, and writes must not be too large. On failure, `*key` names the offending key. */
 bool hashicorp_accepts(const struct server *server, const struct scenario *scenario,
                        const char **key, struct error *error);
 
@@ -23,6 +24,6 @@ bool hashicorp_accepts(const struct server *server, const struct scenario *scena
  * it. */
 struct short_text hashicorp_server_id(uint32_t id);
 /* Parses one log line of node `id`. Implements `read` of struct system. */
-void hashicorp_read(struct deployment *deployment, uint32_t id, const char *line);
+void hashicorp_read_log_line(struct deployment *deployment, uint32_t id, const char *line);
 
 #endif

@@ -21,12 +21,14 @@
 enum { HEAD_MAX = 4096, ORDER_MAX = 256, IDLE_MAX = 8, WAIT_MAX_MS = 1000 };
 
 #define PROBE_TIMEOUT_NS (2 * NS_PER_S)
-/* After "linger on", the first connections wait this much longer for a response. */
+/* After the command "linger on", the first LINGERING_MAX connections of the pool wait this long
+ * beyond their timeout for a response. */
 #define LINGER_NS (10 * NS_PER_S)
 enum { LINGERING_MAX = HTTP_WRITES_MAX / 4 };
 
-/* SENDING includes the dial, whose failure shows as an error of the first send. DRAINING: the write
- * was answered, and the rest of the response's body is still to come. */
+/* The state of a connection. SENDING includes connecting: a failed connect shows as an error of the
+ * first send. DRAINING means that the status has been reported, but the rest of the response body
+ * must still be read. */
 enum phase { CLOSED, SENDING, WAITING, DRAINING, IDLE };
 
 struct connection {
@@ -50,7 +52,7 @@ struct pool {
     char bytes[LAB_MESSAGE_MAX]; /* a smaller read would truncate a message from the lab */
 };
 
-static void print_answer(const struct pool *pool, const char *outcome, uint64_t id)
+static void print_outcome(const struct pool *pool, const char *outcome, uint64_t id)
 {
     dprintf(pool->output, "%s %" PRIu64 "\n", outcome, id);
 }
@@ -70,20 +72,20 @@ static void abandon_request(const struct pool *pool, struct connection *connecti
                             const char *outcome)
 {
     if (connection->phase != DRAINING && connection->phase != IDLE)
-        print_answer(pool, outcome, connection->id);
+        print_outcome(pool, outcome, connection->id);
     close_connection(connection);
 }
 
-static bool should_retry(void)
+static bool is_errno_transient(void)
 {
     return errno == EAGAIN || errno == EINTR;
 }
 
 /* ---- requests ---- */
 
-/* Appends a value of `bytes` bytes, at least one. It consists of letters, or of zero bytes in
- * base64. */
-static void add_value(struct text *body, bool base64, uint64_t bytes)
+/* Appends a filler value of `bytes` bytes, at least one: the letter A repeated, or zero bytes
+ * encoded in base64. */
+static void add_filler_value(struct text *body, bool base64, uint64_t bytes)
 {
     bytes = max_u64(bytes, 1);
     for (uint64_t i = base64 ? (4 * bytes + 2) / 3 : bytes; i > 0; i--)
@@ -92,14 +94,14 @@ static void add_value(struct text *body, bool base64, uint64_t bytes)
         text_bytes(body, "==", (3 - bytes % 3) % 3);
 }
 
-static void make_request(const struct http_client *client, const struct http_write *write,
-                         struct connection *connection, uint64_t bytes)
+static void format_request(const struct http_client *client, const struct http_write *write,
+                           struct connection *connection, uint64_t bytes)
 {
     struct text body = {0};
     if (write->before)
         text_add(&body, "%s", write->before);
     if (write->after) {
-        add_value(&body, write->base64, bytes);
+        add_filler_value(&body, write->base64, bytes);
         text_add(&body, "%s", write->after);
     }
     text_add(&connection->request, "%s %s", write->method, write->path);
@@ -116,7 +118,7 @@ static void send_request(const struct pool *pool, struct connection *connection)
 {
     ssize_t count = write(connection->socket, connection->request.data + connection->sent,
                           connection->request.count - connection->sent);
-    if (count < 0 && !should_retry()) {
+    if (count < 0 && !is_errno_transient()) {
         abandon_request(pool, connection, connection->sent ? "unknown" : "refused");
         return;
     }
@@ -146,7 +148,7 @@ static bool dial(const struct http_client *client, struct connection *connection
 
 /* Returns an idle connection to the node, or a new one. Returns NULL if all slots are busy or the
  * dial failed. */
-static struct connection *connection_to(struct pool *pool, uint32_t node)
+static struct connection *get_or_open_connection(struct pool *pool, uint32_t node)
 {
     struct connection *spare = NULL;
     for (size_t i = 0; i < countof(pool->connections); i++) {
@@ -166,16 +168,16 @@ static void begin_write(struct pool *pool, const struct http_write *write, uint6
                         uint64_t node, uint64_t bytes)
 {
     bool possible = node >= 1 && node <= pool->client->node_count && bytes <= HTTP_VALUE_MAX;
-    struct connection *connection = possible ? connection_to(pool, (uint32_t)node) : NULL;
+    struct connection *connection = possible ? get_or_open_connection(pool, (uint32_t)node) : NULL;
     if (!connection) {
-        print_answer(pool, "refused", id);
+        print_outcome(pool, "refused", id);
         return;
     }
     connection->id = id;
     connection->until_ns = wall_ns() + pool->client->timeout_ns;
     snprintf(connection->path, sizeof connection->path, "%s",
              write == &pool->client->write ? "" : write->path);
-    make_request(pool->client, write, connection, bytes);
+    format_request(pool->client, write, connection, bytes);
     connection->phase = SENDING;
 }
 
@@ -194,7 +196,7 @@ static const char *find_header(const char *head, const char *name)
 
 /* Returns true if the node has IDLE_MAX idle connections. The limit keeps a burst of writes from
  * leaving many open. */
-static bool has_enough_idle(const struct pool *pool, uint32_t node)
+static bool has_max_idle_connections(const struct pool *pool, uint32_t node)
 {
     size_t count = 0;
     for (size_t i = 0; i < countof(pool->connections); i++)
@@ -206,7 +208,7 @@ static void skip_body(const struct pool *pool, struct connection *connection, si
 {
     if (count < connection->unread)
         connection->unread -= count;
-    else if (count == connection->unread && !has_enough_idle(pool, connection->node))
+    else if (count == connection->unread && !has_max_idle_connections(pool, connection->node))
         connection->phase = IDLE;
     else
         close_connection(connection);
@@ -241,8 +243,8 @@ static void read_response_head(const struct pool *pool, struct connection *conne
     const char *length = empty ? "0" : find_header(head, "Content-Length:"),
                *connection_header = find_header(head, "Connection:");
     bool keep = length && !(connection_header && !strncasecmp(connection_header, "close", 5));
-    print_answer(pool, empty || starts_with(head, "HTTP/1.1 200 ") ? "ok" : "unknown",
-                 connection->id);
+    print_outcome(pool, empty || starts_with(head, "HTTP/1.1 200 ") ? "ok" : "unknown",
+                  connection->id);
     if (*connection->path && !starts_with(head, "HTTP/1.1 2"))
         print_denial(pool, connection, head, end + 4);
     if (!keep) {
@@ -255,10 +257,10 @@ static void read_response_head(const struct pool *pool, struct connection *conne
     skip_body(pool, connection, body_count);
 }
 
-static void receive(struct pool *pool, struct connection *connection)
+static void receive_response(struct pool *pool, struct connection *connection)
 {
     ssize_t count = read(connection->socket, pool->bytes, sizeof pool->bytes);
-    if (count < 0 && should_retry())
+    if (count < 0 && is_errno_transient())
         return;
     if (count <= 0 || connection->phase == IDLE)
         abandon_request(pool, connection, "unknown");
@@ -281,8 +283,8 @@ static bool parse_number(const char **at, uint64_t *number)
     return errno == 0;
 }
 
-/* Executes a line "post NODE PATH BODY", or returns false if it is not one. The answer has the id
- * 0, which no write has. */
+/* Executes the command "post NODE PATH BODY", or returns false if the line has another form. The
+ * outcome is printed with id 0, which no write uses. */
 static bool handle_post(struct pool *pool, char *line)
 {
     uint64_t node;
@@ -298,7 +300,7 @@ static bool handle_post(struct pool *pool, char *line)
     return true;
 }
 
-static void handle_order(struct pool *pool, char *line)
+static void handle_command_line(struct pool *pool, char *line)
 {
     uint64_t id, node, bytes;
     const char *at = starts_with(line, "write") ? line + strlen("write") : "";
@@ -311,16 +313,16 @@ static void handle_order(struct pool *pool, char *line)
 }
 
 /* Reads input and executes each complete line. Returns false at the end of the input. */
-static bool read_orders(struct pool *pool)
+static bool read_commands(struct pool *pool)
 {
     ssize_t count = read(pool->input, pool->bytes, sizeof pool->bytes);
     if (count <= 0)
-        return count < 0 && should_retry();
+        return count < 0 && is_errno_transient();
     for (ssize_t i = 0; i < count; i++) {
         if (pool->bytes[i] == '\n') {
             pool->order[pool->order_size < ORDER_MAX ? pool->order_size : 0] = '\0';
             pool->order_size = 0;
-            handle_order(pool, pool->order);
+            handle_command_line(pool, pool->order);
         } else if (pool->order_size < ORDER_MAX) {
             pool->order[pool->order_size++] = pool->bytes[i];
         }
@@ -348,8 +350,8 @@ static int expire_writes(struct pool *pool)
     return (int)((wait_ns + NS_PER_MS - 1) / NS_PER_MS);
 }
 
-/* Runs one iteration of the event loop, and returns false to end it. Orders are read last, so that
- * no write is sent on a connection that is known to be closed. */
+/* Runs one iteration of the event loop, and returns false to end it. Sockets are handled before new
+ * commands, so that no write is sent on a connection that the server has already closed. */
 static bool poll_once(struct pool *pool)
 {
     struct pollfd polled[HTTP_WRITES_MAX + 1];
@@ -366,14 +368,14 @@ static bool poll_once(struct pool *pool)
     }
     polled[count] = (struct pollfd){.fd = pool->input, .events = POLLIN};
     if (poll(polled, count + 1, wait_ms) < 0)
-        return should_retry();
+        return is_errno_transient();
     for (nfds_t i = 0; i < count; i++) {
         if (polled[i].revents && owners[i]->phase == SENDING)
             send_request(pool, owners[i]);
         else if (polled[i].revents)
-            receive(pool, owners[i]);
+            receive_response(pool, owners[i]);
     }
-    return !polled[count].revents || read_orders(pool);
+    return !polled[count].revents || read_commands(pool);
 }
 
 int http_client_run(const struct http_client *client, int input, int output)

@@ -26,7 +26,8 @@ struct http_client {
     uint32_t node_count;
 };
 
-/* Reads orders from `input` until it ends, and answers them on `output`. Returns an exit status. */
+/* Reads commands from `input` until it ends, and prints their outcomes to `output`. Returns an exit
+ * status. */
 int http_client_run(const struct http_client *client, int input, int output);
 
 /* Starts client `number` in the lab. A system's `start_client` calls this. */

@@ -68,7 +68,7 @@ static struct short_text find_jar(const char *folder, const char *start)
 }
 
 /* Returns the Kafka installation whose start script is in PATH, or NULL. The caller frees it. */
-static char *home_from_path(void)
+static char *find_kafka_home_in_path(void)
 {
     char script[PATH_SIZE];
     struct error ignored;
@@ -109,7 +109,7 @@ static bool find_jars(struct server *server, const char *home, struct error *err
 static bool find_kafka(struct server *server, const char *path, struct error *error)
 {
     const char *home = path ? path : getenv("KAFKA_HOME");
-    char *found = home && *home ? copy_text(home) : home_from_path();
+    char *found = home && *home ? copy_text(home) : find_kafka_home_in_path();
     if (!found)
         return refuse(error,
                       "cannot find Kafka: give --server kafka=FOLDER, set KAFKA_HOME, or put "
@@ -144,7 +144,8 @@ static bool accepts_options(const struct server *server, const struct scenario *
 /* ---- a host's files ---- */
 
 /* Writes the text to a file, and frees the text. */
-static bool write_text(const char *folder, const char *name, struct text *text, struct error *error)
+static bool write_and_free_text(const char *folder, const char *name, struct text *text,
+                                struct error *error)
 {
     bool written = program_write_file(folder, name, text_of(text), error);
     text_close(text);
@@ -153,8 +154,8 @@ static bool write_text(const char *folder, const char *name, struct text *text, 
 
 /* Writes the Log4j configuration. It uses Kafka's usual line layout, which `raftsim diagnose`
  * reads. */
-static bool write_logging(const struct deployment *deployment, const char *folder,
-                          const char *root_level, struct error *error)
+static bool write_log4j_config(const struct deployment *deployment, const char *folder,
+                               const char *root_level, struct error *error)
 {
     static const struct {
         const char *name, *level;
@@ -194,23 +195,24 @@ static bool write_logging(const struct deployment *deployment, const char *folde
         else
             text_add(&text, "log4j.logger.%s=%s\n", loggers[i].name, loggers[i].level);
     }
-    return write_text(folder, "logging.properties", &text, error);
+    return write_and_free_text(folder, "logging.properties", &text, error);
 }
 
 /* Writes a hosts file for Java, which looks up the machine's name. Log4j 2 prints a stack trace if
  * that name has no address. */
-static bool write_hosts(const struct deployment *deployment, uint32_t host, struct error *error)
+static bool write_hosts_file(const struct deployment *deployment, uint32_t host,
+                             struct error *error)
 {
     struct utsname machine = {0};
     struct text text = {0};
     uname(&machine);
     text_add(&text, "127.0.0.1 localhost %s\n", machine.nodename);
-    return write_text(lab_folder(deployment->lab, host), "hosts", &text, error);
+    return write_and_free_text(lab_folder(deployment->lab, host), "hosts", &text, error);
 }
 
-/* Formats the data folder in place of `kafka-storage format`, which would cost a JVM start. Kafka
- * adds a directory id, and starts at its latest metadata.version, with the optional features
- * off. */
+/* Writes meta.properties directly, because running `kafka-storage format` would cost a JVM start.
+ * Kafka then adds a directory id itself, and uses its latest metadata.version with the optional
+ * features off. */
 static bool format_storage(const char *folder, uint32_t id, struct error *error)
 {
     char data[PATH_SIZE], path[PATH_SIZE];
@@ -222,7 +224,7 @@ static bool format_storage(const char *folder, uint32_t id, struct error *error)
         return false;
     struct text text = {0};
     text_add(&text, "version=1\ncluster.id=raftsim0raftsim0raftsQ\nnode.id=%" PRIu32 "\n", id);
-    return write_text(data, "meta.properties", &text, error);
+    return write_and_free_text(data, "meta.properties", &text, error);
 }
 
 /* ---- processes ---- */
@@ -242,7 +244,7 @@ static bool start_java(const struct deployment *deployment, uint32_t host,
         /* With its shutdown hook, Log4j 2 would stop before Kafka has logged its own shutdown. */
         "-Dlog4j2.shutdownHookEnabled=false", "-Dlog4j2.disableJmx=true"};
     char java[PATH_SIZE];
-    if (!require_java(java, error) || !write_hosts(deployment, host, error))
+    if (!require_java(java, error) || !write_hosts_file(deployment, host, error))
         return false;
     struct arguments argv = {0};
     arguments_add(&argv, "%s", java);
@@ -268,13 +270,13 @@ static bool start_member(struct deployment *deployment, uint32_t id,
     const char *folder = lab_folder(deployment->lab, id);
     struct text settings = {0};
     kafka_member_settings(&settings, deployment->scenario, id, options);
-    return write_text(folder, "server.properties", &settings, error) &&
-           write_logging(deployment, folder, "INFO", error) && format_storage(folder, id, error) &&
-           start_java(deployment, id, arguments, error);
+    return write_and_free_text(folder, "server.properties", &settings, error) &&
+           write_log4j_config(deployment, folder, "INFO", error) &&
+           format_storage(folder, id, error) && start_java(deployment, id, arguments, error);
 }
 
-static void add_client(struct arguments *arguments, const struct scenario *scenario,
-                       const struct client_plan *plan)
+static void add_client_argument(struct arguments *arguments, const struct scenario *scenario,
+                                const struct client_plan *plan)
 {
     struct short_text topic = kafka_topic_name(scenario, plan->topic);
     if (plan->kind == CLIENT_PRODUCES)
@@ -297,24 +299,24 @@ static bool start_clients(struct deployment *deployment, uint32_t number, struct
     arguments_add(&arguments, "Client.java");
     arguments_add(&arguments, "%s", scenario->elector_options.elr ? "true" : "false");
     kafka_topics(&text, scenario);
-    bool ok = write_text(folder, "topics", &text, error) &&
-              write_logging(deployment, folder, "ERROR", error) &&
+    bool ok = write_and_free_text(folder, "topics", &text, error) &&
+              write_log4j_config(deployment, folder, "ERROR", error) &&
               program_write_file(folder, "Client.java", kafka_client_source, error);
     for (uint32_t client = 0; ok && client <= scenario->client_count; client++) {
         const struct client_plan *plan = client ? &scenario->clients[client - 1] : NULL;
         struct short_text name;
         snprintf(name.text, sizeof name.text, "%" PRIu32 ".properties", client);
         kafka_client_settings(&text, scenario, plan);
-        ok = write_text(folder, name.text, &text, error);
+        ok = write_and_free_text(folder, name.text, &text, error);
         if (plan)
-            add_client(&arguments, scenario, plan);
+            add_client_argument(&arguments, scenario, plan);
     }
     ok = ok && start_java(deployment, host, (const char *const *)arguments.items, error);
     arguments_close(&arguments);
     return ok;
 }
 
-static void read_line(struct deployment *deployment, uint32_t id, const char *line)
+static void read_log_line(struct deployment *deployment, uint32_t id, const char *line)
 {
     struct kafka *kafka = deployment->state;
     must(id < countof(kafka->voters));
@@ -336,15 +338,15 @@ const struct system system_kafka = {
     .start_ns = 240 * NS_PER_S,
     .has_topics = true,
     .shows_commits = true,
-    /* Simulated controllers also start together. A controller that started after the first election
-     * would win the next one: its peers would have to dial it, and its JVM has never served a
-     * request. */
+    /* Start all controllers at once, as the simulation does. A controller that started after the
+     * first election would have an unfair advantage in the next one: its peers would first have to
+     * connect to it, and its JVM has never served a request. */
     .starts_together = true,
     .starts_slowly = true,
     .find = find_kafka,
     .accepts = accepts_options,
     .start_member = start_member,
     .start_client = start_clients,
-    .read = read_line,
+    .read = read_log_line,
     .close = close_kafka,
 };

@@ -12,8 +12,8 @@ struct position {
     uint64_t epoch, offset;
 };
 
-/* A BROKER_FENCED, BROKER_UNFENCED or PARTITION_CHANGED record, with only the fields that the
- * controller set. */
+/* A metadata change that the controller logged. `record` is a BROKER_FENCED, BROKER_UNFENCED or
+ * PARTITION_CHANGED trace event, with only the fields that the controller set. */
 struct kafka_change {
     struct record record;
     struct position written; /* where its operation ends in the metadata log */
@@ -30,8 +30,9 @@ struct kafka_partition {
     struct leadership led[LAB_HOSTS_MAX + 1]; /* each broker's own view of whether it leads */
 };
 
-/* Maps the name prefix of a controller operation, or of one of its steps, to the reason for its
- * changes. */
+/* Maps a controller operation, such as "handleBrokerFenced", to the reason that raftsim reports for
+ * its partition changes. `name` is a prefix of the logged name of the operation or of one of its
+ * steps. */
 struct kafka_cause {
     const char *name;
     enum metadata_reason reason;
@@ -49,7 +50,7 @@ static const struct kafka_cause causes[] = {
     {"electUnclean", METADATA_UNCLEAN},
 };
 
-static const struct kafka_cause *cause_named(const char *text)
+static const struct kafka_cause *find_cause_by_prefix(const char *text)
 {
     for (size_t i = 0; i < countof(causes); i++)
         if (starts_with(text, causes[i].name))
@@ -68,8 +69,8 @@ static void add_change(struct kafka_changes *changes, const struct kafka_change 
 
 /* Parses a Kafka partition name such as "t1-0" at the start of `text` into the scenario's partition
  * number. */
-static bool read_partition(const struct deployment *deployment, const char *text,
-                           uint64_t *partition)
+static bool parse_partition_name(const struct deployment *deployment, const char *text,
+                                 uint64_t *partition)
 {
     const struct scenario *scenario = deployment->scenario;
     const struct metadata_topic *topic = NULL;
@@ -126,9 +127,9 @@ static void apply_change(struct kafka_partitions *partitions, const struct deplo
     deployment->emit(deployment->context, record);
 }
 
-/* Applies the changes up to position `to`, and drops those of earlier epochs. Controllers log each
- * committed batch in order, so an earlier epoch's change that is still uncommitted was truncated
- * from the log. */
+/* Applies the uncommitted changes up to log position `to`, and discards those of earlier epochs.
+ * Controllers log every commit in order, so a change from an earlier epoch that is still
+ * uncommitted must have been truncated. */
 static void commit_up_to(struct kafka_partitions *partitions, const struct deployment *deployment,
                          uint32_t id, struct position to)
 {
@@ -151,7 +152,7 @@ static void read_partition_change(struct kafka_controller *controller,
                                   const struct kafka_line *line)
 {
     struct kafka_change change = {.record.kind = RECORD_PARTITION_CHANGED};
-    if (!read_partition(deployment, line->name, &change.record.index))
+    if (!parse_partition_name(deployment, line->name, &change.record.index))
         return;
     change.sets_leader = line->leader != KAFKA_NOT_LOGGED;
     change.sets_isr = line->isr.count != KAFKA_NOT_LOGGED;
@@ -179,7 +180,8 @@ static void end_operation(struct kafka_partitions *partitions, const struct depl
                           uint32_t id, const char *text)
 {
     struct kafka_controller *controller = &partitions->controllers[id];
-    const struct kafka_cause *cause = controller->cause ? controller->cause : cause_named(text);
+    const struct kafka_cause *cause =
+        controller->cause ? controller->cause : find_cause_by_prefix(text);
     struct position written = {.epoch = controller->epoch};
     size_t count = controller->operation.count;
     controller->operation.count = 0;
@@ -206,9 +208,9 @@ static void end_operation(struct kafka_partitions *partitions, const struct depl
     }
 }
 
-static void read_active_controller(struct kafka_partitions *partitions,
-                                   const struct deployment *deployment, uint32_t id,
-                                   const char *text)
+static void read_active_controller_line(struct kafka_partitions *partitions,
+                                        const struct deployment *deployment, uint32_t id,
+                                        const char *text)
 {
     struct kafka_controller *controller = &partitions->controllers[id];
     const struct kafka_line line = kafka_line_read(text);
@@ -219,18 +221,20 @@ static void read_active_controller(struct kafka_partitions *partitions,
     else if (starts_with(text, "Read-write operation "))
         end_operation(partitions, deployment, id, kafka_after(text, " operation "));
     else if (strstr(text, ": changing partition(s): "))
-        controller->cause = cause_named(text);
+        controller->cause = find_cause_by_prefix(text);
 }
 
-static void set_active(struct kafka_controller *controller, uint64_t epoch)
+/* Sets the epoch in which the controller is active (0 for a standby), and discards its unfinished
+ * operation. */
+static void set_active_epoch(struct kafka_controller *controller, uint64_t epoch)
 {
     controller->epoch = epoch;
     controller->operation.count = 0;
     controller->cause = NULL;
 }
 
-static void read_controller(struct kafka_partitions *partitions,
-                            const struct deployment *deployment, uint32_t id, const char *text)
+static void read_controller_line(struct kafka_partitions *partitions,
+                                 const struct deployment *deployment, uint32_t id, const char *text)
 {
     struct kafka_controller *controller = &partitions->controllers[id];
     struct position at;
@@ -238,22 +242,22 @@ static void read_controller(struct kafka_partitions *partitions,
      * it is. */
     bool replays = starts_with(text, "Replaying commits from the active node ");
     if (replays || starts_with(text, "Starting to load snapshot "))
-        set_active(controller, 0);
+        set_active_epoch(controller, 0);
     if (replays || starts_with(text, "Completing purgatory items ")) {
         if (kafka_number(text, " offset ", &at.offset) && kafka_number(text, " epoch ", &at.epoch))
             commit_up_to(partitions, deployment, id, at);
     } else if (kafka_number(text, "Becoming the active controller at epoch ", &at.epoch))
-        set_active(controller, at.epoch);
+        set_active_epoch(controller, at.epoch);
     else if (controller->epoch)
-        read_active_controller(partitions, deployment, id, text);
+        read_active_controller_line(partitions, deployment, id, text);
 }
 
 /* ---- brokers ---- */
 
-/* Commits the change that made this broker the leader. The broker may log that it leads before any
- * controller logs that commit. */
-static void commit_election(struct kafka_partitions *partitions,
-                            const struct deployment *deployment, const struct record *led)
+/* Treats the metadata change that made this broker the partition's leader as committed. That is
+ * needed because the broker may log that it leads before any controller logs the commit. */
+static void commit_leader_change(struct kafka_partitions *partitions,
+                                 const struct deployment *deployment, const struct record *led)
 {
     for (size_t i = partitions->uncommitted.count; i-- > 0;) {
         const struct kafka_change *change = &partitions->uncommitted.items[i];
@@ -265,31 +269,32 @@ static void commit_election(struct kafka_partitions *partitions,
     }
 }
 
-/* Tracks which partitions a broker leads. A new follower's line does not show whether it led
- * before, because Kafka 3.9 names the new leader as the previous one. */
-static void read_broker(struct kafka_partitions *partitions, const struct deployment *deployment,
-                        uint32_t id, const char *text)
+/* Tracks which partitions a broker leads. The state must be kept here, because the line for a new
+ * follower does not show whether it led before: Kafka 3.9 logs the new leader as the previous
+ * one. */
+static void read_broker_line(struct kafka_partitions *partitions,
+                             const struct deployment *deployment, uint32_t id, const char *text)
 {
     const struct kafka_line line = kafka_line_read(text);
     bool leads = line.event == KAFKA_LEADS, follows = line.event == KAFKA_FOLLOWS;
     struct record record = {.node = id};
     if (!(leads || follows || line.event == KAFKA_OPENS) ||
-        !read_partition(deployment, line.name, &record.index))
+        !parse_partition_name(deployment, line.name, &record.index))
         return;
     struct leadership *led = &partitions->items[record.index].led[id];
     kafka_number(text, " from offset ", &record.value);
     if (leads && line.leader_epoch >= 0) {
         record.term = (uint64_t)line.leader_epoch;
         record.kind = RECORD_PARTITION_LED;
-        commit_election(partitions, deployment, &record);
+        commit_leader_change(partitions, deployment, &record);
         deployment->emit(deployment->context, record);
     } else if (follows && led->leads) {
         record.kind = RECORD_PARTITION_LEFT;
         record.term = led->epoch;
         deployment->emit(deployment->context, record);
     }
-    /* A restarted broker opens its partitions again, which clears here what its last process
-     * led. */
+    /* This also runs when a restarted broker reopens the partition, which clears the leadership of
+     * its previous process. */
     *led = (struct leadership){.epoch = record.term, .leads = leads};
 }
 
@@ -302,9 +307,9 @@ void kafka_partitions_read(struct kafka_partitions *partitions, const struct dep
     const char *controller = kafka_after(kafka_after(line, " [QuorumController id="), "] ");
     const char *broker = kafka_after(kafka_after(line, " [Broker id="), "] ");
     if (controller)
-        read_controller(partitions, deployment, id, controller);
+        read_controller_line(partitions, deployment, id, controller);
     else if (broker)
-        read_broker(partitions, deployment, id, broker);
+        read_broker_line(partitions, deployment, id, broker);
 }
 
 void kafka_partitions_close(struct kafka_partitions *partitions)

@@ -41,8 +41,8 @@ static uint32_t node_after_label(const struct deployment *deployment, const char
                                                                                     : RAFT_NONE;
 }
 
-/* Returns the node whose id follows `label`, if that is before `end`; otherwise RAFT_NONE. `text`
- * has the form "NEW(...) from OLD(...)", and both states have the same fields. */
+/* Returns the node id after `label` in the new state of a transition "NEW(...) from OLD(...)", or
+ * RAFT_NONE. `end` points at OLD, whose fields have the same labels and must not match. */
 static uint32_t node_in_new_state(const struct deployment *deployment, const char *text,
                                   const char *label, const char *end)
 {
@@ -50,16 +50,16 @@ static uint32_t node_in_new_state(const struct deployment *deployment, const cha
     return at && at < end ? node_after_label(deployment, at, "") : RAFT_NONE;
 }
 
-static void emit(const struct deployment *deployment, struct record record, enum record_kind kind,
-                 uint32_t peer)
+static void emit_event(const struct deployment *deployment, struct record record,
+                       enum record_kind kind, uint32_t peer)
 {
     record.kind = (uint8_t)kind;
     record.peer = peer;
     deployment->emit(deployment->context, record);
 }
 
-static void read_transition(struct kafka_voter *voter, const struct deployment *deployment,
-                            uint32_t id, const char *text)
+static void read_state_transition(struct kafka_voter *voter, const struct deployment *deployment,
+                                  uint32_t id, const char *text)
 {
     const struct state *state = state_named(text);
     const char *old = kafka_after(text, ") from ");
@@ -70,17 +70,18 @@ static void read_transition(struct kafka_voter *voter, const struct deployment *
     uint32_t vote = node_in_new_state(deployment, text, state->vote, old);
     if (starts_with(old, "null")) {
         *voter = (struct kafka_voter){0};
-        emit(deployment, record, RECORD_STARTED, RAFT_NONE);
+        emit_event(deployment, record, RECORD_STARTED, RAFT_NONE);
     }
     if (voter->lost_quorum)
-        emit(deployment, record, RECORD_STEPPED_DOWN, RAFT_NONE);
-    /* A prospective node re-enters its state when it votes. That is not a new campaign. */
+        emit_event(deployment, record, RECORD_STEPPED_DOWN, RAFT_NONE);
+    /* Skip a transition from Prospective to Prospective: Kafka logs one when the node votes, and it
+     * is not a new campaign. */
     if (state->role != RAFT_PRE_CANDIDATE || voter->role != RAFT_PRE_CANDIDATE)
-        emit(deployment, record, state->became, leader);
-    emit(deployment, record, RECORD_FOLLOWS, leader);
+        emit_event(deployment, record, state->became, leader);
+    emit_event(deployment, record, RECORD_FOLLOWS, leader);
     bool voted_before = voter->voted && voter->epoch == record.term;
     if (vote && !voted_before)
-        emit(deployment, record, RECORD_VOTED, vote);
+        emit_event(deployment, record, RECORD_VOTED, vote);
     /* An unattached or prospective node may still know the leader that it no longer follows. */
     bool knows_leader = leader || node_in_new_state(deployment, text, "leaderId=OptionalInt[", old);
     *voter = (struct kafka_voter){.epoch = record.term,
@@ -91,7 +92,7 @@ static void read_transition(struct kafka_voter *voter, const struct deployment *
 
 /* Derives why the vote was refused, by the rules of Kafka's canGrantVote. A request from an older
  * epoch is not logged, so that reason never applies. */
-static enum raft_note_kind reason_of_refusal(const struct kafka_voter *voter, bool prevote)
+static enum raft_note_kind infer_refusal_reason(const struct kafka_voter *voter, bool prevote)
 {
     if (prevote)
         return voter->role == RAFT_LEADER || voter->has_fetched ? RAFT_NOTE_REFUSED_LEASE
@@ -101,8 +102,8 @@ static enum raft_note_kind reason_of_refusal(const struct kafka_voter *voter, bo
     return voter->knows_leader ? RAFT_NOTE_REFUSED_LEADER : RAFT_NOTE_REFUSED_LOG;
 }
 
-static void read_refusal(struct kafka_voter *voter, const struct deployment *deployment,
-                         uint32_t id, const char *request)
+static void read_vote_refusal(struct kafka_voter *voter, const struct deployment *deployment,
+                              uint32_t id, const char *request)
 {
     uint64_t epoch;
     uint32_t candidate = node_after_label(deployment, request, "candidateId=");
@@ -111,23 +112,24 @@ static void read_refusal(struct kafka_voter *voter, const struct deployment *dep
     if (!candidate || !kafka_number(request, " with epoch ", &epoch) || epoch != voter->epoch)
         return;
     bool prevote = strstr(request, "preVote=true");
-    /* KRaft asks for a pre-vote in its present epoch; the campaign is for the next. */
+    /* A KRaft pre-vote request carries the current epoch, so add 1 to get the term that the
+     * campaign is for. */
     struct record record = {.node = id,
                             .term = epoch + prevote,
-                            .detail = (uint8_t)reason_of_refusal(voter, prevote),
+                            .detail = (uint8_t)infer_refusal_reason(voter, prevote),
                             .prevote = prevote};
-    emit(deployment, record, RECORD_REFUSED, candidate);
+    emit_event(deployment, record, RECORD_REFUSED, candidate);
 }
 
-/* Emits RECORD_COMMITTED for a leader's first high watermark; only a leader logs what it is "based
- * on". The watermark is the first uncommitted offset, counted from 0, so it equals the commit
- * index. */
+/* Emits RECORD_COMMITTED when a leader logs the first high watermark of its epoch. Only a leader's
+ * line contains "based on". Offsets count from 0 and the watermark is the first uncommitted one, so
+ * it equals Raft's commit index. */
 static void read_first_commit(const struct deployment *deployment, uint32_t id, const char *text)
 {
     struct record record = {.node = id};
     if (strstr(text, " based on ") && kafka_number(text, "offset=", &record.index) &&
         kafka_number(text, " for the first time for epoch ", &record.term))
-        emit(deployment, record, RECORD_COMMITTED, RAFT_NONE);
+        emit_event(deployment, record, RECORD_COMMITTED, RAFT_NONE);
 }
 
 void kafka_quorum_read(struct kafka_voter *voter, const struct deployment *deployment, uint32_t id,
@@ -137,9 +139,9 @@ void kafka_quorum_read(struct kafka_voter *voter, const struct deployment *deplo
     if (!text)
         return;
     if (starts_with(text, "Completed transition to "))
-        read_transition(voter, deployment, id, kafka_after(text, " to "));
+        read_state_transition(voter, deployment, id, kafka_after(text, " to "));
     else if (starts_with(text, "Vote request ") && strstr(text, " is rejected"))
-        read_refusal(voter, deployment, id, text);
+        read_vote_refusal(voter, deployment, id, text);
     else if (starts_with(text, "Rejecting Vote request "))
         voter->has_fetched = strstr(text, "hasFetchedFromLeader=true");
     else if (starts_with(text, "High watermark set to "))

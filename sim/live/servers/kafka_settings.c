@@ -19,11 +19,11 @@ enum {
     REPLICA_FETCH_WAIT_MS = 500, /* the default of replica.fetch.wait.max.ms */
     LINGER_MS = 5,               /* the largest default of linger.ms in any version */
     RECORD_BYTES_MAX = 1000000,  /* with its batch header, this is below message.max.bytes */
-    PARTITIONS_MAX = 10000,      /* the controller's limit on records per request */
+    PARTITIONS_MAX = 10000,      /* the limit on metadata records per request */
 };
 
 /* Rounds a time down to whole milliseconds, within the range that Kafka accepts. */
-static uint64_t whole_ms(uint64_t ns)
+static uint64_t to_kafka_ms(uint64_t ns)
 {
     return max_u64(1, min_u64(ns / NS_PER_MS, TIMEOUT_MAX_MS));
 }
@@ -32,18 +32,18 @@ static uint64_t whole_ms(uint64_t ns)
 
 /* Returns the options of a controller whose fetch and election timeouts are as close to `wanted` as
  * Kafka allows. */
-static struct node_options nearest_options(const struct server *server,
-                                           const struct raft_options *wanted)
+static struct node_options nearest_supported_options(const struct server *server,
+                                                     const struct raft_options *wanted)
 {
     struct system_value values[SYSTEM_SETTINGS_MAX] = {0};
     for (size_t i = 0; i < system_setting_count(); i++) {
         const char *name = system_setting_at(server->preset, i);
         if (name && strcmp(name, FETCH_TIMEOUT) == 0)
-            values[i] = (struct system_value){true, (double)whole_ms(wanted->election_min)};
+            values[i] = (struct system_value){true, (double)to_kafka_ms(wanted->election_min)};
         else if (name && strcmp(name, ELECTION_TIMEOUT) == 0)
-            values[i] = (struct system_value){true, (double)whole_ms(wanted->candidate_min)};
+            values[i] = (struct system_value){true, (double)to_kafka_ms(wanted->candidate_min)};
     }
-    struct node_options options = server_options(server);
+    struct node_options options = server_preset_options(server);
     struct error error;
     bool taken = system_options(server->preset, values, &options.raft, &error);
     must(taken);
@@ -53,7 +53,7 @@ static struct node_options nearest_options(const struct server *server,
 static bool supports_quorum_options(const struct server *server, const struct node_options *options,
                                     const char **key, struct error *error)
 {
-    struct node_options nearest = nearest_options(server, &options->raft);
+    struct node_options nearest = nearest_supported_options(server, &options->raft);
     *key = first_differing_option(&nearest, options);
     return !*key ||
            refuse_unsupported_option(server, *key,
@@ -67,7 +67,7 @@ static bool supports_partition_options(const struct server *server, const struct
 {
     const struct elector_options *is = &scenario->elector_options;
     const struct elector_options own = kafka_elector_options(server->preset, is->timeout_ns);
-#define IS_WHOLE_MS(ns) (whole_ms(ns) * NS_PER_MS == (ns))
+#define IS_WHOLE_MS(ns) (to_kafka_ms(ns) * NS_PER_MS == (ns))
     const struct {
         const char *key;
         bool possible;
@@ -127,7 +127,7 @@ bool kafka_can_run(const struct server *server, const struct scenario *scenario,
 
 /* ---- members ---- */
 
-static void add_roles(struct text *text, uint32_t id, bool controller, bool broker)
+static void add_role_settings(struct text *text, uint32_t id, bool controller, bool broker)
 {
     struct short_text address = lab_address(id);
     const char *comma = controller && broker ? "," : "";
@@ -141,23 +141,24 @@ static void add_roles(struct text *text, uint32_t id, bool controller, bool brok
                    "listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT\n");
 }
 
-static void add_quorum(struct text *text, const struct raft_set *voters,
-                       const struct raft_options *options)
+static void add_quorum_settings(struct text *text, const struct raft_set *voters,
+                                const struct raft_options *options)
 {
     const char *before = "controller.quorum.voters=";
     for (uint32_t id = raft_set_next(voters, 0); id; id = raft_set_next(voters, id), before = ",")
         text_add(text, "%s%" PRIu32 "@%s:%d", before, id, lab_address(id).text, CONTROLLER_PORT);
     text_add(text, "\n" FETCH_TIMEOUT "=%" PRIu64 "\n" ELECTION_TIMEOUT "=%" PRIu64 "\n",
-             whole_ms(options->election_min), whole_ms(options->candidate_min));
+             to_kafka_ms(options->election_min), to_kafka_ms(options->candidate_min));
 }
 
 /* Appends the settings for partition leadership. Controllers read some of them, and brokers the
  * others. */
-static void add_elector(struct text *text, const struct elector_options *options)
+static void add_leadership_settings(struct text *text, const struct elector_options *options)
 {
-    text_add(text, "broker.session.timeout.ms=%" PRIu64 "\n", whole_ms(options->timeout_ns));
-    text_add(text, "broker.heartbeat.interval.ms=%" PRIu64 "\n", whole_ms(options->heartbeat_ns));
-    text_add(text, "replica.lag.time.max.ms=%" PRIu64 "\n", whole_ms(options->lag_ns));
+    text_add(text, "broker.session.timeout.ms=%" PRIu64 "\n", to_kafka_ms(options->timeout_ns));
+    text_add(text, "broker.heartbeat.interval.ms=%" PRIu64 "\n",
+             to_kafka_ms(options->heartbeat_ns));
+    text_add(text, "replica.lag.time.max.ms=%" PRIu64 "\n", to_kafka_ms(options->lag_ns));
     text_add(text, "auto.leader.rebalance.enable=%s\n", options->rebalance_ns ? "true" : "false");
     if (options->rebalance_ns)
         text_add(text, "leader.imbalance.check.interval.seconds=%" PRIu64 "\n",
@@ -170,10 +171,10 @@ void kafka_member_settings(struct text *text, const struct scenario *scenario, u
     bool topics = scenario->layout.partition_count > 0;
     bool votes = raft_set_has(&scenario->members.voters, id);
     /* A non-voter must be a broker, because only brokers follow the metadata log without voting. */
-    add_roles(text, id, votes, !votes || (topics && raft_set_has(&scenario->brokers, id)));
-    add_quorum(text, &scenario->members.voters, &options->raft);
+    add_role_settings(text, id, votes, !votes || (topics && raft_set_has(&scenario->brokers, id)));
+    add_quorum_settings(text, &scenario->members.voters, &options->raft);
     if (topics)
-        add_elector(text, &scenario->elector_options);
+        add_leadership_settings(text, &scenario->elector_options);
     if (scenario->offsets)
         text_add(text, "offsets.topic.num.partitions=%" PRIu32 "\n", scenario->offsets->count);
     /* By default, a broker that finds no controller exits after a minute. Simulated nodes do
@@ -201,7 +202,7 @@ void kafka_client_settings(struct text *text, const struct scenario *scenario,
     text_add(text, "\nenable.metrics.push=false\n");
     if (!plan)
         return;
-    uint64_t request_ms = whole_ms(plan->timeout_ns), give_up_ms = whole_ms(plan->give_up_ns);
+    uint64_t request_ms = to_kafka_ms(plan->timeout_ns), give_up_ms = to_kafka_ms(plan->give_up_ns);
     text_add(text, "request.timeout.ms=%" PRIu64 "\n", request_ms);
     if (plan->kind == CLIENT_CONSUMES) {
         text_add(text, "group.id=%s\n", plan->group);

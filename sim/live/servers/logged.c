@@ -11,11 +11,11 @@ struct logged_member *logged_member(const struct deployment *deployment, uint32_
     return &logged->members[id];
 }
 
-bool logged_start(struct deployment *deployment, uint32_t id, struct lab_process process,
-                  struct error *error)
+bool logged_start_member(struct deployment *deployment, uint32_t id, struct lab_process process,
+                         struct error *error)
 {
-    /* Use one thread: many members share a few processors, and Go's idle threads would compete by
-     * spinning. */
+    /* Limit the Go server to one thread: many members share a few CPUs, and Go's idle threads would
+     * waste them by spinning. */
     char one_thread[] = "GOMAXPROCS=1";
     char *environment[] = {one_thread, NULL};
     struct logged_member *member = logged_member(deployment, id);
@@ -38,8 +38,8 @@ static void forward_match(void *context, const struct log_format *format, struct
     free(match->fact.text);
 }
 
-void logged_read(struct deployment *deployment, uint32_t id, const char *line,
-                 const struct log_reader *reader)
+void logged_read_line(struct deployment *deployment, uint32_t id, const char *line,
+                      const struct log_reader *reader)
 {
     struct logged *logged = deployment->state;
     struct reading reading = {deployment, reader, id};
@@ -64,9 +64,10 @@ static void remember_vote(struct logged_member *member, uint32_t candidate, uint
     member->vote_term = term;
 }
 
-static void update_member(struct logged_member *member, const struct record *record)
+static void update_member_from_event(struct logged_member *member, const struct record *record)
 {
-    /* REFUSED and DELIVERED carry the term of a campaign, not the member's own term. */
+    /* Track the member's term, except from REFUSED and DELIVERED events, which carry the term of a
+     * campaign instead. */
     if (record->kind != RECORD_REFUSED && record->kind != RECORD_DELIVERED)
         member->term = max_u64(member->term, record->term);
     if (record->kind == RECORD_BECAME_FOLLOWER) {
@@ -84,13 +85,13 @@ static void update_member(struct logged_member *member, const struct record *rec
     }
 }
 
-void logged_emit(struct deployment *deployment, struct record record)
+void logged_emit_event(struct deployment *deployment, struct record record)
 {
     struct logged_member *member = logged_member(deployment, record.node);
     member->started |= record.kind == RECORD_STARTED;
     if (!member->started)
         return;
-    update_member(member, &record);
+    update_member_from_event(member, &record);
     deployment->emit(deployment->context, record);
 }
 
@@ -99,26 +100,27 @@ void logged_emit_refusal(struct deployment *deployment, uint32_t id, uint32_t ca
 {
     const struct logged_member *asking = candidate ? logged_member(deployment, candidate) : NULL;
     if (asking && asking->campaign_term && asking->prevote == prevote)
-        logged_emit(deployment, (struct record){.kind = RECORD_REFUSED,
-                                                .node = id,
-                                                .peer = candidate,
-                                                .term = asking->campaign_term,
-                                                .detail = (uint8_t)why,
-                                                .prevote = prevote});
+        logged_emit_event(deployment, (struct record){.kind = RECORD_REFUSED,
+                                                      .node = id,
+                                                      .peer = candidate,
+                                                      .term = asking->campaign_term,
+                                                      .detail = (uint8_t)why,
+                                                      .prevote = prevote});
 }
 
-void logged_emit_answer(struct deployment *deployment, uint32_t id, uint32_t voter,
-                        const struct fact *fact)
+void logged_emit_vote_reply(struct deployment *deployment, uint32_t id, uint32_t voter,
+                            const struct fact *fact)
 {
     const struct logged_member *member = logged_member(deployment, id);
     if (voter && voter != id && member->campaign_term && member->prevote == fact->prevote)
-        logged_emit(deployment, (struct record){.kind = RECORD_DELIVERED,
-                                                .node = id,
-                                                .peer = voter,
-                                                .term = member->campaign_term,
-                                                .message = fact->prevote ? RAFT_MSG_PREVOTE_REPLY
-                                                                         : RAFT_MSG_VOTE_REPLY,
-                                                .reject = fact->kind == FACT_REFUSAL});
+        logged_emit_event(
+            deployment,
+            (struct record){.kind = RECORD_DELIVERED,
+                            .node = id,
+                            .peer = voter,
+                            .term = member->campaign_term,
+                            .message = fact->prevote ? RAFT_MSG_PREVOTE_REPLY : RAFT_MSG_VOTE_REPLY,
+                            .reject = fact->kind == FACT_REFUSAL});
 }
 
 void logged_close(struct deployment *deployment)

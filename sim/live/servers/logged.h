@@ -1,7 +1,7 @@
-/* Tracks what the members' logs have shown so far, for systems whose log format is defined in
- * sim/logs. Many lines lack a term or a name, which must come from an earlier line, often another
- * member's. This works because a node logs a campaign before it asks for votes, and a victory
- * before it leads.
+/* Remembers what the members' logs have shown so far, for systems whose log format is defined in
+ * sim/logs. Many lines lack a term or a node name, which must then come from an earlier line, often
+ * another member's. That line always exists, because a node logs a campaign before it asks for
+ * votes, and a victory before it leads.
  *
  * The deployment's state must begin with a `struct logged`. */
 #ifndef SIM_LIVE_SERVERS_LOGGED_H
@@ -13,7 +13,8 @@
 struct logged_member {
     uint64_t name; /* its id in the logs; 0 if not seen yet */
     uint64_t term; /* the highest term seen for its current process */
-    /* The highest term of its own campaigns; `term` may come from a peer's log. */
+    /* The highest term in its own campaign lines. `term`, in contrast, may be inferred from a
+     * peer's log. */
     uint64_t own_term;
     uint64_t campaign_term; /* the term that its latest campaign was for, or 0 */
     uint64_t won_term;      /* the latest term in which it was the leader */
@@ -36,29 +37,30 @@ struct logged_member *logged_member(const struct deployment *deployment, uint32_
 
 /* Clears the state of the member's previous process, and starts `process`, which is a Go
  * program. */
-bool logged_start(struct deployment *deployment, uint32_t id, struct lab_process process,
-                  struct error *error);
+bool logged_start_member(struct deployment *deployment, uint32_t id, struct lab_process process,
+                         struct error *error);
 
-/* A log format and its callback. logged_read finds the first place in a line where a pattern of the
- * format matches, and calls the callback for each match there. */
+/* A log format and its callback. logged_read_line finds the first place in a line where a pattern
+ * of the format matches, and calls the callback for each match there. */
 struct log_reader {
     const struct log_format *format;
     void (*handle)(struct deployment *deployment, uint32_t id, const struct match *match);
 };
-void logged_read(struct deployment *deployment, uint32_t id, const char *line,
-                 const struct log_reader *reader);
+void logged_read_line(struct deployment *deployment, uint32_t id, const char *line,
+                      const struct log_reader *reader);
 
-/* Updates the member's state from the record and passes it to the driver. Records before
- * RECORD_STARTED are dropped. */
-void logged_emit(struct deployment *deployment, struct record record);
+/* Updates the member's state from the trace event, and passes the event to the driver. Events
+ * before the member's RECORD_STARTED are dropped. */
+void logged_emit_event(struct deployment *deployment, struct record record);
 
 /* Emits that `id` refused the latest campaign of `candidate`. Does nothing unless `prevote` matches
  * that campaign. */
 void logged_emit_refusal(struct deployment *deployment, uint32_t id, uint32_t candidate,
                          bool prevote, enum raft_note_kind why);
-/* Emits that `id` got an answer to its campaign from `voter`. `fact` is a GRANT or a REFUSAL. */
-void logged_emit_answer(struct deployment *deployment, uint32_t id, uint32_t voter,
-                        const struct fact *fact);
+/* Emits that candidate `id` received a vote or pre-vote reply from `voter`. `fact` is the parsed
+ * log line, of kind FACT_GRANT or FACT_REFUSAL. */
+void logged_emit_vote_reply(struct deployment *deployment, uint32_t id, uint32_t voter,
+                            const struct fact *fact);
 
 void logged_close(struct deployment *deployment);
 

@@ -29,7 +29,7 @@ static bool accepts_options(const struct server *server, const struct scenario *
                             struct error *error)
 {
     struct node_options possible = hashicorp_nearest_options(server, options);
-    possible.raft.heartbeat *= hashicorp_multiplier(options);
+    possible.raft.heartbeat *= hashicorp_timeout_multiplier(options);
     *key = first_differing_option(options, &possible);
     if (*key)
         return refuse_unsupported_option(
@@ -40,8 +40,8 @@ static bool accepts_options(const struct server *server, const struct scenario *
     return hashicorp_accepts(server, scenario, key, error);
 }
 
-/* Appends a server's configuration. Each server tries to join all others, and the later of any two
- * succeeds at once, so all have met when the last has started. Schedulers, Consul and the removal
+/* Appends a server's configuration. Every server tries to join all others, so each new server
+ * reaches the running ones at once, without waiting for a retry. Schedulers, Consul and the removal
  * of dead servers are off. */
 static void add_config(struct text *config, const struct raft_set *voters, uint32_t id,
                        uint64_t multiplier)
@@ -80,26 +80,28 @@ static bool start_member(struct deployment *deployment, uint32_t id,
     const char *folder = lab_folder(deployment->lab, id);
     struct text config = {0}, server_folder = {0};
     struct arguments command = {0};
-    add_config(&config, &deployment->scenario->members.voters, id, hashicorp_multiplier(options));
+    add_config(&config, &deployment->scenario->members.voters, id,
+               hashicorp_timeout_multiplier(options));
     text_add(&server_folder, "%s/data/server", folder);
     arguments_add(&command, "%s", deployment->server->path);
     arguments_add(&command, "agent");
     arguments_add(&command, "-config=nomad.hcl");
     arguments_add(&command, "-data-dir=%s/data", folder);
-    bool started = program_write_file(folder, "nomad.hcl", text_of(&config), error) &&
-                   program_write_file(text_of(&server_folder), "node-id",
-                                      hashicorp_server_id(id).text, error) &&
-                   logged_start(deployment, id, (struct lab_process){.argv = command.items}, error);
+    bool started =
+        program_write_file(folder, "nomad.hcl", text_of(&config), error) &&
+        program_write_file(text_of(&server_folder), "node-id", hashicorp_server_id(id).text,
+                           error) &&
+        logged_start_member(deployment, id, (struct lab_process){.argv = command.items}, error);
     arguments_close(&command);
     text_close(&server_folder);
     text_close(&config);
     return started;
 }
 
-/* A new leader holds ordinary writes until its autopilot has heard from every server, or for 1 s.
- * The scenario's clients wait for that, as real ones do. The probe must show the first commit, so
- * it uses a write that `stale` passes to Raft at once, and that changes nothing when there are no
- * jobs. */
+/* Starts a scenario's client, or raftsim's probe for a new leader's first commit. A new Nomad
+ * leader blocks ordinary writes until its autopilot has heard from every server, or for 1 s. The
+ * scenario's clients wait for that, as real ones do. The probe must not wait, so it sends a `stale`
+ * request, which goes to Raft at once and changes nothing when there are no jobs. */
 static bool start_client(struct deployment *deployment, uint32_t number, struct error *error)
 {
     static const struct http_write ordinary = {
@@ -128,6 +130,6 @@ const struct system system_nomad = {
     .accepts = accepts_options,
     .start_member = start_member,
     .start_client = start_client,
-    .read = hashicorp_read,
+    .read = hashicorp_read_log_line,
     .close = logged_close,
 };

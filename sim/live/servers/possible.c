@@ -2,7 +2,7 @@
 
 #include "sim/scenario/bind.h"
 
-struct node_options server_options(const struct server *server)
+struct node_options server_preset_options(const struct server *server)
 {
     const struct preset *preset = preset_find(server->preset);
     must(preset != NULL);
@@ -76,7 +76,7 @@ struct node_options requested_options(const struct server *server, const struct 
     if (scenario->preset)
         preset = preset_options(preset_find(scenario->preset)).host.snapshot;
     if (*server->preset) {
-        const struct node_options usual = server_options(server);
+        const struct node_options usual = server_preset_options(server);
         own = usual.host.snapshot;
         reset_unused_options(scenario, &usual, &options);
     }
@@ -86,10 +86,11 @@ struct node_options requested_options(const struct server *server, const struct 
         snapshot->keep = own.keep;
     if (snapshot->interval_ns == preset.interval_ns)
         snapshot->interval_ns = own.interval_ns;
-    /* No live server removes dead members: live_changes turns a preset's removal off. */
+    /* Ignore remove_dead_after if it is off or comes from the preset: live_changes turns it off,
+     * because no live server removes dead members. */
     if (!options.host.dead_after_ns || options.host.dead_after_ns == preset_dead_after_ns(scenario))
         options.host.dead_after_ns =
-            *server->preset ? server_options(server).host.dead_after_ns : 0;
+            *server->preset ? server_preset_options(server).host.dead_after_ns : 0;
     return options;
 }
 

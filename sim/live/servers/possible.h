@@ -6,11 +6,10 @@
 #include "sim/live/servers/system.h"
 
 /* Returns the options of the server's preset, which must exist. */
-struct node_options server_options(const struct server *server);
-/* Returns `options` with the server's own values for everything that the scenario's author did not
- * ask for: a server limits its appends and compacts its log as its version does. An option that
- * cannot matter in the scenario, such as `read` without a client that reads, also gets the server's
- * value. */
+struct node_options server_preset_options(const struct server *server);
+/* Returns the options that the server must support to run the scenario. Append limits and snapshot
+ * settings that the scenario left at their defaults are replaced by the server's own values. So are
+ * options that cannot affect the scenario, such as `read` when no client reads. */
 struct node_options requested_options(const struct server *server, const struct scenario *scenario,
                                       struct node_options options);
 

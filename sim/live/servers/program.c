@@ -83,7 +83,8 @@ static bool has_exited(pid_t child)
 
 /* Collects the child's output until it exits; returns false if `until_ns` comes first. It does not
  * wait for the end of the output, because a grandchild may keep the pipe open. */
-static bool collect_output(pid_t child, int pipe_end, uint64_t until_ns, struct text *output)
+static bool collect_output_until_exit(pid_t child, int pipe_end, uint64_t until_ns,
+                                      struct text *output)
 {
     struct pollfd readable = {.fd = pipe_end, .events = POLLIN};
     size_t room = OUTPUT_MAX;
@@ -115,7 +116,8 @@ bool program_output(char *const *argv, uint64_t limit_ns, struct text *output, s
     if (child < 0)
         refuse(error, "cannot run %s: %s", argv[0], strerror(errno));
     close(ends[1]);
-    bool exited = child > 0 && collect_output(child, ends[0], wall_ns() + limit_ns, output);
+    bool exited =
+        child > 0 && collect_output_until_exit(child, ends[0], wall_ns() + limit_ns, output);
     close(ends[0]);
     if (child < 0)
         return false;

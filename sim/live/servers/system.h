@@ -1,12 +1,13 @@
-/* The interface of a system that `raftsim live` can run. Each system has a row in servers.def and a
- * C file, which starts members and clients, and turns their output into records. */
+/* The interface of a system, such as etcd, that `raftsim live` can run. Each system has a line in
+ * servers.def and a C file, which starts members and clients, and turns their output into trace
+ * events. */
 #ifndef SIM_LIVE_SERVERS_SYSTEM_H
 #define SIM_LIVE_SERVERS_SYSTEM_H
 
 #include "sim/live/lab/lab.h"
 #include "sim/scenario/scenario.h"
 
-/* A system as it is installed here. */
+/* An installation of a system, such as etcd, on this machine. */
 struct server {
     const struct system *system;
     char path[1024];  /* the absolute path of its program or folder */
@@ -65,7 +66,7 @@ struct system {
      * one is running. */
     bool starts_together;
     bool starts_slowly; /* a start takes so much CPU time that it would disturb other runs */
-    uint32_t inputs; /* a bit for each action input that its members support; see struct action */
+    uint32_t inputs;    /* a bit for each supported input, such as 1u << RAFT_TRANSFER */
     /* Locates the installed server, and fills in its path, version and preset. `path` is the user's
      * choice, or NULL. */
     bool (*find)(struct server *server, const char *path, struct error *error);
@@ -79,15 +80,14 @@ struct system {
     /* Starts a client. Number client_count + 1 is raftsim's own client, which probes new
      * leaders. */
     bool (*start_client)(struct deployment *deployment, uint32_t number, struct error *error);
-    /* Parses one line of a member's output, given without its newline. This and start_client are
-     * NULL if members report their steps and accept orders instead (see
-     * sim/live/member/report.h). */
+    /* Parses one line of a member's log, given without its newline. `read` and `start_client` are
+     * NULL for built-in nodes, which talk to raftsim directly (see sim/live/member/report.h). */
     void (*read)(struct deployment *deployment, uint32_t id, const char *line);
     /* Called once all processes have started. Returns true if the cluster has reached its steady
      * state, which ends the warm-up. If NULL, the warm-up ends at once. */
     bool (*is_warm)(const struct deployment *deployment);
-    /* Asks a member, as an operator would, for a leadership transfer or for the membership change
-     * in a RAFT_PROPOSE. It is NULL if members accept orders, or no inputs at all. */
+    /* Sends a member an operator's request: a leadership transfer, or the membership change in a
+     * RAFT_PROPOSE. NULL for built-in nodes, and for systems that support neither request. */
     void (*operate)(struct deployment *deployment, uint32_t id, const struct raft_input *input);
     void (*close)(struct deployment *deployment); /* frees what `state` owns; may be NULL */
 };

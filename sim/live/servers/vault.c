@@ -1,5 +1,5 @@
-/* Runs Vault with integrated storage. Its servers cannot all start cold: the first is initialised
- * and leads alone, and the others join it. All this happens in the warm-up. */
+/* Runs Vault with integrated storage. Its servers cannot form a cluster by a first election: one is
+ * initialised and leads alone, and the others join it. All this happens in the warm-up. */
 #define _DEFAULT_SOURCE /* for MAP_ANONYMOUS; NOLINT */
 #include <errno.h>
 #include <inttypes.h>
@@ -20,7 +20,7 @@ struct vault {
     struct logged logged;
     struct vault_secrets *secrets; /* shared with the operators' processes */
     /* These two arrays describe each member's current process. */
-    bool listens[LAB_HOSTS_MAX + 1]; /* it listens to peers; any earlier Raft only initialises */
+    bool listens[LAB_HOSTS_MAX + 1]; /* it listens to peers; its Raft log lines count from then */
     bool settled[LAB_HOSTS_MAX + 1]; /* its timeouts have dropped to the configured values */
     uint32_t voters;                 /* the number of voters in the latest configuration */
 };
@@ -78,8 +78,8 @@ static void add_config(struct text *config, uint32_t id, uint64_t multiplier)
              hashicorp_server_id(id).text, multiplier);
 }
 
-/* Forks the operator, and executes Vault in this process, so that the server gets the signals and
- * provides the exit status. */
+/* Forks a helper that initialises and unseals the server, then executes Vault in this process, so
+ * that Vault itself gets the signals and provides the exit status. */
 static int run_with_operator(void *context, uint32_t id)
 {
     const struct deployment *deployment = context;
@@ -87,7 +87,7 @@ static int run_with_operator(void *context, uint32_t id)
     pid_t child = fork();
     if (child == 0) {
         signal(SIGPIPE, SIG_IGN);
-        vault_operate(vault->secrets, id, deployment->scenario->node_count);
+        vault_set_up_and_unseal(vault->secrets, id, deployment->scenario->node_count);
         _exit(0);
     }
     if (child > 0)
@@ -97,7 +97,7 @@ static int run_with_operator(void *context, uint32_t id)
     return 1;
 }
 
-static bool share_secrets(struct vault *vault, struct error *error)
+static bool map_shared_secrets(struct vault *vault, struct error *error)
 {
     void *shared = mmap(NULL, sizeof *vault->secrets, PROT_READ | PROT_WRITE,
                         MAP_SHARED | MAP_ANONYMOUS, -1, 0);
@@ -113,21 +113,21 @@ static bool start_member(struct deployment *deployment, uint32_t id,
     struct vault *vault = deployment->state;
     struct text config = {0};
     vault->listens[id] = vault->settled[id] = false;
-    add_config(&config, id, hashicorp_multiplier(options));
+    add_config(&config, id, hashicorp_timeout_multiplier(options));
     bool started =
-        (vault->secrets || share_secrets(vault, error)) &&
+        (vault->secrets || map_shared_secrets(vault, error)) &&
         program_write_file(lab_folder(deployment->lab, id), "vault.hcl", text_of(&config), error) &&
-        logged_start(deployment, id,
-                     (struct lab_process){.function = run_with_operator, .context = deployment},
-                     error);
+        logged_start_member(
+            deployment, id,
+            (struct lab_process){.function = run_with_operator, .context = deployment}, error);
     text_close(&config);
     return started;
 }
 
-/* Starts a client that writes to the cubbyhole, the only secrets store that needs no mount. A new
- * leader is a standby until it has set itself up, and must not forward the probe to the old leader,
- * which may hang. Concurrent writes use different keys, because Vault locks a key while writing it
- * (sdk/physical/cache.go). */
+/* Starts a client that writes to the cubbyhole, the only secrets store that needs no mount.
+ * raftsim's probing client disables request forwarding: a new leader acts as a standby until it has
+ * set itself up, and would forward the probe to the old leader, which may hang. Concurrent writes
+ * use different keys, because Vault locks a key while writing it (sdk/physical/cache.go). */
 static bool start_client(struct deployment *deployment, uint32_t number, struct error *error)
 {
     const struct vault *vault = deployment->state;
@@ -157,7 +157,7 @@ static uint32_t count_voters(const char *line)
     return count;
 }
 
-static void read_line(struct deployment *deployment, uint32_t id, const char *line)
+static void read_log_line(struct deployment *deployment, uint32_t id, const char *line)
 {
     struct vault *vault = deployment->state;
     vault->listens[id] |= strstr(line, "using larger timeouts for raft at startup") != NULL;
@@ -165,17 +165,17 @@ static void read_line(struct deployment *deployment, uint32_t id, const char *li
     if (strstr(line, "raft: updating configuration: "))
         vault->voters = count_voters(line);
     if (vault->listens[id])
-        hashicorp_read(deployment, id, line);
-    /* The lock is a log entry, so acquiring it proves a commit. A write would show that only after
-     * postUnseal. */
+        hashicorp_read_log_line(deployment, id, line);
+    /* Count acquiring the HA lock as the leader's first commit, because the lock is a Raft log
+     * entry. A client's write would succeed only later, after Vault's postUnseal. */
     if (strstr(line, "acquired lock, enabling active operation"))
-        logged_emit(deployment, (struct record){.kind = RECORD_COMMITTED, .node = id});
+        logged_emit_event(deployment, (struct record){.kind = RECORD_COMMITTED, .node = id});
 }
 
 /* Returns true once all servers are voters and have their configured timeouts. Autopilot adds a
  * server as a non-voter and promotes it later. After an unseal, a server's timeouts are tripled
  * until one of them has passed (SetupCluster in physical/raft). */
-static bool is_warm(const struct deployment *deployment)
+static bool is_cluster_ready(const struct deployment *deployment)
 {
     const struct vault *vault = deployment->state;
     uint32_t count = deployment->scenario->node_count;
@@ -203,7 +203,7 @@ const struct system system_vault = {
     .accepts = accepts_options,
     .start_member = start_member,
     .start_client = start_client,
-    .read = read_line,
-    .is_warm = is_warm,
+    .read = read_log_line,
+    .is_warm = is_cluster_ready,
     .close = close_deployment,
 };

@@ -65,7 +65,7 @@ static void copy_secret(const struct session *session, const char *before, char 
     snprintf(secret, VAULT_SECRET_SIZE, "%.*s", (int)strcspn(at, "\""), at);
 }
 
-static void initialise(struct session *session)
+static void initialise_cluster(struct session *session)
 {
     while (!send_or_back_off(session, "PUT /v1/sys/init",
                              "{\"secret_shares\":1,\"secret_threshold\":1}"))
@@ -74,9 +74,9 @@ static void initialise(struct session *session)
     copy_secret(session, "\"root_token\":\"", session->secrets->token);
 }
 
-/* Joins the cluster. Only a server that knows the active one lets another join, so all are asked in
- * turn. */
-static void join(struct session *session, uint32_t node_count)
+/* Joins the cluster, asking each peer in turn until one accepts: only a peer that knows the active
+ * server can admit a new one. */
+static void join_cluster(struct session *session, uint32_t node_count)
 {
     for (uint32_t peer = 1;; peer = peer % node_count + 1) {
         char body[VAULT_SECRET_SIZE];
@@ -108,7 +108,7 @@ static void speed_up_autopilot(struct session *session)
         ;
 }
 
-void vault_operate(struct vault_secrets *secrets, uint32_t id, uint32_t node_count)
+void vault_set_up_and_unseal(struct vault_secrets *secrets, uint32_t id, uint32_t node_count)
 {
     struct session session = {.secrets = secrets, .id = id};
     bool is_first_server = !*secrets->key;
@@ -116,9 +116,9 @@ void vault_operate(struct vault_secrets *secrets, uint32_t id, uint32_t node_cou
         while (!send_request(&session, "GET /v1/sys/init", ""))
             sleep_ms(LISTENS_MS);
         if (!*secrets->key)
-            initialise(&session);
+            initialise_cluster(&session);
         else if (!strstr(session.answer, "\"initialized\":true"))
-            join(&session, node_count);
+            join_cluster(&session, node_count);
     } while (!unseal(&session));
     if (is_first_server)
         speed_up_autopilot(&session);
