@@ -9,7 +9,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static void check_message(const uint8_t *bytes, size_t size)
+static void check_message_round_trip(const uint8_t *bytes, size_t size)
 {
     struct decoded_message decoded_message = {0};
     struct bytes again = {0};
@@ -24,7 +24,7 @@ static void check_message(const uint8_t *bytes, size_t size)
     free(again.data);
 }
 
-static void check_frames(const uint8_t *bytes, size_t size)
+static void check_frames_round_trip(const uint8_t *bytes, size_t size)
 {
     struct frame frame, part;
     struct bytes again = {0};
@@ -34,7 +34,7 @@ static void check_frames(const uint8_t *bytes, size_t size)
         frame_encode(&again, &frame);
         must(length <= size && again.size == length && memcmp(again.data, bytes, length) == 0);
         must(frame_decode(bytes, length - 1, FRAME_VERSION, &part) == FRAME_INCOMPLETE);
-        check_message(frame.payload, frame.size);
+        check_message_round_trip(frame.payload, frame.size);
         bytes += length;
         size -= length;
     }
@@ -50,9 +50,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         fix_checksum(fixed, size, at + FRAME_HEADER, payload);
         at += FRAME_HEADER + payload + FRAME_TRAILER;
     }
-    check_message(data, size);
-    check_frames(data, size);
-    check_frames(fixed, size);
+    check_message_round_trip(data, size);
+    check_frames_round_trip(data, size);
+    check_frames_round_trip(fixed, size);
     free(fixed);
     return 0;
 }

@@ -1,5 +1,5 @@
-/* Fuzzes the log reader. It must either refuse the input with a one-line error, or produce facts
- * that `diagnose` can process without crashing. */
+/* Fuzzes the log reader. It must either refuse the input with a one-line error, or produce parsed
+ * log lines that `diagnose` can process without crashing. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,7 +13,7 @@ struct input {
     char path[60];
 };
 
-static struct input write_input(int number, const uint8_t *data, size_t size)
+static struct input write_temporary_log(int number, const uint8_t *data, size_t size)
 {
     struct input input;
     snprintf(input.path, sizeof input.path, "/tmp/raftsim-fuzz-%ld-%d.log", (long)getpid(), number);
@@ -51,8 +51,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (data[0] % 2) /* for half of the inputs, read only a time range */
         must(stamp_parse("20:24:05", &logs.since) && stamp_parse("20:24:30", &logs.until));
     size_t middle = 1 + (size - 1) * data[0] / 255;
-    const struct input inputs[] = {write_input(1, data + 1, middle - 1),
-                                   write_input(2, data + middle, size - middle)};
+    const struct input inputs[] = {write_temporary_log(1, data + 1, middle - 1),
+                                   write_temporary_log(2, data + middle, size - middle)};
     struct log_reader *reader = log_reader_new(&logs);
     bool read = log_reader_read(reader, inputs[0].path, &error) &&
                 (middle == size || log_reader_read(reader, inputs[1].path, &error));

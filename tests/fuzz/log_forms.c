@@ -1,5 +1,5 @@
-/* Fuzzes the stages that run before log lines are matched: the readers of archives, line envelopes,
- * JSON, CSV and timestamps. No input may crash them. */
+/* Fuzzes the stages that run before log lines are matched: the readers of archives, JSON, CSV,
+ * timestamps, and the prefixes that tools such as journald add. No input may crash them. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -10,7 +10,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static bool check_entry(void *context, struct log_entry *entry)
+static bool check_and_track_line(void *context, struct log_entry *entry)
 {
     must(strlen(entry->line) < LINE_SIZE && !strchr(entry->line, '\n'));
     must(strlen(entry->origin.label) < ORIGIN_SIZE && strlen(entry->origin.unit) < ORIGIN_SIZE);
@@ -20,12 +20,12 @@ static bool check_entry(void *context, struct log_entry *entry)
     return entry->number % 2;
 }
 
-static void split_file(void *context, struct log_stream *stream)
+static void split_file_into_lines(void *context, struct log_stream *stream)
 {
     struct tracks tracks = {.today = {2026, 12, 21}};
     struct error why = {""};
     uint64_t fates[FATE_COUNT] = {0};
-    const struct splitting splitting = {context, tracks.today, check_entry,
+    const struct splitting splitting = {context, tracks.today, check_and_track_line,
                                         &tracks, unread_new(), fates};
     if (!split_stream(stream, &splitting, &why))
         must(*why.text && !strchr(why.text, '\n'));
@@ -39,8 +39,9 @@ static void check_skipped_file(void *context, const char *name, const char *why)
     must(*name && *why && !strchr(why, '\n'));
 }
 
-/* Pads some inputs so that they cross the end of the splitter's first block. This tests lines that
- * span two blocks, and the filter (`sieve`) that is applied to later blocks. */
+/* Files are split into lines in blocks of SPLIT_BLOCK bytes. Some inputs are padded so that they
+ * cross the end of the first block. This tests lines that span two blocks, and the filter (`sieve`)
+ * that skips irrelevant lines in later blocks. */
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     size_t noise = size % 128 == 127 && size < SPLIT_BLOCK ? SPLIT_BLOCK - size / 4 : 0;
@@ -54,8 +55,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct log_bytes rest = {file, noise + size};
     struct log_stream stream = stream_of_bytes("input", &rest);
     struct error error = {""};
-    if (!container_open(&stream, &(struct container_visitor){split_file, check_skipped_file, sieve},
-                        &error))
+    if (!container_open(
+            &stream, &(struct container_visitor){split_file_into_lines, check_skipped_file, sieve},
+            &error))
         must(*error.text);
     free(file);
     return 0;

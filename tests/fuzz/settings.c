@@ -9,7 +9,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static void check_refusal(const struct error *error)
+static void check_error_is_one_line(const struct error *error)
 {
     must(error->text[0] != '\0' && strchr(error->text, '\n') == NULL);
 }
@@ -35,12 +35,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                             .wanted = wanted,
                             .wanted_count = countof(wanted)};
     if (!lookup_run(&lookup, text, &error))
-        check_refusal(&error);
+        check_error_is_one_line(&error);
     lookup_close(&lookup);
 
     struct bucket_samples samples = {0};
     if (!buckets_parse("a", text, &samples, &error))
-        check_refusal(&error);
+        check_error_is_one_line(&error);
     buckets_close(&samples);
     free(text);
     return 0;

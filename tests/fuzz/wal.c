@@ -1,6 +1,6 @@
-/* Fuzzes the decoder of the write-ahead log. It must never read out of bounds. A file that is
- * truncated to the valid size that the decoder reports must hold the same entries and accept a new
- * record. */
+/* Fuzzes the decoder of the write-ahead log. It must never read out of bounds. The decoder reports
+ * how many bytes of a file are valid. After truncation to that size, the file must hold the same
+ * entries, and a record that is appended to it must be readable. */
 #include <stdlib.h>
 #include <string.h>
 

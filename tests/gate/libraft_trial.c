@@ -7,7 +7,7 @@
 
 enum { NODES = 5, LIMIT_MS = 60000 };
 
-static int apply(struct raft_fsm *fsm, const struct raft_buffer *command, void **result)
+static int apply_nothing(struct raft_fsm *fsm, const struct raft_buffer *command, void **result)
 {
     (void)fsm;
     (void)command;
@@ -35,7 +35,7 @@ static bool start_cluster(struct raft_fixture *fixture, struct raft_fsm *fsm)
     return !failed && raft_fixture_start(fixture) == 0;
 }
 
-static bool elects_twice(struct raft_fixture *fixture)
+static bool elect_kill_and_reelect(struct raft_fixture *fixture)
 {
     if (!raft_fixture_step_until_has_leader(fixture, LIMIT_MS))
         return false;
@@ -46,10 +46,10 @@ static bool elects_twice(struct raft_fixture *fixture)
 
 int main(int argc, char **argv)
 {
-    struct raft_fsm fsm = {.version = 1, .apply = apply};
+    struct raft_fsm fsm = {.version = 1, .apply = apply_nothing};
     for (long left = argc > 1 ? strtol(argv[1], NULL, 10) : 1; left > 0; left--) {
         struct raft_fixture fixture = {0};
-        if (!start_cluster(&fixture, &fsm) || !elects_twice(&fixture)) {
+        if (!start_cluster(&fixture, &fsm) || !elect_kill_and_reelect(&fixture)) {
             fputs("libraft's fixture did not elect two leaders\n", stderr);
             return 1;
         }

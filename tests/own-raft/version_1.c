@@ -12,7 +12,7 @@ struct entry {
     uint64_t command; /* 0 in the empty entry of a new leader */
 };
 
-/* The part of a message that only this library reads. */
+/* The payload of a message. raftsim delivers it without interpreting it. */
 struct body {
     uint64_t log_term; /* term of the last entry (VOTE) or of the preceding entry (APPEND) */
     uint64_t commit;
@@ -22,7 +22,7 @@ struct body {
 struct node {
     const struct raftsim_host *host;
     void *sim;
-    struct raftsim_start start; /* a copy; its pointers are invalid after open() */
+    struct raftsim_start start; /* a copy; its pointers are invalid after open_node() */
     struct raftsim_state state;
     struct entry *log; /* entries 1 to `last`; log[0] is a placeholder */
     uint64_t last;
@@ -61,7 +61,8 @@ static void become_follower(struct node *node, uint64_t term, uint32_t leader)
 /* ---- the log ---- */
 
 /* Replaces the log from index `from` on. */
-static void append(struct node *node, uint64_t from, const struct entry *entries, uint32_t count)
+static void write_log_from(struct node *node, uint64_t from, const struct entry *entries,
+                           uint32_t count)
 {
     struct raftsim_entry *written = calloc(count + 1, sizeof *written);
     node->log = realloc(node->log, (from + count) * sizeof *node->log);
@@ -99,7 +100,7 @@ static void maybe_commit(struct node *node)
 
 /* ---- messages ---- */
 
-static void send(struct node *node, struct raftsim_message message, const struct body *body)
+static void send_message(struct node *node, struct raftsim_message message, const struct body *body)
 {
     message.term = node->state.term;
     message.size = (uint32_t)(sizeof *body + message.entry_count * sizeof *body->entries);
@@ -107,14 +108,15 @@ static void send(struct node *node, struct raftsim_message message, const struct
     node->host->send(node->sim, &message);
 }
 
-static void reply(struct node *node, const struct raftsim_message *to, int reject, uint64_t index)
+static void send_reply(struct node *node, const struct raftsim_message *to, int reject,
+                       uint64_t index)
 {
     uint32_t kind = to->kind == RAFTSIM_VOTE ? RAFTSIM_VOTE_REPLY : RAFTSIM_APPEND_REPLY;
     struct body nothing = {0, 0};
     struct raftsim_message message = {
         .kind = kind, .peer = to->peer, .reject = (uint32_t)reject, .index = index};
     message.after_append = kind == RAFTSIM_APPEND_REPLY; /* acknowledge only durable entries */
-    send(node, message, &nothing);
+    send_message(node, message, &nothing);
 }
 
 static void send_append(struct node *node, uint32_t peer)
@@ -125,10 +127,11 @@ static void send_append(struct node *node, uint32_t peer)
     body->log_term = node->log[before].term;
     body->commit = node->state.commit;
     memcpy(body->entries, node->log + before + 1, size);
-    send(node,
-         (struct raftsim_message){
-             .kind = RAFTSIM_APPEND, .peer = peer, .index = before, .entry_count = (uint32_t)count},
-         body);
+    send_message(
+        node,
+        (struct raftsim_message){
+            .kind = RAFTSIM_APPEND, .peer = peer, .index = before, .entry_count = (uint32_t)count},
+        body);
     free(body);
 }
 
@@ -150,7 +153,7 @@ static void become_leader(struct node *node)
         node->match[node->voters[i]] = 0;
         node->next[node->voters[i]] = node->last + 1;
     }
-    append(node, node->last + 1, &empty, 1);
+    write_log_from(node, node->last + 1, &empty, 1);
     broadcast_append(node);
 }
 
@@ -173,10 +176,10 @@ static void campaign(struct node *node)
     node->granted[node->start.id] = 1;
     for (uint32_t i = 0; i < node->start.voter_count; i++)
         if (node->voters[i] != node->start.id)
-            send(node,
-                 (struct raftsim_message){
-                     .kind = RAFTSIM_VOTE, .peer = node->voters[i], .index = node->last},
-                 &body);
+            send_message(node,
+                         (struct raftsim_message){
+                             .kind = RAFTSIM_VOTE, .peer = node->voters[i], .index = node->last},
+                         &body);
     count_votes(node);
 }
 
@@ -192,7 +195,7 @@ static void on_vote(struct node *node, const struct raftsim_message *vote, uint6
         save_term_and_vote(node, node->state.term, vote->peer);
         reset_timer(node, now_ns);
     }
-    reply(node, vote, !grant, 0);
+    send_reply(node, vote, !grant, 0);
 }
 
 /* ---- replication ---- */
@@ -202,13 +205,13 @@ static void on_append(struct node *node, const struct raftsim_message *message, 
     const struct body *body = message->body;
     uint64_t before = message->index;
     if (message->term < node->state.term) {
-        reply(node, message, 1, 0);
+        send_reply(node, message, 1, 0);
         return;
     }
     become_follower(node, message->term, message->peer);
     reset_timer(node, now_ns);
     if (before > node->last || node->log[before].term != body->log_term) {
-        reply(node, message, 1, before > node->last ? node->last : before - 1);
+        send_reply(node, message, 1, before > node->last ? node->last : before - 1);
         return;
     }
     /* Skip the entries that the log already has. Only a conflicting entry may truncate the log; a
@@ -218,10 +221,10 @@ static void on_append(struct node *node, const struct raftsim_message *message, 
            node->log[before + same + 1].term == body->entries[same].term)
         same++;
     if (same < message->entry_count)
-        append(node, before + same + 1, body->entries + same, message->entry_count - same);
+        write_log_from(node, before + same + 1, body->entries + same, message->entry_count - same);
     uint64_t stored = before + message->entry_count;
     commit_to(node, body->commit < stored ? body->commit : stored);
-    reply(node, message, 0, stored);
+    send_reply(node, message, 0, stored);
 }
 
 static void on_append_reply(struct node *node, const struct raftsim_message *message)
@@ -240,7 +243,7 @@ static void on_append_reply(struct node *node, const struct raftsim_message *mes
     }
 }
 
-static void receive(struct node *node, const struct raftsim_message *message, uint64_t now_ns)
+static void on_message(struct node *node, const struct raftsim_message *message, uint64_t now_ns)
 {
     if (message->term > node->state.term) {
         int led = node->state.role == RAFTSIM_LEADER;
@@ -267,37 +270,38 @@ static void receive(struct node *node, const struct raftsim_message *message, ui
 
 /* ---- what raftsim calls ---- */
 
-static void propose(struct node *node, uint64_t command)
+static void propose_command(struct node *node, uint64_t command)
 {
     struct entry entry = {node->state.term, command};
-    append(node, node->last + 1, &entry, 1);
+    write_log_from(node, node->last + 1, &entry, 1);
     broadcast_append(node);
 }
 
-static void transfer(struct node *node, uint32_t to)
+static void transfer_leadership(struct node *node, uint32_t to)
 {
     struct body nothing = {0, 0};
     if (to != node->start.id && node->match[to] == node->last)
-        send(node, (struct raftsim_message){.kind = RAFTSIM_TIMEOUT_NOW, .peer = to}, &nothing);
+        send_message(node, (struct raftsim_message){.kind = RAFTSIM_TIMEOUT_NOW, .peer = to},
+                     &nothing);
     else
         node->state.refused = 1;
 }
 
-static void step(void *self, const struct raftsim_input *input)
+static void step_node(void *self, const struct raftsim_input *input)
 {
     struct node *node = self;
     int leads = node->state.role == RAFTSIM_LEADER;
     int request = input->kind == RAFTSIM_PROPOSE || input->kind == RAFTSIM_TRANSFER;
     node->state.refused = request && !leads;
     if (input->kind == RAFTSIM_RECEIVE) {
-        receive(node, input->message, input->now_ns);
+        on_message(node, input->message, input->now_ns);
     } else if (input->kind == RAFTSIM_STORED && leads) {
         node->match[node->start.id] = input->value;
         maybe_commit(node);
     } else if (input->kind == RAFTSIM_PROPOSE && leads) {
-        propose(node, input->value);
+        propose_command(node, input->value);
     } else if (input->kind == RAFTSIM_TRANSFER && leads) {
-        transfer(node, (uint32_t)input->value);
+        transfer_leadership(node, (uint32_t)input->value);
     } else if (input->kind == RAFTSIM_TIME || input->kind == RAFTSIM_CAMPAIGN) {
         if (leads)
             broadcast_append(node);
@@ -307,7 +311,8 @@ static void step(void *self, const struct raftsim_input *input)
     }
 }
 
-static void *open(const struct raftsim_host *host, void *sim, const struct raftsim_start *start)
+static void *open_node(const struct raftsim_host *host, void *sim,
+                       const struct raftsim_start *start)
 {
     struct node *node = calloc(1, sizeof *node);
     node->host = host;
@@ -327,12 +332,12 @@ static void *open(const struct raftsim_host *host, void *sim, const struct rafts
     return node;
 }
 
-static void state(const void *self, struct raftsim_state *state)
+static void report_state(const void *self, struct raftsim_state *state)
 {
     *state = ((const struct node *)self)->state;
 }
 
-static void crash(void *self)
+static void free_crashed_node(void *self)
 {
     struct node *node = self;
     free(node->log);
@@ -343,8 +348,8 @@ const struct raftsim_library raftsim_library = {
     .version = RAFTSIM_NODE_VERSION,
     .takes = 1 << RAFTSIM_CAMPAIGN | 1 << RAFTSIM_TRANSFER,
     .name = "minimal",
-    .open = open,
-    .step = step,
-    .state = state,
-    .crash = crash,
+    .open = open_node,
+    .step = step_node,
+    .state = report_state,
+    .crash = free_crashed_node,
 };

@@ -27,13 +27,14 @@ extern "C" {
 
 enum raftsim_role { RAFTSIM_FOLLOWER, RAFTSIM_PRECANDIDATE, RAFTSIM_CANDIDATE, RAFTSIM_LEADER };
 
-/* The kinds of message. The safety rules rely on the kind, term, index and reject of replies. */
+/* The kinds of message. raftsim's safety checks read the fields `kind`, `term`, `index` and
+ * `reject` of replies, so set them accurately. */
 enum raftsim_message_kind {
-    RAFTSIM_APPEND,       /* `index` is that of the entry before the first one sent */
+    RAFTSIM_APPEND,       /* `index` is Raft's prevLogIndex */
     RAFTSIM_APPEND_REPLY, /* the log is stored up to `index`, unless `reject` is set */
     RAFTSIM_HEARTBEAT,
     RAFTSIM_HEARTBEAT_REPLY,
-    RAFTSIM_VOTE,       /* `index` is that of the candidate's last entry */
+    RAFTSIM_VOTE,       /* `index` is the candidate's last log index */
     RAFTSIM_VOTE_REPLY, /* `reject` is set if the vote is not granted */
     RAFTSIM_PREVOTE,
     RAFTSIM_PREVOTE_REPLY,
@@ -47,8 +48,8 @@ struct raftsim_message {
     uint32_t kind;   /* enum raftsim_message_kind */
     uint32_t peer;   /* the receiver when sending, the sender when receiving */
     uint32_t reject; /* 1 if this reply rejects the request */
-    /* If 1, the message is sent only when all earlier appends are durable. Every message also waits
-     * for an earlier `save`. */
+    /* If 1, the message is sent only when all earlier appends are durable. Whatever this value, a
+     * message waits until earlier `save` calls are durable. */
     uint32_t after_append;
     uint64_t term, index;
     uint32_t entry_count; /* number of log entries in the body; only for display */
@@ -73,7 +74,7 @@ struct raftsim_entry {
 /* The functions that a node may call while raftsim is calling it. Each takes the `sim` pointer that
  * `open` received. */
 struct raftsim_host {
-    /* Writes term and vote (0: none). Messages that are sent later wait until they are durable. */
+    /* Writes term and vote (0: none). raftsim delays later messages until the write is durable. */
     void (*save)(void *sim, uint64_t term, uint32_t vote);
     /* Replaces the log from index `from` on with `count` entries. The node receives RAFTSIM_STORED
      * when they are durable. */
@@ -84,7 +85,7 @@ struct raftsim_host {
     void (*wake)(void *sim, uint64_t at_ns);
     /* Returns a random number from `low` to `high`, both included. */
     uint64_t (*random_between)(void *sim, uint64_t low, uint64_t high);
-    /* Reports a fatal error of the node. The run ends, and its verdict quotes `why`. */
+    /* Reports a fatal error of the node. The run ends, and raftsim prints `why`. */
     void (*fail)(void *sim, const char *why);
 };
 
@@ -105,14 +106,14 @@ struct raftsim_start {
     uint64_t tick_phase_ns; /* ticks fall at tick_phase_ns + n * tick_ns of the node's clock */
 };
 
-/* Ignore kinds that you do not know: later versions of raftsim may have more. */
+/* The kinds of input to `step`. Ignore unknown kinds: later versions of raftsim may have more. */
 enum raftsim_input_kind {
-    RAFTSIM_TIME,     /* the time that `wake` asked for */
-    RAFTSIM_RECEIVE,  /* message */
+    RAFTSIM_TIME,     /* the time that `wake` requested has come */
+    RAFTSIM_RECEIVE,  /* message: a message from another node */
     RAFTSIM_STORED,   /* value: the log is durable up to this index */
     RAFTSIM_PROPOSE,  /* value: a client's command */
     RAFTSIM_CAMPAIGN, /* an operator requests an election */
-    RAFTSIM_TRANSFER  /* value: the node that an operator wants to lead */
+    RAFTSIM_TRANSFER  /* value: the target of a leadership transfer */
 };
 
 struct raftsim_input {
@@ -129,7 +130,7 @@ struct raftsim_state {
     uint64_t term;
     uint64_t commit;     /* entries up to here were handed out to be applied */
     uint64_t applied;    /* entries up to here have been applied */
-    uint64_t timeout_ns; /* current election timeout; if 0, the delay last passed to `wake` */
+    uint64_t timeout_ns; /* current election timeout; if 0, raftsim uses the delay of `wake` */
 };
 
 struct raftsim_library {

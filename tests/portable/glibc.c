@@ -1,5 +1,6 @@
 /* Debian's static SQLite, libyaml and zlib call these functions of glibc, which musl lacks.
- * scripts/checks/portable links them in, so that it need not compile those libraries again. */
+ * scripts/checks/portable links in these substitutes, so that it need not recompile those libraries
+ * for musl. */
 #include <fcntl.h>
 #include <limits.h>
 #include <stdarg.h>
@@ -9,26 +10,26 @@
 
 /* Each function gets its symbol name from __asm__, because C reserves names that begin with
  * "__". */
-void *checked_memcpy(void *to, const void *from, size_t size) __asm__("__memcpy_chk");
-void *checked_memset(void *to, int byte, size_t size) __asm__("__memset_chk");
-int checked_snprintf(char *to, size_t size, int flag, size_t room, const char *format,
-                     ...) __asm__("__snprintf_chk");
-int checked_sprintf(char *to, int flag, size_t room, const char *format,
-                    ...) __asm__("__sprintf_chk");
+void *glibc_memcpy_chk(void *to, const void *from, size_t size) __asm__("__memcpy_chk");
+void *glibc_memset_chk(void *to, int byte, size_t size) __asm__("__memset_chk");
+int glibc_snprintf_chk(char *to, size_t size, int flag, size_t room, const char *format,
+                       ...) __asm__("__snprintf_chk");
+int glibc_sprintf_chk(char *to, int flag, size_t room, const char *format,
+                      ...) __asm__("__sprintf_chk");
 void unused_vsnprintf(void) __asm__("__vsnprintf_chk");
-int large_fcntl(int file, int command, void *argument) __asm__("fcntl64");
+int glibc_fcntl64(int file, int command, void *argument) __asm__("fcntl64");
 
-void *checked_memcpy(void *to, const void *from, size_t size)
+void *glibc_memcpy_chk(void *to, const void *from, size_t size)
 {
     return memcpy(to, from, size);
 }
 
-void *checked_memset(void *to, int byte, size_t size)
+void *glibc_memset_chk(void *to, int byte, size_t size)
 {
     return memset(to, byte, size);
 }
 
-int checked_snprintf(char *to, size_t size, int flag, size_t room, const char *format, ...)
+int glibc_snprintf_chk(char *to, size_t size, int flag, size_t room, const char *format, ...)
 {
     va_list values;
     (void)flag, (void)room;
@@ -38,7 +39,7 @@ int checked_snprintf(char *to, size_t size, int flag, size_t room, const char *f
     return count;
 }
 
-int checked_sprintf(char *to, int flag, size_t room, const char *format, ...)
+int glibc_sprintf_chk(char *to, int flag, size_t room, const char *format, ...)
 {
     va_list values;
     (void)flag;
@@ -48,13 +49,14 @@ int checked_sprintf(char *to, int flag, size_t room, const char *format, ...)
     return count;
 }
 
-/* Only zlib's gzprintf calls this function, and raftsim does not use gzprintf. */
+/* Exists only to satisfy the linker. Its sole caller is zlib's gzprintf, which raftsim does not
+ * use. */
 void unused_vsnprintf(void)
 {
     abort();
 }
 
-int large_fcntl(int file, int command, void *argument)
+int glibc_fcntl64(int file, int command, void *argument)
 {
     return fcntl(file, command, argument);
 }

@@ -1,5 +1,6 @@
-/* Tests which harms (such as no-leader or data-lost) are found in a run, which of them count as
- * expected by the scenario, and the exit status. Also tests runs that continue past `duration`. */
+/* Tests the detection of harms: bad outcomes of a run, such as no-leader or data-lost. Checks which
+ * harms are found, which of them the scenario expects, and the resulting exit status. Also tests
+ * runs that continue past `duration`. */
 #include <stdio.h>
 #include <string.h>
 
@@ -35,7 +36,7 @@
 
 static const struct {
     const char *claim, *scenario;
-    const char *harms, *expected; /* names of all harms, and of the expected ones */
+    const char *harms, *expected; /* harms found; those that the scenario expects */
     int status;
 } cases[] = {
     {"an ordinary failover is no harm",

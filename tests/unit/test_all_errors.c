@@ -12,7 +12,7 @@
 #include "tests/unit/unit.h"
 
 /* Returns the error lines that a command would print for this scenario. */
-static struct text errors_of(const char *text)
+static struct text scenario_error_lines(const char *text)
 {
     struct scenario scenario;
     struct error error;
@@ -24,14 +24,15 @@ static struct text errors_of(const char *text)
     return lines;
 }
 
-/* Checks the errors of a scenario with the keys `members`. `expected` holds a substring of each
- * error line, separated by "|". A substring that ends with a newline must end its line. */
+/* Checks the errors of a scenario whose top-level JSON keys are given in `members`. `expected`
+ * holds a substring of each error line, separated by "|". A substring that ends with a newline must
+ * end its line. */
 static void expect_errors(const char *members, const char *expected)
 {
     struct text plan = {0};
     text_add(&plan, "{'duration': '30s', %s}", members);
     char *text = quoted(plan.data), *parts = quoted(expected);
-    struct text lines = errors_of(text);
+    struct text lines = scenario_error_lines(text);
     char *line = copy_text(text_of(&lines)), *at = line;
     for (char *part = parts, *next; part; part = next) {
         char *end = strchr(at, '\n');
@@ -184,7 +185,7 @@ TEST(errors_after_the_twentieth_are_counted_but_not_printed)
         for (uint32_t k = 0; k < rows[i].count; k++)
             text_add(&plan, ",\n\"zz%u\": 1", k);
         text_add(&plan, "}");
-        struct text lines = errors_of(plan.data);
+        struct text lines = scenario_error_lines(plan.data);
         for (const char *at = lines.data; (at = strchr(at, '\n')); at++)
             count++;
         ck_assert_uint_eq(count, min_u64(rows[i].count, 21));
@@ -196,36 +197,37 @@ TEST(errors_after_the_twentieth_are_counted_but_not_printed)
 
 /* ---- planted mistakes: null in place of a value, or a Z after a key ---- */
 
-static bool has_key(const cJSON *value, const char *keys)
+static bool has_one_of_keys(const cJSON *value, const char *keys)
 {
     return value && value->string && is_word_of(value->string, keys);
 }
 
-static bool may_misspell(const struct json *json, const cJSON *value)
+static bool can_misspell_key(const struct json *json, const cJSON *value)
 {
-    return value->string && !has_key(json_parent(json, value), "zones windows histogram");
+    return value->string && !has_one_of_keys(json_parent(json, value), "zones windows histogram");
 }
 
-/* Returns the part of the file that cannot be checked after a mistake in `value`. */
-static const cJSON *hidden_by(const struct json *json, const cJSON *value)
+/* Returns the JSON value, `value` itself or one that encloses it, whose contents raftsim cannot
+ * validate if `value` has a mistake. */
+static const cJSON *part_hidden_by_mistake(const struct json *json, const cJSON *value)
 {
     const cJSON *parent = json_parent(json, value);
-    if (has_key(value, "do"))
+    if (has_one_of_keys(value, "do"))
         return parent;
     for (const cJSON *outer = value; outer; outer = json_parent(json, outer))
-        if (has_key(outer, "mixture histogram log zones"))
+        if (has_one_of_keys(outer, "mixture histogram log zones"))
             value = outer;
     return value;
 }
 
 /* Returns true if a mistake in `other` prevents `value` from being checked. For example, per-node
  * settings cannot be checked if "nodes" is invalid. */
-static bool depends_on(const struct json *json, const cJSON *value, const cJSON *other)
+static bool is_hidden_by_mistake_in(const struct json *json, const cJSON *value, const cJSON *other)
 {
     const cJSON *nodes = json_member(json_member(json->root, "cluster"), "nodes");
-    return json_contains(json, hidden_by(json, other), value) ||
+    return json_contains(json, part_hidden_by_mistake(json, other), value) ||
            (json_contains(json, nodes, other) &&
-            has_key(json_parent(json, value), "overrides clock"));
+            has_one_of_keys(json_parent(json, value), "overrides clock"));
 }
 
 /* Plants two to four independent mistakes at random places in the scenario. */
@@ -236,10 +238,10 @@ static void plant_mistakes(struct json *json, uint64_t seed)
     for (uint64_t draw = 1; count < wanted && draw < 100; draw++) {
         uint64_t chance = chance_draw(seed, draw);
         cJSON *value = json->marks[1 + chance / 2 % (json->mark_count - 1)].node;
-        bool misspell = chance % 2, fits = misspell ? may_misspell(json, value) : !value->child;
+        bool misspell = chance % 2, fits = misspell ? can_misspell_key(json, value) : !value->child;
         for (size_t i = 0; i < count; i++)
-            fits =
-                fits && !depends_on(json, value, chosen[i]) && !depends_on(json, chosen[i], value);
+            fits = fits && !is_hidden_by_mistake_in(json, value, chosen[i]) &&
+                   !is_hidden_by_mistake_in(json, chosen[i], value);
         if (!fits)
             continue;
         chosen[count++] = value;
@@ -259,7 +261,7 @@ static void assert_errors_match_mistakes(const char *file, const char *text)
 {
     struct json json;
     struct error error;
-    struct text lines = errors_of(text);
+    struct text lines = scenario_error_lines(text);
     uint8_t *found = allocate(strlen(text), 1);
     ck_assert(json_open(&json, file, text, strlen(text), &error));
     for (size_t i = 0; i < json.mark_count; i++) {

@@ -53,7 +53,7 @@ static const struct {
     {3, LEAVES, AT_2S("crash", "'node': 'n3'"), ""},
     {3, LEAVES, AT_2S("stop", "'node': 'n1'"), "2: 23\n"},
     {3, LEAVES ", 'stop_hands_over': true", AT_2S("stop", "'node': 'n1'"), "2: 23\n"},
-    /* The last voter stays. */
+    /* All nodes stop, but the last voter is never removed. */
     {3, LEAVES, AT_2S("stop", "'node': 'all'"), "2: 13\n2: 1\n"},
     /* n3 is isolated, so the leader never receives its request to leave. */
     {3, LEAVES, AT_2S("isolate", "'node': 'n3'") ", " AT_2S("stop", "'node': 'n3'"), ""},
@@ -61,7 +61,7 @@ static const struct {
     {3, LEAVES ", 'flavor': 'etcd'", AT_2S("stop", "'node': 'n3', 'for': '3s'"),
      "2: 12\n5: 12 +3\n20: 123\n"},
     {3, LEAVES ", 'rejoin': false", AT_2S("stop", "'node': 'n3', 'for': '3s'"), "2: 12\n"},
-    /* An operator's removal is final. */
+    /* A node that an operator has removed does not rejoin when it restarts. */
     {3, LEAVES,
      AT_2S("stop", "'node': 'n3', 'for': '3s'") ", {'at': '4s', 'do': 'remove-node', 'node': 'n3'}",
      "2: 12\n"},
@@ -104,7 +104,8 @@ TEST(a_node_that_leaves_exits_once_it_is_removed_or_after_five_seconds)
     rig_close(&rig);
 }
 
-/* n3 restarts, receives no messages for 20 s, and does not use pre-vote. */
+/* n3 restarts and receives no messages for 20 s. It does not use pre-vote, so it raises the term
+ * unless it left the cluster when it stopped. */
 TEST_EACH(a_node_that_left_does_not_raise_the_term_when_it_returns, 0, 2)
 {
     struct rig rig;

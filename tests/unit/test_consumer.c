@@ -4,17 +4,18 @@
 #include "tests/unit/rig.h"
 #include "tests/unit/unit.h"
 
-/* The records that the consumer received from one partition. Times are in ms; 0 means never. */
+/* The Kafka records that the consumer received from one partition. Times are in ms; 0 means
+ * never. */
 struct receipts {
     uint64_t first_ms, last_ms, gap_ms;
-    uint64_t produced, consumed; /* the last record produced, and the last consumed */
+    uint64_t produced, consumed; /* ids of the last Kafka record produced and consumed */
 };
 
 struct seen {
-    struct receipts partitions[3]; /* n1, n2 and n3 lead one each at first */
-    uint64_t news_ms[4];           /* by enum coordinator_news: when it last happened */
+    struct receipts partitions[3]; /* initially led by n1, n2 and n3 */
+    uint64_t news_ms[4];           /* time of the last event of each coordinator_news kind */
     uint32_t idle_fetches;         /* fetches in the last 4 s, when nothing is produced */
-    uint64_t digest;               /* hash of the times of all observed records */
+    uint64_t digest;               /* hash of the times of all observed trace events */
 };
 
 static void on_consumed(struct receipts *receipts, uint64_t now_ms, uint64_t record)
@@ -28,8 +29,8 @@ static void on_consumed(struct receipts *receipts, uint64_t now_ms, uint64_t rec
     receipts->consumed = record;
 }
 
-static void observe_record(void *state, const struct cluster_state *cluster,
-                           const struct record *record)
+static void observe_consumer_event(void *state, const struct cluster_state *cluster,
+                                   const struct record *record)
 {
     struct seen *seen = state;
     uint64_t now_ms = cluster->now_ns / NS_PER_MS;
@@ -45,21 +46,22 @@ static void observe_record(void *state, const struct cluster_state *cluster,
         seen->idle_fetches++;
 }
 
-static struct seen run_rig(struct rig *rig)
+static struct seen run_and_observe_consumer(struct rig *rig)
 {
     struct seen seen = {0};
     rig_begin(rig, 1, 0);
     cluster_subscribe(&rig->world->state,
                       KINDS(RECORD_SENT, RECORD_PRODUCED, RECORD_CONSUMED, RECORD_COORDINATOR),
-                      (struct subscription){.observe = observe_record, .state = &seen});
+                      (struct subscription){.observe = observe_consumer_event, .state = &seen});
     rig_run_to(rig, 89999);
     return seen;
 }
 
-/* Runs a scenario twice in the same world, checks that both runs are identical, and returns what
- * was observed. The consumer starts at 10 s on n4, the controller, and n2 is its first coordinator.
- * Each partition gets a record every 300 ms. */
-static struct seen run_consumer(const char *transport, const char *offsets, const char *timeline)
+/* Runs a scenario twice in the same simulator instance, checks that both runs are identical, and
+ * returns what was observed. The consumer starts at 10 s on n4, the controller, and n2 is its first
+ * coordinator. Each partition gets a Kafka record every 300 ms. */
+static struct seen run_consumer_scenario(const char *transport, const char *offsets,
+                                         const char *timeline)
 {
     struct rig rig = {.world = world_new(&broker_hooks)};
     struct error error;
@@ -76,21 +78,21 @@ static struct seen run_consumer(const char *transport, const char *offsets, cons
         "'from': '10s'}}], 'timeline': [%s]}",
         transport, offsets, timeline);
     ck_assert_msg(quoted_read(text_of(&plan), &rig.scenario, &error), "%s", error.text);
-    struct seen seen = run_rig(&rig);
-    ck_assert_uint_eq(run_rig(&rig).digest, seen.digest);
+    struct seen seen = run_and_observe_consumer(&rig);
+    ck_assert_uint_eq(run_and_observe_consumer(&rig).digest, seen.digest);
     text_close(&plan);
     rig_close(&rig);
     return seen;
 }
 
-static bool has_read_all(const struct seen *seen, size_t partition)
+static bool has_consumed_all_records(const struct seen *seen, size_t partition)
 {
     return seen->partitions[partition].consumed == seen->partitions[partition].produced;
 }
 
 static const char *const transports[] = {"messages", "tcp"};
 
-#define RUN(offsets, timeline) run_consumer(transports[_i], offsets, timeline)
+#define RUN(offsets, timeline) run_consumer_scenario(transports[_i], offsets, timeline)
 #define ONE "'replication_factor': 1"
 #define THREE "'replication_factor': 3"
 #define KILL "{'at': '20s', 'do': 'crash', 'node': 'n2'}"
@@ -110,14 +112,14 @@ TEST_EACH(without_a_coordinator_only_the_partitions_that_moved_stop, 0, countof(
 {
     struct seen seen = RUN(ONE, KILL);
     ASSERT_WITHIN(seen.partitions[1].last_ms, 19700, 20010);
-    ck_assert(has_read_all(&seen, 0) && has_read_all(&seen, 2));
+    ck_assert(has_consumed_all_records(&seen, 0) && has_consumed_all_records(&seen, 2));
     ck_assert_uint_gt(seen.news_ms[COORDINATOR_BLOCKS], seen.news_ms[COORDINATOR_UNBLOCKS]);
 }
 
 TEST_EACH(a_restarted_coordinator_keeps_the_consumer_in_its_group, 0, countof(transports))
 {
     struct seen seen = RUN(ONE, "{'at': '20s', 'for': '55s', 'do': 'crash', 'node': 'n2'}");
-    ck_assert(has_read_all(&seen, 1));
+    ck_assert(has_consumed_all_records(&seen, 1));
     ck_assert_uint_eq(seen.news_ms[COORDINATOR_UNBLOCKS], seen.news_ms[COORDINATOR_FOUND]);
 }
 
@@ -126,7 +128,7 @@ TEST_EACH(with_replicated_offsets_a_broker_crash_stalls_the_consumer_for_one_fai
 {
     struct seen seen = RUN(THREE, KILL);
     ASSERT_WITHIN(seen.partitions[1].gap_ms, 7000, 12500);
-    ck_assert(has_read_all(&seen, 1));
+    ck_assert(has_consumed_all_records(&seen, 1));
 }
 
 TEST_EACH(a_paused_leader_blocks_the_consumer_until_the_request_times_out, 0, countof(transports))
@@ -149,7 +151,7 @@ TEST_EACH(a_member_whose_session_expired_joins_again, 0, countof(transports))
     ck_assert_uint_gt(seen.news_ms[COORDINATOR_BLOCKS], 70000);
     ASSERT_WITHIN(seen.news_ms[COORDINATOR_UNBLOCKS] - seen.news_ms[COORDINATOR_BLOCKS], 3000,
                   3100);
-    ck_assert(has_read_all(&seen, 1));
+    ck_assert(has_consumed_all_records(&seen, 1));
 }
 
 TEST_EACH(a_consumer_continues_at_the_end_of_a_log_that_lost_records, 0, countof(transports))
@@ -159,7 +161,7 @@ TEST_EACH(a_consumer_continues_at_the_end_of_a_log_that_lost_records, 0, countof
                    "{'at': '45s', 'do': 'crash', 'node': 'n2'},"
                    "{'at': '60s', 'do': 'elect', 'topic': 't', 'type': 'unclean'},"
                    "{'at': '60s', 'do': 'elect', 'topic': '__consumer_offsets'}");
-    ck_assert(has_read_all(&seen, 1));
+    ck_assert(has_consumed_all_records(&seen, 1));
 }
 
 TEST_EACH(a_consumer_recovers_from_packet_loss_without_a_request_timeout, 0, countof(transports))
@@ -167,5 +169,5 @@ TEST_EACH(a_consumer_recovers_from_packet_loss_without_a_request_timeout, 0, cou
     struct seen seen = RUN(THREE, "{'at': '20s', 'for': '30s', 'do': 'loss', 'probability': '10 "
                                   "%', 'kinds': ['consume', 'consume_reply']}");
     ASSERT_WITHIN(seen.partitions[1].gap_ms, 400, 5000);
-    ck_assert(has_read_all(&seen, 1));
+    ck_assert(has_consumed_all_records(&seen, 1));
 }

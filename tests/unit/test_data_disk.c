@@ -1,5 +1,5 @@
-/* Tests partition logs on a disk with a page cache: the effect of a hung disk, and which records a
- * power failure loses. */
+/* Tests partition logs on a disk with a page cache: the effect of a hung disk, and which Kafka
+ * records a power failure loses. */
 #include "sim/base/text.h"
 #include "sim/observe/run/run.h"
 #include "tests/unit/quoted.h"
@@ -69,8 +69,8 @@ TEST_EACH(a_record_waits_for_a_hung_disk_and_is_lost_only_if_all_machines_lose_p
                   claims[_i].timeline, claims[_i].metric, number);
 }
 
-/* With flush.messages=1, each record waits for the leader's disk and then for the followers'
- * disks. */
+/* With flush.messages=1, each Kafka record waits for two 5 ms fsyncs, first the leader's and then
+ * the followers'. Its latency therefore exceeds 10 ms. */
 TEST(flushing_each_record_adds_latency_but_a_power_failure_loses_nothing)
 {
     static const char power[] =

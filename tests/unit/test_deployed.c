@@ -24,7 +24,7 @@ struct outcome {
     struct text scenario; /* the scenario's JSON after the settings were applied */
 };
 
-static void read_file(struct file file, struct outcome *outcome)
+static void read_settings_file(struct file file, struct outcome *outcome)
 {
     char folder[] = "/tmp/raftsim-XXXXXX", path[100], setting[140];
     assert_quietly(mkdtemp(folder) != NULL);
@@ -60,10 +60,10 @@ static void read_file(struct file file, struct outcome *outcome)
     assert_quietly(remove(path) == 0 && rmdir(folder) == 0);
 }
 
-static void read_text(const char *preset, const char *name, const char *text,
-                      struct outcome *outcome)
+static void read_settings_text(const char *preset, const char *name, const char *text,
+                               struct outcome *outcome)
 {
-    read_file((struct file){preset, name, text, strlen(text)}, outcome);
+    read_settings_file((struct file){preset, name, text, strlen(text)}, outcome);
 }
 
 static bool output_contains(const struct outcome *outcome, const char *part)
@@ -93,7 +93,7 @@ TEST(each_file_is_read_as_its_system_reads_it_or_is_refused)
     struct outcome outcome = {0};
     size_t wrong = 0;
     for (size_t i = 0; i < countof(rows); i++) {
-        read_text(rows[i].preset, rows[i].name, rows[i].text, &outcome);
+        read_settings_text(rows[i].preset, rows[i].name, rows[i].text, &outcome);
         if (outcome.read != rows[i].read || !output_contains(&outcome, rows[i].output)) {
             fprintf(stderr, "deployed_files.def:%d: %s\n", rows[i].line, text_of(&outcome.output));
             wrong++;
@@ -106,7 +106,7 @@ TEST(each_file_is_read_as_its_system_reads_it_or_is_refused)
 TEST(a_topic_setting_overrides_the_broker_default_for_that_topic_only)
 {
     struct outcome outcome = {0};
-    read_text(
+    read_settings_text(
         "kraft-4.0", "f",
         "kind: KafkaTopic\nmetadata: {name: bills}\nspec: {config: {min.insync.replicas: 3}}\n"
         "---\nkind: Kafka\nspec: {kafka: {config: {min.insync.replicas: 2}}}\n",
@@ -120,13 +120,14 @@ TEST(a_topic_setting_overrides_the_broker_default_for_that_topic_only)
 TEST(brokers_that_do_not_rebalance_ignore_the_interval)
 {
     struct outcome outcome = {0};
-    read_text("kraft-4.0", "f",
-              "auto.leader.rebalance.enable=false\nleader.imbalance.check.interval.seconds=7\n",
-              &outcome);
+    read_settings_text(
+        "kraft-4.0", "f",
+        "auto.leader.rebalance.enable=false\nleader.imbalance.check.interval.seconds=7\n",
+        &outcome);
     ck_assert_ptr_nonnull(strstr(text_of(&outcome.scenario), "{\"rebalance\":\"0s\"}"));
-    read_text("kraft-4.0", "f",
-              "auto.leader.rebalance.enable=true\nleader.imbalance.check.interval.seconds=7\n",
-              &outcome);
+    read_settings_text(
+        "kraft-4.0", "f",
+        "auto.leader.rebalance.enable=true\nleader.imbalance.check.interval.seconds=7\n", &outcome);
     ck_assert_ptr_nonnull(strstr(text_of(&outcome.scenario), "{\"rebalance\":\"7s\"}"));
     close_outcome(&outcome);
 }
@@ -200,8 +201,8 @@ static void append_template(struct text *text, const char *pattern, size_t size,
 
 /* Appends either a comment that mentions the setting with another value, or an unrelated
  * setting. */
-static void add_noise(struct text *text, const struct shape *shape, bool neighbours,
-                      struct dice *dice)
+static void append_comment_or_other_setting(struct text *text, const struct shape *shape,
+                                            bool neighbours, struct dice *dice)
 {
     static const char *const marks[] = {"a #b",   "a ; b",  "http://a //b",
                                         "a /* b", "<!-- a", "a ! b"};
@@ -219,9 +220,10 @@ static void add_noise(struct text *text, const struct shape *shape, bool neighbo
 }
 
 /* Generates a random file in `text`, and returns the number of the line with the setting's value.
- * Stores in `right` what raftsim must print for the setting, up to but excluding that number. */
-static unsigned generate_file(const struct shape *shape, struct dice *dice, struct text *text,
-                              struct text *right)
+ * Stores in `right` the start of the expected output, such as ": election-timeout = 4000 (line
+ * ". */
+static unsigned generate_settings_file(const struct shape *shape, struct dice *dice,
+                                       struct text *text, struct text *right)
 {
     const char digit[] = {(char)('2' + random_below(dice, 8)), '\0'};
     unsigned value_line = 1;
@@ -235,7 +237,7 @@ static unsigned generate_file(const struct shape *shape, struct dice *dice, stru
         for (size_t count = noise ? random_below(dice, 4) : 1; count > 0; count--) {
             append_template(text, line, size - noise, digit);
             if (noise)
-                add_noise(text, shape, end[-1] == '+', dice);
+                append_comment_or_other_setting(text, shape, end[-1] == '+', dice);
             text_add(text, "\n");
         }
     }
@@ -269,11 +271,11 @@ TEST(a_setting_in_any_syntax_is_read_correctly_among_comments_and_other_settings
     for (uint64_t seed = 0; seed < DRAWS * countof(shapes); seed++) {
         struct dice dice = {chance_mix(seed), 0};
         const struct shape *shape = &shapes[seed % countof(shapes)];
-        unsigned line = generate_file(shape, &dice, &text, &right);
+        unsigned line = generate_settings_file(shape, &dice, &text, &right);
         text_add(&right, "%u)", line);
         encode_randomly(&text, &dice, &bytes);
         const char *name = random_below(&dice, 2) ? shape->name : "nameless";
-        read_file((struct file){shape->preset, name, bytes.data, bytes.count}, &outcome);
+        read_settings_file((struct file){shape->preset, name, bytes.data, bytes.count}, &outcome);
         if (!outcome.read || !output_contains(&outcome, text_of(&right)))
             ck_abort_msg("seed %u:\n%s%s", (unsigned)seed, text.data, text_of(&outcome.output));
     }
@@ -283,8 +285,8 @@ TEST(a_setting_in_any_syntax_is_read_correctly_among_comments_and_other_settings
     close_outcome(&outcome);
 }
 
-/* Inserts one stray character at the beginning or end of a line. The files have no comments,
- * because the typo could turn a comment into a setting. */
+/* Simulates a typo by inserting one stray character at the beginning or end of a line. The files
+ * have no comments, because the typo could turn a comment into a setting. */
 TEST(a_typo_in_a_file_never_makes_a_setting_be_ignored_silently)
 {
     static const char signs[] = "\"'\\{}[]()<>|&*:=,- \t";
@@ -295,15 +297,15 @@ TEST(a_typo_in_a_file_never_makes_a_setting_be_ignored_silently)
         struct dice dice = {chance_mix(seed), 0};
         struct shape shape = shapes[seed % countof(shapes)];
         shape.comment = "";
-        generate_file(&shape, &dice, &text, &right);
+        generate_settings_file(&shape, &dice, &text, &right);
         size_t at = random_below(&dice, text.count);
         at += strcspn(text.data + at, "\n") + random_below(&dice, 2);
         at = at == text.count ? 0 : at;
         text_clear(&slipped);
         text_add(&slipped, "%.*s%c%s", (int)at, text.data,
                  signs[random_below(&dice, strlen(signs))], text.data + at);
-        read_text(shape.preset, random_below(&dice, 2) ? shape.name : "nameless", text_of(&slipped),
-                  &outcome);
+        read_settings_text(shape.preset, random_below(&dice, 2) ? shape.name : "nameless",
+                           text_of(&slipped), &outcome);
         read += outcome.read && output_contains(&outcome, text_of(&right));
         refused += !outcome.read;
         if (outcome.read && !output_contains(&outcome, text_of(&right)) &&
@@ -319,7 +321,7 @@ TEST(a_typo_in_a_file_never_makes_a_setting_be_ignored_silently)
     close_outcome(&outcome);
 }
 
-/* ---- size ---- */
+/* ---- large files ---- */
 
 static double cpu_seconds_to_read(const char *name, const char *piece, size_t size)
 {
@@ -328,14 +330,15 @@ static double cpu_seconds_to_read(const char *name, const char *piece, size_t si
     while (text.count < size)
         text_bytes(&text, piece, strlen(piece));
     double before = processor_s();
-    read_text("etcd-3.5", name, text_of(&text), &outcome);
+    read_settings_text("etcd-3.5", name, text_of(&text), &outcome);
     double seconds = processor_s() - before;
     text_close(&text);
     close_outcome(&outcome);
     return seconds;
 }
 
-/* With quadratic time, a file 16 times as large would take 256 times as long. */
+/* A file 16 times as large may take up to 80 times as long. That allows for noise, but catches
+ * quadratic time, which would take 256 times as long. */
 TEST(reading_takes_time_in_proportion_to_the_size)
 {
     enum { SMALL = 8 << 10 };
@@ -357,7 +360,7 @@ TEST(yaml_aliases_that_expand_exponentially_are_refused)
     text_add(&text, "a0: &a0 %01000d\n", 0);
     for (int i = 1; i < 40; i++)
         text_add(&text, "a%d: &a%d [*a%d, *a%d]\n", i, i, i - 1, i - 1);
-    read_text("etcd-3.5", "f", text_of(&text), &outcome);
+    read_settings_text("etcd-3.5", "f", text_of(&text), &outcome);
     ck_assert(!outcome.read && output_contains(&outcome, "too many aliases"));
     text_close(&text);
     close_outcome(&outcome);

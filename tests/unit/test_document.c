@@ -21,7 +21,7 @@ static const struct doc_column columns[] = {{"node", .at = 2},
                                             {"why", .at = 16, .narrow = DOC_HIDDEN},
                                             {0}};
 
-static void add_table(struct doc *doc, const char *node)
+static void add_example_table(struct doc *doc, const char *node)
 {
     text_add(doc_table(doc, columns), "times");
     doc_row(doc, node);
@@ -33,7 +33,7 @@ static void add_table(struct doc *doc, const char *node)
 TEST(a_text_table_aligns_multibyte_characters_and_puts_intervals_below_values)
 {
     struct doc doc = {.columns = 80};
-    add_table(&doc, "\xc3\xa9");
+    add_example_table(&doc, "\xc3\xa9");
     expect_output(&doc, "\ntimes\n"
                         "  node      ms  why\n"
                         "  \xc3\xa9         12  crash\n"
@@ -43,7 +43,7 @@ TEST(a_text_table_aligns_multibyte_characters_and_puts_intervals_below_values)
 TEST(a_narrow_page_omits_hidden_columns_and_intervals)
 {
     struct doc doc = {.columns = 60};
-    add_table(&doc, "n1");
+    add_example_table(&doc, "n1");
     expect_output(&doc, "\ntimes\n"
                         "  node      ms\n"
                         "  n1        12\n");
@@ -52,7 +52,7 @@ TEST(a_narrow_page_omits_hidden_columns_and_intervals)
 TEST(a_wide_cell_moves_only_the_cells_that_it_would_touch)
 {
     struct doc doc = {.columns = 80};
-    add_table(&doc, "ten-letter");
+    add_example_table(&doc, "ten-letter");
     expect_output(&doc, "\ntimes\n"
                         "  node      ms  why\n"
                         "  ten-letter 12 crash\n"
@@ -62,7 +62,7 @@ TEST(a_wide_cell_moves_only_the_cells_that_it_would_touch)
 TEST(markdown_escapes_cells)
 {
     struct doc doc = {.format = DOC_MARKDOWN};
-    add_table(&doc, "[a]|b");
+    add_example_table(&doc, "[a]|b");
     expect_output(&doc, "\n**times**\n\n"
                         "| node | ms | why |\n"
                         "|---|---|---|\n"
@@ -72,7 +72,7 @@ TEST(markdown_escapes_cells)
 TEST(html_escapes_cells_and_closes_the_table_before_a_paragraph)
 {
     struct doc doc = {.format = DOC_HTML};
-    add_table(&doc, "<b>");
+    add_example_table(&doc, "<b>");
     text_add(doc_paragraph(&doc, "label", 8), "a & b");
     expect_output(&doc,
                   "<div class=\"scroll\"><table class=\"numbers\">\n<caption>times</caption>\n"

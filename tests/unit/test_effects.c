@@ -1,4 +1,5 @@
-/* Runs each action, and compares what happens with the effects that the action declares. */
+/* Runs each timeline action (such as crash or pause), and checks that the effects it declares match
+ * the effects that are observed. */
 #include <string.h>
 
 #include "sim/base/json.h"
@@ -71,7 +72,8 @@ static void detect_message_effects(const struct deed *deed, bool seen[SIGN_COUNT
     }
 }
 
-static void detect_initial_effects(const struct cluster_state *cluster, bool seen[SIGN_COUNT])
+static void detect_effects_at_action_start(const struct cluster_state *cluster,
+                                           bool seen[SIGN_COUNT])
 {
     const struct deed *deed = &cluster->deeds[cluster->deed_count - 1];
     const struct node_state *node = cluster->nodes[TARGET];
@@ -124,7 +126,7 @@ TEST_EACH(an_action_declares_the_effects_that_it_has_and_no_others, 0, (int)acti
     rig_run_to(&rig, BEGINS_MS + 1);
     seen[SIGN_WRONG_CLOCK] = clock->ppm != 0 || clock->base_own_ns - clock->base_ns != ahead_ns;
     ck_assert_msg(cluster->deed_count == 3, "%s did not begin", action->name);
-    detect_initial_effects(cluster, seen);
+    detect_effects_at_action_start(cluster, seen);
     rig_run_to(&rig, BEGINS_MS + 900);
     seen[SIGN_ENDED] = strstr(text_of(&rig.story), "crashed n2");
     seen[SIGN_STAYS_DOWN] = !cluster->nodes[TARGET]->running;
@@ -138,7 +140,8 @@ TEST_EACH(an_action_declares_the_effects_that_it_has_and_no_others, 0, (int)acti
     rig_close(&rig);
 }
 
-/* If the action had no `cause`, an outage that it causes would be reported as unplanned. */
+/* An action that can cause an outage must set `cause`. Otherwise raftsim would report that outage
+ * as unplanned. */
 TEST_EACH(an_action_that_can_cause_an_outage_declares_a_matching_cause, 0, (int)action_count())
 {
     static const struct {
@@ -164,7 +167,8 @@ TEST_EACH(an_action_that_can_cause_an_outage_declares_a_matching_cause, 0, (int)
                   cause_name(action->cause));
 }
 
-/* Without ACTION_BACKGROUND, an election that the action causes would not count as unnecessary. */
+/* An election that is caused by mere delays should count as unnecessary. raftsim counts it that way
+ * only if the action has the trait ACTION_BACKGROUND. */
 TEST_EACH(an_action_that_only_causes_delays_is_marked_as_a_background_fault, 0, (int)action_count())
 {
     const uint64_t passing = EFFECT(PAUSES) | EFFECT(SLOWS_STEPS) | EFFECTS_DELAYING_WRITES |
@@ -175,8 +179,8 @@ TEST_EACH(an_action_that_only_causes_delays_is_marked_as_a_background_fault, 0, 
                   "%s lacks ACTION_BACKGROUND", action->name);
 }
 
-/* Without `ends_by`, fault queries would treat the fault as already over while it is still
- * active. */
+/* A lasting fault must set `ends_by`. Otherwise a search for active faults would treat it as
+ * already over. */
 TEST_EACH(a_lasting_fault_declares_how_it_ends, 0, (int)action_count())
 {
     const struct action *action = action_at((size_t)_i);

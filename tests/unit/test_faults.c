@@ -1,5 +1,5 @@
-/* Tests the queries for which fault was in effect at a given time. They are made after the run, as
- * in `raftsim explain`. */
+/* Tests the queries for which fault was in effect at a given time. The queries are made after the
+ * run has ended, as in `raftsim explain`. */
 #include "sim/cluster/faults.h"
 #include "tests/unit/rig.h"
 #include "tests/unit/unit.h"

@@ -17,7 +17,8 @@ static double metric_of(const struct run *run, const char *name)
     return measure_value(run->measures, &ref, 0).number;
 }
 
-static struct figures run_and_measure(const char *latency, const char *every, const char *timeline)
+static struct figures run_and_measure_isr(const char *latency, const char *every,
+                                          const char *timeline)
 {
     struct text plan = {0};
     struct scenario scenario;
@@ -46,17 +47,18 @@ static const char *const gaps[] = {"1s", "20ms", "1ms"};
 
 TEST_EACH(the_isr_of_a_healthy_cluster_never_shrinks_at_any_rate_or_round_trip, 0, 12)
 {
-    struct figures figures = run_and_measure(latencies[_i % 4], gaps[_i / 4], "");
+    struct figures figures = run_and_measure_isr(latencies[_i % 4], gaps[_i / 4], "");
     ck_assert_double_eq(figures.shrinks, 0);
     ck_assert_double_eq(figures.under_replicated_ms, 0);
     ck_assert_double_eq(figures.unknown, 0);
 }
 
-/* The follower is fenced 9 s after its last heartbeat. It rejoins the ISR within 4 s of its
- * restart: its first heartbeat takes 2 s, and the ISR is checked every 500 ms. */
+/* The follower is down for 15 s. It stays in the ISR for at least 7 s of these, until it is fenced
+ * 9 s after its last heartbeat. It must rejoin within 4 s of its restart: its first heartbeat takes
+ * 2 s, and the ISR is checked every 500 ms. */
 TEST_EACH(a_restarted_follower_rejoins_the_isr_under_load, 0, 4)
 {
-    struct figures figures = run_and_measure(
+    struct figures figures = run_and_measure_isr(
         latencies[_i], "2ms", "{'at': '20s', 'do': 'crash', 'node': 'n3', 'for': '15s'}");
     ck_assert_double_eq(figures.expands, 1);
     ck_assert_double_le(figures.under_replicated_ms, 15000 - 7000 + 4000);

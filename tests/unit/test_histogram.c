@@ -8,8 +8,8 @@
 #include "tests/unit/quoted.h"
 #include "tests/unit/unit.h"
 
-/* Writes `text` to a temporary file and reads a histogram from it. Stores the buckets in `buckets`,
- * or stores the error there and returns false. */
+/* Writes `text` to a temporary file and reads a histogram from it. On success, `buckets` receives
+ * the buckets as JSON. On failure, it receives the error message and the result is false. */
 static bool read_histogram_text(const char *text, const struct histogram_name *name,
                                 struct text *buckets)
 {

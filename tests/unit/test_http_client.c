@@ -70,7 +70,7 @@ static int accept_request(const struct mock *mock, const char *ending)
     return connection;
 }
 
-static void expect_closed(int connection)
+static void expect_peer_closed(int connection)
 {
     char byte;
     ck_assert_int_le(read(connection, &byte, 1), 0);
@@ -79,7 +79,7 @@ static void expect_closed(int connection)
 
 /* Starts the client and a mock server. The server's port is always bound, but refuses connections
  * unless `listens` is true. */
-static struct mock mock_open(uint64_t timeout_ns, bool base64, bool listens)
+static struct mock start_client_and_mock_server(uint64_t timeout_ns, bool base64, bool listens)
 {
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(0x7f000001)};
     socklen_t size = sizeof address;
@@ -106,18 +106,18 @@ static struct mock mock_open(uint64_t timeout_ns, bool base64, bool listens)
 }
 
 /* Closes the client's input, and checks that the client exits without further output. */
-static void mock_close(const struct mock *mock)
+static void stop_client_and_mock_server(const struct mock *mock)
 {
     int status = -1;
     shutdown(mock->orders, SHUT_WR);
-    expect_closed(mock->orders);
+    expect_peer_closed(mock->orders);
     ck_assert(waitpid(mock->client, &status, 0) == mock->client && status == 0);
     close(mock->listener);
 }
 
 TEST(writes_run_concurrently_and_are_answered_in_any_order)
 {
-    struct mock mock = mock_open(FOR_EVER_NS, false, true);
+    struct mock mock = start_client_and_mock_server(FOR_EVER_NS, false, true);
     send_text(mock.orders, "write 1 1 3\nwri");
     int first = accept_request(&mock, "Content-Length: 5\r\n\r\n<AAA>");
     send_text(mock.orders, "te 2 1 0\n");
@@ -127,14 +127,14 @@ TEST(writes_run_concurrently_and_are_answered_in_any_order)
     send_text(first, "HTTP/1.1 200 OK\r\nContent-");
     send_text(first, "Length: 0\r\n\r\n");
     expect_client_line(&mock, "ok 1\n");
-    mock_close(&mock);
-    expect_closed(first);
-    expect_closed(second);
+    stop_client_and_mock_server(&mock);
+    expect_peer_closed(first);
+    expect_peer_closed(second);
 }
 
 TEST(a_lingering_client_reports_replies_after_its_timeout)
 {
-    struct mock mock = mock_open(300 * NS_PER_MS, false, true);
+    struct mock mock = start_client_and_mock_server(300 * NS_PER_MS, false, true);
     send_text(mock.orders, "linger on\nwrite 1 1 1\n");
     int first = accept_request(&mock, "<A>");
     send_text(mock.orders, "write 2 1 1\n");
@@ -144,14 +144,14 @@ TEST(a_lingering_client_reports_replies_after_its_timeout)
     expect_client_line(&mock, "ok 1\n");
     send_text(mock.orders, "linger off\n");
     expect_client_line(&mock, "unknown 2\n");
-    mock_close(&mock);
-    expect_closed(first);
-    expect_closed(second);
+    stop_client_and_mock_server(&mock);
+    expect_peer_closed(first);
+    expect_peer_closed(second);
 }
 
 TEST(a_connection_is_kept_for_the_next_write_to_its_node)
 {
-    struct mock mock = mock_open(FOR_EVER_NS, true, true);
+    struct mock mock = start_client_and_mock_server(FOR_EVER_NS, true, true);
     send_text(mock.orders, "write 1 1 1\n");
     int connection = accept_request(&mock, "<AA==>");
     send_text(connection, "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 4\r\n\r\nbusy");
@@ -162,9 +162,9 @@ TEST(a_connection_is_kept_for_the_next_write_to_its_node)
     expect_request(connection, "<AAAA>");
     send_text(connection, OK);
     expect_client_line(&mock, "ok 3\n");
-    mock_close(&mock);
-    expect_closed(connection);
-    expect_closed(other);
+    stop_client_and_mock_server(&mock);
+    expect_peer_closed(connection);
+    expect_peer_closed(other);
 }
 
 TEST(a_connection_that_cannot_be_reused_is_closed)
@@ -177,20 +177,20 @@ TEST(a_connection_that_cannot_be_reused_is_closed)
         {OK "more than was announced", "ok 7\n"},
         {"SSH-2.0\r\n\r\n", "unknown 7\n"},
     };
-    struct mock mock = mock_open(FOR_EVER_NS, false, true);
+    struct mock mock = start_client_and_mock_server(FOR_EVER_NS, false, true);
     for (size_t i = 0; i < countof(rows); i++) {
         send_text(mock.orders, "write 7 1 0\n");
         int connection = accept_request(&mock, "<A>");
         send_text(connection, rows[i].response);
         expect_client_line(&mock, rows[i].answer);
-        expect_closed(connection);
+        expect_peer_closed(connection);
     }
-    mock_close(&mock);
+    stop_client_and_mock_server(&mock);
 }
 
 TEST(a_write_that_was_sent_but_not_answered_has_an_unknown_outcome)
 {
-    struct mock mock = mock_open(FOR_EVER_NS, false, true);
+    struct mock mock = start_client_and_mock_server(FOR_EVER_NS, false, true);
     send_text(mock.orders, "write 1 1 0\n");
     close(accept_request(&mock, "<A>"));
     expect_client_line(&mock, "unknown 1\n");
@@ -200,21 +200,21 @@ TEST(a_write_that_was_sent_but_not_answered_has_an_unknown_outcome)
     memset(head + strlen(head), 'x', sizeof head - strlen(head) - 1);
     send_text(endless, head);
     expect_client_line(&mock, "unknown 2\n");
-    expect_closed(endless);
-    mock_close(&mock);
+    expect_peer_closed(endless);
+    stop_client_and_mock_server(&mock);
 }
 
 TEST(a_write_is_given_up_after_the_timeout)
 {
-    struct mock mock = mock_open(20 * NS_PER_MS, false, true);
+    struct mock mock = start_client_and_mock_server(20 * NS_PER_MS, false, true);
     send_text(mock.orders, "write 1 1 0\n");
     expect_client_line(&mock, "unknown 1\n");
-    mock_close(&mock);
+    stop_client_and_mock_server(&mock);
 }
 
 TEST(a_large_value_arrives_whole)
 {
-    struct mock mock = mock_open(FOR_EVER_NS, false, true);
+    struct mock mock = start_client_and_mock_server(FOR_EVER_NS, false, true);
     send_text(mock.orders, "write 1 1 1048576\n");
     int connection = accept(mock.listener, NULL, NULL);
     struct text head = read_until(connection, "\r\n\r\n");
@@ -226,18 +226,18 @@ TEST(a_large_value_arrives_whole)
     expect_client_line(&mock, "ok 1\n");
     free(body);
     text_close(&head);
-    mock_close(&mock);
-    expect_closed(connection);
+    stop_client_and_mock_server(&mock);
+    expect_peer_closed(connection);
 }
 
 TEST(a_write_that_was_never_sent_is_refused)
 {
-    struct mock mock = mock_open(FOR_EVER_NS, false, false);
+    struct mock mock = start_client_and_mock_server(FOR_EVER_NS, false, false);
     send_text(mock.orders, "write 1 1 0\n");
     expect_client_line(&mock, "refused 1\n");
-    mock_close(&mock);
+    stop_client_and_mock_server(&mock);
 
-    mock = mock_open(FOR_EVER_NS, false, true);
+    mock = start_client_and_mock_server(FOR_EVER_NS, false, true);
     send_text(mock.orders, "write 2 4 0\nwrite 3 1 1048577\n");
     expect_client_line(&mock, "refused 2\n");
     expect_client_line(&mock, "refused 3\n");
@@ -250,7 +250,7 @@ TEST(a_write_that_was_never_sent_is_refused)
     ck_assert_ptr_nonnull(strstr(answer.data, "refused 5\n"));
     text_close(&answer);
     text_close(&orders);
-    mock_close(&mock);
+    stop_client_and_mock_server(&mock);
 }
 
 TEST(an_invalid_input_line_is_ignored_with_a_warning)
@@ -258,11 +258,11 @@ TEST(an_invalid_input_line_is_ignored_with_a_warning)
     char endless[300] = "write 1 1 ";
     memset(endless + strlen(endless), '0', sizeof endless - strlen(endless) - 1);
     const char *lines[] = {"", "read 1 1 0", "write 1 1", "write 1 -1 0", "write 1 1 0 0", endless};
-    struct mock mock = mock_open(FOR_EVER_NS, false, true);
+    struct mock mock = start_client_and_mock_server(FOR_EVER_NS, false, true);
     for (size_t i = 0; i < countof(lines); i++) {
         send_text(mock.orders, lines[i]);
         send_text(mock.orders, "\n");
         expect_client_line(&mock, "ignored a line that is not \"write ID NODE BYTES\"\n");
     }
-    mock_close(&mock);
+    stop_client_and_mock_server(&mock);
 }

@@ -31,21 +31,21 @@ static void parse_scenario(struct scenario *scenario, const char *parts)
     text_close(&json);
 }
 
-static struct node_options options_of(const struct scenario *scenario)
+static struct node_options first_node_options(const struct scenario *scenario)
 {
     return (struct node_options){.raft = scenario->nodes[1].options,
                                  .host = scenario->nodes[1].host};
 }
 
-/* ---- lines ---- */
+/* ---- parsing log lines ---- */
 
 struct line {
     uint32_t node;
     const char *text;
-    const char *expected; /* the expected records, except RECORD_FOLLOWS without a leader */
+    const char *expected; /* the expected trace events, as append_event_text() prints them */
 };
 
-static void describe_record(void *context, struct record record)
+static void append_event_text(void *context, struct record record)
 {
     struct text *records = context;
     bool explains = record.kind == RECORD_REFUSED || record.kind == RECORD_PARTITION_DECIDED ||
@@ -63,15 +63,15 @@ static void describe_record(void *context, struct record record)
                  record_detail_name(&record));
 }
 
-/* Parses each log line and checks the records that it produces. The list ends with {0}. */
-static void check_lines(const struct line *lines)
+/* Parses each log line and checks the trace events that it produces. The list ends with {0}. */
+static void assert_log_lines_yield_events(const struct line *lines)
 {
     struct scenario scenario;
     struct text records = {0};
     parse_scenario(&scenario, BROKERS(""));
     struct deployment deployment = {.scenario = &scenario,
                                     .state = allocate(1, system_kafka.state_size),
-                                    .emit = describe_record,
+                                    .emit = append_event_text,
                                     .context = &records};
     for (; lines->node; lines++) {
         text_clear(&records);
@@ -96,7 +96,7 @@ static void check_lines(const struct line *lines)
 
 TEST(a_split_vote_and_the_election_after_it_are_read_from_kafka_3)
 {
-    check_lines((const struct line[]){
+    assert_log_lines_yield_events((const struct line[]){
         {RAFT(1, "Attempting durable transition to Unattached(epoch=0, votedKey=null) from null"),
          ""},
         {TO(1, "Unattached(epoch=0, votedKey=null, voters=[1, 2, 3]) from null"),
@@ -129,7 +129,7 @@ TEST(a_split_vote_and_the_election_after_it_are_read_from_kafka_3)
 
 TEST(a_pre_vote_of_kafka_4_is_for_the_next_term)
 {
-    check_lines((const struct line[]){
+    assert_log_lines_yield_events((const struct line[]){
         {TO(3, "FollowerState(epoch=1, leader=1, votedKey=Optional.empty) from null"),
          "n3 started t1; n3 became_follower t1 p1; n3 follows t1 p1"},
         {RAFT(3, "Rejecting Vote request (preVote=true) from replica (ReplicaKey(id=2)) since we "
@@ -154,7 +154,7 @@ TEST(a_resignation_counts_as_a_step_down_only_if_the_leader_lost_its_quorum)
 #define LEADS                                                                                      \
     TO(2, "Leader(localReplicaKey=ReplicaKey(id=2), epoch=4) from CandidateState(epoch=4)")
 #define RESIGNS TO(2, "ResignedState(localId=2, epoch=4) from Leader(epoch=4)")
-    check_lines((const struct line[]){
+    assert_log_lines_yield_events((const struct line[]){
         {LEADS, "n2 became_leader t4 p2; n2 follows t4 p2; n2 voted t4 p2"},
         {RESIGNS, "n2 became_follower t4"},
         {LEADS, "n2 became_leader t4 p2; n2 follows t4 p2"},
@@ -195,7 +195,7 @@ TEST(a_resignation_counts_as_a_step_down_only_if_the_leader_lost_its_quorum)
 
 TEST(a_partition_change_is_recorded_once_when_it_is_committed)
 {
-    check_lines((const struct line[]){
+    assert_log_lines_yield_events((const struct line[]){
         CREATED,
         {CONTROLLER(1, "handleBrokerFenced: changing partition(s): t1-1"), ""},
         {FAILOVER(1), ""},
@@ -217,7 +217,7 @@ TEST(a_partition_change_is_recorded_once_when_it_is_committed)
 
 TEST(a_decision_that_is_lost_with_its_controller_changes_nothing)
 {
-    check_lines((const struct line[]){
+    assert_log_lines_yield_events((const struct line[]){
         CREATED,
         {CONTROLLER(1, "enterControlledShutdown[3]: changing partition(s): t1-1"), ""},
         {FAILOVER(1), ""},
@@ -243,7 +243,7 @@ TEST(a_broker_leads_after_the_change_and_gives_up_only_partitions_led_since_its_
 #define FOLLOWS                                                                                    \
     BROKER(1, "Follower t1-1 starts at leader epoch 2 from offset 61 with partition epoch 4. "     \
               "Current leader is 3. Previous leader Some(3) and previous leader epoch was 2.")
-    check_lines((const struct line[]){
+    assert_log_lines_yield_events((const struct line[]){
         CREATED,
         {FAILOVER(1), ""},
         {WRITES(1, "electPreferred", 30), "n1 partition_decided p1 i2 v2 (preferred)"},
@@ -259,7 +259,7 @@ TEST(a_broker_leads_after_the_change_and_gives_up_only_partitions_led_since_its_
 
 TEST(a_line_that_is_truncated_or_has_an_unknown_name_produces_no_record)
 {
-    check_lines((const struct line[]){
+    assert_log_lines_yield_events((const struct line[]){
         {1, "", ""},
         {1, " [RaftManager id=", ""},
         {TO(1, "CandidateState(localId=1,epoch=2"), ""},
@@ -295,7 +295,7 @@ TEST(a_node_has_its_roles_and_the_timeouts_of_the_scenario)
         "\"5s\"], \"quorum_timeout\": \"6s\", \"candidate_timeout\": [\"700ms\", \"1400ms\"]}}, "
         "\"topics\": [{\"name\": \"t\", \"partitions\": 1}], \"elector\": {\"rules\": \"kraft\", "
         "\"timeout\": \"3s\", \"heartbeat\": \"250ms\", \"rebalance\": \"0s\"}");
-    struct node_options options = options_of(&scenario);
+    struct node_options options = first_node_options(&scenario);
     kafka_member_settings(&text, &scenario, 1, &options);
     HAS(&text, "node.id=1", "process.roles=broker", "listeners=PLAINTEXT://10.77.0.1:9092",
         "controller.quorum.voters=2@10.77.0.2:9093,3@10.77.0.3:9093",
@@ -394,7 +394,7 @@ TEST(an_option_that_kafka_does_not_support_is_refused_with_its_key)
         struct error error = {""};
         const char *key = NULL;
         parse_scenario(&scenario, rows[i].parts);
-        struct node_options options = options_of(&scenario);
+        struct node_options options = first_node_options(&scenario);
         bool accepted = kafka_can_run(rows[i].server, &scenario, &options, &key, &error);
         ck_assert_msg(strcmp(accepted ? "" : key, rows[i].key) == 0, "%s: %s", rows[i].parts,
                       accepted ? "accepted" : error.text);
@@ -402,10 +402,10 @@ TEST(an_option_that_kafka_does_not_support_is_refused_with_its_key)
     }
 }
 
-/* ---- what is installed ---- */
+/* ---- finding a Kafka installation ---- */
 
-/* Creates `name` inside the folder made->items[0], and adds it to `made`. A name that ends in "/"
- * becomes a folder, any other an empty executable file. */
+/* Creates an empty executable file called `name`, or a folder if the name ends in "/". The parent
+ * folder is made->items[0]. Adds the new path to `made`, so that the test can remove it. */
 static void create_fake_file(struct paths *made, const char *name)
 {
     struct text path = {0};
@@ -417,7 +417,7 @@ static void create_fake_file(struct paths *made, const char *name)
     text_close(&path);
 }
 
-static void check_not_found(const char *folder, const char *words)
+static void assert_kafka_not_found(const char *folder, const char *words)
 {
     struct server server = {.system = &system_kafka};
     struct error error;
@@ -435,14 +435,14 @@ TEST(a_kafka_installation_needs_its_jars_and_java_and_a_jdk_if_there_are_topics)
     paths_add(&made, folder);
     setenv("JAVA_HOME", folder, 1);
 
-    check_not_found(folder, "no kafka_2.*.jar");
+    assert_kafka_not_found(folder, "no kafka_2.*.jar");
     create_fake_file(&made, "kafka_2.12-3.6.2.jar");
-    check_not_found(folder, "use 3.9 or later");
+    assert_kafka_not_found(folder, "use 3.9 or later");
     create_fake_file(&made, "libs/");
     create_fake_file(&made, "libs/kafka_2.13-4.3.1.jar");
-    check_not_found(folder, "add log4j-slf4j");
+    assert_kafka_not_found(folder, "add log4j-slf4j");
     create_fake_file(&made, "libs/log4j-slf4j-impl-2.25.3.jar");
-    check_not_found(folder, "needs Java");
+    assert_kafka_not_found(folder, "needs Java");
     create_fake_file(&made, "bin/");
     create_fake_file(&made, "bin/java");
     struct server server = {.system = &system_kafka};
@@ -455,7 +455,7 @@ TEST(a_kafka_installation_needs_its_jars_and_java_and_a_jdk_if_there_are_topics)
     struct scenario controllers, brokers;
     parse_scenario(&controllers, CLUSTER(KRAFT_4));
     parse_scenario(&brokers, BROKERS(""));
-    struct node_options options = options_of(&brokers);
+    struct node_options options = first_node_options(&brokers);
     ck_assert(system_kafka.accepts(&server, &controllers, &options, &key, &error));
     ck_assert(!system_kafka.accepts(&server, &brokers, &options, &key, &error));
     ck_assert_ptr_nonnull(strstr(error.text, "needs a JDK"));

@@ -25,7 +25,7 @@ struct bench {
     const struct raft_view *view;
     struct raft_output output;
     uint64_t now_ns, deadline_ns;
-    struct sent sent[SENT_MAX]; /* messages sent since the last receive() or wait_until() */
+    struct sent sent[SENT_MAX]; /* messages sent since the last delivery or wait_until() */
     uint32_t sent_count;
     struct sent fetch; /* the last fetch request that the node sent */
     struct raft_write written;
@@ -50,7 +50,7 @@ static void step_once(struct bench *bench, struct raft_input input)
     }
 }
 
-static void step(struct bench *bench, struct raft_input input)
+static void step_and_complete_writes(struct bench *bench, struct raft_input input)
 {
     step_once(bench, input);
     while (bench->output.has_write) {
@@ -64,7 +64,7 @@ static void wait_until(struct bench *bench, uint64_t at_ns)
     bench->sent_count = 0;
     while (bench->deadline_ns <= at_ns) {
         bench->now_ns = bench->deadline_ns;
-        step(bench, (struct raft_input){.kind = RAFT_TIMEOUT});
+        step_and_complete_writes(bench, (struct raft_input){.kind = RAFT_TIMEOUT});
     }
     bench->now_ns = at_ns;
 }
@@ -89,7 +89,7 @@ static void start_node(struct bench *bench, enum raft_protocol protocol, uint32_
     durable.first = 1;
     *bench = (struct bench){.node = raft_kraft.open(NULL, &config, &durable)};
     bench->view = raft_kraft.view(bench->node);
-    step(bench, (struct raft_input){.kind = RAFT_START});
+    step_and_complete_writes(bench, (struct raft_input){.kind = RAFT_START});
 }
 
 static void close_bench(struct bench *bench)
@@ -99,8 +99,8 @@ static void close_bench(struct bench *bench)
 }
 
 /* Returns the last message of this kind that was sent to node `to`, or NULL. */
-static const struct sent *sent_to(const struct bench *bench, enum raft_message_kind kind,
-                                  uint32_t to)
+static const struct sent *last_message_sent_to(const struct bench *bench,
+                                               enum raft_message_kind kind, uint32_t to)
 {
     for (uint32_t i = bench->sent_count; i-- > 0;)
         if (bench->sent[i].label.kind == kind && bench->sent[i].label.to == to)
@@ -110,37 +110,39 @@ static const struct sent *sent_to(const struct bench *bench, enum raft_message_k
 
 static struct sent expect_sent(const struct bench *bench, enum raft_message_kind kind, uint32_t to)
 {
-    const struct sent *sent = sent_to(bench, kind, to);
+    const struct sent *sent = last_message_sent_to(bench, kind, to);
     ck_assert_msg(sent, "no %s to n%u", raft_message_name(kind), to);
     return sent ? *sent : (struct sent){0};
 }
 
-/* Delivers a message to node 1. The sender's epoch is label.term, or one less for a pre-vote
- * request or a granted pre-vote, because these carry the next epoch. */
-static void receive(struct bench *bench, struct raft_message label, struct payload payload)
+/* Delivers a message to node 1. Sets the sender's epoch to label.term. For a pre-vote request or a
+ * granted pre-vote it subtracts 1, because their `term` is the next epoch. */
+static void deliver_message(struct bench *bench, struct raft_message label, struct payload payload)
 {
     label.to = 1;
     label.body_size = sizeof payload;
     payload.body.epoch = label.term - (label.kind == RAFT_MSG_PREVOTE ||
                                        (label.kind == RAFT_MSG_PREVOTE_REPLY && !label.reject));
     bench->sent_count = 0;
-    step(bench, (struct raft_input){.kind = RAFT_RECEIVE, .message = &label, .body = &payload});
+    step_and_complete_writes(
+        bench, (struct raft_input){.kind = RAFT_RECEIVE, .message = &label, .body = &payload});
 }
 
-static void receive_request(struct bench *bench, struct raft_message label)
+static void deliver_request(struct bench *bench, struct raft_message label)
 {
-    receive(bench, label, (struct payload){.body.request = 1});
+    deliver_message(bench, label, (struct payload){.body.request = 1});
 }
 
 static void answer_vote_request(struct bench *bench, const struct sent *asked, bool reject)
 {
     bool prevote = asked->label.kind == RAFT_MSG_PREVOTE;
-    receive(bench,
-            (struct raft_message){.kind = prevote ? RAFT_MSG_PREVOTE_REPLY : RAFT_MSG_VOTE_REPLY,
-                                  .from = asked->label.to,
-                                  .term = reject ? asked->payload.body.epoch : asked->label.term,
-                                  .reject = reject},
-            (struct payload){.body.request = asked->payload.body.request});
+    deliver_message(
+        bench,
+        (struct raft_message){.kind = prevote ? RAFT_MSG_PREVOTE_REPLY : RAFT_MSG_VOTE_REPLY,
+                              .from = asked->label.to,
+                              .term = reject ? asked->payload.body.epoch : asked->label.term,
+                              .reject = reject},
+        (struct payload){.body.request = asked->payload.body.request});
 }
 
 /* Starts node 1 as one of three voters, and makes it the leader with the vote of n2. */
@@ -148,7 +150,7 @@ static void start_as_leader(struct bench *bench, enum raft_protocol protocol,
                             struct raft_durable durable)
 {
     start_node(bench, protocol, 3, durable);
-    step(bench, (struct raft_input){.kind = RAFT_CAMPAIGN});
+    step_and_complete_writes(bench, (struct raft_input){.kind = RAFT_CAMPAIGN});
     for (int round = protocol == RAFT_KRAFT_3_9; round < 2; round++) {
         struct sent asked = expect_sent(bench, round ? RAFT_MSG_VOTE : RAFT_MSG_PREVOTE, 2);
         answer_vote_request(bench, &asked, false);
@@ -156,9 +158,9 @@ static void start_as_leader(struct bench *bench, enum raft_protocol protocol,
     ck_assert_int_eq(bench->view->role, RAFT_LEADER);
 }
 
-static void receive_fetch_from(struct bench *bench, uint32_t from, uint64_t index)
+static void deliver_fetch_from(struct bench *bench, uint32_t from, uint64_t index)
 {
-    receive_request(bench,
+    deliver_request(bench,
                     (struct raft_message){.kind = RAFT_MSG_METADATA_FETCH,
                                           .from = from,
                                           .term = bench->view->term,
@@ -172,7 +174,7 @@ static void start_as_follower(struct bench *bench, enum raft_protocol protocol,
                               struct raft_durable durable)
 {
     start_node(bench, protocol, 3, durable);
-    receive_request(bench,
+    deliver_request(bench,
                     (struct raft_message){.kind = RAFT_MSG_BEGIN_EPOCH, .from = 2, .term = 5});
     ck_assert_uint_eq(bench->view->lead, 2);
 }
@@ -182,10 +184,11 @@ static void answer_fetch(struct bench *bench, struct raft_message label, bool di
     label.kind = RAFT_MSG_METADATA_FETCH_REPLY;
     label.from = 2;
     label.term = 5;
-    receive(bench, label,
-            (struct payload){.body = {.request = bench->fetch.payload.body.request,
-                                      .leader = 2,
-                                      .answer = diverges ? KRAFT_DIVERGES : KRAFT_RECORDS}});
+    deliver_message(
+        bench, label,
+        (struct payload){.body = {.request = bench->fetch.payload.body.request,
+                                  .leader = 2,
+                                  .answer = diverges ? KRAFT_DIVERGES : KRAFT_RECORDS}});
 }
 
 static const struct raft_durable empty = {0};
@@ -199,7 +202,7 @@ TEST(a_follower_campaigns_exactly_one_fetch_timeout_after_its_last_fetch_was_ans
     wait_until(&bench, MS(300));
     answer_fetch(&bench, (struct raft_message){0}, false);
     wait_until(&bench, MS(1500));
-    receive_request(&bench,
+    deliver_request(&bench,
                     (struct raft_message){.kind = RAFT_MSG_BEGIN_EPOCH, .from = 2, .term = 5});
     wait_until(&bench, MS(2300) - 1);
     ck_assert_int_eq(bench.view->role, RAFT_FOLLOWER);
@@ -214,10 +217,10 @@ TEST(a_follower_grants_pre_votes_only_until_its_first_fetch_is_answered)
     struct bench bench;
     const struct raft_message prevote = {.kind = RAFT_MSG_PREVOTE, .from = 3, .term = 6};
     start_as_follower(&bench, RAFT_KRAFT_4_0, empty);
-    receive_request(&bench, prevote);
+    deliver_request(&bench, prevote);
     ck_assert(!expect_sent(&bench, RAFT_MSG_PREVOTE_REPLY, 3).label.reject);
     answer_fetch(&bench, (struct raft_message){0}, false);
-    receive_request(&bench, prevote);
+    deliver_request(&bench, prevote);
     ck_assert(expect_sent(&bench, RAFT_MSG_PREVOTE_REPLY, 3).label.reject);
     ck_assert_uint_eq(bench.view->term, 5);
     close_bench(&bench);
@@ -241,13 +244,14 @@ TEST(a_follower_whose_fetch_fails_asks_another_voter_who_leads)
 {
     struct bench bench;
     start_as_follower(&bench, RAFT_KRAFT_4_3, empty);
-    step(&bench, (struct raft_input){.kind = RAFT_UNREACHABLE, .node = 2});
+    step_and_complete_writes(&bench, (struct raft_input){.kind = RAFT_UNREACHABLE, .node = 2});
     wait_until(&bench, KRAFT_RETRY_NS);
     ck_assert_uint_eq(bench.fetch.label.to, 3);
-    receive(&bench,
-            (struct raft_message){
-                .kind = RAFT_MSG_METADATA_FETCH_REPLY, .from = 3, .term = 6, .reject = true},
-            (struct payload){.body = {.request = bench.fetch.payload.body.request, .leader = 3}});
+    deliver_message(
+        &bench,
+        (struct raft_message){
+            .kind = RAFT_MSG_METADATA_FETCH_REPLY, .from = 3, .term = 6, .reject = true},
+        (struct payload){.body = {.request = bench.fetch.payload.body.request, .leader = 3}});
     ck_assert_uint_eq(bench.view->lead, 3);
     ck_assert_uint_eq(bench.fetch.label.term, 6);
     close_bench(&bench);
@@ -262,11 +266,12 @@ TEST(a_vote_is_sent_only_after_it_is_stored_and_is_granted_only_once)
     struct raft_message vote = {
         .kind = RAFT_MSG_VOTE, .from = 2, .term = 1, .body_size = sizeof payload};
     start_node(&bench, RAFT_KRAFT_4_3, 3, empty);
-    step(&bench, (struct raft_input){.kind = RAFT_RECEIVE, .message = &vote, .body = &payload});
+    step_and_complete_writes(
+        &bench, (struct raft_input){.kind = RAFT_RECEIVE, .message = &vote, .body = &payload});
     ck_assert_uint_eq(bench.written.vote, 2);
     ck_assert_uint_eq(expect_sent(&bench, RAFT_MSG_VOTE_REPLY, 2).label.wait, bench.written.ticket);
     vote.from = 3;
-    receive_request(&bench, vote);
+    deliver_request(&bench, vote);
     ck_assert(expect_sent(&bench, RAFT_MSG_VOTE_REPLY, 3).label.reject);
     close_bench(&bench);
 }
@@ -275,7 +280,7 @@ TEST(a_refused_candidate_of_a_later_epoch_deposes_the_leader)
 {
     struct bench bench;
     start_as_leader(&bench, RAFT_KRAFT_3_9, empty);
-    receive_request(&bench, (struct raft_message){.kind = RAFT_MSG_VOTE, .from = 3, .term = 9});
+    deliver_request(&bench, (struct raft_message){.kind = RAFT_MSG_VOTE, .from = 3, .term = 9});
     ck_assert(expect_sent(&bench, RAFT_MSG_VOTE_REPLY, 3).label.reject);
     ck_assert_int_eq(bench.view->role, RAFT_FOLLOWER);
     ck_assert_uint_eq(bench.view->term, 9);
@@ -288,7 +293,7 @@ TEST_EACH(a_candidate_that_a_majority_refuses_backs_off_except_in_4_3, RAFT_KRAF
     enum raft_protocol protocol = (enum raft_protocol)_i;
     struct bench bench;
     start_node(&bench, protocol, 3, empty);
-    step(&bench, (struct raft_input){.kind = RAFT_CAMPAIGN});
+    step_and_complete_writes(&bench, (struct raft_input){.kind = RAFT_CAMPAIGN});
     if (protocol != RAFT_KRAFT_3_9) {
         struct sent asked = expect_sent(&bench, RAFT_MSG_PREVOTE, 2);
         answer_vote_request(&bench, &asked, false);
@@ -310,10 +315,10 @@ TEST(a_waiting_fetch_is_answered_when_the_leader_appends_its_idle_record)
     struct bench bench;
     start_as_leader(&bench, RAFT_KRAFT_3_9, empty);
     wait_until(&bench, MS(100));
-    receive_fetch_from(&bench, 2, 1);
+    deliver_fetch_from(&bench, 2, 1);
     ck_assert_uint_eq(bench.view->commit, 1);
     wait_until(&bench, MS(500) + KRAFT_LINGER_NS - 1);
-    ck_assert(!sent_to(&bench, RAFT_MSG_METADATA_FETCH_REPLY, 2));
+    ck_assert(!last_message_sent_to(&bench, RAFT_MSG_METADATA_FETCH_REPLY, 2));
     wait_until(&bench, MS(500) + KRAFT_LINGER_NS);
     ck_assert_uint_eq(expect_sent(&bench, RAFT_MSG_METADATA_FETCH_REPLY, 2).label.entry_count, 1);
     close_bench(&bench);
@@ -324,10 +329,10 @@ TEST_EACH(a_new_high_watermark_answers_the_fetch_of_an_observer_only_in_4_3, RAF
 {
     struct bench bench;
     start_as_leader(&bench, (enum raft_protocol)_i, empty);
-    receive_fetch_from(&bench, 4, 1);
+    deliver_fetch_from(&bench, 4, 1);
     ck_assert_uint_eq(bench.view->commit, 0);
-    receive_fetch_from(&bench, 2, 1);
-    const struct sent *reply = sent_to(&bench, RAFT_MSG_METADATA_FETCH_REPLY, 4);
+    deliver_fetch_from(&bench, 2, 1);
+    const struct sent *reply = last_message_sent_to(&bench, RAFT_MSG_METADATA_FETCH_REPLY, 4);
     ck_assert((reply && reply->label.commit == 1) == (_i == RAFT_KRAFT_4_3));
     close_bench(&bench);
 }
@@ -338,9 +343,9 @@ TEST(the_high_watermark_waits_for_the_first_record_of_the_epoch)
     struct bench bench;
     start_as_leader(&bench, RAFT_KRAFT_4_0,
                     (struct raft_durable){.term = 1, .count = 2, .entries = log});
-    receive_fetch_from(&bench, 2, 2);
+    deliver_fetch_from(&bench, 2, 2);
     ck_assert_uint_eq(bench.view->commit, 0);
-    receive_fetch_from(&bench, 2, 3);
+    deliver_fetch_from(&bench, 2, 3);
     ck_assert_uint_eq(bench.view->commit, 3);
     close_bench(&bench);
 }
@@ -350,9 +355,9 @@ TEST(a_leader_resigns_when_no_majority_has_fetched_for_the_quorum_timeout)
     struct bench bench;
     start_as_leader(&bench, RAFT_KRAFT_4_0, empty);
     wait_until(&bench, MS(1000));
-    receive_fetch_from(&bench, 3, 1);
+    deliver_fetch_from(&bench, 3, 1);
     wait_until(&bench, MS(4000) - 1);
-    receive_fetch_from(&bench, 4, 1);
+    deliver_fetch_from(&bench, 4, 1);
     ck_assert_int_eq(bench.view->role, RAFT_LEADER);
     wait_until(&bench, MS(4000));
     ck_assert_int_eq(bench.view->role, RAFT_FOLLOWER);
@@ -365,8 +370,8 @@ TEST(a_transfer_makes_the_leader_resign_with_the_target_as_first_successor)
 {
     struct bench bench;
     start_as_leader(&bench, RAFT_KRAFT_4_3, empty);
-    receive_fetch_from(&bench, 2, 1);
-    step(&bench, (struct raft_input){.kind = RAFT_TRANSFER, .node = 3});
+    deliver_fetch_from(&bench, 2, 1);
+    step_and_complete_writes(&bench, (struct raft_input){.kind = RAFT_TRANSFER, .node = 3});
     ck_assert_uint_eq(expect_sent(&bench, RAFT_MSG_END_EPOCH, 3).payload.body.place, 0);
     ck_assert_uint_eq(expect_sent(&bench, RAFT_MSG_END_EPOCH, 2).payload.body.place, 1);
     close_bench(&bench);
@@ -376,8 +381,8 @@ TEST(the_second_of_two_successors_waits_half_a_second)
 {
     struct bench bench;
     start_as_follower(&bench, RAFT_KRAFT_3_9, empty);
-    receive(&bench, (struct raft_message){.kind = RAFT_MSG_END_EPOCH, .from = 2, .term = 5},
-            (struct payload){.body = {.place = 1, .successors = 2}});
+    deliver_message(&bench, (struct raft_message){.kind = RAFT_MSG_END_EPOCH, .from = 2, .term = 5},
+                    (struct payload){.body = {.place = 1, .successors = 2}});
     ck_assert_uint_eq(bench.deadline_ns, MS(500));
     close_bench(&bench);
 }
@@ -393,12 +398,14 @@ TEST(a_leader_that_restarts_has_resigned)
     close_bench(&bench);
 }
 
-/* ---- voters ---- */
+/* ---- changes to the set of voters ---- */
 
+/* Proposes the change, and returns the number of voters afterwards. */
 static uint32_t propose_voter_change(struct bench *bench, enum raft_change_kind kind, uint32_t node)
 {
     struct raft_change one = {.count = 1, .steps = {{(uint8_t)kind, node}}};
-    step(bench, (struct raft_input){.kind = RAFT_PROPOSE, .value = raft_change_id(&one)});
+    step_and_complete_writes(
+        bench, (struct raft_input){.kind = RAFT_PROPOSE, .value = raft_change_id(&one)});
     return raft_set_count(&bench->view->members->voters);
 }
 
@@ -407,13 +414,13 @@ TEST(a_voter_is_added_once_it_has_caught_up_and_one_change_waits_for_the_other)
     struct bench bench;
     start_as_leader(&bench, RAFT_KRAFT_4_3, empty);
     ck_assert_uint_eq(propose_voter_change(&bench, RAFT_REMOVE, 3), 3);
-    receive_fetch_from(&bench, 2, 1);
+    deliver_fetch_from(&bench, 2, 1);
     ck_assert_uint_eq(propose_voter_change(&bench, RAFT_ADD_VOTER, 4), 3);
-    receive_fetch_from(&bench, 4, 1);
+    deliver_fetch_from(&bench, 4, 1);
     ck_assert_uint_eq(propose_voter_change(&bench, RAFT_ADD_VOTER, 4), 4);
-    receive_fetch_from(&bench, 2, 2);
+    deliver_fetch_from(&bench, 2, 2);
     ck_assert_uint_eq(propose_voter_change(&bench, RAFT_REMOVE, 3), 4);
-    receive_fetch_from(&bench, 4, 2);
+    deliver_fetch_from(&bench, 4, 2);
     ck_assert_uint_eq(propose_voter_change(&bench, RAFT_REMOVE, 3), 3);
     close_bench(&bench);
 }
@@ -422,11 +429,11 @@ TEST(a_leader_that_removes_itself_resigns_when_the_removal_is_committed)
 {
     struct bench bench;
     start_as_leader(&bench, RAFT_KRAFT_4_3, empty);
-    receive_fetch_from(&bench, 2, 1);
+    deliver_fetch_from(&bench, 2, 1);
     ck_assert_uint_eq(propose_voter_change(&bench, RAFT_REMOVE, 1), 2);
-    receive_fetch_from(&bench, 2, 2);
+    deliver_fetch_from(&bench, 2, 2);
     ck_assert_int_eq(bench.view->role, RAFT_LEADER);
-    receive_fetch_from(&bench, 3, 2);
+    deliver_fetch_from(&bench, 3, 2);
     ck_assert_uint_eq(bench.view->commit, 2);
     ck_assert_int_eq(bench.view->role, RAFT_FOLLOWER);
     close_bench(&bench);

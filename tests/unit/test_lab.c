@@ -27,8 +27,8 @@ static const struct distribution millisecond = {.a = NS_PER_MS};
 static const struct distribution jitter = {.kind = DISTRIBUTION_UNIFORM, .b = 5 * NS_PER_MS};
 static const struct distribution long_way = {.a = 20 * NS_PER_MS};
 
-/* The agent is the test process on each host. It executes commands from its standard input. This
- * enum indexes its sockets. */
+/* Indexes of an agent's sockets. An agent is the test process that runs on each host and executes
+ * commands from its standard input. */
 
 enum { COMMANDS, DATAGRAMS, LISTENER, ACCEPTED, DIALLED, SOCKETS };
 
@@ -54,8 +54,8 @@ static int bound_socket(uint32_t host, int type)
     return bound;
 }
 
-/* Sends a datagram to host `to`. `kind` selects what the receiver does with it: 'm' prints it, 'h'
- * prints it and forwards it to the next host, and 'c' counts it. */
+/* Sends a datagram to host `to`. `kind` selects what the receiver does with it: 'm' (message)
+ * prints it, 'h' (hop) prints it and forwards it to the next host, and 'c' counts it. */
 static void send_datagram(const struct agent *agent, uint32_t to, char kind, long number)
 {
     struct sockaddr_in address = address_of(to);
@@ -79,7 +79,7 @@ static void receive_datagram(struct agent *agent)
         send_datagram(agent, agent->host % HOSTS + 1, 'h', datagram[1] + 1);
 }
 
-static void dial(struct agent *agent, uint32_t to)
+static void start_connecting(struct agent *agent, uint32_t to)
 {
     struct sockaddr_in address = address_of(to);
     int dialled = socket(AF_INET, SOCK_STREAM, 0);
@@ -88,7 +88,7 @@ static void dial(struct agent *agent, uint32_t to)
     agent->sockets[DIALLED] = (struct pollfd){.fd = dialled, .events = POLLOUT};
 }
 
-static void report_connection(struct pollfd *dialled)
+static void print_connection_result(struct pollfd *dialled)
 {
     int failure = 0;
     getsockopt(dialled->fd, SOL_SOCKET, SO_ERROR, &failure, &(socklen_t){sizeof failure});
@@ -121,7 +121,7 @@ static void execute_command(struct agent *agent)
         dprintf(1, "%ld%s", agent->received, agent->reordered ? " reordered" : "");
         break;
     case DIAL:
-        dial(agent, command.to);
+        start_connecting(agent, command.to);
         break;
     case WRITE:
         must(write(agent->sockets[DIALLED].fd, "odd", 3) == 3);
@@ -150,7 +150,7 @@ static int run_agent(void *context, uint32_t host)
         else if (sockets[ACCEPTED].revents && read(sockets[ACCEPTED].fd, word, 3) > 0)
             dprintf(1, "read %s", word);
         else if (sockets[DIALLED].revents)
-            report_connection(&sockets[DIALLED]);
+            print_connection_result(&sockets[DIALLED]);
         else if (sockets[COMMANDS].revents)
             execute_command(&agent);
     }
@@ -158,7 +158,7 @@ static int run_agent(void *context, uint32_t host)
 }
 
 /* The state of one test script. The script runs in a child process, because a process can open only
- * one lab, and writes a transcript that the parent checks. */
+ * one lab (private test network). It writes a transcript that the parent checks. */
 
 struct story {
     struct lab *lab;
@@ -179,7 +179,7 @@ static struct short_text output_of(struct lab_event event)
     return text;
 }
 
-static void log_event(struct story *story, struct lab_event event)
+static void add_event_to_transcript(struct story *story, struct lab_event event)
 {
     if (event.kind == LAB_OUTPUT)
         dprintf(story->transcript, "n%u %s; ", event.host, output_of(event).text);
@@ -191,7 +191,7 @@ static void log_event(struct story *story, struct lab_event event)
         dprintf(story->transcript, "n%u signal %d; ", event.host, WTERMSIG(event.status));
 }
 
-static void log_check(struct story *story, bool holds, const char *what)
+static void log_whether_holds(struct story *story, bool holds, const char *what)
 {
     dprintf(story->transcript, "%s%s; ", holds ? "" : "NOT ", what);
 }
@@ -205,7 +205,7 @@ static void send_command(struct story *story, uint32_t host, struct command comm
 static void send_and_log(struct story *story, uint32_t host, struct command command)
 {
     send_command(story, host, command);
-    log_event(story, next_event(story));
+    add_event_to_transcript(story, next_event(story));
 }
 
 /* Waits until every packet that `host` has sent has arrived or is lost. It does so by sending one
@@ -214,10 +214,10 @@ static void wait_for_delivery(struct story *story, uint32_t host)
 {
     send_command(story, host, (struct command){SEND, 3, 0});
     for (struct lab_event event; (event = next_event(story)).host != 3 && event.kind != LAB_TIME;)
-        log_event(story, event);
+        add_event_to_transcript(story, event);
 }
 
-static void set_links(struct story *story)
+static void apply_link_settings(struct story *story)
 {
     struct error error;
     uint64_t since_ns = 0, before_ns = wall_ns();
@@ -249,7 +249,7 @@ static void run_shell(struct story *story, const char *command)
     free(argv[2]);
     struct lab_event event;
     do
-        log_event(story, event = next_event(story));
+        add_event_to_transcript(story, event = next_event(story));
     while (event.kind == LAB_OUTPUT);
 }
 
@@ -267,14 +267,14 @@ static _Noreturn void run_script(void (*script)(struct story *), struct lab_plan
     for (uint32_t from = 1; from <= HOSTS; from++)
         for (uint32_t to = 1; to <= HOSTS; to++)
             story.links[from][to].delays[0] = plan.delays ? &millisecond : NULL;
-    set_links(&story);
+    apply_link_settings(&story);
     script(&story);
     lab_close(story.lab);
     _exit(0);
 }
 
 /* Starts `script` in a child process, and returns a stream of its transcript. Returns NULL if this
- * machine does not allow a lab. */
+ * machine does not allow creating the lab's private network. */
 static FILE *start_script(void (*script)(struct story *), struct lab_plan plan, pid_t *child)
 {
     int ends[2];
@@ -312,27 +312,27 @@ static void expect_transcript(void (*script)(struct story *), struct lab_plan pl
 
 /* The link tests below run twice: without and with the relay process, which delays packets. */
 
-static void cut_and_heal(struct story *story)
+static void cut_and_heal_link(struct story *story)
 {
     start_agents(story);
     story->links[1][2].packets = LINK_DROPS;
-    set_links(story);
+    apply_link_settings(story);
     send_command(story, 1, (struct command){SEND, 2, 1});
     wait_for_delivery(story, 1);
     send_and_log(story, 2, (struct command){SEND, 1, 2});
     story->links[2][1].packets = LINK_DROPS;
-    set_links(story);
+    apply_link_settings(story);
     send_command(story, 2, (struct command){SEND, 1, 3});
     wait_for_delivery(story, 2);
     story->links[1][2].packets = story->links[2][1].packets = LINK_PASSES;
-    set_links(story);
+    apply_link_settings(story);
     send_and_log(story, 1, (struct command){SEND, 2, 4});
     send_and_log(story, 2, (struct command){SEND, 1, 5});
 }
 
 TEST_EACH(a_cut_drops_the_packets_of_its_direction_until_it_heals, 0, 2)
 {
-    expect_transcript(cut_and_heal, (struct lab_plan){.delays = _i},
+    expect_transcript(cut_and_heal_link, (struct lab_plan){.delays = _i},
                       "n1 got 2; n2 got 4; n1 got 5; ");
 }
 
@@ -343,7 +343,7 @@ static void reset_connection(struct story *story)
     send_and_log(story, 1, (struct command){WRITE, 0, 0});
     story->links[1][2].packets = LINK_RESETS;
     story->links[2][1].packets = LINK_DROPS;
-    set_links(story);
+    apply_link_settings(story);
     send_and_log(story, 1, (struct command){WRITE, 0, 0});
     send_and_log(story, 1, (struct command){DIAL, 2, 0});
 }
@@ -359,16 +359,16 @@ static void block_dials(struct story *story)
     start_agents(story);
     send_and_log(story, 1, (struct command){DIAL, 2, 0});
     story->links[1][2].dials = LINK_RESETS;
-    set_links(story);
+    apply_link_settings(story);
     send_and_log(story, 1, (struct command){WRITE, 0, 0});
     send_and_log(story, 1, (struct command){DIAL, 2, 0});
     send_and_log(story, 2, (struct command){DIAL, 1, 0});
     story->links[1][2].dials = LINK_DROPS;
-    set_links(story);
+    apply_link_settings(story);
     send_command(story, 1, (struct command){DIAL, 2, 0});
     wait_for_delivery(story, 1);
     send_and_log(story, 2,
-                 (struct command){WRITE, 0, 0}); /* any reply to the dial would come first */
+                 (struct command){WRITE, 0, 0}); /* a reply to the dial would be logged first */
     wait_for_delivery(story, 1);
 }
 
@@ -378,11 +378,11 @@ TEST_EACH(blocking_dials_affects_neither_open_connections_nor_the_other_directio
                       "n1 connected; n2 read odd; n1 refused; n2 connected; n1 read odd; ");
 }
 
-static void lose_a_quarter(struct story *story)
+static void lose_a_quarter_of_packets(struct story *story)
 {
     start_agents(story);
     story->links[1][2].loss = UINT64_MAX / 4;
-    set_links(story);
+    apply_link_settings(story);
     long received = 0;
     for (int burst = 0; burst < 10; burst++) {
         send_command(story, 1, (struct command){BURST, 2, 100});
@@ -390,38 +390,40 @@ static void lose_a_quarter(struct story *story)
         send_command(story, 2, (struct command){COUNT, 0, 0});
         received = strtol(output_of(next_event(story)).text, NULL, 10);
     }
-    log_check(story, received > 650 && received < 850,
-              "about 750 of 1000"); /* 7 standard deviations */
+    log_whether_holds(story, received > 650 && received < 850,
+                      "about 750 of 1000"); /* the margin is 7 standard deviations */
 }
 
 TEST_EACH(a_lossy_link_drops_the_configured_share_of_packets, 0, 2)
 {
-    expect_transcript(lose_a_quarter, (struct lab_plan){.delays = _i}, "about 750 of 1000; ");
+    expect_transcript(lose_a_quarter_of_packets, (struct lab_plan){.delays = _i},
+                      "about 750 of 1000; ");
 }
 
 static void delay_packets(struct story *story)
 {
     start_agents(story);
     story->links[1][2] = (struct lab_link){.delays = {&long_way, &jitter, &long_way}};
-    set_links(story);
+    apply_link_settings(story);
     uint64_t sent_ns = wall_ns();
     send_command(story, 1, (struct command){SEND, 2, 1});
-    log_check(story, next_event(story).at_ns >= sent_ns + 2 * long_way.a, "delayed");
+    log_whether_holds(story, next_event(story).at_ns >= sent_ns + 2 * long_way.a, "delayed");
     send_command(story, 1, (struct command){BURST, 2, 100});
     send_and_log(story, 1, (struct command){SEND, 2, 2});
     send_and_log(story, 2, (struct command){COUNT, 0, 0});
 }
 
-/* At 8,000 bits a second, a packet of 28 bytes or more takes at least 28 ms. */
+/* Sends four packets, and checks that the last one waits for the other three. At 8,000 bits per
+ * second, each takes at least 28 ms, because it has at least 28 bytes. */
 static void limit_bandwidth(struct story *story)
 {
     start_agents(story);
     story->links[1][2] = (struct lab_link){.bandwidth = 8000};
-    set_links(story);
+    apply_link_settings(story);
     uint64_t sent_ns = wall_ns();
     send_command(story, 1, (struct command){BURST, 2, 3});
     send_command(story, 1, (struct command){SEND, 2, 1});
-    log_check(story, next_event(story).at_ns >= sent_ns + NS_PER_MS * 4 * 28, "queued");
+    log_whether_holds(story, next_event(story).at_ns >= sent_ns + NS_PER_MS * 4 * 28, "queued");
 }
 
 TEST(packets_queue_for_the_bandwidth_of_a_link)
@@ -447,7 +449,7 @@ static void list_routes(struct story *story)
     while (fgets(line, sizeof line, routes))
         count++;
     fclose(routes);
-    log_check(story, count == HOSTS, "a route to each host");
+    log_whether_holds(story, count == HOSTS, "a route to each host");
 }
 
 TEST_EACH(no_route_leads_out_of_the_lab, 0, 2)
@@ -458,41 +460,41 @@ TEST_EACH(no_route_leads_out_of_the_lab, 0, 2)
     expect_transcript(list_routes, (struct lab_plan){.delays = _i}, expected);
 }
 
-static void pass_a_token(struct story *story)
+static void pass_token_around_hosts(struct story *story)
 {
     start_agents(story);
     send_command(story, 1, (struct command){HOP, 2, 1});
-    poll(NULL, 0, 5); /* output piles up in all sockets */
+    poll(NULL, 0, 5); /* let output from all hosts accumulate before reading it */
     long hops = 0;
     while (hops < HOPS &&
            strtol(output_of(next_event(story)).text + strlen("got "), NULL, 10) == hops + 1)
         hops++;
-    log_check(story, hops == HOPS, "in order");
+    log_whether_holds(story, hops == HOPS, "in order");
 }
 
 TEST(output_of_all_hosts_comes_in_the_order_of_cause_and_effect)
 {
-    expect_transcript(pass_a_token, (struct lab_plan){0}, "in order; ");
+    expect_transcript(pass_token_around_hosts, (struct lab_plan){0}, "in order; ");
 }
 
-static void send_signals(struct story *story)
+static void stop_continue_and_restart(struct story *story)
 {
     start_agents(story);
     lab_signal(story->lab, 1, SIGSTOP);
     send_command(story, 1, (struct command){COUNT, 0, 0});
-    log_event(story, lab_wait(story->lab, wall_ns() + 20 * NS_PER_MS));
+    add_event_to_transcript(story, lab_wait(story->lab, wall_ns() + 20 * NS_PER_MS));
     lab_signal(story->lab, 1, SIGCONT);
-    log_event(story, next_event(story));
+    add_event_to_transcript(story, next_event(story));
     lab_signal(story->lab, 1, SIGTERM);
-    log_event(story, next_event(story));
-    log_check(story, !lab_send(story->lab, 1, "x", 1), "gone");
+    add_event_to_transcript(story, next_event(story));
+    log_whether_holds(story, !lab_send(story->lab, 1, "x", 1), "gone");
     start_process(story, 1, (struct lab_process){.function = run_agent});
-    log_event(story, next_event(story));
+    add_event_to_transcript(story, next_event(story));
 }
 
 TEST(a_process_stops_continues_ends_and_starts_again)
 {
-    expect_transcript(send_signals, (struct lab_plan){0},
+    expect_transcript(stop_continue_and_restart, (struct lab_plan){0},
                       "time; n1 0; n1 signal 15; gone; n1 ready; ");
 }
 
@@ -506,7 +508,7 @@ static int write_then_wait(void *context, uint32_t host)
     return pause();
 }
 
-static void kill_a_writer(struct story *story)
+static void kill_process_after_output(struct story *story)
 {
     char word[] = "copied", path[100];
     start_process(story, 1, (struct lab_process){.function = write_then_wait, .context = word});
@@ -518,15 +520,15 @@ static void kill_a_writer(struct story *story)
     lab_signal(story->lab, 1, SIGKILL);
     for (int i = 0; i < 4; i++) {
         struct lab_event event = lab_wait(story->lab, killed_ns);
-        log_event(story, event);
+        add_event_to_transcript(story, event);
         if (i == 1)
-            log_check(story, event.at_ns < killed_ns, "stamped when written");
+            log_whether_holds(story, event.at_ns < killed_ns, "stamped when written");
     }
 }
 
 TEST(output_of_a_killed_process_is_reported_before_its_exit_and_the_timeout)
 {
-    expect_transcript(kill_a_writer, (struct lab_plan){0},
+    expect_transcript(kill_process_after_output, (struct lab_plan){0},
                       "n1 copied; n1 alone; stamped when written; n1 signal 9; time; ");
 }
 
@@ -541,7 +543,7 @@ static int write_large_output(void *context, uint32_t host)
     return !written;
 }
 
-static void read_slowly(struct story *story)
+static void read_large_output_slowly(struct story *story)
 {
     start_process(story, 1, (struct lab_process){.function = write_large_output});
     poll(NULL, 0, 20);
@@ -549,16 +551,16 @@ static void read_slowly(struct story *story)
     struct lab_event event;
     while ((event = next_event(story)).kind == LAB_OUTPUT && event.size <= LAB_MESSAGE_MAX)
         size += event.size;
-    log_event(story, event);
-    log_check(story, size == LARGE + WRITES * 1000, "whole");
+    add_event_to_transcript(story, event);
+    log_whether_holds(story, size == LARGE + WRITES * 1000, "whole");
 }
 
 TEST(large_writes_and_a_slow_reader_lose_no_output)
 {
-    expect_transcript(read_slowly, (struct lab_plan){0}, "n1 exit 0; whole; ");
+    expect_transcript(read_large_output_slowly, (struct lab_plan){0}, "n1 exit 0; whole; ");
 }
 
-static void run_programs(struct story *story)
+static void run_missing_and_real_program(struct story *story)
 {
     setenv("INHERITED", "yes", 1);
     start_process(story, 1, (struct lab_process){.argv = (char *[]){(char[]){"/no/server"}, NULL}});
@@ -567,7 +569,7 @@ static void run_programs(struct story *story)
 
 TEST(a_program_gets_only_its_own_environment_and_a_missing_one_is_refused)
 {
-    expect_transcript(run_programs, (struct lab_plan){0},
+    expect_transcript(run_missing_and_real_program, (struct lab_plan){0},
                       "cannot start /no/server: No such file or directory; n1 yes,; n1 exit 3; ");
 }
 
@@ -594,11 +596,11 @@ static void press_ctrl_c(struct story *story)
     must(!setpgid(0, 0));
     start_agents(story);
     kill(0, SIGINT);
-    log_event(story, next_event(story));
+    add_event_to_transcript(story, next_event(story));
     poll(NULL, 0, 20);
-    log_check(story,
-              lab_send(story->lab, 1, &(struct command){COUNT, 0, 0}, sizeof(struct command)),
-              "n1 runs");
+    log_whether_holds(
+        story, lab_send(story->lab, 1, &(struct command){COUNT, 0, 0}, sizeof(struct command)),
+        "n1 runs");
 }
 
 TEST(ctrl_c_is_reported_as_an_event_and_does_not_stop_the_hosts)
@@ -614,7 +616,7 @@ static void measure_lateness(struct story *story)
         must(lab_wait(story->lab, until_ns).at_ns >= until_ns);
         lateness = lab_lateness(story->lab);
     }
-    log_check(story, lateness.max_ns && lateness.p99_ns <= lateness.max_ns, "measured");
+    log_whether_holds(story, lateness.max_ns && lateness.p99_ns <= lateness.max_ns, "measured");
 }
 
 TEST(the_lab_measures_how_late_the_machine_wakes_processes)
@@ -664,8 +666,8 @@ TEST(no_process_outlives_a_killed_caller)
     char path[40];
     snprintf(path, sizeof path, "/proc/%d/ns/mnt", (int)child);
     int namespace = open(path, O_RDONLY);
-    /* Expect six processes: the caller, the lab's relay and sleeper, n1's keeper, n1's process and
-     * the daemon that it forked. */
+    /* Expect six processes: the test script, the lab's two helpers (relay and sleeper), n1's
+     * supervisor, n1's process, and the daemon that n1's process forked. */
     ck_assert_int_eq(count_processes_in(namespace), 6);
     kill(child, SIGKILL);
     waitpid(child, NULL, 0);

@@ -9,7 +9,7 @@
 #include "tests/unit/unit.h"
 
 /* Returns `count` samples that are evenly spaced over [from, from + width). */
-static struct figure_samples even_samples(size_t count, double from, double width)
+static struct figure_samples evenly_spaced_samples(size_t count, double from, double width)
 {
     struct figure_samples samples = {0};
     for (size_t i = 0; i < count; i++)
@@ -17,7 +17,8 @@ static struct figure_samples even_samples(size_t count, double from, double widt
     return samples;
 }
 
-static struct distance distance_of(struct figure_samples a, struct figure_samples b, double slack)
+static struct distance compare_and_free_samples(struct figure_samples a, struct figure_samples b,
+                                                double slack)
 {
     struct distance distance = figure_distance(&a, &b, (struct figure_tolerance){.slack = slack});
     figure_samples_close(&a);
@@ -27,34 +28,42 @@ static struct distance distance_of(struct figure_samples a, struct figure_sample
 
 TEST(samples_shifted_by_a_quarter_of_their_range_have_a_ks_distance_of_a_quarter)
 {
-    struct distance later =
-        distance_of(even_samples(100, 250, 1000), even_samples(100, 0, 1000), 0);
+    struct distance later = compare_and_free_samples(evenly_spaced_samples(100, 250, 1000),
+                                                     evenly_spaced_samples(100, 0, 1000), 0);
     ck_assert_double_eq_tol(later.ks, 0.25, 1e-9);
     ck_assert_double_eq_tol(later.critical, 0.2302, 1e-4);
     ck_assert(later.differs);
-    ck_assert(distance_of(even_samples(100, 0, 1000), even_samples(100, 250, 1000), 0).differs);
-    ck_assert(!distance_of(even_samples(20, 250, 1000), even_samples(20, 0, 1000), 0).differs);
+    ck_assert(compare_and_free_samples(evenly_spaced_samples(100, 0, 1000),
+                                       evenly_spaced_samples(100, 250, 1000), 0)
+                  .differs);
+    ck_assert(!compare_and_free_samples(evenly_spaced_samples(20, 250, 1000),
+                                        evenly_spaced_samples(20, 0, 1000), 0)
+                   .differs);
 }
 
 TEST(equal_values_have_no_distance_however_often_they_repeat)
 {
-    ck_assert_double_eq(distance_of(even_samples(7, 3, 0), even_samples(1000, 3, 0), 0).ks, 0);
+    ck_assert_double_eq(compare_and_free_samples(evenly_spaced_samples(7, 3, 0),
+                                                 evenly_spaced_samples(1000, 3, 0), 0)
+                            .ks,
+                        0);
 }
 
 TEST(a_shift_within_the_tolerance_is_not_a_difference)
 {
-    struct distance near = distance_of(even_samples(300, 8, 2), even_samples(300, 2, 2), 20);
+    struct distance near = compare_and_free_samples(evenly_spaced_samples(300, 8, 2),
+                                                    evenly_spaced_samples(300, 2, 2), 20);
     ck_assert_double_eq(near.ks, 1);
     ck_assert(!near.differs);
 }
 
 TEST(outages_that_never_ended_are_longer_than_any_other)
 {
-    struct figure_samples real = even_samples(100, 0, 1000);
+    struct figure_samples real = evenly_spaced_samples(100, 0, 1000);
     for (size_t i = 60; i < real.count; i++)
         real.items[i] = INFINITY;
     ck_assert(isinf(figure_quantile(&real, 90).value));
-    ck_assert(distance_of(real, even_samples(1000, 0, 1000), 20).differs);
+    ck_assert(compare_and_free_samples(real, evenly_spaced_samples(1000, 0, 1000), 20).differs);
 }
 
 /* Returns the samples with the last `count` of them set to `value`. */
@@ -68,32 +77,38 @@ static struct figure_samples with_last_replaced(struct figure_samples samples, s
 
 TEST(a_few_outliers_are_a_difference_even_if_the_ks_distance_is_small)
 {
-    struct distance rare = distance_of(with_last_replaced(even_samples(24, 4, 5), 5, 1100),
-                                       even_samples(1000, 4, 5), 20);
+    struct distance rare =
+        compare_and_free_samples(with_last_replaced(evenly_spaced_samples(24, 4, 5), 5, 1100),
+                                 evenly_spaced_samples(1000, 4, 5), 20);
     ck_assert(rare.ks < rare.critical && rare.differs && rare.large);
     ck_assert(rare.tail.from == 1100 && rare.tail.real == 5 && rare.tail.simulated == 0);
-    ck_assert(distance_of(with_last_replaced(even_samples(20, 4, 5), 2, INFINITY),
-                          even_samples(1000, 4, 5), 20)
-                  .large);
-    ck_assert(!distance_of(with_last_replaced(even_samples(20, 4, 5), 1, 1100),
-                           even_samples(1000, 4, 5), 20)
-                   .differs);
-    ck_assert(!distance_of(with_last_replaced(even_samples(24, 4, 5), 5, 25),
-                           even_samples(1000, 4, 5), 20)
+    ck_assert(
+        compare_and_free_samples(with_last_replaced(evenly_spaced_samples(20, 4, 5), 2, INFINITY),
+                                 evenly_spaced_samples(1000, 4, 5), 20)
+            .large);
+    ck_assert(
+        !compare_and_free_samples(with_last_replaced(evenly_spaced_samples(20, 4, 5), 1, 1100),
+                                  evenly_spaced_samples(1000, 4, 5), 20)
+             .differs);
+    ck_assert(!compare_and_free_samples(with_last_replaced(evenly_spaced_samples(24, 4, 5), 5, 25),
+                                        evenly_spaced_samples(1000, 4, 5), 20)
                    .differs);
 }
 
 TEST(extra_elections_are_a_difference_in_either_real_or_simulated_runs)
 {
-    ck_assert(distance_of(with_last_replaced(even_samples(20, 0, 0), 6, 1),
-                          with_last_replaced(even_samples(1000, 0, 0), 1, 1), 0)
+    ck_assert(compare_and_free_samples(with_last_replaced(evenly_spaced_samples(20, 0, 0), 6, 1),
+                                       with_last_replaced(evenly_spaced_samples(1000, 0, 0), 1, 1),
+                                       0)
                   .large);
     ck_assert(
-        distance_of(even_samples(20, 0, 0), with_last_replaced(even_samples(1000, 0, 0), 330, 1), 0)
+        compare_and_free_samples(evenly_spaced_samples(20, 0, 0),
+                                 with_last_replaced(evenly_spaced_samples(1000, 0, 0), 330, 1), 0)
             .large);
-    ck_assert(!distance_of(with_last_replaced(even_samples(20, 0, 0), 2, 1),
-                           with_last_replaced(even_samples(1000, 0, 0), 50, 1), 0)
-                   .differs);
+    ck_assert(
+        !compare_and_free_samples(with_last_replaced(evenly_spaced_samples(20, 0, 0), 2, 1),
+                                  with_last_replaced(evenly_spaced_samples(1000, 0, 0), 50, 1), 0)
+             .differs);
 }
 
 /* ---- verdicts ---- */
@@ -109,7 +124,7 @@ static const struct {
     {30, 0, 700, 100, AGREEMENT_DIFFERS, "the \"detect\" phase"},
     {30, 0, 400, 1500, AGREEMENT_DIFFERS, "the \"vote\" phase"},
     {5, 0, 0, 1500, AGREEMENT_DIFFERS, "the \"vote\" phase"},
-    {30, 0, -40, 40, AGREEMENT_AGREES, "could have detected"}, /* offsetting phases still agree */
+    {30, 0, -40, 40, AGREEMENT_AGREES, "could have detected"}, /* the two shifts cancel out */
     {30, 11, 0, 1500, AGREEMENT_DIFFERS, "the \"vote\" phase"},
     {19, 11, 0, 0, AGREEMENT_LATE, "in 11 of 30 runs"},
     {14, 16, 0, 1500, AGREEMENT_LATE, "in 16 of 30 runs"},
@@ -135,12 +150,12 @@ TEST_EACH(the_verdict_names_the_phase_that_is_farthest_off, 0, countof(verdicts)
     for (size_t i = 0; i < countof(rows); i++) {
         size_t at = figure_named(rows[i].name);
         study.real[at] =
-            even_samples(verdicts[_i].runs, rows[i].from + rows[i].later, rows[i].width);
-        study.simulated[at] = even_samples(1000, rows[i].from, rows[i].width);
+            evenly_spaced_samples(verdicts[_i].runs, rows[i].from + rows[i].later, rows[i].width);
+        study.simulated[at] = evenly_spaced_samples(1000, rows[i].from, rows[i].width);
     }
-    size_t waits = figure_named("client.outage_ms"); /* many samples, but not failovers */
-    study.real[waits] = even_samples(100, 1000, 900);
-    study.simulated[waits] = even_samples(1000, 1000, 900);
+    size_t waits = figure_named("client.outage_ms"); /* its 100 samples are not failovers */
+    study.real[waits] = evenly_spaced_samples(100, 1000, 900);
+    study.simulated[waits] = evenly_spaced_samples(1000, 1000, 900);
     live_study_judge(&study);
     live_study_reason(&study, &reason);
     ck_assert_int_eq(study.agreement, verdicts[_i].agreement);
@@ -190,8 +205,8 @@ TEST(partitions_that_lose_one_broker_give_one_sample)
     stage_close(&stage);
 }
 
-/* Compares simulated failovers of 1,000 to 1,020 ms with real ones that take `factor` times as
- * long. Checks that they differ, and returns the verdict's explanation. */
+/* Compares simulated failovers of 1,000 to 1,020 ms with real failovers that take `factor` times as
+ * long. Checks that the verdict is "differs", and returns the verdict's explanation. */
 static struct text compare_scaled_failovers(size_t runs, double factor, bool slight)
 {
     struct stage stage;
@@ -200,8 +215,8 @@ static struct text compare_scaled_failovers(size_t runs, double factor, bool sli
     struct server server = {.system = &system_etcd};
     struct live_study study = {.plan.server = &server, .scenario = &stage.scenario, .done = runs};
     size_t at = figure_named("failover.outage_ms");
-    study.real[at] = even_samples(runs, 1000 * factor, 20 * factor);
-    study.simulated[at] = even_samples(1000, 1000, 20);
+    study.real[at] = evenly_spaced_samples(runs, 1000 * factor, 20 * factor);
+    study.simulated[at] = evenly_spaced_samples(1000, 1000, 20);
     live_study_judge(&study);
     live_study_reason(&study, &reason);
     ck_assert_int_eq(study.agreement, AGREEMENT_DIFFERS);
@@ -235,8 +250,8 @@ TEST(a_difference_is_reported_with_its_size_and_called_slight_only_with_enough_s
 
 /* ---- simulated runs in place of real ones ---- */
 
-static void add_runs(struct stage *stage, uint64_t first_seed, uint64_t count,
-                     struct figure_samples *samples)
+static void add_samples_from_runs(struct stage *stage, uint64_t first_seed, uint64_t count,
+                                  struct figure_samples *samples)
 {
     for (uint64_t seed = first_seed; seed < first_seed + count; seed++) {
         struct bytes packed = {0};
@@ -253,13 +268,13 @@ static void add_runs(struct stage *stage, uint64_t first_seed, uint64_t count,
     "'clients': [{'propose': {'every': '200ms', 'from': '" from "'}, 'timeout': '1s'}], "
 #define CRASH "{'at': {'uniform': ['3s', '4s']}, 'do': 'crash', 'node': 'leader'}"
 
-/* count_alarms() makes this many comparisons. */
+/* The number of batches of runs that count_differing_batches() compares with the simulation. */
 enum { STUDIES = 100 };
-/* Compares batches of 20 runs of the scenario `real` with the scenario `simulated`, and returns how
- * many batches are judged to differ. The first `rare_runs` runs of each batch use the scenario
- * `rare` instead of `real`. */
-static uint32_t count_alarms(const char *simulated, const char *real, const char *rare,
-                             uint64_t rare_runs)
+/* Simulates batches of 20 runs of the scenario `real`, as stand-ins for real runs. Returns how many
+ * batches are judged to differ from the scenario `simulated`. The first `rare_runs` runs of each
+ * batch use the scenario `rare` instead of `real`. */
+static uint32_t count_differing_batches(const char *simulated, const char *real, const char *rare,
+                                        uint64_t rare_runs)
 {
     const char *plans[] = {simulated, real, rare};
     struct stage stages[countof(plans)];
@@ -268,12 +283,12 @@ static uint32_t count_alarms(const char *simulated, const char *real, const char
     uint32_t alarms = 0;
     for (size_t i = 0; i < countof(plans); i++)
         stage_open(&stages[i], plans[i]);
-    add_runs(&stages[0], 1, 1000, study.simulated);
+    add_samples_from_runs(&stages[0], 1, 1000, study.simulated);
     for (uint64_t first = 1001; first < 1001 + STUDIES * study.done; first += study.done) {
         for (size_t i = 0; i < FIGURES; i++)
             study.real[i].count = 0;
-        add_runs(&stages[2], first, rare_runs, study.real);
-        add_runs(&stages[1], first + rare_runs, study.done - rare_runs, study.real);
+        add_samples_from_runs(&stages[2], first, rare_runs, study.real);
+        add_samples_from_runs(&stages[1], first + rare_runs, study.done - rare_runs, study.real);
         live_study_judge(&study);
         alarms += study.agreement == AGREEMENT_DIFFERS;
     }
@@ -302,8 +317,8 @@ TEST_EACH(twenty_runs_rarely_raise_a_false_alarm_and_nearly_always_detect_a_real
         {crash, slower, slower, 0, 90, STUDIES},
         {calm, calm, crash, 2, 90, STUDIES},
     };
-    uint32_t alarms =
-        count_alarms(rows[_i].simulated, rows[_i].real, rows[_i].rare, rows[_i].rare_runs);
+    uint32_t alarms = count_differing_batches(rows[_i].simulated, rows[_i].real, rows[_i].rare,
+                                              rows[_i].rare_runs);
     ck_assert_uint_ge(alarms, rows[_i].least);
     ck_assert_uint_le(alarms, rows[_i].most);
 }
@@ -319,8 +334,8 @@ TEST(a_membership_change_that_the_real_server_never_makes_is_a_difference)
     struct live_study study = {.plan.server = &server, .scenario = &stages[0].scenario, .done = 20};
     stage_open(&stages[0], made);
     stage_open(&stages[1], open);
-    add_runs(&stages[0], 1, 40, study.simulated);
-    add_runs(&stages[1], 1, 20, study.real);
+    add_samples_from_runs(&stages[0], 1, 40, study.simulated);
+    add_samples_from_runs(&stages[1], 1, 20, study.real);
     live_study_judge(&study);
     ck_assert_int_eq(study.agreement, AGREEMENT_DIFFERS);
     ck_assert_uint_eq(study.culprit, figure_named("changed_members"));
@@ -335,8 +350,8 @@ TEST(failovers_that_never_finish_are_kept_but_prove_no_agreement)
     struct server server = {.system = &system_builtin};
     struct live_study study = {.plan.server = &server, .scenario = &stage.scenario, .done = 20};
     stage_open(&stage, ETCD "'timeline': [{'at': '8900ms', 'do': 'crash', 'node': 'leader'}]");
-    add_runs(&stage, 1, 20, study.simulated);
-    add_runs(&stage, 1, 20, study.real);
+    add_samples_from_runs(&stage, 1, 20, study.simulated);
+    add_samples_from_runs(&stage, 1, 20, study.real);
     live_study_judge(&study);
     ck_assert_uint_eq(study.real[figure_named("failover.convergence_ms")].count, 20);
     ck_assert_int_eq(study.agreement, AGREEMENT_TOO_FEW);
@@ -352,7 +367,7 @@ TEST(the_wait_for_the_first_leader_does_not_hide_a_shorter_one)
         &stage,
         "'duration': '30s', 'cluster': {'nodes': 3, 'raft': {'preset': 'vault'}}, " WRITER(
             "0s") "'timeline': [{'at': '20s', 'do': 'pause', 'node': 'leader', 'for': '700ms'}]");
-    add_runs(&stage, 1, 1, study.real);
+    add_samples_from_runs(&stage, 1, 1, study.real);
     ck_assert_double_gt(run_metric(stage.run, "client.outage_ms"), 4000);
     ck_assert_double_eq_tol(study.real[figure_named("client.outage_ms")].items[0], 700, 250);
     live_study_close(&study);
@@ -378,8 +393,8 @@ TEST_EACH(outages_are_not_compared_if_the_server_would_not_show_their_beginning,
     struct server server = {.system = rows[_i].system};
     struct live_study study = {.plan.server = &server, .scenario = &stage.scenario, .done = 20};
     stage_open(&stage, rows[_i].plan);
-    add_runs(&stage, 1, 20, study.simulated);
-    add_runs(&stage, 1, 20, study.real);
+    add_samples_from_runs(&stage, 1, 20, study.simulated);
+    add_samples_from_runs(&stage, 1, 20, study.real);
     live_study_judge(&study);
     ck_assert_int_eq(live_study_has_figure(&study, figure_named("outage.total_ms")),
                      rows[_i].compared);

@@ -20,17 +20,18 @@ TEST(a_stall_that_two_processes_saw_counts_once)
     free(stalls.items);
 }
 
-/* Each row compares twenty equal real waits with simulated waits of 10 ms. */
+/* Each case compares 20 real client waits of `real_ms` with simulated waits of 10 ms. `late_ms` is
+ * how long the machine stalled during each real wait. */
 static const struct {
     double real_ms, late_ms, calm_noise_ms;
     bool differs, noisy;
 } waits[] = {
-    {60, 0, 0, false, false},   /* too small to matter */
+    {60, 0, 0, false, false},   /* the difference is within the 100 ms tolerance */
     {200, 0, 0, true, false},   /* no noise explains the difference */
     {200, 150, 0, false, true}, /* a stall explains the difference */
     {200, 0, 150, false, true}, /* the noise in fault-free waits explains the difference */
     {10, 150, 0, false, true},  /* the noise could hide a difference */
-    {60, 90, 0, false, true},   /* less noise plus a small difference could hide one too */
+    {60, 90, 0, false, true},   /* stall plus difference exceed the tolerance */
     {900, 150, 150, true, false},
 };
 
@@ -50,7 +51,7 @@ TEST_EACH(a_difference_that_noise_can_explain_is_inconclusive, 0, countof(waits)
     figure_samples_close(&simulated);
 }
 
-/* ---- recorded samples: tests/live/README.md ---- */
+/* ---- samples recorded from real runs (see tests/live/README.md) ---- */
 
 static void read_samples(const char *path, struct figure_samples *real)
 {
@@ -68,7 +69,8 @@ static void read_samples(const char *path, struct figure_samples *real)
     free(text);
 }
 
-static void simulate(const struct scenario *scenario, struct figure_samples *simulated)
+static void collect_simulated_samples(const struct scenario *scenario,
+                                      struct figure_samples *simulated)
 {
     struct run *run = run_new();
     struct bytes packed = {0};
@@ -108,7 +110,7 @@ TEST_EACH(machine_stalls_neither_cause_a_false_alarm_nor_hide_a_longer_timeout, 
                   error.text);
     study.results.followers_unseen = !server_reports_steps(&server);
     read_samples(recordings[_i].samples, study.real);
-    simulate(&scenario, study.simulated);
+    collect_simulated_samples(&scenario, study.simulated);
     live_study_judge(&study);
     ck_assert_str_eq(agreement_name(study.agreement), agreement_name(recordings[_i].agreement));
     live_study_close(&study);

@@ -20,7 +20,7 @@ static const struct log_program programs[] = {
 static const struct log_format with_names = {
     .name = "novel", .help = "Novel", .ids = IDS_NAMES, .programs = programs, .texts = no_texts};
 
-static void read_lines(struct logs *logs)
+static void read_example_log(struct logs *logs)
 {
     char path[] = "/tmp/raftsim-log-XXXXXX";
     struct error error = {""};
@@ -43,7 +43,7 @@ static char *diagnose_as_format(const struct log_format *format)
     struct incident incident;
     char *page = NULL;
     size_t size = 0;
-    read_lines(&logs);
+    read_example_log(&logs);
     logs.format = format;
     logs.program = format->programs;
     logs_order(&logs);
@@ -74,7 +74,7 @@ TEST(a_format_can_supply_its_own_explanation_of_a_refused_login)
     free(page);
 }
 
-static void blame_certificates(struct logs *logs)
+static void treat_login_errors_as_tls_errors(struct logs *logs)
 {
     for (size_t i = 0; i < logs->count; i++)
         if (logs->facts[i].reason == REASON_LOGIN)
@@ -84,7 +84,7 @@ static void blame_certificates(struct logs *logs)
 TEST(the_diagnosis_uses_the_facts_as_refined_by_the_format)
 {
     struct log_format format = with_names;
-    format.refine = blame_certificates;
+    format.refine = treat_login_errors_as_tls_errors;
     char *page = diagnose_as_format(&format);
     ck_assert_msg(strstr(page, "because a TLS certificate is rejected"), "%s", page);
     free(page);

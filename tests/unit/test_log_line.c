@@ -45,9 +45,9 @@ TEST(a_line_without_year_is_from_the_last_twelve_months)
     ck_assert(!stamp_find("no time here: 12:30", &january, &stamp));
 }
 
-/* Stores the last fact that a line matches in `context`. A list of voters does not replace a fact
- * that names a node. */
-static void keep_last_fact(void *context, const struct log_format *format, struct match *match)
+/* Stores the latest match of a log line in `context`. Exception: a match for a list of voters does
+ * not replace an earlier match that names a node. */
+static void keep_last_match(void *context, const struct log_format *format, struct match *match)
 {
     (void)format;
     free(match->fact.text);
@@ -87,7 +87,7 @@ TEST(the_same_fact_is_read_from_the_lines_of_every_system)
     struct matcher *matcher = matcher_new();
     for (size_t i = 0; i < countof(rows); i++) {
         struct match match = {0};
-        const struct matched matched = {NULL, keep_last_fact, &match};
+        const struct matched matched = {NULL, keep_last_match, &match};
         const char *at = rows[i].line;
         ck_assert_msg(matcher_read(matcher, rows[i].line, &at, &matched) > 0, "%s", rows[i].line);
         ck_assert_msg(match.fact.kind == rows[i].kind && match.fact.node == rows[i].node &&
@@ -109,7 +109,7 @@ TEST(truncated_lines_produce_no_facts)
     struct matcher *matcher = matcher_new();
     for (size_t i = 0; i < countof(lines); i++) {
         struct match match = {0};
-        const struct matched matched = {NULL, keep_last_fact, &match};
+        const struct matched matched = {NULL, keep_last_match, &match};
         const char *at = lines[i];
         ck_assert_msg(matcher_read(matcher, lines[i], &at, &matched) == 0, "%s", lines[i]);
     }

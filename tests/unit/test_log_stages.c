@@ -1,5 +1,6 @@
-/* Tests each stage of reading logs in isolation: archives, envelopes around lines, splitting into
- * records, timestamps, and assigning lines to members. */
+/* Tests each stage of reading logs in isolation: unpacking archives, removing what tools such as
+ * journald add around a line, splitting files into log entries, parsing timestamps, and assigning
+ * lines to members. */
 #include <stdio.h>
 #include <string.h>
 #include <zlib.h>
@@ -20,16 +21,16 @@
 
 static const struct date today = {2026, 12, 21};
 
-/* ---- containers ---- */
+/* ---- archives and compressed files ---- */
 
-static void add_file(void *context, struct log_stream *stream)
+static void append_file_contents(void *context, struct log_stream *stream)
 {
     char bytes[100];
     text_bytes(context, bytes, stream_read(stream, bytes, sizeof bytes));
     text_add(context, "%s", stream->problem.text);
 }
 
-static void add_skipped(void *context, const char *name, const char *why)
+static void append_skip_reason(void *context, const char *name, const char *why)
 {
     text_add(context, "%s: %s", name, why);
 }
@@ -47,14 +48,15 @@ static void gzip_in_place(struct text *text)
     text_bytes(text, packed, z.total_out);
 }
 
-static void assert_opened(const struct text *file, size_t size, const char *wanted)
+static void assert_unpacks_to(const struct text *file, size_t size, const char *wanted)
 {
     struct text output = {0};
     struct error error;
     struct log_bytes rest = {file->data, size};
     struct log_stream stream = stream_of_bytes("a", &rest);
-    if (!container_open(&stream, &(struct container_visitor){add_file, add_skipped, &output},
-                        &error))
+    if (!container_open(
+            &stream, &(struct container_visitor){append_file_contents, append_skip_reason, &output},
+            &error))
         text_add(&output, "%s", error.text);
     ck_assert_str_eq(text_of(&output), wanted);
     text_close(&output);
@@ -65,10 +67,10 @@ TEST(nested_archives_are_unpacked_up_to_the_depth_limit)
     struct text file = {0};
     text_add(&file, "line");
     for (int depth = 0; depth <= CONTAINER_DEPTH; depth++) {
-        assert_opened(&file, file.count, "line");
+        assert_unpacks_to(&file, file.count, "line");
         gzip_in_place(&file);
     }
-    assert_opened(&file, file.count, "a has archives nested more than 6 deep: unpack it first");
+    assert_unpacks_to(&file, file.count, "a has archives nested more than 6 deep: unpack it first");
     text_close(&file);
 }
 
@@ -79,14 +81,14 @@ TEST(gzip_files_may_be_concatenated_but_not_truncated)
     gzip_in_place(&file);
     text_bytes(&twice, file.data, file.count);
     text_bytes(&twice, file.data, file.count);
-    assert_opened(&twice, twice.count, "abab");
-    assert_opened(&twice, file.count - 1,
-                  "abdamaged or truncated gzip file (unexpected end of file)");
+    assert_unpacks_to(&twice, twice.count, "abab");
+    assert_unpacks_to(&twice, file.count - 1,
+                      "abdamaged or truncated gzip file (unexpected end of file)");
     text_close(&file);
     text_close(&twice);
 }
 
-/* ---- envelopes ---- */
+/* ---- envelopes: what tools such as journald and Docker add around a line ---- */
 
 TEST(stripping_an_envelope_yields_its_origin_its_time_and_the_inner_line)
 {
@@ -155,21 +157,22 @@ TEST(a_programs_own_line_prefix_is_not_stripped_as_an_envelope)
     }
 }
 
-static bool add_entry(void *context, struct log_entry *entry)
+static bool append_unless_comment(void *context, struct log_entry *entry)
 {
     if (*entry->line != '#')
         text_add(context, "%d %s:%s;", (int)entry->number, entry->origin.label, entry->line);
     return *entry->line != '#';
 }
 
-static void assert_split(const char *file, const char *wanted)
+static void assert_splits_into(const char *file, const char *wanted)
 {
     struct text output = {0};
     struct sieve *sieve = sieve_new();
     struct log_bytes rest = {file, strlen(file)};
     struct log_stream stream = stream_of_bytes("a", &rest);
     uint64_t fates[FATE_COUNT] = {0};
-    const struct splitting splitting = {sieve, today, add_entry, &output, unread_new(), fates};
+    const struct splitting splitting = {sieve,   today,        append_unless_comment,
+                                        &output, unread_new(), fates};
     ck_assert(split_stream(&stream, &splitting, &(struct error){""}));
     unread_end(splitting.unread, &(size_t){0});
     ck_assert_str_eq(text_of(&output), wanted);
@@ -179,26 +182,29 @@ static void assert_split(const char *file, const char *wanted)
 
 TEST(records_are_found_in_any_layout_with_their_line_numbers)
 {
-    assert_split("a | x\r\n\nb | y", "1 a:x;3 b:y;");
-    assert_split("[\n{\"line\": \"x ]} \\\"\",\n\"pod\": \"a\"},\n{\"line\": \"y\\nz\"}]",
-                 "2 a:x ]} \";4 :y;4 :z;");
-    assert_split("{\"log\":\"x\"}{\"log\":\"y\"}\n{\"log\":\"cut\n", "1 :x;1 :y;2 :cut;");
-    assert_split("{\"MESSAGE\":[27,91,49,109,120],\"_HOSTNAME\":\"a\"}\n", "1 a:x;");
-    assert_split("{ \"MESSAGE\" : [ 120, 121 ] }\n", "1 :xy;");
-    assert_split("Thu 2026-12-17 21:24:08.000001 CET [s=1;i=2]\n    MESSAGE=x#011y\n", "2 :x\ty;");
-    assert_split("{\"result\":[{\"stream\":{\"pod\":\"a\"},\"values\":[[\"1797539048\",\"x\"]]},"
-                 "{\"stream\":{\"pod\":\"b\"},\"values\":[[\"1797539048\",\"y\"]]}]}\n",
-                 "1 a:x;1 b:y;");
-    assert_split("etcd.log\nx,y\n{\"text\":\"z\"}\n", "1 :etcd.log;2 :x,y;3 :{\"text\":\"z\"};");
-    assert_split("host;Message\r\na;\"x;\"\"\r\ny\"\r\nb;z", "2 a:x;\";2 a:y;4 b:z;");
+    assert_splits_into("a | x\r\n\nb | y", "1 a:x;3 b:y;");
+    assert_splits_into("[\n{\"line\": \"x ]} \\\"\",\n\"pod\": \"a\"},\n{\"line\": \"y\\nz\"}]",
+                       "2 a:x ]} \";4 :y;4 :z;");
+    assert_splits_into("{\"log\":\"x\"}{\"log\":\"y\"}\n{\"log\":\"cut\n", "1 :x;1 :y;2 :cut;");
+    assert_splits_into("{\"MESSAGE\":[27,91,49,109,120],\"_HOSTNAME\":\"a\"}\n", "1 a:x;");
+    assert_splits_into("{ \"MESSAGE\" : [ 120, 121 ] }\n", "1 :xy;");
+    assert_splits_into("Thu 2026-12-17 21:24:08.000001 CET [s=1;i=2]\n    MESSAGE=x#011y\n",
+                       "2 :x\ty;");
+    assert_splits_into(
+        "{\"result\":[{\"stream\":{\"pod\":\"a\"},\"values\":[[\"1797539048\",\"x\"]]},"
+        "{\"stream\":{\"pod\":\"b\"},\"values\":[[\"1797539048\",\"y\"]]}]}\n",
+        "1 a:x;1 b:y;");
+    assert_splits_into("etcd.log\nx,y\n{\"text\":\"z\"}\n",
+                       "1 :etcd.log;2 :x,y;3 :{\"text\":\"z\"};");
+    assert_splits_into("host;Message\r\na;\"x;\"\"\r\ny\"\r\nb;z", "2 a:x;\";2 a:y;4 b:z;");
 }
 
 TEST(the_parts_of_a_line_are_joined_within_one_stream)
 {
 #define CRI "2026-12-17T20:24:08Z std"
-    assert_split(CRI "err P term \n" CRI "err P 1\n" CRI "err F 2\n" CRI "err F x\n",
-                 "1 :term 12;4 :x;");
-    assert_split(CRI "err P x\n" CRI "out F y\n" CRI "out P z", "1 :x;2 :y;3 :z;");
+    assert_splits_into(CRI "err P term \n" CRI "err P 1\n" CRI "err F 2\n" CRI "err F x\n",
+                       "1 :term 12;4 :x;");
+    assert_splits_into(CRI "err P x\n" CRI "out F y\n" CRI "out P z", "1 :x;2 :y;3 :z;");
 #undef CRI
 }
 
@@ -208,7 +214,7 @@ TEST(a_large_file_yields_known_lines_and_the_last_of_each_origin)
     text_add(&file, "a | first\n%0*d\n", SPLIT_BLOCK - 12, 0);
     file.data[10] = '#';
     text_add(&file, "a | " LINE "\na | " LINE "y\nb | 1 became leader at term 2\nc | " LINE "\n");
-    assert_split(text_of(&file), "1 a:first;4 a:" LINE "y;5 b:1 became leader at term 2;");
+    assert_splits_into(text_of(&file), "1 a:first;4 a:" LINE "y;5 b:1 became leader at term 2;");
     text_close(&file);
 }
 
@@ -230,7 +236,7 @@ TEST(every_known_log_message_passes_the_filter_at_any_offset)
     sieve_free(sieve);
 }
 
-/* ---- the program's line ---- */
+/* ---- normalising the line that the server itself wrote ---- */
 
 TEST(an_hclog_json_line_is_converted_to_hclogs_text_format)
 {
@@ -243,9 +249,9 @@ TEST(an_hclog_json_line_is_converted_to_hclogs_text_format)
                      "T [ERROR] raft: failed: target=\"{Voter i h:1}\" error=\"a > b\" time=500ns");
 }
 
-/* ---- times ---- */
+/* ---- timestamps ---- */
 
-static const struct track *add_line(struct tracks *tracks, const char *line)
+static const struct track *track_log_line(struct tracks *tracks, const char *line)
 {
     struct log_entry entry = {0};
     snprintf(entry.line, LINE_SIZE, "%s", line);
@@ -268,7 +274,7 @@ TEST(lines_from_one_origin_are_read_in_the_same_time_zone)
     };
     struct tracks tracks = {.today = today};
     for (size_t i = 0; i < countof(rows); i++)
-        ck_assert_uint_eq(add_line(&tracks, rows[i].line)->stamp.at_ns,
+        ck_assert_uint_eq(track_log_line(&tracks, rows[i].line)->stamp.at_ns,
                           THEN + rows[i].after_ms * NS_PER_MS);
     tracks_close(&tracks);
 }
@@ -282,7 +288,7 @@ TEST(a_time_jump_against_the_order_of_a_file_begins_a_new_section)
             char line[40];
             snprintf(line, sizeof line, "2026-12-17 20:24:%s x",
                      times[newest_first ? countof(times) - 1 - i : i]);
-            add_line(&tracks, line);
+            track_log_line(&tracks, line);
         }
         ck_assert(is_newest_first(&tracks) == newest_first && tracks.stretch_count == 2);
         ck_assert(tracks.stretches[newest_first].last_ns == THEN + 12 * NS_PER_S);
@@ -290,12 +296,12 @@ TEST(a_time_jump_against_the_order_of_a_file_begins_a_new_section)
     }
 }
 
-/* ---- members ---- */
+/* ---- assigning lines to members ---- */
 
-/* Checks which node each fact of one file is assigned to. `facts` has one character per fact: the
- * digit of the node that it names, '?' if it names none, or 'N' if a starting process logs its
- * name. `wanted` has the resulting node of each fact, or '-' if the fact is dropped. */
-static void assert_owners(const char *facts, const char *wanted)
+/* Checks which node each parsed log line of one file is assigned to. `facts` has one character per
+ * line: the digit of the node that it names, '?' if it names none, or 'N' if a starting process
+ * logs its name. `wanted` has the resulting node of each line, or '-' if the line is dropped. */
+static void assert_lines_assigned_to(const char *facts, const char *wanted)
 {
     char path[] = "a.log", none[] = "", got[20] = "";
     struct logs logs = {.format = &log_etcd, .file_count = 1, .count = strlen(facts)};
@@ -316,10 +322,10 @@ static void assert_owners(const char *facts, const char *wanted)
 
 TEST(a_line_whose_member_is_ambiguous_is_dropped)
 {
-    assert_owners("?1?1?", "11111");
-    assert_owners("?1?1?2?", "1111-22");
-    assert_owners("1?N?2", "1-222");
-    assert_owners("?1?1?2?1?", "-1-1-2-1-");
+    assert_lines_assigned_to("?1?1?", "11111");
+    assert_lines_assigned_to("?1?1?2?", "1111-22");
+    assert_lines_assigned_to("1?N?2", "1-222");
+    assert_lines_assigned_to("?1?1?2?1?", "-1-1-2-1-");
 }
 
 TEST(rotated_log_files_share_a_base_name)

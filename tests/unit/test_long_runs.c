@@ -19,7 +19,8 @@ struct row {
 
 static const struct row_type row_type = {.size = sizeof(struct row)};
 
-/* Most steps append a row. About 1 % overwrite an old row, and one step truncates the array. */
+/* Applies the same random changes to both arrays. Most steps append an element, about 1 % overwrite
+ * an old element, and one step truncates the array. */
 TEST_EACH(a_packed_array_holds_the_same_rows_as_a_plain_array, 0, 4)
 {
     enum { STEPS = 30000 };
@@ -124,16 +125,16 @@ TEST(a_wiped_broker_fetches_packed_records_from_the_beginning)
 }
 
 #if defined __GLIBC__ && !defined __SANITIZE_ADDRESS__
-static size_t bytes_in_use(void)
+static size_t heap_bytes_in_use(void)
 {
     struct mallinfo2 heap = mallinfo2();
     return heap.uordblks + heap.hblkhd;
 }
 
-/* The second half of each run has 30,000 commands, calls or records, which would take 100 to 360
- * bytes each if they were not packed. The limits allow 4 bytes per call if reads and writes are
- * mixed, and up to 16 bytes per record for latencies, which are kept exactly until there are a
- * million. */
+/* Measures heap growth in the second half of a run, which has 30,000 client requests. Uncompressed,
+ * each would take 100 to 360 bytes; the test allows only `bytes_each`. Mixed reads and writes need
+ * 4 bytes per request. A Kafka record needs up to 16 more for its latency, because latencies are
+ * stored individually until there are a million. */
 TEST_EACH(memory_use_stays_flat_under_load, 0, 3)
 {
     static const struct {
@@ -152,10 +153,10 @@ TEST_EACH(memory_use_stays_flat_under_load, 0, 3)
     run_prepare(stage.run, &stage.scenario, 1, NULL);
     while (stage.run->cluster->now_ns < 30 * NS_PER_S)
         assert_quietly(run_step(stage.run));
-    size_t halfway = bytes_in_use();
+    size_t halfway = heap_bytes_in_use();
     while (stage.run->cluster->now_ns < 59 * NS_PER_S)
         assert_quietly(run_step(stage.run));
-    ck_assert_uint_le(bytes_in_use(), halfway + 30000 * loads[_i].bytes_each);
+    ck_assert_uint_le(heap_bytes_in_use(), halfway + 30000 * loads[_i].bytes_each);
     while (run_step(stage.run))
         continue;
     run_judge(stage.run);

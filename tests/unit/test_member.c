@@ -50,7 +50,7 @@ static struct sockaddr_in addresses[NODES + 1];
 static char folder[32];
 static uint64_t give_up_ns;
 
-static struct seen *seen(uint32_t id)
+static struct seen *observations_of(uint32_t id)
 {
     return &nodes[id].seen;
 }
@@ -74,7 +74,7 @@ static void set_up(void)
     }
 }
 
-static void reap(struct process *node)
+static void wait_for_exit(struct process *node)
 {
     ck_assert_int_eq(waitpid(node->pid, &node->seen.status, 0), node->pid);
     close(node->socket);
@@ -82,16 +82,16 @@ static void reap(struct process *node)
     node->seen.exited = true;
 }
 
-static void crash(uint32_t id)
+static void kill_node(uint32_t id)
 {
     if (nodes[id].pid && kill(nodes[id].pid, SIGKILL) == 0)
-        reap(&nodes[id]);
+        wait_for_exit(&nodes[id]);
 }
 
 static void tear_down(void)
 {
     for (uint32_t id = 1; id <= NODES; id++) {
-        crash(id);
+        kill_node(id);
         close(nodes[id].listener);
         remove(nodes[id].file);
     }
@@ -100,9 +100,9 @@ static void tear_down(void)
     scenario_close(&scenario);
 }
 
-/* Stores a reported record. Checks that a node grants a vote or acknowledges an append only after
- * it has reported the matching write as durable. */
-static void on_record(struct seen *seen, const struct record *record)
+/* Stores a trace event that a node reported. Checks that a node grants a vote or acknowledges an
+ * append only after it has reported the matching write as durable. */
+static void on_trace_event(struct seen *seen, const struct record *record)
 {
     bool promises = record->kind == RECORD_SENT && !record->reject;
     seen->counts[record->kind]++;
@@ -119,7 +119,7 @@ static void on_record(struct seen *seen, const struct record *record)
     }
 }
 
-static void on_step(struct seen *seen, const struct member_step *step)
+static void on_step_report(struct seen *seen, const struct member_step *step)
 {
     assert_quietly(step->view.last == seen->last && step->view.applied == seen->applied);
     seen->view = step->view;
@@ -141,11 +141,11 @@ static void read_report(struct process *node)
     const struct member_entries *entries = &report.entries;
     ssize_t size = read(node->socket, &report, sizeof report);
     if (size <= 0) {
-        reap(node);
+        wait_for_exit(node);
     } else if (report.zero != 0) {
         snprintf(seen->complaint, sizeof seen->complaint, "%.*s", (int)size, (char *)&report);
     } else if (report.kind == MEMBER_RECORD) {
-        on_record(seen, &report.record);
+        on_trace_event(seen, &report.record);
     } else if (report.kind == MEMBER_ENTRIES) {
         assert_quietly(entries->from <= seen->last + 1);
         seen->last = entries->from - 1 + entries->count;
@@ -153,7 +153,7 @@ static void read_report(struct process *node)
         memcpy(seen->log + entries->from, entries->items, entries->count * sizeof *seen->log);
     } else {
         assert_quietly(seen->opened == (report.kind == MEMBER_STEPPED));
-        on_step(seen, &report.step);
+        on_step_report(seen, &report.step);
     }
 }
 
@@ -174,7 +174,7 @@ static void poll_nodes(void)
     while (!(condition))                                                                           \
     poll_nodes()
 
-static void start(uint32_t id)
+static void start_node(uint32_t id)
 {
     struct process *node = &nodes[id];
     const struct node_options options = options_of(id);
@@ -219,32 +219,34 @@ static void start_cluster(uint32_t count, const char *raft, const char *more)
 {
     read_scenario(count, raft, more);
     for (uint32_t id = 1; id <= count; id++)
-        start(id);
+        start_node(id);
 }
 
-static void order(uint32_t id, struct member_order order)
+static void send_command(uint32_t id, struct member_order order)
 {
     assert_quietly(send(nodes[id].socket, &order, sizeof order, MSG_NOSIGNAL) == sizeof order);
 }
 
-static void elect(uint32_t id)
+static void elect_and_await_followers(uint32_t id)
 {
-    order(id, (struct member_order){.input = RAFT_CAMPAIGN});
-    RUN_UNTIL(seen(id)->view.role == RAFT_LEADER);
+    send_command(id, (struct member_order){.input = RAFT_CAMPAIGN});
+    RUN_UNTIL(observations_of(id)->view.role == RAFT_LEADER);
     for (uint32_t other = 1; other <= scenario.node_count; other++)
-        RUN_UNTIL(!nodes[other].pid || seen(other)->applied == seen(id)->last);
+        RUN_UNTIL(!nodes[other].pid ||
+                  observations_of(other)->applied == observations_of(id)->last);
 }
 
-static void commit(uint32_t id, uint64_t command)
+static void propose_and_await_apply(uint32_t id, uint64_t command)
 {
-    order(id, (struct member_order){.input = RAFT_PROPOSE, .node = 7, .value = command});
-    RUN_UNTIL(seen(id)->log[seen(id)->applied].id == command);
+    send_command(id, (struct member_order){.input = RAFT_PROPOSE, .node = 7, .value = command});
+    RUN_UNTIL(observations_of(id)->log[observations_of(id)->applied].id == command);
 }
 
-static bool has_exited_with(uint32_t id, int status)
+static bool exits_with_status(uint32_t id, int status)
 {
-    RUN_UNTIL(seen(id)->exited);
-    return WIFEXITED(seen(id)->status) && WEXITSTATUS(seen(id)->status) == status;
+    RUN_UNTIL(observations_of(id)->exited);
+    return WIFEXITED(observations_of(id)->status) &&
+           WEXITSTATUS(observations_of(id)->status) == status;
 }
 
 static const char *const hosts[] = {
@@ -256,152 +258,158 @@ static const char *const hosts[] = {
 TEST_EACH(a_command_outlives_the_leader_that_committed_it, 0, countof(hosts))
 {
     start_cluster(3, hosts[_i], "");
-    elect(1);
-    commit(2, 42);
-    const struct record *proposed = &seen(2)->latest[RECORD_PROPOSED];
+    elect_and_await_followers(1);
+    propose_and_await_apply(2, 42);
+    const struct record *proposed = &observations_of(2)->latest[RECORD_PROPOSED];
     ck_assert(proposed->node == 2 && proposed->index == 7 && proposed->value == 42);
-    crash(1);
-    elect(2);
-    commit(2, 43);
-    start(1);
-    RUN_UNTIL(seen(1)->applied == 4);
-    ck_assert(seen(1)->log[2].id == 42 && seen(1)->log[4].id == 43 && seen(1)->view.lead == 2);
+    kill_node(1);
+    elect_and_await_followers(2);
+    propose_and_await_apply(2, 43);
+    start_node(1);
+    RUN_UNTIL(observations_of(1)->applied == 4);
+    ck_assert(observations_of(1)->log[2].id == 42 && observations_of(1)->log[4].id == 43 &&
+              observations_of(1)->view.lead == 2);
 }
 
 TEST(sender_and_receiver_report_the_same_fields_of_a_message)
 {
     start_cluster(2, "'election_timeout': ['1h', '1h'], 'heartbeat': '30min', 'flavor': 'etcd'",
                   "");
-    elect(1);
-    RUN_UNTIL(seen(2)->counts[RECORD_DELIVERED] == seen(1)->counts[RECORD_SENT]);
-    const struct record *sent = &seen(1)->latest[RECORD_SENT];
-    const struct record *got = &seen(2)->latest[RECORD_DELIVERED];
+    elect_and_await_followers(1);
+    RUN_UNTIL(observations_of(2)->counts[RECORD_DELIVERED] ==
+              observations_of(1)->counts[RECORD_SENT]);
+    const struct record *sent = &observations_of(1)->latest[RECORD_SENT];
+    const struct record *got = &observations_of(2)->latest[RECORD_DELIVERED];
     ck_assert(sent->node == 1 && sent->peer == 2 && got->node == 2 && got->peer == 1);
     ck_assert(got->value == sent->value && got->message == sent->message && got->term == 1);
-    ck_assert_uint_ne(seen(2)->latest[RECORD_SENT].value, sent->value);
+    ck_assert_uint_ne(observations_of(2)->latest[RECORD_SENT].value, sent->value);
 }
 
 TEST(a_restart_reports_term_vote_and_a_long_log)
 {
     start_cluster(1, PATIENT, "");
-    elect(1);
+    elect_and_await_followers(1);
     for (uint64_t command = 1; command <= MEMBER_ENTRIES_MAX; command++) {
-        order(1, (struct member_order){.input = RAFT_PROPOSE, .value = command});
-        RUN_UNTIL(seen(1)->last > command);
+        send_command(1, (struct member_order){.input = RAFT_PROPOSE, .value = command});
+        RUN_UNTIL(observations_of(1)->last > command);
     }
-    commit(1, 5000);
-    crash(1);
-    start(1);
-    ck_assert(seen(1)->view.term == 1 && seen(1)->view.vote == 1);
-    ck_assert_uint_eq(seen(1)->last, MEMBER_ENTRIES_MAX + 2);
-    ck_assert_uint_eq(seen(1)->log[seen(1)->last].id, 5000);
+    propose_and_await_apply(1, 5000);
+    kill_node(1);
+    start_node(1);
+    ck_assert(observations_of(1)->view.term == 1 && observations_of(1)->view.vote == 1);
+    ck_assert_uint_eq(observations_of(1)->last, MEMBER_ENTRIES_MAX + 2);
+    ck_assert_uint_eq(observations_of(1)->log[observations_of(1)->last].id, 5000);
 }
 
 TEST(the_scenarios_initial_log_survives_a_restart_but_not_a_wipe)
 {
     start_cluster(1, PATIENT, ", 'overrides': {'n1': {'start': {'term': 5, 'log': [1, 4]}}}");
     for (int again = 0; again <= 1; again++) {
-        ck_assert(seen(1)->view.term == 5 && seen(1)->last == 2 && seen(1)->log[2].term == 4);
-        crash(1);
+        ck_assert(observations_of(1)->view.term == 5 && observations_of(1)->last == 2 &&
+                  observations_of(1)->log[2].term == 4);
+        kill_node(1);
         if (again)
             remove(nodes[1].file);
-        start(1);
+        start_node(1);
     }
-    ck_assert(seen(1)->opened && seen(1)->view.term == 0 && seen(1)->last == 0);
+    ck_assert(observations_of(1)->opened && observations_of(1)->view.term == 0 &&
+              observations_of(1)->last == 0);
 }
 
 TEST(a_torn_last_record_is_truncated_so_that_later_records_can_be_read)
 {
     start_cluster(1, PATIENT, "");
-    elect(1);
-    commit(1, 42);
-    crash(1);
+    elect_and_await_followers(1);
+    propose_and_await_apply(1, 42);
+    kill_node(1);
     int file = open(nodes[1].file, O_WRONLY);
     ck_assert_int_eq(ftruncate(file, lseek(file, 0, SEEK_END) - 3), 0);
     close(file);
-    start(1);
-    ck_assert_uint_eq(seen(1)->last, 1);
-    elect(1);
-    commit(1, 43);
-    crash(1);
-    start(1);
-    ck_assert(seen(1)->last == 3 && seen(1)->log[3].id == 43);
+    start_node(1);
+    ck_assert_uint_eq(observations_of(1)->last, 1);
+    elect_and_await_followers(1);
+    propose_and_await_apply(1, 43);
+    kill_node(1);
+    start_node(1);
+    ck_assert(observations_of(1)->last == 3 && observations_of(1)->log[3].id == 43);
 }
 
 TEST(a_damaged_log_prevents_the_start_and_the_error_gives_the_offset)
 {
     start_cluster(1, PATIENT, "");
-    elect(1);
-    crash(1);
+    elect_and_await_followers(1);
+    kill_node(1);
     int file = open(nodes[1].file, O_WRONLY);
     ck_assert_int_eq(pwrite(file, "!", 1, 50), 1);
     close(file);
-    start(1);
-    ck_assert(has_exited_with(1, 1) && !seen(1)->opened);
-    ck_assert_ptr_nonnull(strstr(seen(1)->complaint, "is damaged at byte 49"));
+    start_node(1);
+    ck_assert(exits_with_status(1, 1) && !observations_of(1)->opened);
+    ck_assert_ptr_nonnull(strstr(observations_of(1)->complaint, "is damaged at byte 49"));
 }
 
 TEST(a_follower_that_lost_acknowledged_entries_panics)
 {
     start_cluster(2, PATIENT ", 'flavor': 'etcd'", "");
-    elect(1);
-    crash(2);
+    elect_and_await_followers(1);
+    kill_node(2);
     remove(nodes[2].file);
-    start(2);
-    ck_assert(has_exited_with(2, 1) && seen(2)->panicked);
+    start_node(2);
+    ck_assert(exits_with_status(2, 1) && observations_of(2)->panicked);
 }
 
 TEST_EACH(a_failing_dial_is_reported_once_with_its_reason_and_succeeds_after_the_fault_ends,
           DISCONNECT_CERTIFICATE, DISCONNECT_VERSION + 1)
 {
     start_cluster(3, PATIENT, "");
-    order(1, (struct member_order){.kind = MEMBER_SPOIL_DIALS, .node = 3, .value = (uint64_t)_i});
-    order(1, (struct member_order){.input = RAFT_CAMPAIGN});
-    RUN_UNTIL(seen(1)->counts[RECORD_DISCONNECTED] > 0);
-    const struct record *record = &seen(1)->latest[RECORD_DISCONNECTED];
+    send_command(
+        1, (struct member_order){.kind = MEMBER_SPOIL_DIALS, .node = 3, .value = (uint64_t)_i});
+    send_command(1, (struct member_order){.input = RAFT_CAMPAIGN});
+    RUN_UNTIL(observations_of(1)->counts[RECORD_DISCONNECTED] > 0);
+    const struct record *record = &observations_of(1)->latest[RECORD_DISCONNECTED];
     ck_assert(record->node == 1 && record->peer == 3 && record->detail == _i);
-    ck_assert_uint_eq(seen(3)->counts[RECORD_DELIVERED], 0);
-    order(1, (struct member_order){.kind = MEMBER_SPOIL_DIALS, .node = 3});
-    RUN_UNTIL(seen(1)->counts[RECORD_CONNECTED] > 0 && seen(3)->view.lead == 1);
-    ck_assert_uint_eq(seen(1)->counts[RECORD_DISCONNECTED], 1);
+    ck_assert_uint_eq(observations_of(3)->counts[RECORD_DELIVERED], 0);
+    send_command(1, (struct member_order){.kind = MEMBER_SPOIL_DIALS, .node = 3});
+    RUN_UNTIL(observations_of(1)->counts[RECORD_CONNECTED] > 0 &&
+              observations_of(3)->view.lead == 1);
+    ck_assert_uint_eq(observations_of(1)->counts[RECORD_DISCONNECTED], 1);
 }
 
-/* A command to break the dials could arrive after the first dial, whose connection would then stay
- * open. So the fault must be part of the node's start plan. */
+/* The dial fault is passed in the node's start options, not as a command. A command could arrive
+ * after the first dial, and that connection would then stay open. */
 TEST(a_dial_fault_in_the_start_plan_applies_from_the_first_dial)
 {
     nodes[1].spoiled[2] = DISCONNECT_VERSION;
     start_cluster(2, PATIENT, "");
-    order(1, (struct member_order){.input = RAFT_CAMPAIGN});
-    RUN_UNTIL(seen(1)->counts[RECORD_DISCONNECTED] > 0);
-    ck_assert_int_eq(seen(1)->latest[RECORD_DISCONNECTED].detail, DISCONNECT_VERSION);
+    send_command(1, (struct member_order){.input = RAFT_CAMPAIGN});
+    RUN_UNTIL(observations_of(1)->counts[RECORD_DISCONNECTED] > 0);
+    ck_assert_int_eq(observations_of(1)->latest[RECORD_DISCONNECTED].detail, DISCONNECT_VERSION);
 }
 
 TEST(a_follower_refuses_a_proposal_only_if_the_client_awaits_a_reply)
 {
     start_cluster(2, PATIENT ", 'followers': 'refuse'", "");
-    elect(1);
-    order(2, (struct member_order){.input = RAFT_PROPOSE, .awaited = true, .value = 41});
-    commit(2, 42);
-    const struct record *dropped = &seen(2)->latest[RECORD_PROPOSAL_DROPPED];
-    ck_assert(dropped->value == 41 && dropped->peer == 1 && seen(2)->last == 2);
+    elect_and_await_followers(1);
+    send_command(2, (struct member_order){.input = RAFT_PROPOSE, .awaited = true, .value = 41});
+    propose_and_await_apply(2, 42);
+    const struct record *dropped = &observations_of(2)->latest[RECORD_PROPOSAL_DROPPED];
+    ck_assert(dropped->value == 41 && dropped->peer == 1 && observations_of(2)->last == 2);
 }
 
 TEST_EACH(a_stopped_leader_transfers_leadership_only_if_stop_hands_over_is_set, 0, 2)
 {
     start_cluster(3, _i ? PATIENT ", 'stop_hands_over': true" : PATIENT, "");
-    elect(1);
-    commit(1, 42);
+    elect_and_await_followers(1);
+    propose_and_await_apply(1, 42);
     kill(nodes[1].pid, SIGTERM);
-    ck_assert(has_exited_with(1, 0));
-    ck_assert_int_eq(seen(1)->view.lead != 1, _i);
+    ck_assert(exits_with_status(1, 0));
+    ck_assert_int_eq(observations_of(1)->view.lead != 1, _i);
 }
 
 TEST(a_node_exits_at_the_end_of_its_input)
 {
     start_cluster(1, PATIENT, "");
     shutdown(nodes[1].socket, SHUT_WR);
-    ck_assert(has_exited_with(1, 0));
+    ck_assert(exits_with_status(1, 0));
 }
 
 /* Without skip_first_ticks, the election would take 100 s. */
@@ -411,8 +419,8 @@ TEST(a_single_member_skips_its_first_ticks)
                   "'tick': '10ms', 'election_ticks': 10000, 'max_election_ticks': 10001, "
                   "'heartbeat_ticks': 1, 'skip_first_ticks': true",
                   "");
-    RUN_UNTIL(seen(1)->view.role == RAFT_LEADER);
-    ck_assert_uint_eq(seen(1)->campaigns, 1);
+    RUN_UNTIL(observations_of(1)->view.role == RAFT_LEADER);
+    ck_assert_uint_eq(observations_of(1)->campaigns, 1);
 }
 
 TEST(a_node_skips_its_first_ticks_once_both_its_peers_are_up)
@@ -421,36 +429,37 @@ TEST(a_node_skips_its_first_ticks_once_both_its_peers_are_up)
                   "'tick': '10ms', 'election_ticks': 10000, 'max_election_ticks': 10001, "
                   "'heartbeat_ticks': 1",
                   ", 'overrides': {'n1': {'skip_first_ticks': true}}");
-    RUN_UNTIL(seen(1)->view.role == RAFT_LEADER);
-    ck_assert_uint_eq(seen(1)->campaigns, 1);
+    RUN_UNTIL(observations_of(1)->view.role == RAFT_LEADER);
+    ck_assert_uint_eq(observations_of(1)->campaigns, 1);
 }
 
-/* After the pause, the missed ticks arrive in a burst that causes more campaigns than fit in one
- * report. */
+/* Pauses the node so that its missed ticks arrive all at once. They cause more campaigns than fit
+ * in one report message, and every campaign must still be reported. */
 TEST(without_a_transport_terms_rise_and_each_campaign_is_reported)
 {
     read_scenario(2, HASTY ", 'no_transport': true, 'missed_ticks': 'burst'", "");
-    start(1);
-    RUN_UNTIL(seen(1)->view.term > 0);
+    start_node(1);
+    RUN_UNTIL(observations_of(1)->view.term > 0);
     kill(nodes[1].pid, SIGSTOP);
     poll(NULL, 0, 50);
     kill(nodes[1].pid, SIGCONT);
-    RUN_UNTIL(seen(1)->view.term >= 30);
-    ck_assert_uint_eq(seen(1)->campaigns, seen(1)->view.term);
-    ck_assert_uint_eq(seen(1)->counts[RECORD_SENT], 0);
-    ck_assert_int_eq(seen(1)->latest[RECORD_LOST].detail, LOSS_NO_TRANSPORT);
+    RUN_UNTIL(observations_of(1)->view.term >= 30);
+    ck_assert_uint_eq(observations_of(1)->campaigns, observations_of(1)->view.term);
+    ck_assert_uint_eq(observations_of(1)->counts[RECORD_SENT], 0);
+    ck_assert_int_eq(observations_of(1)->latest[RECORD_LOST].detail, LOSS_NO_TRANSPORT);
 }
 
 TEST_EACH(a_node_without_loop_or_voters_neither_sends_nor_writes, 0, 2)
 {
     read_scenario(2, _i ? HASTY ", 'no_loop': true" : HASTY ", 'no_voters': true", "");
-    start(1);
-    order(1, (struct member_order){.input = RAFT_CAMPAIGN});
+    start_node(1);
+    send_command(1, (struct member_order){.input = RAFT_CAMPAIGN});
     poll(NULL, 0, 20);
-    order(1, (struct member_order){.input = RAFT_PROPOSE, .value = 1});
-    RUN_UNTIL(seen(1)->counts[RECORD_PROPOSED] > 0);
-    ck_assert(seen(1)->counts[RECORD_SENT] == 0 && seen(1)->writes[1].ticket == 0);
-    ck_assert_int_eq(seen(1)->latest[RECORD_LOST].detail == LOSS_DISCARDED, _i);
+    send_command(1, (struct member_order){.input = RAFT_PROPOSE, .value = 1});
+    RUN_UNTIL(observations_of(1)->counts[RECORD_PROPOSED] > 0);
+    ck_assert(observations_of(1)->counts[RECORD_SENT] == 0 &&
+              observations_of(1)->writes[1].ticket == 0);
+    ck_assert_int_eq(observations_of(1)->latest[RECORD_LOST].detail == LOSS_DISCARDED, _i);
 }
 
 TEST(host_faults_that_live_nodes_do_not_support_are_refused_with_their_key)

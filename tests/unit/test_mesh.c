@@ -31,7 +31,7 @@ static struct mesh_limits limits;
 static uint64_t give_up_ns;
 static void (*sigpipe_before)(int);
 
-static bool on_received(void *context, const struct mesh_message *message)
+static bool on_message_received(void *context, const struct mesh_message *message)
 {
     struct end *end = context;
     end->sender = message->peer;
@@ -39,7 +39,7 @@ static bool on_received(void *context, const struct mesh_message *message)
     return !end->rejects;
 }
 
-static void on_lost(void *context, const struct mesh_message *message, enum loss_reason why)
+static void on_message_lost(void *context, const struct mesh_message *message, enum loss_reason why)
 {
     struct end *end = context;
     assert_quietly(message->peer == 2);
@@ -47,7 +47,7 @@ static void on_lost(void *context, const struct mesh_message *message, enum loss
     end->lost_with_connection += why == LOSS_CONNECTION;
 }
 
-static void on_changed(void *context, uint32_t peer, enum disconnect why)
+static void on_connection_changed(void *context, uint32_t peer, enum disconnect why)
 {
     struct end *end = context;
     ck_assert_uint_eq(peer, 2);
@@ -93,14 +93,14 @@ static void open_mesh_as(struct end *end, uint32_t id)
                                    .node_count = NODES,
                                    .listener = dup(end->socket),
                                    .context = end,
-                                   .received = on_received,
-                                   .lost = on_lost,
-                                   .changed = on_changed};
+                                   .received = on_message_received,
+                                   .lost = on_message_lost,
+                                   .changed = on_connection_changed};
     end->mesh = mesh_open(&end->loop, &plan, &(struct error){""});
     ck_assert_ptr_nonnull(end->mesh);
 }
 
-static void open_both(void)
+static void open_sender_and_receiver(void)
 {
     open_mesh_as(sender, 1);
     open_mesh_as(receiver, 2);
@@ -128,7 +128,7 @@ static void send_text(const char *text)
     mesh_send(sender->mesh, &(struct mesh_message){2, (const uint8_t *)text, strlen(text)});
 }
 
-static void expect_delivery(void)
+static void send_and_expect_delivery(void)
 {
     receiver->received.size = 0;
     send_text("again");
@@ -142,7 +142,7 @@ TEST(messages_of_any_size_arrive_in_order_and_name_their_sender)
     uint8_t *large = allocate(FRAME_PAYLOAD_MAX, 1);
     for (size_t i = 0; i < FRAME_PAYLOAD_MAX; i++)
         large[i] = (uint8_t)(i % 251);
-    open_both();
+    open_sender_and_receiver();
     send_text("a");
     mesh_send(sender->mesh, &(struct mesh_message){2, large, FRAME_PAYLOAD_MAX});
     send_text("z");
@@ -154,34 +154,34 @@ TEST(messages_of_any_size_arrive_in_order_and_name_their_sender)
     free(large);
 }
 
-static void expect_refusal(const struct identity *shown, enum disconnect why)
+static void expect_identity_refused(const struct identity *shown, enum disconnect why)
 {
     const struct identity own = keys_identity(keys, 1, DISCONNECT_NONE);
-    open_both();
+    open_sender_and_receiver();
     mesh_dial_as(sender->mesh, 2, shown);
     send_text("refused");
     RUN_UNTIL(sender->changes > 0);
     ck_assert_int_eq(sender->failure, why);
     mesh_dial_as(sender->mesh, 2, &own);
     ck_assert_uint_eq(receiver->received.size, 0);
-    expect_delivery();
+    send_and_expect_delivery();
 }
 
 TEST_EACH(a_dialer_learns_why_it_is_refused, DISCONNECT_CERTIFICATE, DISCONNECT_VERSION + 1)
 {
     const struct identity shown = keys_identity(keys, 1, (enum disconnect)_i);
-    expect_refusal(&shown, (enum disconnect)_i);
+    expect_identity_refused(&shown, (enum disconnect)_i);
 }
 
 TEST(a_node_cannot_send_with_the_certificate_of_another)
 {
     struct identity shown = keys_identity(keys, 3, DISCONNECT_NONE);
     shown.id = 1;
-    expect_refusal(&shown, DISCONNECT_CERTIFICATE);
+    expect_identity_refused(&shown, DISCONNECT_CERTIFICATE);
 }
 
-/* In the first iteration, node 3 listens at the address of node 2. In the second, node 2 does, but
- * its certificate is from another cluster's authority. */
+/* In the first iteration, node 3 listens at the address of node 2. In the second, node 2 listens
+ * there, but its certificate is signed by another cluster's CA. */
 TEST_EACH(nothing_is_sent_to_another_node_at_the_address, 0, 2)
 {
     struct member_keys *own = keys, *other = member_keys_new(NODES);
@@ -207,7 +207,7 @@ TEST(a_peer_that_is_down_is_reported_once_and_reached_when_it_is_up)
     }
     ck_assert(sender->changes == 1 && sender->failure == DISCONNECT_REFUSED);
     open_mesh_as(receiver, 2);
-    expect_delivery();
+    send_and_expect_delivery();
     ck_assert_uint_eq(sender->changes, 2);
 }
 
@@ -226,19 +226,19 @@ TEST(no_dial_is_made_during_the_back_off)
 
 TEST(a_peer_that_restarts_is_dialed_again)
 {
-    open_both();
-    expect_delivery();
+    open_sender_and_receiver();
+    send_and_expect_delivery();
     mesh_close(receiver->mesh);
     RUN_UNTIL(sender->changes > 0);
     ck_assert_int_eq(sender->failure, DISCONNECT_RESET);
     open_mesh_as(receiver, 2);
-    expect_delivery();
+    send_and_expect_delivery();
 }
 
 TEST(a_silent_peer_fills_the_queue_and_the_dial_times_out)
 {
     limits.dial_ns = 20 * NS_PER_MS;
-    open_both();
+    open_sender_and_receiver();
     receiver->stalled = true;
     for (int i = 0; i < QUEUE + 3; i++)
         send_text("x");
@@ -249,7 +249,7 @@ TEST(a_silent_peer_fills_the_queue_and_the_dial_times_out)
 }
 
 /* Limits a socket's buffers to 64 KiB. Otherwise the kernel may grow them until a whole message
- * fits. */
+ * fits, and the sender would not block. */
 static void shrink_buffers(uv_handle_t *handle, void *unused)
 {
     (void)unused;
@@ -263,8 +263,8 @@ TEST(a_peer_that_stops_reading_fills_the_queue_and_times_out)
 {
     uint8_t *large = allocate(FRAME_PAYLOAD_MAX, 1);
     limits.timeout_ns = 100 * NS_PER_MS;
-    open_both();
-    expect_delivery();
+    open_sender_and_receiver();
+    send_and_expect_delivery();
     receiver->stalled = true;
     uv_walk(&sender->loop, shrink_buffers, NULL);
     uv_walk(&receiver->loop, shrink_buffers, NULL);
@@ -278,7 +278,7 @@ TEST(a_peer_that_stops_reading_fills_the_queue_and_times_out)
 
 TEST(a_message_that_the_receiver_rejects_closes_the_connection)
 {
-    open_both();
+    open_sender_and_receiver();
     receiver->rejects = true;
     send_text("1");
     send_text("2");
@@ -293,7 +293,7 @@ static int connect_without_tls(void)
     return client;
 }
 
-static bool is_closed(int client)
+static bool is_closed_by_peer(int client)
 {
     char block[256];
     return poll(&(struct pollfd){.fd = client, .events = POLLIN}, 1, 0) == 1 &&
@@ -302,10 +302,10 @@ static bool is_closed(int client)
 
 TEST(a_client_without_tls_is_closed)
 {
-    open_both();
+    open_sender_and_receiver();
     int client = connect_without_tls();
     ck_assert_int_eq(write(client, "GET / HTTP/1.0\r\n\r\n", 18), 18);
-    RUN_UNTIL(is_closed(client));
+    RUN_UNTIL(is_closed_by_peer(client));
     ck_assert_uint_eq(receiver->received.size, 0);
     close(client);
 }
@@ -313,12 +313,12 @@ TEST(a_client_without_tls_is_closed)
 TEST(idle_connections_do_not_prevent_a_peer_from_connecting)
 {
     int clients[70];
-    open_both();
+    open_sender_and_receiver();
     for (size_t i = 0; i < countof(clients); i++)
         clients[i] = connect_without_tls();
-    expect_delivery();
-    RUN_UNTIL(is_closed(clients[0]));
-    ck_assert(!is_closed(clients[countof(clients) - 1]));
+    send_and_expect_delivery();
+    RUN_UNTIL(is_closed_by_peer(clients[0]));
+    ck_assert(!is_closed_by_peer(clients[countof(clients) - 1]));
     for (size_t i = 0; i < countof(clients); i++)
         close(clients[i]);
 }

@@ -13,10 +13,10 @@
 
 /* ---- single stalls ---- */
 
-/* Runs the faults on three nodes that n1 leads, with election timeouts of 6 to 11 s. Points
- * `outages` to the outages after startup, and returns their number. */
-static uint32_t run_faults(struct stage *stage, bool clients, const char *faults,
-                           const struct episode **outages)
+/* Injects `faults` into a three-node cluster that n1 leads, with election timeouts of 6 to 11 s.
+ * Points `outages` to the outages after startup, and returns their number. */
+static uint32_t run_and_collect_outages(struct stage *stage, bool clients, const char *faults,
+                                        const struct episode **outages)
 {
     struct text text = {0};
     text_add(&text,
@@ -32,7 +32,8 @@ static uint32_t run_faults(struct stage *stage, bool clients, const char *faults
     return count - 1;
 }
 
-/* In each row, the first fault starts the stall at 20 s. */
+/* Faults that stall commits, with the expected cause and length of the outage. In each case, the
+ * first fault starts the stall at 20 s. */
 static const struct {
     const char *faults;
     enum cause cause;
@@ -48,7 +49,7 @@ static const struct {
      CAUSE_LINK, 7900, 8200},
     {"{'at': '20s', 'do': 'slow', 'node': ['n2', 'n3'], 'add': '9s', 'for': '8s'}", CAUSE_QUORUM,
      7800, 8200},
-    /* The stall is shorter than an election timeout. */
+    /* These stalls are shorter than an election timeout, but still count as outages. */
     {"{'at': '20s', 'do': 'hold', 'for': '4s'}", CAUSE_LINK, 3900, 4100},
     {"{'at': '20s', 'do': 'hold', 'from': 'n1', 'for': '300ms'}", CAUSE_LINK, 200, 310},
     {"{'at': '20s', 'do': 'drop', 'kinds': ['append_reply'], 'for': '600ms'}", CAUSE_LINK, 500,
@@ -57,11 +58,11 @@ static const struct {
     {"{'at': '20s', 'do': 'loss', 'probability': 0.9999, 'for': '2s'}", CAUSE_LINK, 1900, 2200},
     {"{'at': '20s', 'do': 'slow', 'node': ['n2', 'n3'], 'add': '3s', 'for': '2s'}", CAUSE_QUORUM,
      1800, 2200},
-    /* The leader is lost before the stall has lasted an election timeout. */
+    /* The leader crashes 3 s into the stall. The stall and the failover count as one outage. */
     {"{'at': '20s', 'do': 'hold', 'to': 'n1', 'for': '4s'}, "
      "{'at': '23s', 'do': 'crash', 'node': 'n1'}",
      CAUSE_LINK, 8800, 14100},
-    /* The stall continues after the links are restored. */
+    /* A second fault prolongs the stall after the isolation ends. Both count as one outage. */
     {"{'at': '20s', 'do': 'isolate', 'node': 'n1', 'for': '2s'}, "
      "{'at': '21s', 'do': 'hold', 'for': '3s'}",
      CAUSE_ISOLATE, 4000, 4100},
@@ -76,7 +77,7 @@ TEST_EACH(a_stall_is_one_outage_from_its_beginning_with_or_without_clients, 0, 2
 {
     struct stage stage;
     const struct episode *outage;
-    ck_assert_uint_eq(run_faults(&stage, _i % 2, stalls[_i / 2].faults, &outage), 1);
+    ck_assert_uint_eq(run_and_collect_outages(&stage, _i % 2, stalls[_i / 2].faults, &outage), 1);
     ck_assert_int_eq(outage->cause, stalls[_i / 2].cause);
     ck_assert_uint_eq(outage->item, 2);
     ck_assert_double_eq_tol((double)outage->begin_ns / NS_PER_MS, 20050, 60);
@@ -97,7 +98,7 @@ TEST_EACH(a_stall_that_is_short_or_leaves_a_quorum_working_is_not_an_outage, 0,
 {
     struct stage stage;
     const struct episode *outage;
-    ck_assert_uint_eq(run_faults(&stage, _i % 2, harmless[_i / 2], &outage), 0);
+    ck_assert_uint_eq(run_and_collect_outages(&stage, _i % 2, harmless[_i / 2], &outage), 0);
     stage_close(&stage);
 }
 
@@ -115,7 +116,7 @@ static const struct {
      "'clients': [{'propose': {'every': '3s'}}]",
      0, 0},
     {"'disk': {'fsync': '900ms'}, 'clients': [{'propose': {'every': '3s'}}]", 0, 0},
-    /* One heartbeat is lost. */
+    /* One lost heartbeat is not an outage. */
     {"'timeline': [{'at': '40s', 'do': 'loss', 'probability': 0.9999, 'for': '2s'}]", 0, 0},
 };
 
@@ -199,7 +200,8 @@ TEST(a_stall_from_background_packet_loss_counts_as_an_outage_but_not_as_an_elect
 
 #define AWHILE "'for': {'uniform': ['100ms', '4s']}"
 
-/* The faults of the random runs. An action that is not listed here is added by rig_add_action(). */
+/* The faults of the random runs. Actions that are not listed here are also used, with example
+ * parameters from rig_add_action(). */
 static const char *const faults[] = {
     "'crash', 'node': 'random', " AWHILE,
     "'stop', 'node': 'leader', " AWHILE,
@@ -260,27 +262,27 @@ static const struct pass {
 
 enum {
     SEEDS = 40,
-    LONG_WAIT_MS = 1200, /* a second and two heartbeats */
-    SLACK_MS = 700,      /* the longest time from the start of a wait to its outage */
+    LONG_WAIT_MS = 1200, /* a longer commit gap must be an outage: 1 s + 2 heartbeats */
+    SLACK_MS = 700,      /* the outage must begin at most this long after such a gap does */
     COMMANDS_MAX = 4096
 };
 
-static bool pass_supports_action(const struct pass *pass, const struct action *action)
+static bool config_supports_action(const struct pass *pass, const struct action *action)
 {
     return !(action->traits & ACTION_NEEDS_TCP) || strstr(pass->network, "'tcp'");
 }
 
-static const struct action *action_of(const char *fault)
+static const struct action *action_named_in(const char *fault)
 {
     char name[32] = "";
     memcpy(name, fault + 1, strcspn(fault + 1, "'"));
     return action_find(name);
 }
 
-static bool is_listed(const struct action *action)
+static bool is_in_fault_list(const struct action *action)
 {
     for (size_t i = 0; i < countof(faults); i++)
-        if (action_of(faults[i]) == action)
+        if (action_named_in(faults[i]) == action)
             return true;
     return false;
 }
@@ -299,11 +301,11 @@ static void build_random_scenario(struct scenario *scenario, const struct pass *
         "'clients': [{'propose': {'every': '20ms', 'ask': 'any'}}], 'chaos': [",
         pass->raft, pass->network);
     for (size_t i = 0; i < countof(faults); i++)
-        if (pass_supports_action(pass, action_of(faults[i])))
+        if (config_supports_action(pass, action_named_in(faults[i])))
             text_add(&text, "%s{'every': {'exponential': '70s'}, 'do': %s}", i ? ", " : "",
                      faults[i]);
     for (size_t i = 0; i < action_count(); i++) {
-        if (is_listed(action_at(i)) || !pass_supports_action(pass, action_at(i)))
+        if (is_in_fault_list(action_at(i)) || !config_supports_action(pass, action_at(i)))
             continue;
         text_add(&text, ", {'every': {'exponential': '70s'}, 'do': ");
         rig_add_action(&text, action_at(i), "random");
@@ -341,15 +343,15 @@ static void record_command_times(void *state, const struct cluster_state *cluste
     }
 }
 
-static void subscribe(void *context, const struct cluster_state *cluster)
+static void subscribe_to_command_times(void *context, const struct cluster_state *cluster)
 {
     memset(context, 0, sizeof(struct commands));
     cluster_subscribe(cluster, KINDS(RECORD_PROPOSED, RECORD_COMMITTED),
                       (struct subscription){.observe = record_command_times, .state = context});
 }
 
-static void assert_gap_is_short(const struct run *run, uint64_t from_ns, uint64_t to_ns,
-                                uint64_t most_ms)
+static void assert_commit_gap_is_short(const struct run *run, uint64_t from_ns, uint64_t to_ns,
+                                       uint64_t most_ms)
 {
     if (to_ns > from_ns && to_ns - from_ns > most_ms * NS_PER_MS)
         ck_abort_msg("seed %" PRIu64 ": no commit from %" PRIu64 " to %" PRIu64
@@ -364,10 +366,10 @@ static void assert_long_wait_is_an_outage(const struct run *run, uint64_t from_n
     if (to_ns - from_ns <= LONG_WAIT_MS * NS_PER_MS)
         return;
     for (uint32_t i = 0; i < count && episodes[i].begin_ns < to_ns; i++) {
-        assert_gap_is_short(run, from_ns, episodes[i].begin_ns, SLACK_MS);
+        assert_commit_gap_is_short(run, from_ns, episodes[i].begin_ns, SLACK_MS);
         from_ns = episodes[i].end_ns > from_ns ? episodes[i].end_ns : from_ns;
     }
-    assert_gap_is_short(run, from_ns, to_ns, LONG_WAIT_MS);
+    assert_commit_gap_is_short(run, from_ns, to_ns, LONG_WAIT_MS);
 }
 
 static void assert_not_served_during_outage(const struct run *run, const struct commit *commit)
@@ -391,8 +393,9 @@ TEST_EACH(every_long_wait_is_an_outage_and_no_command_completes_within_an_outage
     bool *drawn = allocate(action_count(), sizeof *drawn);
     build_random_scenario(&stage.scenario, &passes[_i]);
     for (uint64_t seed = 1; seed <= seeds; seed++) {
-        run_execute(stage.run, &stage.scenario, seed,
-                    &(struct run_options){.subscribe = subscribe, .context = commands});
+        run_execute(
+            stage.run, &stage.scenario, seed,
+            &(struct run_options){.subscribe = subscribe_to_command_times, .context = commands});
         uint64_t last_ns = 0;
         for (uint64_t i = 0; i < commands->count; i++) {
             assert_not_served_during_outage(stage.run, &commands->commits[i]);
@@ -405,7 +408,7 @@ TEST_EACH(every_long_wait_is_an_outage_and_no_command_completes_within_an_outage
                 drawn[i] |= stage.run->cluster->deeds[deed].action == action_at(i);
     }
     for (size_t i = 0; i < action_count(); i++)
-        ck_assert_msg(drawn[i] || !pass_supports_action(&passes[_i], action_at(i)),
+        ck_assert_msg(drawn[i] || !config_supports_action(&passes[_i], action_at(i)),
                       "no run drew \"%s\"", action_at(i)->name);
     free(drawn);
     free(commands);

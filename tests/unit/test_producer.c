@@ -8,13 +8,13 @@
 /* The observed behaviour of a producer from 10 s on, when the faults begin. Times are in ms; 0
  * means never. */
 struct seen {
-    uint64_t led_ms, given_up_ms;    /* when a new leader began; when a record first expired */
+    uint64_t led_ms, given_up_ms;    /* first new leader; first expiry of a Kafka record */
     uint64_t acked_ms;               /* time of the latest acknowledgement */
     uint64_t stall_ms, stall_end_ms; /* the longest gap between acknowledgements, and its end */
-    uint64_t last_acked;             /* the last record that was acknowledged */
+    uint64_t last_acked;             /* id of the last Kafka record that was acknowledged */
     uint32_t sent[5], refreshes, given_up;
-    uint32_t records, stored; /* records produced; records in the last leader's log */
-    bool disorder;            /* true if the acknowledgements or that log are out of order */
+    uint32_t records, stored; /* Kafka records produced; those in the last leader's log */
+    bool disorder;            /* acknowledgements or the leader's log are out of order */
 };
 
 static void on_acked(struct seen *seen, uint64_t now_ms, uint64_t record)
@@ -28,8 +28,8 @@ static void on_acked(struct seen *seen, uint64_t now_ms, uint64_t record)
     seen->acked_ms = now_ms;
 }
 
-static void observe_record(void *state, const struct cluster_state *cluster,
-                           const struct record *record)
+static void observe_producer_event(void *state, const struct cluster_state *cluster,
+                                   const struct record *record)
 {
     struct seen *seen = state;
     uint64_t now_ms = cluster->now_ns / NS_PER_MS;
@@ -49,10 +49,10 @@ static void observe_record(void *state, const struct cluster_state *cluster,
 }
 
 /* Runs a 50 s scenario and returns what the producer did. n1 leads a partition with replicas on n1
- * to n3, and n4 is the controller. The producer runs on n4 and writes a record every 50 ms from 5 s
- * to 45 s. */
-static struct seen run_seed(const char *transport, const char *produce, const char *timeline,
-                            uint64_t seed)
+ * to n3, and n4 is the controller. The producer runs on n4 and writes a Kafka record every 50 ms
+ * from 5 s to 45 s. */
+static struct seen run_producer_scenario(const char *transport, const char *produce,
+                                         const char *timeline, uint64_t seed)
 {
     struct rig rig = {.world = world_new(&broker_hooks)};
     struct error error;
@@ -71,7 +71,7 @@ static struct seen run_seed(const char *transport, const char *produce, const ch
     struct cluster_state *cluster = &rig.world->state;
     cluster_subscribe(
         cluster, KINDS(RECORD_SENT, RECORD_ACKED, RECORD_PARTITION_LED, RECORD_PRODUCE_GIVEN_UP),
-        (struct subscription){.observe = observe_record, .state = &seen});
+        (struct subscription){.observe = observe_producer_event, .state = &seen});
     rig_run_to(&rig, 49999);
     const struct replica *replica = broker_replica(cluster, partition_leader(cluster, 0), 0);
     for (uint64_t i = 1; i < replica->end; i++)
@@ -87,7 +87,7 @@ static struct seen run_seed(const char *transport, const char *produce, const ch
 static const char *const transports[] = {"messages", "tcp"};
 
 /* Runs seed 1 with the transport that the current TEST_EACH iteration selects. */
-#define RUN(produce, timeline) run_seed(transports[_i], produce, timeline, 1)
+#define RUN(produce, timeline) run_producer_scenario(transports[_i], produce, timeline, 1)
 #define KILL "{'at': '10s', 'do': 'crash', 'node': 'n1'}"
 
 TEST_EACH(each_record_is_stored_once_and_in_order_whatever_is_lost, 0, countof(transports))
@@ -100,17 +100,17 @@ TEST_EACH(each_record_is_stored_once_and_in_order_whatever_is_lost, 0, countof(t
     ck_assert_uint_eq(seen.last_acked, seen.records);
 }
 
-/* By then the producer refreshes its metadata once per second, so the delay is uniform between 0
- * and 1 s. */
+/* By the time a new leader is elected, the producer refreshes its metadata once per second. It
+ * therefore finds that leader 0 to 1 s late, and 0.5 s late on average. */
 TEST_EACH(after_a_crash_the_producer_finds_the_new_leader_about_half_a_second_late, 0,
           countof(transports))
 {
     enum { SEEDS = 20 };
     uint64_t late_ms = 0;
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
-        struct seen seen =
-            run_seed(transports[_i], "",
-                     "{'at': {'uniform': ['10s', '12s']}, 'do': 'crash', 'node': 'n1'}", seed);
+        struct seen seen = run_producer_scenario(
+            transports[_i], "", "{'at': {'uniform': ['10s', '12s']}, 'do': 'crash', 'node': 'n1'}",
+            seed);
         ck_assert_uint_gt(seen.stall_end_ms, seen.led_ms);
         ck_assert_uint_lt(seen.stall_end_ms, seen.led_ms + 2100);
         ck_assert_uint_eq(seen.stored, seen.records);

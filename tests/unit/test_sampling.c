@@ -2,6 +2,8 @@
 #include "sim/base/sampling.h"
 #include "tests/unit/unit.h"
 
+/* Returns the totals of `runs` runs with `count` cases each. In each of the first `with_hits` runs,
+ * `hits` events are counted; in the other runs, none. */
 static struct run_hits make_run_hits(uint64_t runs, uint64_t with_hits, uint64_t hits,
                                      uint64_t count)
 {

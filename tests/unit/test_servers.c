@@ -13,19 +13,19 @@
 #include "sim/live/servers/program.h"
 #include "tests/unit/unit.h"
 
-static void assert_has(const char *text, const char *part)
+static void assert_contains(const char *text, const char *part)
 {
     ck_assert_msg(strstr(text, part), "no \"%s\" in \"%s\"", part, text);
 }
 
-/* ---- finding ---- */
+/* ---- finding a server program ---- */
 
 /* A shell script that stands in for a server program, in its own temporary folder. */
 struct fake {
     char folder[32], path[64];
 };
 
-static struct fake fake_new(const char *name, const char *script)
+static struct fake create_fake_server(const char *name, const char *script)
 {
     struct fake fake = {.folder = "/tmp/raftsim-XXXXXX"};
     ck_assert_ptr_nonnull(mkdtemp(fake.folder));
@@ -37,12 +37,13 @@ static struct fake fake_new(const char *name, const char *script)
     return fake;
 }
 
-static void fake_remove(const struct fake *fake)
+static void remove_fake_server(const struct fake *fake)
 {
     ck_assert(remove(fake->path) == 0 && remove(fake->folder) == 0);
 }
 
-static bool find_at(struct server *server, const char *name, const char *path, struct error *error)
+static bool find_server_at(struct server *server, const char *name, const char *path,
+                           struct error *error)
 {
     char choice[128];
     snprintf(choice, sizeof choice, "%s=%s", name, path);
@@ -61,16 +62,17 @@ TEST(a_server_has_the_preset_of_the_version_that_it_prints)
         {"nomad", "echo 'Nomad v1.11.3+ent'", "1.11.3+ent", "nomad"},
     };
     for (size_t i = 0; i < countof(rows); i++) {
-        struct fake fake = fake_new(rows[i].name, rows[i].script);
+        struct fake fake = create_fake_server(rows[i].name, rows[i].script);
         struct server server;
         struct error error = {""};
-        ck_assert_msg(find_at(&server, rows[i].name, i % 2 ? fake.folder : fake.path, &error), "%s",
-                      error.text);
+        ck_assert_msg(
+            find_server_at(&server, rows[i].name, i % 2 ? fake.folder : fake.path, &error), "%s",
+            error.text);
         ck_assert_str_eq(server.system->name, rows[i].name);
         ck_assert_str_eq(server.path, fake.path);
         ck_assert_str_eq(server.version, rows[i].version);
         ck_assert_str_eq(server.preset, rows[i].preset);
-        fake_remove(&fake);
+        remove_fake_server(&fake);
     }
 }
 
@@ -87,18 +89,18 @@ TEST(a_program_that_is_not_a_known_version_of_the_server_is_refused)
         {"etcd", "echo 'no libc' >&2; echo more; exit 1", "failed with no libc: try running"},
     };
     for (size_t i = 0; i < countof(rows); i++) {
-        struct fake fake = fake_new(rows[i].name, rows[i].script);
+        struct fake fake = create_fake_server(rows[i].name, rows[i].script);
         struct server server;
         struct error error = {""};
-        ck_assert(!find_at(&server, rows[i].name, fake.path, &error));
-        assert_has(error.text, rows[i].why);
-        fake_remove(&fake);
+        ck_assert(!find_server_at(&server, rows[i].name, fake.path, &error));
+        assert_contains(error.text, rows[i].why);
+        remove_fake_server(&fake);
     }
 }
 
 TEST(a_server_without_a_path_is_found_in_path)
 {
-    struct fake fake = fake_new("etcd", "echo 'etcd Version: 3.6.18'");
+    struct fake fake = create_fake_server("etcd", "echo 'etcd Version: 3.6.18'");
     struct server etcd, nomad;
     struct error error = {""};
     char *before = copy_text(getenv("PATH") ? getenv("PATH") : ""), folders[96];
@@ -110,10 +112,10 @@ TEST(a_server_without_a_path_is_found_in_path)
     free(before);
     ck_assert(has_etcd && !has_nomad);
     ck_assert_str_eq(etcd.path, fake.path);
-    assert_has(error.text, "nomad is not in PATH");
-    ck_assert(!find_at(&nomad, "nomad", fake.folder, &error));
-    assert_has(error.text, "give the path to nomad");
-    fake_remove(&fake);
+    assert_contains(error.text, "nomad is not in PATH");
+    ck_assert(!find_server_at(&nomad, "nomad", fake.folder, &error));
+    assert_contains(error.text, "give the path to nomad");
+    remove_fake_server(&fake);
 }
 
 TEST(the_error_for_an_unknown_server_suggests_the_closest_name)
@@ -121,40 +123,40 @@ TEST(the_error_for_an_unknown_server_suggests_the_closest_name)
     struct server server;
     struct error error = {""};
     ck_assert(!server_find(&server, "ectd=/usr/bin/etcd", &error));
-    assert_has(error.text, "unknown server \"ectd\"");
-    assert_has(error.text, "did you mean \"etcd\"?");
+    assert_contains(error.text, "unknown server \"ectd\"");
+    assert_contains(error.text, "did you mean \"etcd\"?");
     for (size_t i = 0; i < system_count(); i++)
-        assert_has(error.text, system_at(i)->name);
+        assert_contains(error.text, system_at(i)->name);
     ck_assert(!server_find(&server, "etcd=", &error));
-    assert_has(error.text, "expected a path after etcd=");
+    assert_contains(error.text, "expected a path after etcd=");
 }
 
 TEST(a_program_that_does_not_finish_is_killed)
 {
-    struct fake fake = fake_new("endless", "while :; do echo more; done");
+    struct fake fake = create_fake_server("endless", "while :; do echo more; done");
     struct text output = {0};
     struct error error = {""};
     ck_assert(!program_output((char *[]){fake.path, NULL}, 50 * NS_PER_MS, &output, &error));
-    assert_has(error.text, "did not finish within 50 ms");
+    assert_contains(error.text, "did not finish within 50 ms");
     ck_assert_uint_le(output.count, 65536);
     text_close(&output);
-    fake_remove(&fake);
+    remove_fake_server(&fake);
 }
 
 TEST(a_child_that_keeps_the_output_open_does_not_hold_up_the_result)
 {
-    struct fake fake = fake_new("wrapper", "sleep 600 & echo done");
+    struct fake fake = create_fake_server("wrapper", "sleep 600 & echo done");
     struct text output = {0};
     struct error error = {""};
     ck_assert(program_output((char *[]){fake.path, NULL}, 500 * NS_PER_S, &output, &error));
     ck_assert_str_eq(text_of(&output), "done\n");
     text_close(&output);
-    fake_remove(&fake);
+    remove_fake_server(&fake);
 }
 
 /* ---- settings ---- */
 
-/* A deployment of three servers, and the records parsed from their log lines. */
+/* A deployment of three servers, and the trace events parsed from their log lines. */
 struct run {
     struct server server;
     struct scenario scenario;
@@ -163,7 +165,7 @@ struct run {
     struct text records;
 };
 
-static void describe_record(void *records, struct record record)
+static void append_event_text(void *records, struct record record)
 {
     text_add(records, "n%" PRIu32 " %s", record.node,
              record.kind == RECORD_DELIVERED ? raft_message_name(record.message)
@@ -204,7 +206,7 @@ static struct run *new_run(const char *preset, const char *cluster, const char *
     run->deployment = (struct deployment){.server = &run->server,
                                           .scenario = &run->scenario,
                                           .state = allocate(1, run->server.system->state_size),
-                                          .emit = describe_record,
+                                          .emit = append_event_text,
                                           .context = &run->records};
     return run;
 }
@@ -297,7 +299,7 @@ TEST(a_server_refuses_late_starts_and_oversized_commands)
                      "clients");
 }
 
-static struct node_options options_with(const struct field *field, uint64_t value)
+static struct node_options options_with_one_value_set(const struct field *field, uint64_t value)
 {
     struct node_options options = {.burst = false};
     struct option_change change = {.field = field, .bits = value, .high = value};
@@ -305,12 +307,14 @@ static struct node_options options_with(const struct field *field, uint64_t valu
     return options;
 }
 
-/* A new option must either be compared by first_differing_option() or be listed in `idle` below. */
+/* A new option must either be compared by first_differing_option() or, if it does not affect live
+ * runs, be listed in `idle` below. */
 TEST(every_option_that_matters_to_a_live_run_is_compared)
 {
     const char *idle = "tick_phase timer_clock min_voters rejoin restore_blocks";
     for (size_t i = 0; i < option_count(); i++) {
-        struct node_options a = options_with(option_at(i), 0), b = options_with(option_at(i), 1);
+        struct node_options a = options_with_one_value_set(option_at(i), 0),
+                            b = options_with_one_value_set(option_at(i), 1);
         char name[64], list[256];
         snprintf(name, sizeof name, " %s ", option_at(i)->name);
         snprintf(list, sizeof list, " %s ", idle);
@@ -318,11 +322,12 @@ TEST(every_option_that_matters_to_a_live_run_is_compared)
     }
 }
 
-/* ---- starting ---- */
+/* ---- starting a server ---- */
 
 enum { NO_LAB = 77 };
 
-/* Starts node 2 in a lab, and copies what it prints to `output`. Returns an exit status. */
+/* Starts node 2 in a private test network, and copies what it prints to `output`. Returns an exit
+ * status. */
 static int start_member_and_copy_output(struct run *run, int output)
 {
     struct error error = {""};
@@ -340,9 +345,10 @@ static int start_member_and_copy_output(struct run *run, int output)
 
 /* Starts `script` in place of the server, and checks that it prints each of `parts`. Frees the
  * run. */
-static void assert_start(struct run *run, const char *script, const char *const *parts)
+static void assert_server_start_prints(struct run *run, const char *script,
+                                       const char *const *parts)
 {
-    struct fake fake = fake_new("server", script);
+    struct fake fake = create_fake_server("server", script);
     snprintf(run->server.path, sizeof run->server.path, "%s", fake.path);
     FILE *file = tmpfile();
     ck_assert_ptr_nonnull(file);
@@ -357,15 +363,15 @@ static void assert_start(struct run *run, const char *script, const char *const 
         fprintf(stderr, "SKIPPED the start of %s: %s\n", run->server.system->name, printed);
     else
         for (; *parts; parts++)
-            assert_has(printed, *parts);
+            assert_contains(printed, *parts);
     fclose(file);
-    fake_remove(&fake);
+    remove_fake_server(&fake);
     run_free(run);
 }
 
 TEST(etcd_starts_with_the_timers_of_its_node)
 {
-    assert_start(
+    assert_server_start_prints(
         new_three_node_run("etcd-3.6", "'preset': 'kubespray', 'pre_vote': false"), "echo \"$@\"",
         (const char *[]){"--name=n2 ", "--heartbeat-interval=250 ", "--election-timeout=5000 ",
                          "--pre-vote=false ", "--initial-election-tick-advance=true",
@@ -375,24 +381,24 @@ TEST(etcd_starts_with_the_timers_of_its_node)
 
 TEST(nomad_starts_with_the_multiplier_of_its_node_and_a_fixed_id)
 {
-    assert_start(new_three_node_run("nomad", NOMAD_TIMES_3 ", 'heartbeat': '225ms'"),
-                 "cat \"${2#*=}\" \"${3#*=}/server/node-id\"",
-                 (const char *[]){"raft_multiplier = 3\n", "bootstrap_expect = 3\n",
-                                  "retry_join = [\"10.77.0.1\", \"10.77.0.3\", ]",
-                                  "00000000-0000-4000-8000-000000000002", NULL});
+    assert_server_start_prints(new_three_node_run("nomad", NOMAD_TIMES_3 ", 'heartbeat': '225ms'"),
+                               "cat \"${2#*=}\" \"${3#*=}/server/node-id\"",
+                               (const char *[]){"raft_multiplier = 3\n", "bootstrap_expect = 3\n",
+                                                "retry_join = [\"10.77.0.1\", \"10.77.0.3\", ]",
+                                                "00000000-0000-4000-8000-000000000002", NULL});
 }
 
-/* ---- lines ---- */
+/* ---- parsing log lines ---- */
 
 struct line {
     uint32_t id;
     const char *text, *records;
 };
 
-/* Parses each line, with the prefix `before` and the suffix `after`, and checks the records that it
- * produces. */
-static void assert_lines(struct run *run, const char *before, const char *after,
-                         const struct line *lines)
+/* Parses each line, with the prefix `before` and the suffix `after`, and checks the trace events
+ * that it produces. */
+static void assert_log_lines_yield_events(struct run *run, const char *before, const char *after,
+                                          const struct line *lines)
 {
     for (const struct line *line = lines; line->id; line++) {
         char whole[512];
@@ -412,7 +418,7 @@ static void assert_lines(struct run *run, const char *before, const char *after,
 #define VOTER(id, vote) id " [logterm: 4, index: 9, vote: " vote "] "
 #define AS_LONG " [logterm: 4, index: 9] at term "
 
-static void assert_etcd_lines(const struct line *lines)
+static void assert_etcd_log_yields(const struct line *lines)
 {
     static const struct line starts[] = {
         {1, E1 " became follower at term 4", ""},
@@ -423,14 +429,14 @@ static void assert_etcd_lines(const struct line *lines)
     };
     const char *before = "{\"level\":\"info\",\"ts\":\"2026-12-25T18:29:11.858Z\",\"msg\":\"";
     struct run *run = new_three_node_run("etcd-3.6", "'preset': 'etcd-3.6'");
-    assert_lines(run, before, "\"}", starts);
-    assert_lines(run, before, "\"}", lines);
+    assert_log_lines_yield_events(run, before, "\"}", starts);
+    assert_log_lines_yield_events(run, before, "\"}", lines);
     run_free(run);
 }
 
 TEST(an_election_and_a_transfer_are_parsed_from_etcd_logs)
 {
-    assert_etcd_lines((const struct line[]){
+    assert_etcd_log_yields((const struct line[]){
         {1, E1 " became pre-candidate at term 4", "n1 became_precandidate 4; "},
         {1, "raft.node: " E1 " lost leader " E2 " at term 4", "n1 follows 4; "},
         {1, E1 " received MsgPreVoteResp from " E1 " at term 4", ""},
@@ -458,10 +464,10 @@ TEST(an_election_and_a_transfer_are_parsed_from_etcd_logs)
 #define REMOVED(name) "{\"msg\":\"removed member\",\"removed-remote-peer-id\":\"" #name "\"}"
 #define SWITCHED(lists) "a1 switched to configuration voters=" lists
 
-/* The raft library prints ids in decimal: a1 is 161, and b3 is 179. */
+/* The raft library prints ids in decimal, but etcd prints them in hex: 161 is a1, and 179 is b3. */
 TEST(an_etcd_membership_change_counts_once_even_if_several_nodes_log_it)
 {
-    assert_etcd_lines((const struct line[]){
+    assert_etcd_log_yields((const struct line[]){
         {1, SWITCHED("(161)"), ""},
         {1, ADDED(a1, 1), ""},
         {1, ADDED(a3, 3), ""},
@@ -481,7 +487,7 @@ TEST(an_etcd_membership_change_counts_once_even_if_several_nodes_log_it)
 
 TEST(a_vote_rejection_in_etcd_logs_has_its_reason_and_the_term_of_the_campaign)
 {
-    assert_etcd_lines((const struct line[]){
+    assert_etcd_log_yields((const struct line[]){
         {2, VOTER(E2, E2) "ignored MsgPreVote from " E1 AS_LONG "4: lease is not expired", ""},
         {1, E1 " became pre-candidate at term 4", "n1 became_precandidate 4; "},
         {2, VOTER(E2, E2) "ignored MsgPreVote from " E1 AS_LONG "4: lease is not expired",
@@ -510,7 +516,7 @@ TEST(a_vote_rejection_in_etcd_logs_has_its_reason_and_the_term_of_the_campaign)
     "entering candidate state: node=\"Node at " AT(n) " [Candidate]\" term=" #term
 #define FOLLOWER(n) "entering follower state: follower=\"Node at " AT(n) " [Follower]\" "
 
-static void assert_nomad_lines(const char *preset, const struct line *lines)
+static void assert_nomad_log_yields(const char *preset, const struct line *lines)
 {
     static const struct line starts[] = {
         {1, "initial configuration: index=0 servers=[]", "n1 started; "},
@@ -520,8 +526,8 @@ static void assert_nomad_lines(const char *preset, const struct line *lines)
     };
     const char *before = "    2026-12-25T18:29:12.648Z [INFO]  nomad.raft: ";
     struct run *run = new_three_node_run(preset, "'preset': 'nomad'");
-    assert_lines(run, before, "", starts);
-    assert_lines(run, before, "", lines);
+    assert_log_lines_yield_events(run, before, "", starts);
+    assert_log_lines_yield_events(run, before, "", lines);
     run_free(run);
 }
 
@@ -544,7 +550,7 @@ TEST(the_log_of_a_nomad_candidate_also_yields_records_for_its_voters)
         {1, "pipelining replication: peer=" PEER(3), "n3 follows n1 3; "},
         {2, FOLLOWER(2) "leader-address=" AT(1) " leader-id=" ID(1),
          "n2 became_follower; n2 follows n1 3; "},
-        {2, CAMPAIGN(2, 3), ""}, /* ignored: logged before the leader's line, but read after it */
+        {2, CAMPAIGN(2, 3), ""}, /* ignored: this line is older than n1's win */
         {2, CAMPAIGN(2, 4), "n2 became_precandidate 3; "},
         {2, CAMPAIGN(2, 3), "n2 became_precandidate 2; "}, /* n2's own log shows a lower term */
         {2, CAMPAIGN(2, 4), "n2 became_precandidate 3; "},
@@ -556,12 +562,13 @@ TEST(the_log_of_a_nomad_candidate_also_yields_records_for_its_voters)
          "n2 became_follower 7; n2 follows 7; "},
         {0, NULL, NULL},
     };
-    assert_nomad_lines("nomad", lines);
+    assert_nomad_log_yields("nomad", lines);
 }
 
-static void assert_vault_lines(struct run *run, const struct line *lines)
+static void assert_vault_log_yields(struct run *run, const struct line *lines)
 {
-    assert_lines(run, "2026-12-26T16:08:12.700Z [INFO]  storage.raft: ", "", lines);
+    assert_log_lines_yield_events(run, "2026-12-26T16:08:12.700Z [INFO]  storage.raft: ", "",
+                                  lines);
 }
 
 #define UNSEALED(n)                                                                                \
@@ -584,7 +591,8 @@ static void assert_vault_lines(struct run *run, const struct line *lines)
 TEST(vault_has_warmed_up_once_all_servers_are_voters_with_their_normal_timeouts)
 {
     struct run *run = new_three_node_run("vault", VAULT_TIMES_1);
-    assert_vault_lines(run, (const struct line[]){{1, "initial configuration: index=1 servers=[]",
+    assert_vault_log_yields(run,
+                            (const struct line[]){{1, "initial configuration: index=1 servers=[]",
                                                    ""}, /* from a temporary Raft during init */
                                                   {1, "election won: term=2 tally=1", ""},
                                                   UNSEALED(1),
@@ -595,10 +603,10 @@ TEST(vault_has_warmed_up_once_all_servers_are_voters_with_their_normal_timeouts)
                                                   MEMBERS("Voter"),
                                                   {0, NULL, NULL}});
     ck_assert(!system_vault.is_warm(&run->deployment));
-    assert_vault_lines(run,
-                       (const struct line[]){SETTLED(3), MEMBERS("Nonvoter"), {0, NULL, NULL}});
+    assert_vault_log_yields(
+        run, (const struct line[]){SETTLED(3), MEMBERS("Nonvoter"), {0, NULL, NULL}});
     ck_assert(!system_vault.is_warm(&run->deployment));
-    assert_vault_lines(run, (const struct line[]){MEMBERS("Voter"), {0, NULL, NULL}});
+    assert_vault_log_yields(run, (const struct line[]){MEMBERS("Voter"), {0, NULL, NULL}});
     ck_assert(system_vault.is_warm(&run->deployment));
     run_free(run);
 }
@@ -606,17 +614,18 @@ TEST(vault_has_warmed_up_once_all_servers_are_voters_with_their_normal_timeouts)
 TEST(the_target_of_a_vault_transfer_is_the_follower_that_campaigns_before_its_timeout)
 {
     struct run *run = new_three_node_run("vault", VAULT_TIMES_1);
-    assert_vault_lines(run, (const struct line[]){
-                                UNSEALED(1),
-                                UNSEALED(2),
-                                UNSEALED(3),
-                                {1, "election won: term=3 tally=2", "n1 became_leader 3; "},
-                                {1, "starting leadership transfer: id=<nil> address=<nil>", ""},
-                                {3, "heartbeat timeout reached, starting election", "n3 follows; "},
-                                {3, CAMPAIGN(3, 4), "n3 became_precandidate 3; "},
-                                {2, CAMPAIGN(2, 4),
-                                 "n1 transferring n2; n2 timeout_now n1; n2 became_candidate 4; "},
-                                {0, NULL, NULL}});
+    assert_vault_log_yields(
+        run,
+        (const struct line[]){
+            UNSEALED(1),
+            UNSEALED(2),
+            UNSEALED(3),
+            {1, "election won: term=3 tally=2", "n1 became_leader 3; "},
+            {1, "starting leadership transfer: id=<nil> address=<nil>", ""},
+            {3, "heartbeat timeout reached, starting election", "n3 follows; "},
+            {3, CAMPAIGN(3, 4), "n3 became_precandidate 3; "},
+            {2, CAMPAIGN(2, 4), "n1 transferring n2; n2 timeout_now n1; n2 became_candidate 4; "},
+            {0, NULL, NULL}});
     run_free(run);
 }
 
@@ -635,7 +644,7 @@ TEST(a_failed_vote_request_in_nomad_is_not_recorded_as_a_rejection)
         {1, "pre-vote denied: from=" ID(2) " term=3 tally=1", "n1 prevote_reply n2 3 no; "},
         {0, NULL, NULL},
     };
-    assert_nomad_lines("nomad", lines);
+    assert_nomad_log_yields("nomad", lines);
 }
 
 TEST(a_nomad_split_vote_is_recorded_only_if_the_rejected_candidate_is_unambiguous)
@@ -649,5 +658,5 @@ TEST(a_nomad_split_vote_is_recorded_only_if_the_rejected_candidate_is_unambiguou
         {2, "duplicate requestVote for same term: term=3", ""},
         {0, NULL, NULL},
     };
-    assert_nomad_lines("nomad-1.8", lines);
+    assert_nomad_log_yields("nomad-1.8", lines);
 }

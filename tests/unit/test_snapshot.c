@@ -12,8 +12,8 @@
 #define TRANSFERS (KINDS(RECORD_SNAPSHOT_SENT, RECORD_SNAPSHOT_FAILED, RECORD_SNAPSHOT_RESTORED))
 
 /* Opens a scenario in which n1 leads from 1 s on, and commits entries 2 to 5 while n3 is down from
- * 2 to 4 s. Each string argument is appended to that part of the scenario, and must be empty or
- * begin with a comma. */
+ * 2 to 4 s. Each string argument is extra JSON for the scenario section of the same name, and must
+ * be empty or begin with a comma. */
 static void open_with_lagging_follower(struct rig *rig, const char *snapshot, const char *network,
                                        const char *timeline)
 {
@@ -57,7 +57,8 @@ TEST_EACH(a_follower_that_needs_compacted_entries_gets_a_snapshot_at_the_expecte
     rig_close(&rig);
 }
 
-/* An ordinary RPC times out after 5 or 10 s, but sending the snapshot takes 12 s. */
+/* An ordinary RPC times out after 5 or 10 s, but a snapshot that takes 12 s to send must still
+ * arrive. */
 TEST_EACH(over_tcp_a_snapshot_may_take_longer_than_the_rpc_timeout, 0, 2)
 {
     static const char *const networks[] = {

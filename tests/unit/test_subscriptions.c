@@ -1,4 +1,4 @@
-/* Tests the stream of records with more observers and more broken rules than a usual run has. */
+/* Tests the stream of trace events with unusually many observers and safety violations. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -24,8 +24,8 @@ static void record_observer_call(void *state, const struct cluster_state *cluste
     listener->seen->order[listener->seen->count++] = listener->number;
 }
 
-/* Emits the record, and checks that exactly the observers first, first + step, ... below end
- * receive it, in that order. `first_step_end` holds these three numbers. */
+/* Emits a trace event, and checks which observers receive it, and in which order. `first_step_end`
+ * gives their numbers as a range: {1, 2, 6} means observers 1, 3 and 5. */
 static void expect_observers_called(const struct cluster_state *cluster, struct calls_seen *seen,
                                     struct record record, const uint32_t first_step_end[3])
 {
@@ -37,7 +37,8 @@ static void expect_observers_called(const struct cluster_state *cluster, struct 
     assert_quietly(seen->count == count);
 }
 
-/* The same stream is reused for every number of observers, as it is for the runs of a sweep. */
+/* The same stream is reused for every number of observers, just as a sweep reuses one stream for
+ * all its runs. */
 TEST(any_number_of_observers_get_their_own_records_in_the_order_of_subscription)
 {
     struct stream *stream = allocate(1, sizeof *stream);

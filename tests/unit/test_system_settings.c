@@ -9,7 +9,7 @@
 #include "sim/scenario/system_settings.h"
 #include "tests/unit/unit.h"
 
-static struct raft_options options_of(const char *preset)
+static struct raft_options raft_options_of_preset(const char *preset)
 {
     return preset_options(preset_find(preset)).raft;
 }
@@ -56,14 +56,14 @@ TEST(timers_have_the_names_that_a_system_gives_them)
 }
 
 /* Each row changes the options of a preset. `names` holds the settings that make this change in the
- * real system, or NULL if its users cannot make it. */
+ * real system, or NULL if the system has no such setting. */
 static const struct {
     const char *preset, *names;
     uint64_t times, of; /* scales the election timeout by times / of; 0 leaves it unchanged */
     bool check_quorum, pre_vote;
 } changes[] = {
     {"etcd-3.5", "election-timeout = 2000 ms", 2, 1, true, true},
-    {"etcd-3.5", "election-timeout = 50000 ms", 100, 1, true, true}, /* etcd's maximum */
+    {"etcd-3.5", "election-timeout = 50000 ms", 100, 1, true, true}, /* capped by etcd */
     {"pd", "tick-interval = 250 ms, election-interval = 1500 ms", 1, 2, true, true}, /* 6 ticks */
     {"tikv", "raft-election-timeout-ticks = 5, raft-store-max-leader-lease = 4000 ms", 1, 2, true,
      true},
@@ -86,7 +86,7 @@ static const struct {
     {"hashicorp", "PreVoteDisabled = true", 0, 0, false, false},
     {"hashicorp", NULL, 0, 0, true, true},
     {"consul", "raft_multiplier = 10", 2, 1, false, true},
-    {"consul", "raft_multiplier = 2", 1, 2, false, true}, /* 2.5 is not an integer */
+    {"consul", "raft_multiplier = 2", 1, 2, false, true}, /* 2.5 is rounded down */
     {"consul", NULL, 0, 0, false, false},
     {"kudu", "leader_failure_max_missed_heartbeat_periods = 6", 2, 1, false, true},
     {"nats", NULL, 0, 0, true, false},
@@ -97,7 +97,7 @@ static const struct {
 TEST(a_change_is_offered_only_if_the_system_has_a_setting_for_it)
 {
     for (size_t i = 0; i < countof(changes); i++) {
-        struct raft_options from = options_of(changes[i].preset), to = from;
+        struct raft_options from = raft_options_of_preset(changes[i].preset), to = from;
         struct text names = {0};
         to.check_quorum = changes[i].check_quorum;
         to.pre_vote = changes[i].pre_vote;
@@ -114,7 +114,7 @@ TEST(a_change_is_offered_only_if_the_system_has_a_setting_for_it)
 
 TEST(changing_back_to_a_presets_default_is_always_possible)
 {
-    struct raft_options was = options_of("consul"), older = was;
+    struct raft_options was = raft_options_of_preset("consul"), older = was;
     older.pre_vote = false;
     ck_assert(system_can_set("consul", &older, &was));
     ck_assert(!system_can_set("consul", &was, &older));
@@ -122,16 +122,16 @@ TEST(changing_back_to_a_presets_default_is_always_possible)
 
 TEST(a_setting_is_not_advised_for_a_version_on_which_it_was_not_verified)
 {
-    struct raft_options from = options_of("cockroachdb-22.2"), to = from;
+    struct raft_options from = raft_options_of_preset("cockroachdb-22.2"), to = from;
     to.tick_ns /= 2;
     ck_assert(!system_can_set("cockroachdb-22.2", &from, &to));
-    from = to = options_of("cockroachdb-23.1");
+    from = to = raft_options_of_preset("cockroachdb-23.1");
     to.tick_ns /= 2;
     ck_assert(system_can_set("cockroachdb-23.1", &from, &to));
 }
 
-/* Applies the settings in `words` to a preset. They have the form "name=value, name=value", or
- * "name = 5 ms" as in raftsim's advice. Returns false if the system refuses them. */
+/* Applies a real system's settings to its preset. `words` has the form "name=value, name=value", or
+ * "name = 5 ms" as raftsim prints it. Returns false if the system refuses them. */
 static bool apply_settings(const char *preset, const char *words, struct system_setup *setup,
                            struct error *error)
 {
@@ -275,7 +275,7 @@ TEST(applying_the_advised_settings_gives_the_advised_timers)
     uint32_t tried = 0;
     for (size_t i = 0; i < preset_count() * countof(sixteenths); i++) {
         const char *preset = preset_at(i / countof(sixteenths))->name;
-        struct raft_options from = options_of(preset), to = from;
+        struct raft_options from = raft_options_of_preset(preset), to = from;
         if (system_allows_any_option(preset) ||
             !system_scale_elections(preset, &to, sixteenths[i % countof(sixteenths)], 16) ||
             to.heartbeat >= to.election_min || !system_can_set(preset, &from, &to))

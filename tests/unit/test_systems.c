@@ -10,7 +10,8 @@
 
 #define FIRST(first, ...) first
 
-/* Lists the systems that each row applies to. They are the first argument of every kind of row. */
+/* Collects the system names from every table row in sim/scenario/systems. Each row is a macro call
+ * whose first argument lists the systems that it applies to. */
 static const struct {
     const char *systems, *file;
     int line;
@@ -40,8 +41,8 @@ static const struct system_logs logs[] = {
 #include "sim/scenario/systems/systems.def"
 };
 
-/* Returns true if `name` is a preset and not an alias. An alias may refer to another preset in the
- * next version. */
+/* Returns true if `name` is a preset and not an alias. The tables must not use aliases, because a
+ * later raftsim may point an alias at another preset. */
 static bool is_preset(const char *name)
 {
     return name && preset_find(name) && strcmp(preset_find(name)->name, name) == 0;

@@ -13,7 +13,7 @@
 struct pair {
     struct tcp ends[2];
     uint64_t now_ns;
-    uint64_t loss_percent[2]; /* by sending end: the share of its packets that is lost */
+    uint64_t loss_percent[2]; /* packet loss in percent, indexed by the sending end */
     uint64_t seed, draws;
     struct text sent_ms; /* the times at which end 0 sent a packet */
 };
@@ -51,7 +51,7 @@ static bool transmit_next_packet(struct pair *pair, int from)
     return true;
 }
 
-static void run_to(struct pair *pair, uint64_t ms)
+static void run_until_ms(struct pair *pair, uint64_t ms)
 {
     while (pair->now_ns < ms * NS_PER_MS) {
         if (transmit_next_packet(pair, 1) || transmit_next_packet(pair, 0))
@@ -69,7 +69,7 @@ TEST(bytes_written_during_the_handshake_arrive_after_it)
     tcp_dial(&pair.ends[0], 0);
     tcp_listen(&pair.ends[1]);
     tcp_write(&pair.ends[0], 5000);
-    run_to(&pair, 1);
+    run_until_ms(&pair, 1);
     ck_assert_uint_eq(pair.ends[1].received, 5000);
     ck_assert_uint_eq(tcp_deadline_ns(&pair.ends[0]), NS_MAX);
     close_pair(&pair);
@@ -79,7 +79,7 @@ TEST(a_dial_repeats_each_second_then_backs_off_and_gives_up)
 {
     struct pair pair = {.loss_percent = {100}};
     tcp_dial(&pair.ends[0], 0);
-    run_to(&pair, 136000);
+    run_until_ms(&pair, 136000);
     ck_assert_str_eq(text_of(&pair.sent_ms),
                      "0 1024 2048 3072 4096 5120 7136 11264 19456 35584 69632 ");
     ck_assert_int_eq(pair.ends[0].state, TCP_CLOSED);
@@ -92,11 +92,11 @@ TEST_EACH(the_timeout_doubles_whether_the_packet_or_its_acknowledgement_is_lost,
     struct pair pair = established_pair();
     pair.loss_percent[_i] = 100;
     tcp_write(&pair.ends[0], 64);
-    run_to(&pair, 7000);
+    run_until_ms(&pair, 7000);
     ck_assert_str_eq(text_of(&pair.sent_ms), "0 208 416 832 1664 3328 6656 ");
-    run_to(&pair, 900000);
+    run_until_ms(&pair, 900000);
     ck_assert_int_eq(pair.ends[0].state, TCP_OPEN);
-    run_to(&pair, 990000);
+    run_until_ms(&pair, 990000);
     ck_assert_int_eq(pair.ends[0].state, TCP_CLOSED);
     close_pair(&pair);
 }
@@ -107,13 +107,13 @@ TEST(without_acknowledgements_no_new_data_is_sent_after_the_first_timeout)
     pair.loss_percent[1] = 100;
     for (uint64_t ms = 100; ms <= 2000; ms += 100) {
         tcp_write(&pair.ends[0], 1);
-        run_to(&pair, ms);
+        run_until_ms(&pair, ms);
     }
     ck_assert_uint_eq(pair.ends[1].received, 3);
     pair.loss_percent[1] = 0;
-    run_to(&pair, 3000);
+    run_until_ms(&pair, 3000);
     ck_assert_uint_eq(pair.ends[1].received, 3);
-    run_to(&pair, 3200);
+    run_until_ms(&pair, 3200);
     ck_assert_uint_eq(pair.ends[1].received, 20);
     close_pair(&pair);
 }
@@ -123,12 +123,12 @@ TEST(a_lost_packet_blocks_the_next_and_is_resent_when_the_next_is_acknowledged)
     struct pair pair = established_pair();
     pair.loss_percent[0] = 100;
     tcp_write(&pair.ends[0], 10);
-    run_to(&pair, 50);
+    run_until_ms(&pair, 50);
     pair.loss_percent[0] = 0;
     tcp_write(&pair.ends[0], 10);
     ck_assert(transmit_next_packet(&pair, 0));
     ck_assert_uint_eq(pair.ends[1].received, 0);
-    run_to(&pair, 51);
+    run_until_ms(&pair, 51);
     ck_assert_uint_eq(pair.ends[1].received, 20);
     close_pair(&pair);
 }
@@ -138,11 +138,11 @@ TEST(an_end_that_replies_delays_its_acknowledgements)
     struct pair pair = established_pair();
     for (uint64_t turn = 0; turn < 3; turn++) {
         tcp_write(&pair.ends[turn % 2], 10);
-        run_to(&pair, turn + 1);
+        run_until_ms(&pair, turn + 1);
     }
-    run_to(&pair, 41);
+    run_until_ms(&pair, 41);
     ck_assert_uint_eq(pair.ends[0].acked, 10);
-    run_to(&pair, 45);
+    run_until_ms(&pair, 45);
     ck_assert_uint_eq(pair.ends[0].acked, 20);
     close_pair(&pair);
 }
@@ -165,7 +165,7 @@ TEST(every_byte_arrives_once_however_packets_are_lost_repeated_and_reordered)
             tcp_receive(receiver, pair.now_ns, &wire[from][random_below(&pair, 8)]);
             in_order &= sender->acked <= receiver->received && receiver->received <= sender->sent;
         }
-        run_to(&pair, 300000);
+        run_until_ms(&pair, 300000);
         ck_assert(in_order);
         for (int from = 0; from < 2; from++) {
             ck_assert_uint_eq(pair.ends[!from].received, pair.ends[from].written);
@@ -177,7 +177,7 @@ TEST(every_byte_arrives_once_however_packets_are_lost_repeated_and_reordered)
 
 /* Returns the percentage of messages that take longer than `late_ms` to arrive. Like
  * scripts/measure/measure-tcp, it sends 200 messages per connection, one every 100 ms. */
-static double late_percent(uint64_t loss_percent, uint64_t late_ms)
+static double percent_of_late_messages(uint64_t loss_percent, uint64_t late_ms)
 {
     enum { CONNECTIONS = 300, MESSAGES = 200 };
     uint64_t late = 0;
@@ -186,7 +186,7 @@ static double late_percent(uint64_t loss_percent, uint64_t late_ms)
         pair.seed = seed;
         pair.loss_percent[0] = pair.loss_percent[1] = loss_percent;
         for (uint64_t ms = 0, due = 0; due < MESSAGES; ms += 50) {
-            run_to(&pair, ms);
+            run_until_ms(&pair, ms);
             if (ms == due * 100 + late_ms)
                 late += pair.ends[1].received < ++due * 64;
             if (ms % 100 == 0 && ms / 100 < MESSAGES)
@@ -205,7 +205,8 @@ TEST(message_delays_under_loss_match_measurements_of_linux_tcp)
     for (char *at = strchr(table, '\n'); at[1]; rows++) {
         uint64_t loss = strtoull(at + 1, &at, 10), late_ms = strtoull(at + 1, &at, 10);
         double real = strtod(at + 1, &at);
-        ck_assert_double_eq_tol(late_percent(loss, late_ms), real, loss <= 10 ? 1.5 : 7);
+        ck_assert_double_eq_tol(percent_of_late_messages(loss, late_ms), real,
+                                loss <= 10 ? 1.5 : 7);
     }
     ck_assert_uint_eq(rows, 20);
     free(table);

@@ -19,8 +19,8 @@ struct seen {
     uint64_t failed_ms;                               /* when a client's call first failed */
 };
 
-static void observe_record(void *state, const struct cluster_state *cluster,
-                           const struct record *record)
+static void observe_traffic_event(void *state, const struct cluster_state *cluster,
+                                  const struct record *record)
 {
     struct seen *seen = state;
     uint64_t ms = cluster->now_ns / NS_PER_MS;
@@ -64,7 +64,7 @@ static struct seen run_with_clients(const char *network, const char *timeline, c
     ck_assert_msg(quoted_read(text_of(&text), &scenario, &error), "%s", error.text);
     world_open(world, &scenario, 1);
     cluster_subscribe(&world->state, record_all_kinds,
-                      (struct subscription){.observe = observe_record, .state = &seen});
+                      (struct subscription){.observe = observe_traffic_event, .state = &seen});
     world_begin(world);
     while (world_step(world) == RUN_GOES_ON)
         continue;
@@ -79,7 +79,7 @@ static struct seen run_without_clients(const char *network, const char *timeline
     return run_with_clients(network, timeline, "");
 }
 
-static void assert_near(uint64_t ms, uint64_t wanted_ms)
+static void assert_within_150_ms(uint64_t ms, uint64_t wanted_ms)
 {
     ck_assert_double_eq_tol((double)ms, (double)wanted_ms, 150);
 }
@@ -95,8 +95,9 @@ TEST(lost_repeated_and_reordered_packets_leave_messages_whole_and_in_order)
     ck_assert_uint_eq(seen.lost + seen.disordered, 0);
 }
 
-/* A route without faults ("calm") skips the simulation of single packets. The `delay` in the second
- * iteration disables this shortcut, and the result must be the same. */
+/* On a route without faults, the simulator saves time by not simulating single packets. The `delay`
+ * fault in the second iteration disables this shortcut. Both iterations must delay about as many
+ * messages. */
 TEST_EACH(rare_loss_delays_as_many_messages_with_and_without_per_packet_simulation, 0, 2)
 {
     const char *timelines[] = {"{'at': '2s', 'do': 'heal'}",
@@ -110,7 +111,7 @@ TEST_EACH(rare_loss_delays_as_many_messages_with_and_without_per_packet_simulati
 TEST(a_cut_delays_messages_until_the_next_retransmission)
 {
     struct seen seen = run_without_clients(LIKE("plain"), CUT("'for': '4s'"));
-    assert_near(seen.silence_ms, 6490);
+    assert_within_150_ms(seen.silence_ms, 6490);
     ck_assert_uint_eq(seen.lost, 0);
     ck_assert_uint_eq(seen.stall.detail, STALL_PACKET);
     ck_assert_uint_eq(seen.stall.index, 5);
@@ -120,14 +121,14 @@ TEST(cutting_the_return_path_also_stops_messages)
 {
     struct seen seen = run_without_clients(
         LIKE("plain"), "{'at': '2s', 'do': 'cut', 'from': 'n2', 'to': 'n1', 'for': '4s'}");
-    assert_near(seen.silence_ms, 6290);
+    assert_within_150_ms(seen.silence_ms, 6290);
     ck_assert_uint_eq(seen.stall.detail, STALL_ACK);
 }
 
 TEST(messages_resume_at_once_after_a_cut_that_resets_connections)
 {
     struct seen seen = run_without_clients(LIKE("plain"), CUT("'for': '4s', 'reset': true"));
-    assert_near(seen.silence_ms, 4050);
+    assert_within_150_ms(seen.silence_ms, 4050);
     ck_assert_uint_eq(seen.disconnect.detail, DISCONNECT_RESET);
 }
 
@@ -145,7 +146,7 @@ static const struct {
 TEST_EACH(the_dialer_closes_a_stalled_connection_and_its_queue_is_lost, 0, countof(timeouts))
 {
     struct seen seen = run_without_clients(timeouts[_i].network, CUT("'for': '15s'"));
-    assert_near(seen.disconnect.at_ns / NS_PER_MS, 2000 + timeouts[_i].after_ms);
+    assert_within_150_ms(seen.disconnect.at_ns / NS_PER_MS, 2000 + timeouts[_i].after_ms);
     ck_assert_uint_eq(seen.disconnect.node, timeouts[_i].dialer);
     ck_assert_uint_eq(seen.disconnect.detail, DISCONNECT_TIMEOUT);
     ck_assert_uint_gt(seen.lost, 15);
@@ -155,8 +156,8 @@ TEST_EACH(the_dialer_closes_a_stalled_connection_and_its_queue_is_lost, 0, count
 TEST(etcd_without_its_read_timeout_waits_for_the_next_retransmission)
 {
     ck_assert_uint_lt(run_without_clients(LIKE("etcd"), CUT("'for': '14s'")).silence_ms, 18200);
-    assert_near(run_without_clients(LIKE("etcd-no-timeout"), CUT("'for': '14s'")).silence_ms,
-                26460);
+    assert_within_150_ms(
+        run_without_clients(LIKE("etcd-no-timeout"), CUT("'for': '14s'")).silence_ms, 26460);
 }
 
 TEST(keepalives_hold_the_idle_streams_of_etcd_open)
@@ -172,10 +173,10 @@ TEST(a_killed_process_resets_its_connections_and_a_machine_without_power_is_sile
         LIKE("plain"), "{'at': '2s', 'do': 'crash', 'node': 'n2', 'for': '4s'}");
     ck_assert_uint_eq(killed.disconnect.at_ns, 2001 * NS_PER_MS);
     ck_assert_uint_eq(killed.last_disconnect.detail, DISCONNECT_REFUSED);
-    assert_near(killed.silence_ms, 4050);
+    assert_within_150_ms(killed.silence_ms, 4050);
     struct seen dark = run_without_clients(
         LIKE("plain"), "{'at': '2s', 'do': 'crash', 'node': 'n2', 'for': '4s', 'power': true}");
-    assert_near(dark.disconnect.at_ns / NS_PER_MS, 8490);
+    assert_within_150_ms(dark.disconnect.at_ns / NS_PER_MS, 8490);
     ck_assert_uint_eq(dark.disconnect.detail, DISCONNECT_RESET);
 }
 
@@ -193,7 +194,7 @@ TEST(a_node_that_cannot_dial_keeps_its_connection_until_that_is_reset)
 {
     ck_assert_uint_le(run_without_clients(LIKE("plain"), NO_DIAL).silence_ms, 101);
     struct seen seen = run_without_clients(LIKE("plain"), NO_DIAL RESET);
-    assert_near(seen.silence_ms, 20000);
+    assert_within_150_ms(seen.silence_ms, 20000);
     ck_assert_uint_eq(seen.last_disconnect.detail, DISCONNECT_CERTIFICATE);
 }
 
@@ -209,7 +210,7 @@ TEST(etcd_needs_only_one_of_two_members_to_dial)
 TEST(a_node_with_a_new_address_is_reached_only_over_connections_that_it_opens)
 {
     const char *moves = "{'at': '2s', 'do': 'new-address', 'node': 'n2', 'for': '3s'}";
-    assert_near(run_without_clients(LIKE("plain"), moves).silence_ms, 3100);
+    assert_within_150_ms(run_without_clients(LIKE("plain"), moves).silence_ms, 3100);
     ck_assert_uint_lt(run_without_clients(LIKE("etcd"), moves).silence_ms, 250);
 }
 
@@ -217,7 +218,7 @@ TEST_EACH(a_large_command_delays_heartbeats_by_its_size_divided_by_the_bandwidth
 {
     const char *networks[] = {"'bandwidth': '1Mbit/s'", LIKE("plain") ", 'bandwidth': '1Mbit/s'"};
     struct seen seen = run_without_clients(networks[_i], LARGE_COMMAND);
-    assert_near(seen.silence_ms, _i ? 8000 * 1500 / 1448 : 8000);
+    assert_within_150_ms(seen.silence_ms, _i ? 8000 * 1500 / 1448 : 8000);
     ck_assert_uint_eq(seen.stall.detail, _i ? STALL_BANDWIDTH : STALL_NONE);
 }
 
@@ -233,7 +234,7 @@ TEST(a_transfer_fills_the_link_although_a_small_buffer_drops_packets)
 {
     struct seen seen = run_without_clients(LIKE("plain") ", 'bandwidth': '1MB/s', 'buffer': '30kB'",
                                            LARGE_COMMAND);
-    assert_near(seen.appended_ms, 3100);
+    assert_within_150_ms(seen.appended_ms, 3100);
 }
 
 #define CLIENT "{'propose': {'every': '100ms', 'from': '1500ms'}, 'timeout': '3s', 'at': 'n3'}"
@@ -242,7 +243,7 @@ TEST(the_commands_of_a_client_are_retransmitted)
 {
     const char *cut = "{'at': '2s', 'do': 'isolate', 'node': 'n3', 'for': '1s'}";
     ck_assert_uint_eq(run_with_clients(LIKE("plain"), cut, CLIENT).failed_ms, 0);
-    assert_near(run_with_clients("", cut, CLIENT).failed_ms, 5000);
+    assert_within_150_ms(run_with_clients("", cut, CLIENT).failed_ms, 5000);
 }
 
 TEST_EACH(a_client_learns_of_a_reset_at_once_and_of_a_power_failure_by_its_timeout, 0, 3)
@@ -250,8 +251,8 @@ TEST_EACH(a_client_learns_of_a_reset_at_once_and_of_a_power_failure_by_its_timeo
     const char *faults[] = {"{'at': '2s', 'do': 'crash', 'node': 'n1'}",
                             "{'at': '2s', 'do': 'isolate', 'node': 'n1', 'reset': true}",
                             "{'at': '2s', 'do': 'crash', 'node': 'n1', 'power': true}"};
-    assert_near(run_with_clients(LIKE("plain"), faults[_i], CLIENT).failed_ms,
-                _i < 2 ? 2000 : 5000);
+    assert_within_150_ms(run_with_clients(LIKE("plain"), faults[_i], CLIENT).failed_ms,
+                         _i < 2 ? 2000 : 5000);
 }
 
 TEST(a_dial_timeout_below_the_round_trip_time_prevents_all_connections)

@@ -15,7 +15,7 @@ static const struct raft_write writes[] = {
     {.term = 2, .commit = 1},
     {.term = 2, .commit = 1, .from = 2, .entries = later, .entry_count = 1},
 };
-/* The expected term and number of entries after 0, 1, 2, 3 and 4 records. */
+/* The expected term and number of entries after decoding 0, 1, 2, 3 and 4 WAL records. */
 static const uint64_t terms[] = {0, 1, 1, 2, 2}, counts[] = {0, 0, 3, 3, 2};
 
 struct example {
@@ -23,7 +23,7 @@ struct example {
     size_t ends[1 + countof(writes)]; /* end offsets of the header and of each record */
 };
 
-static struct example example(void)
+static struct example build_example_wal(void)
 {
     struct example example = {0};
     wal_encode_header(&example.file);
@@ -35,8 +35,8 @@ static struct example example(void)
     return example;
 }
 
-/* Returns the number of complete records in the first `size` bytes. */
-static size_t records_within(const struct example *example, size_t size)
+/* Returns the number of complete WAL records in the first `size` bytes. */
+static size_t count_complete_records(const struct example *example, size_t size)
 {
     size_t count = 0;
     while (count < countof(writes) && example->ends[count + 1] <= size)
@@ -46,12 +46,12 @@ static size_t records_within(const struct example *example, size_t size)
 
 static size_t valid_size_within(const struct example *example, size_t size)
 {
-    return size < example->ends[0] ? 0 : example->ends[records_within(example, size)];
+    return size < example->ends[0] ? 0 : example->ends[count_complete_records(example, size)];
 }
 
 TEST(replaying_all_records_gives_the_final_state)
 {
-    struct example whole = example();
+    struct example whole = build_example_wal();
     struct wal wal;
     const struct raft_durable *durable = &wal.durable;
     ck_assert_int_eq(wal_decode(whole.file.data, whole.file.size, &wal), WAL_WHOLE);
@@ -68,12 +68,12 @@ TEST(replaying_all_records_gives_the_final_state)
 /* In the second iteration, zeros follow the point of truncation. */
 TEST_EACH(a_file_truncated_anywhere_keeps_its_complete_records, 0, 2)
 {
-    struct example whole = example();
+    struct example whole = build_example_wal();
     size_t zeros = _i ? 512 : 0;
     for (size_t size = 0; size <= whole.file.size; size++) {
         struct wal wal;
         uint8_t *copy = memcpy(allocate(size + zeros, 1), whole.file.data, size);
-        size_t records = records_within(&whole, size);
+        size_t records = count_complete_records(&whole, size);
         bool torn = zeros > 0 || size != whole.ends[records];
         assert_quietly(wal_decode(copy, size + zeros, &wal) == (torn ? WAL_TORN : WAL_WHOLE));
         assert_quietly(wal.valid_size == valid_size_within(&whole, size));
@@ -84,10 +84,11 @@ TEST_EACH(a_file_truncated_anywhere_keeps_its_complete_records, 0, 2)
     free(whole.file.data);
 }
 
-/* There is one exception: if the last byte becomes 0, the file looks exactly like a torn write. */
+/* Every changed byte must be reported as damage, with one exception: if the last byte becomes 0,
+ * the file looks exactly like a torn write. */
 TEST(any_changed_byte_is_reported_as_damage_at_its_record)
 {
-    struct example whole = example();
+    struct example whole = build_example_wal();
     uint8_t *bytes = whole.file.data;
     for (size_t at = 0; at < whole.file.size; at++)
         for (unsigned flip = 1; flip <= UINT8_MAX; flip++) {
@@ -105,7 +106,7 @@ TEST(any_changed_byte_is_reported_as_damage_at_its_record)
 
 TEST(zeros_before_a_valid_record_are_reported_as_damage)
 {
-    struct example whole = example();
+    struct example whole = build_example_wal();
     struct wal wal;
     memset(whole.file.data + whole.ends[2], 0, whole.ends[3] - whole.ends[2]);
     ck_assert_int_eq(wal_decode(whole.file.data, whole.file.size, &wal), WAL_DAMAGED);
@@ -116,7 +117,7 @@ TEST(zeros_before_a_valid_record_are_reported_as_damage)
 
 TEST(entries_that_leave_a_gap_in_the_log_are_reported_as_damage)
 {
-    struct example whole = example();
+    struct example whole = build_example_wal();
     struct wal wal;
     wal_encode(&whole.file,
                &(struct raft_write){.term = 2, .from = 4, .entries = later, .entry_count = 1});
