@@ -6,8 +6,8 @@
  *   raftsim run leader-crash --backend ./libraft_node.so
  *
  * A new leader appends a barrier, as dqlite does before it serves: libraft has no empty entry of
- * its own, so without clients it would commit nothing in its term. LIBRAFT_BARRIER=0 leaves it out.
- */
+ * its own, so without clients it would commit nothing in its term. LIBRAFT_BARRIER=0 omits the
+ * barrier. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -136,8 +136,8 @@ static void finish_writing(struct node *node, uint64_t stored)
 
 /* ---- conversion of entries between libraft and raftsim ---- */
 
-/* Returns the size of an entry's data. A barrier has a fixed size; the library never sets its
- * data. */
+/* Returns the size of an entry's data. A barrier (RAFTSIM_EMPTY) always counts as BARRIER_SIZE
+ * bytes, because libraft never sets its data. */
 static size_t data_size(uint32_t kind, size_t size)
 {
     return kind == RAFTSIM_EMPTY ? BARRIER_SIZE : size;
@@ -372,7 +372,7 @@ static void label(const struct raft_message *message, struct raftsim_message *ou
     const struct raft_append_entries_result *appended = &message->append_entries_result;
     const struct raft_request_vote *vote = &message->request_vote;
     const struct raft_request_vote_result *voted = &message->request_vote_result;
-    uint64_t index = 1; /* as the library counts */
+    uint64_t index = 1; /* libraft's index, which is raftsim's plus 1 */
     switch (message->type) {
     case RAFT_IO_APPEND_ENTRIES:
         out->kind = RAFTSIM_APPEND;

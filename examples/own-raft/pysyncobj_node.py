@@ -49,7 +49,7 @@ class Idle:
 
 class Log(MemoryJournal):  # type: ignore
     """A journal that tracks changes. Its first entry is the same on all nodes, so its index 2 is raftsim's 1."""
-    changed_from = 0  # the first changed index, as raftsim counts; 0 if nothing changed
+    changed_from = 0  # the first changed index, in raftsim's numbering; 0 if nothing changed
 
     def note(self, index: int) -> None:
         self.changed_from = min(self.changed_from or index, index)

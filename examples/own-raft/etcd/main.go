@@ -41,10 +41,10 @@ type node struct {
 	random  *rand.ChaCha8
 	// writing is the Ready whose write is not durable yet. The next Ready waits for it.
 	writing *raft.Ready
-	// commit is the commit index to report. It never exceeds the log that was passed to raftsim.
+	// commit is the commit index to report. It never exceeds the last index written to raftsim.
 	commit         uint64
 	tick, nextTick time.Duration
-	// timeoutTicks is the election timeout in force, which the library does not export.
+	// timeoutTicks reads the current election timeout by reflection: the library does not export it.
 	timeoutTicks reflect.Value
 }
 
@@ -161,7 +161,8 @@ func (n *node) finish(answer *raftsim.Answer) {
 	}
 	n.storage.compactIfDue(answer)
 	n.Advance(*ready)
-	// raftsim does not report whether a snapshot arrived. If not, the follower rejects the next append.
+	// Report every snapshot as delivered, because raftsim does not say whether it arrived. If it was
+	// lost, the follower rejects the next append.
 	for i := range ready.Messages {
 		if sent := &ready.Messages[i]; sent.Type == raftpb.MsgSnap {
 			n.ReportSnapshot(sent.To, raft.SnapshotFinish)
@@ -187,7 +188,8 @@ func keepsVoter(voters []uint64, change raftpb.ConfChangeV2) bool {
 func (n *node) report(answer *raftsim.Answer) {
 	status := n.BasicStatus()
 	if status.RaftState == raft.StateLeader {
-		// Do not wait for the next Ready: the members that made the quorum may have changed by then.
+		// Report the commit index now. By the next Ready the members may have changed, and raftsim would
+		// check the commit against the wrong quorum.
 		n.commit = status.Commit
 		n.WithProgress(func(id uint64, _ raft.ProgressType, progress tracker.Progress) {
 			if id != status.ID {

@@ -17,7 +17,8 @@ type storage struct {
 	ballot raftsim.Ballot // the term and vote that were last saved
 	// applied is the state machine: its last entry, and the members as of that entry.
 	applied raftpb.SnapshotMetadata
-	// The next snapshot is due snapshotEvery entries after snapshotIndex, or never if that is 0.
+	// The next snapshot is due snapshotEvery entries after snapshotIndex. If snapshotEvery is 0, no
+	// snapshots are made.
 	snapshotIndex, snapshotEvery, snapshotKeep uint64
 }
 

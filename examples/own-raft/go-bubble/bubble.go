@@ -1,8 +1,8 @@
 // Package bubble runs a Raft library that has goroutines and timers in simulated time.
 //
-// Each start of a node gets a bubble of testing/synctest, and so a clock of its own. The clock stands
-// still between calls. A call moves it, lets the goroutines run until all are blocked, and asks
-// raftsim to wake the node at its next timer.
+// Each start of a node gets a testing/synctest bubble: a group of goroutines with its own fake
+// clock. The clock stands still between calls from raftsim. A call advances the clock, lets the
+// goroutines run until all are blocked, and asks raftsim to wake the node at its next timer.
 //
 // Only one goroutine runs at a time, until it blocks, so an adapter needs no locks. Build the
 // program with the overlay that the script `overlay` writes.
@@ -29,8 +29,8 @@ type Node interface {
 	Close()
 }
 
-// Open makes a node in its bubble. The node and its goroutines may keep the answer and write to it
-// at any time: it is sent and zeroed at the end of each call.
+// Open creates a node in its bubble. The node and its goroutines may keep the answer and write to
+// it at any time. The answer is sent and zeroed at the end of each call.
 type Open func(start *raftsim.Call, answer *raftsim.Answer) Node
 
 // Main is raftsim.Main for a library whose nodes run in bubbles; open replaces library.Open.
@@ -81,7 +81,7 @@ func (b *bubble) serve(open Open) {
 			advance(0, call.Random)
 			node = open(call, &b.answer)
 		} else {
-			// Go's timers use the monotonic clock, which does not follow a jump back.
+			// Ignore a backward clock jump, because Go's timers use the monotonic clock.
 			advance(int64(max(call.Now-now, 0)), call.Random)
 			synctest.Wait()
 			node.Handle(call)

@@ -21,7 +21,7 @@ const (
 
 	// raftsim makes these calls only if Library.Takes lists them.
 	Campaign    Name = "campaign"
-	Transfer    Name = "transfer"     // Value is the node that is to lead
+	Transfer    Name = "transfer"     // Value is the target of the leadership transfer
 	Read        Name = "read"         // Value is the number of the read, for Answer.Reads
 	OneChange   Name = "change"       // one node joins or leaves
 	JointChange Name = "joint_change" // several nodes join or leave at once
@@ -48,7 +48,7 @@ type Call struct {
 	Name    Name          `json:"call"`
 	Node    uint64        `json:"node"` // distinguishes the nodes of one process; not the Raft ID
 	Now     time.Duration `json:"now"`
-	Random  uint64        `json:"random"` // a new number for each call
+	Random  uint64        `json:"random"` // a new random number for each call
 	Value   uint64        `json:"value"`
 	Changes []Change      `json:"changes"` // set for OneChange and JointChange
 	Term    uint64        `json:"term"`    // the stored term for Start, the message's term for Receive
@@ -69,7 +69,7 @@ type Call struct {
 	// The members as of the snapshot; without one, those of the scenario.
 	Voters   []uint64 `json:"voters"`
 	Learners []uint64 `json:"learners"`
-	Outgoing []uint64 `json:"outgoing"` // in a joint configuration, the voters before it
+	Outgoing []uint64 `json:"outgoing"` // in a joint configuration, the old voters
 
 	// A Start call also has the scenario's settings.
 	ElectionMin   time.Duration `json:"election_min"`
@@ -89,7 +89,7 @@ type Call struct {
 // Answer is what a node does in one step, and its state afterwards.
 type Answer struct {
 	Save    *Ballot       `json:"save,omitempty"`    // durable before any later message leaves
-	Restore bool          `json:"restore,omitempty"` // the snapshot of this call replaces the log
+	Restore bool          `json:"restore,omitempty"` // replace the log with the snapshot just received
 	Append  *Write        `json:"append,omitempty"`  // see AppendAt
 	Compact uint64        `json:"compact,omitempty"` // a snapshot now covers the log up to here
 	Send    []Message     `json:"send,omitempty"`
@@ -100,8 +100,8 @@ type Answer struct {
 	Applies []AppliedEntry `json:"apply,omitempty"` // needs Apply in Library.Takes
 	Lines   []string       `json:"log,omitempty"`   // log lines, shown when a run fails
 
-	// SaveCommit stores the commit index. It starts no write: it is durable with the next Save or
-	// Append, those of this answer included.
+	// SaveCommit stores the commit index. It starts no write of its own: the index becomes durable
+	// with the next Save or Append, which may be in this same answer.
 	SaveCommit uint64 `json:"save_commit,omitempty"`
 
 	// The remaining fields are the node's state. Set all of them in every step.
@@ -132,15 +132,15 @@ const (
 type Kind string
 
 const (
-	MsgAppend         Kind = "append"       // Index is that of the entry before the first one sent
+	MsgAppend         Kind = "append"       // Index is Raft's prevLogIndex
 	MsgAppendReply    Kind = "append_reply" // the log is stored up to Index
 	MsgHeartbeat      Kind = "heartbeat"
 	MsgHeartbeatReply Kind = "heartbeat_reply"
-	MsgVote           Kind = "vote" // Index is that of the candidate's last entry
+	MsgVote           Kind = "vote" // Index is the candidate's last log index
 	MsgVoteReply      Kind = "vote_reply"
 	MsgPreVote        Kind = "prevote"
 	MsgPreVoteReply   Kind = "prevote_reply"
-	MsgSnapshot       Kind = "snapshot" // Index is that of the last entry in the snapshot
+	MsgSnapshot       Kind = "snapshot" // Index is the last log index in the snapshot
 	MsgSnapshotReply  Kind = "snapshot_reply"
 	MsgTimeoutNow     Kind = "timeout_now"
 	MsgOther          Kind = "other"
@@ -165,7 +165,7 @@ type Write struct {
 }
 
 // AppendAt replaces the log from index on with the entries. An answer holds only one write, so
-// several calls are merged. With no entries, it only truncates the log.
+// repeated calls of AppendAt are merged. With no entries, it only truncates the log.
 func (a *Answer) AppendAt(index uint64, entries ...Entry) {
 	if a.Append == nil || index < a.Append.From {
 		a.Append = &Write{From: index, Entries: []Entry{}}

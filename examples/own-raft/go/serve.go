@@ -1,5 +1,5 @@
-// Package raftsim runs a Raft library in raftsim: it speaks the protocol of docs/own-raft.md, so an
-// adapter holds only what is special to its library.
+// Package raftsim runs a Raft library in raftsim: it implements the protocol of docs/own-raft.md,
+// so an adapter needs only the code that is specific to its library.
 //
 //	func main() {
 //		raftsim.Main(raftsim.Library{Name: "mine", Open: open})
@@ -26,14 +26,14 @@ const protocolVersion = 1
 type Library struct {
 	Name string `json:"name"`
 	// Takes lists the optional calls and the settings that the library supports. raftsim refuses
-	// a scenario that needs another.
+	// a scenario that needs anything else.
 	Takes []Name `json:"takes,omitempty"`
 	// Needs lists what the library requires of the simulation.
 	Needs []Name `json:"needs,omitempty"`
 	// OneNode gives each node a process of its own, which a crash kills.
 	OneNode bool `json:"one_node,omitempty"`
-	// Open makes a node from the call Start, also after a crash. The node's first Step gets the
-	// same call.
+	// Open creates a node from a Start call, at first and after each crash. The node's first Step gets
+	// the same call.
 	Open func(start *Call) Node `json:"-"`
 }
 

@@ -105,5 +105,5 @@ func (e *Entry) UnmarshalJSON(data []byte) error {
 
 func marshalList(values ...any) ([]byte, error) { return json.Marshal(values) }
 
-// unmarshalList stores each value of a list through the pointer at its place.
+// unmarshalList decodes the i-th element of a JSON list into the i-th pointer.
 func unmarshalList(data []byte, pointers ...any) error { return json.Unmarshal(data, &pointers) }

@@ -26,9 +26,9 @@ type disk struct {
 	ballot   raftsim.Ballot
 	snapshot raft.SnapshotMeta // the latest snapshot; its Index is 0 if there is none
 
-	// last and durable are the last index of the log and of its durable part, as raftsim counts.
+	// The last log index and the last durable index, in raftsim's numbering (the library's minus 1).
 	last, durable uint64
-	writing       bool          // true while the library's main loop waits on written
+	writing       bool          // true while the library's main loop waits for a write
 	written       chan struct{} // signals that a write is durable; closed after a crash
 }
 
@@ -68,7 +68,7 @@ func (d *disk) loadLog(start *raftsim.Call) {
 		first.Term, first.Type, first.Data = 1, raft.LogConfiguration, raft.EncodeConfiguration(members)
 		check(d.SetUint64([]byte(keyTerm), max(start.Term, 1)))
 	default:
-		return // a node that is to join starts empty
+		return // a node that joins later starts with an empty log
 	}
 	logs := []*raft.Log{first}
 	for i, entry := range start.Log {

@@ -16,7 +16,7 @@ import (
 func serverID(node uint64) raft.ServerID     { return raft.ServerID(strconv.FormatUint(node, 10)) }
 func address(node uint64) raft.ServerAddress { return raft.ServerAddress(serverID(node)) }
 
-// nodeID returns the node of a server's ID or address, and 0 for none.
+// nodeID returns the raftsim node ID for a server's ID or address, or 0 if the name is empty.
 func nodeID(name string) uint64 {
 	if name == "" {
 		return 0
@@ -28,8 +28,8 @@ func server(node uint64, suffrage raft.ServerSuffrage) raft.Server {
 	return raft.Server{Suffrage: suffrage, ID: serverID(node), Address: address(node)}
 }
 
-// The library's first entry holds the first members. raftsim keeps those outside the log, so its
-// indexes are lower by one.
+// The library's first log entry holds the initial members. raftsim keeps the initial members
+// outside the log, so a raftsim index is the library's index minus 1.
 func simIndex(index uint64) uint64     { return max(index, 1) - 1 }
 func libraryIndex(index uint64) uint64 { return index + 1 }
 

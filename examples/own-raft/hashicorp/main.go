@@ -93,8 +93,8 @@ func (n *node) Handle(call *raftsim.Call) {
 	}
 }
 
-// request runs a client's or an operator's request. It counts as refused if it fails within the
-// same call; after a later failure it may still take effect.
+// request runs a client's or an operator's request. The request is reported as refused only if it
+// fails within the same raftsim call, because one that fails later may still take effect.
 func (n *node) request(do func() error) {
 	call := n.current
 	go func() {

@@ -48,7 +48,7 @@ func newTransport(start *raftsim.Call, answer *raftsim.Answer, ballot *raftsim.B
 		maxInFlight: cmp.Or(start.MaxInflight, raft.DefaultMaxRPCsInFlight),
 		requests:    make(chan raft.RPC),
 		closed:      make(chan struct{}),
-		lastRPC:     uint64(start.Now), // above the numbers that were used before a crash
+		lastRPC:     uint64(start.Now), // avoids reusing RPC numbers from before a crash
 		pending:     map[uint64]*rpc{},
 	}
 }
@@ -171,8 +171,8 @@ func (t *transport) deliver(kind raftsim.Kind, request raft.RPC) bool {
 		t.heartbeat(request)
 		return true
 	case raftsim.MsgSnapshot:
-		// raftsim restores a snapshot only in the call that brings it. If the library is waiting
-		// for its disk, the connection breaks, and the leader tries again.
+		// raftsim can restore a snapshot only in the call that delivers it. So drop the snapshot if the
+		// library is waiting for its disk; the leader will send it again.
 		request.Command.(*raft.InstallSnapshotRequest).Size = int64(len(received))
 		request.Reader = strings.NewReader(received)
 		select {

@@ -106,7 +106,7 @@ impl Server {
             Ok(members) => self.node.store().wl().set_conf_state(members),
             Err(error) => world.log(&format!("entry {} changes nothing: {error}", entry.index)),
         }
-        // raft-rs 0.7.0 lets a removed leader go on, and panics at its next commit.
+        // raft-rs 0.7.0 panics when a removed leader next commits, so make it step down.
         let raft = &mut self.node.raft;
         if raft.state == StateRole::Leader && !raft.promotable() {
             raft.become_follower(raft.term, INVALID_ID);

@@ -124,7 +124,7 @@ impl<W: World> Shared<W> {
                 continue;
             }
             let committed = self.handle_ready(&mut node).await;
-            // The apply task needs the lock to make room in the channel.
+            // Unlock before sending: the apply task needs the lock to make room in the channel.
             drop(node);
             for entry in committed {
                 applier.send(entry).await.expect("the apply task runs");
@@ -186,7 +186,7 @@ impl<W: World> Shared<W> {
             let line = format!("entry {} changes nothing: {error}", entry.index);
             self.world.log(&line);
         }
-        // raft-rs 0.7.0 lets a removed leader continue, and panics at its next commit.
+        // raft-rs 0.7.0 panics when a removed leader next commits, so make it step down.
         let raft = &mut node.raft;
         if raft.state == StateRole::Leader && !raft.promotable() {
             raft.become_follower(raft.term, INVALID_ID);

@@ -117,7 +117,7 @@ fn load(start: &Start) -> Store {
 
 impl RaftRs {
     fn tick(&mut self, host: &Host, now_ns: u64) {
-        // raftsim does not report whether a snapshot arrived. If it was lost, the next probe fails.
+        // Assume that each snapshot arrived; raftsim does not say. If not, the next probe fails.
         for follower in take(&mut self.snapshots_sent) {
             self.raw.report_snapshot(follower, SnapshotStatus::Finish);
         }

@@ -70,7 +70,7 @@ impl Storage for Store {
         max_size: impl Into<Option<u64>>,
         _: GetEntriesContext,
     ) -> Result<Vec<Entry>> {
-        // An entry has at least one byte. Copying more than can fit would make catching up quadratic.
+        // Copy no more entries than can fit, at one byte each, or catching up takes quadratic time.
         let max_size = max_size.into();
         let high = high.min((low + 1).saturating_add(max_size.unwrap_or(NO_LIMIT)));
         let mut entries = self.entries[self.offset(low)?..self.offset(high)?].to_vec();

@@ -13,7 +13,7 @@ struct Process<N> {
     /// `None` after a panic, which may have left the node inconsistent.
     node: Option<N>,
     refused: bool,
-    /// raftsim reads the arrays of the last state after `state` has returned.
+    /// Keeps the last state alive, because raftsim reads its arrays after `state` has returned.
     shown: Cell<State>,
 }
 

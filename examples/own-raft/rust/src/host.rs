@@ -97,7 +97,7 @@ impl Host {
         unsafe { (self.calls.apply)(self.sim, index, command.unwrap_or(0)) }
     }
 
-    /// Logs a line, which is shown beside a failure and in the picture.
+    /// Logs a line, which raftsim shows in failure reports and in the picture of the run.
     pub fn log(&self, line: &str) {
         let line = CString::new(line.replace('\0', " ")).unwrap_or_default();
         unsafe { (self.calls.log)(self.sim, line.as_ptr()) }

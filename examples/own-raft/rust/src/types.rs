@@ -28,18 +28,18 @@ pub enum Role {
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum MessageKind {
-    /// `index` is that of the entry before the first one that is sent.
+    /// `index` is Raft's prevLogIndex.
     Append,
     /// The log is stored up to `index`, unless `reject` is set.
     AppendReply,
     Heartbeat,
     HeartbeatReply,
-    /// `index` is that of the candidate's last entry.
+    /// `index` is the candidate's last log index.
     Vote,
     VoteReply,
     PreVote,
     PreVoteReply,
-    /// `index` is that of the last entry that the snapshot stands for.
+    /// `index` is the last log index in the snapshot.
     Snapshot,
     SnapshotReply,
     TimeoutNow,
@@ -108,7 +108,7 @@ pub struct Start {
     /// The members as of the snapshot; without one, those of the scenario.
     pub voters: Vec<u32>,
     pub learners: Vec<u32>,
-    /// In a joint configuration, the voters before it.
+    /// In a joint configuration, the old voters.
     pub outgoing: Vec<u32>,
     pub pre_vote: bool,
     pub check_quorum: bool,
@@ -118,7 +118,7 @@ pub struct Start {
     pub max_inflight: u64,
     /// Compact once this many entries were applied since the last snapshot; 0 means never.
     pub snapshot_every: u64,
-    /// Keep this many entries of a snapshot in memory, for slow followers.
+    /// After a snapshot, keep this many of the entries that it covers, for slow followers.
     pub snapshot_keep: u64,
     pub now_ns: u64,
     /// An election timeout is drawn from this range, both ends included.
@@ -141,7 +141,7 @@ pub enum Input<'a> {
     Propose(u64),
     /// An operator requests an election.
     Campaign,
-    /// An operator wants this node to lead.
+    /// An operator requests a leadership transfer to the given node.
     Transfer(u32),
     /// A client's read, for [`Host::answer_read`](crate::Host::answer_read).
     Read(u64),

@@ -42,7 +42,7 @@ pub struct AsyncIo(Arc<Mutex<Shared>>);
 struct Shared {
     /// What the tasks have done in this step, in order.
     effects: Vec<Effect>,
-    /// Dropping a sender completes a write of this step.
+    /// One sender per write started in this step. Dropping it completes the write's future.
     writes: Vec<oneshot::Sender<()>>,
     term_and_vote: (u64, u64),
     election_ticks: usize,
@@ -126,7 +126,7 @@ impl AsyncIo {
         self.shared().election_ticks
     }
 
-    /// Logs a line, which is shown beside a failure and in the picture.
+    /// Logs a line, which raftsim shows in failure reports and in the picture of the run.
     pub fn log(&self, line: &str) {
         self.shared().effects.push(Effect::Log(line.into()));
     }
@@ -210,8 +210,8 @@ impl<S: Service> Node for Asynchronous<S> {
     }
 
     fn step(&mut self, host: &Host, now_ns: u64, input: Input) -> Result<(), Refused> {
-        // raft-rs drops a request while there is no leader, but a task would notice that too late
-        // for this step to report it.
+        // Refuse proposals here if there is no leader. raft-rs would drop them too, but a task
+        // would notice that too late for this step to report it.
         let has_leader = self.io.shared().state.leader != 0;
         let server = &self.server;
         let is_accepted = self.tasks.enter(|| match input {

@@ -96,7 +96,7 @@ impl Io<'_> {
         self.done.applied = entry.index;
     }
 
-    /// Logs a line, which is shown beside a failure and in the picture.
+    /// Logs a line, which raftsim shows in failure reports and in the picture of the run.
     pub fn log(&mut self, line: &str) {
         self.host.log(line);
     }
@@ -121,7 +121,7 @@ impl<L: Loop> Synchronous<L> {
         let state = &mut self.state;
         state.timeout_ns = self.ticker.duration_ns(self.timeout.ticks());
         if done.writing {
-            // A real server would still be blocked, so what follows the write has not happened.
+            // A real server would still be blocked, so keep reporting the previous indexes.
             (state.commit, state.applied) = (before.commit, before.applied);
             (state.members_index, state.voters) = (before.members_index, before.voters);
         } else {

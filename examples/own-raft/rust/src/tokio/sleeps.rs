@@ -1,10 +1,10 @@
-//! Counts the polls in which a task slept briefly. The watchdog's samples would hit a different
-//! sleep each time, so two runs of one seed would fail at different points.
+//! Counts the polls in which a task briefly slept its thread. Sampling, as in the watchdog, would
+//! catch a different sleep each time, so two runs of one seed would fail at different points.
 
 use std::fs;
 use std::time::{Duration, Instant};
 
-/// A shorter poll is not examined, which saves a system call.
+/// Polls shorter than this are not checked for sleeps, which saves a system call.
 const SHORTEST_SLEEP: Duration = Duration::from_micros(500);
 /// This many sleeps count as blocking. A single one may have another cause, such as a stopped
 /// process.
@@ -40,7 +40,7 @@ impl Sleeps {
             return false;
         }
         let before = std::mem::replace(&mut self.usage, thread_usage());
-        // Preemption is not a voluntary switch, but loading a page and a breakpoint are.
+        // A voluntary context switch means a sleep, unless a page fault or a debugger caused it.
         let has_slept = self.usage.voluntary_switches > before.voluntary_switches
             && self.usage.major_faults == before.major_faults
             && !is_traced();

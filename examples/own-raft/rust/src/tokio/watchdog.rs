@@ -1,5 +1,5 @@
 //! Detects a task that blocks or spins within one poll. Such a task holds the simulation's only
-//! thread, so a second thread samples that one.
+//! thread, so a second thread periodically samples that thread's state.
 
 use std::cell::RefCell;
 use std::io::Write;

@@ -71,7 +71,7 @@ impl Elector {
                 brokers,
             } => {
                 if let Some(controller) = &mut self.controller {
-                    // Only the command in flight can have changed the metadata.
+                    // Any metadata change means that the command in flight has been applied.
                     controller.is_proposing &= partitions.is_empty() && brokers.is_empty();
                 }
                 metadata.index = index;
@@ -207,7 +207,7 @@ impl Controller {
         })
     }
 
-    /// Serves the open requests. An election makes its partition's ISR request obsolete.
+    /// Serves pending election and ISR requests. A change by election overrides an ISR request.
     fn change_partitions(&mut self, metadata: &Metadata) -> Option<Command> {
         if self.elections.is_empty() && self.isr_requests.is_empty() {
             return None;
