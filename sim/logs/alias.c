@@ -40,7 +40,7 @@ static bool is_ip(const char *host)
 }
 
 /* Returns true if `host` is `name`, alone or followed by a domain. */
-static bool has_name(const char *host, const char *name)
+static bool host_has_short_name(const char *host, const char *name)
 {
     size_t size = strlen(name);
     return strncmp(host, name, size) == 0 && (!host[size] || host[size] == '.');
@@ -63,9 +63,10 @@ static bool encodes_any_ip(const char *host)
     return end > 0;
 }
 
-/* Returns the only listed voter that matches the member's address, or 0. A host name matches an IP
- * address if it encodes it, or if only that voter has the same port. An encoded address need not be
- * in the list. */
+/* Returns the voter for which this member's address is an alias, or 0. With the same port, three
+ * rules apply in order. One listed voter has the same host, allowing for a domain or an IP address
+ * encoded in the name. Or only one listed voter has the port, and it uses an IP address where the
+ * member uses a name, or vice versa. Or the member's name encodes the IP address of any member. */
 static uint64_t find_matching_voter(const struct logs *logs, struct map *listed,
                                     const struct member *member)
 {
@@ -86,8 +87,9 @@ static uint64_t find_matching_voter(const struct logs *logs, struct map *listed,
         ports++;
         bool spelled = encodes_any_ip(own.host) || encodes_any_ip(other.host);
         by_port = is_ip(own.host) != is_ip(other.host) && !spelled ? voter->id : 0;
-        if (has_name(own.host, other.host) || has_name(other.host, own.host) ||
-            encodes_ip(own.host, other.host) || encodes_ip(other.host, own.host)) {
+        if (host_has_short_name(own.host, other.host) ||
+            host_has_short_name(other.host, own.host) || encodes_ip(own.host, other.host) ||
+            encodes_ip(other.host, own.host)) {
             by_host = voter->id;
             hosts++;
         }

@@ -10,7 +10,7 @@
 
 enum {
     TEXT_SIZE = 320,    /* bytes kept of each line */
-    FACTS_MAX = 200000, /* facts kept in memory */
+    FACTS_MAX = 200000, /* parsed lines kept in memory */
     LISTS_MAX = 1000,   /* different lists of voters */
 };
 
@@ -24,7 +24,8 @@ void fact_drop(struct fact *fact)
     fact->text = NULL;
 }
 
-/* Counts each line once: its facts are adjacent, and share `low_ns` until they are ordered. */
+/* One log line may yield several facts, but must be counted once. Such facts are adjacent, and have
+ * the same `low_ns` until logs_order runs. */
 void fact_drop_as(struct logs *logs, struct fact *fact, enum line_fate fate)
 {
     logs->fates[fate] += logs->left_out != fact->low_ns;
@@ -41,7 +42,7 @@ void collect_sweep(struct logs *logs)
     logs->count = kept;
 }
 
-void collect_reorder(struct logs *logs, size_t *from)
+void facts_reorder(struct logs *logs, size_t *from)
 {
     for (size_t first = 0; first < logs->count; first++) {
         const struct fact lifted = logs->facts[first];
@@ -59,12 +60,13 @@ void collect_reorder(struct logs *logs, size_t *from)
 
 /* ---- memory ---- */
 
-static bool is_campaign(const struct fact *fact)
+static bool is_leadership_event(const struct fact *fact)
 {
     return is_election(fact) || fact->kind == FACT_FOLLOWS || fact->kind == FACT_QUORUM_LOST;
 }
 
-/* Drops frequently repeated facts, except those near an election or near the end of their log. */
+/* Saves memory by dropping repetitive lines such as connection errors, except those near an
+ * election or near the end of their log. */
 static void drop_repeated_facts(struct logs *logs)
 {
     enum { NEAR_S = 60 };
@@ -73,12 +75,12 @@ static void drop_repeated_facts(struct logs *logs)
     struct map minutes = {0};
     for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
         latest_ns[fact->source] = max_u64(latest_ns[fact->source], fact->at_ns);
-        if (is_campaign(fact))
+        if (is_leadership_event(fact))
             map_put(&minutes, fact->at_ns / near_ns, 0, 0);
     }
     for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
         uint64_t minute = fact->at_ns / near_ns;
-        if (fact_repeats(fact) && fact->at_ns + near_ns < latest_ns[fact->source] &&
+        if (is_repetitive_line(fact) && fact->at_ns + near_ns < latest_ns[fact->source] &&
             !map_find(&minutes, minute - 1, 0) && !map_find(&minutes, minute, 0) &&
             !map_find(&minutes, minute + 1, 0))
             fact_drop_as(logs, fact, FATE_TOO_MANY);
@@ -88,13 +90,14 @@ static void drop_repeated_facts(struct logs *logs)
     collect_sweep(logs);
 }
 
-static bool names_members(const struct fact *fact)
+static bool identifies_members(const struct fact *fact)
 {
     return fact->kind == FACT_NAME || fact->kind == FACT_SELF || fact->kind == FACT_VOTERS ||
            fact->kind == FACT_VOTER;
 }
 
-/* Drops the earlier half of the facts by time, whatever the order of files and lines. */
+/* Saves memory by dropping the older half of the parsed lines, by timestamp. Spares a limited
+ * number of lines that identify members. */
 static void drop_earlier_half(struct logs *logs)
 {
     size_t spared = FACTS_MAX / 100, quota = logs->count / 2;
@@ -106,12 +109,12 @@ static void drop_earlier_half(struct logs *logs)
     for (size_t i = 0; times[i] < logs->forgotten_ns && quota; i++)
         quota--;
     free(times);
-    /* Many facts may have exactly the cutoff time; `quota` of them are dropped too. */
+    /* Many lines may have exactly the cutoff time; `quota` of them are dropped too. */
     for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
         if (fact->at_ns > logs->forgotten_ns || (fact->at_ns == logs->forgotten_ns && !quota))
             continue;
         quota -= fact->at_ns == logs->forgotten_ns;
-        if (names_members(fact) && spared)
+        if (identifies_members(fact) && spared)
             spared--;
         else
             fact_drop_as(logs, fact, FATE_TOO_MANY);
@@ -129,9 +132,9 @@ static void make_room_for_fact(struct logs *logs)
     logs->facts = make_room(logs->facts, &logs->room, logs->count + 1, sizeof *logs->facts);
 }
 
-/* Returns false if the fact repeats one from the same second, as connection errors to a dead peer
- * do. Only the first per second is kept, or the longest for stalls. If this fact replaces a stored
- * one, removes that. */
+/* Returns true if the line should be stored. Of lines that repeat within one second, such as
+ * connection errors, only the earliest is kept; of stalls, only the longest. If this line is the
+ * one to keep, the stored one is removed. */
 static bool keep_unless_repeat(struct logs *logs, const struct fact *fact, bool newest_first)
 {
     enum { NEAR = 64 };
@@ -140,7 +143,7 @@ static bool keep_unless_repeat(struct logs *logs, const struct fact *fact, bool 
         if (before->source != fact->source ||
             (fact->node && before->node && before->node != fact->node))
             continue;
-        if (before->at_ns / NS_PER_S != fact->at_ns / NS_PER_S || !fact_repeats(before))
+        if (before->at_ns / NS_PER_S != fact->at_ns / NS_PER_S || !is_repetitive_line(before))
             break;
         if (before->kind != fact->kind || before->peer != fact->peer ||
             before->reason != fact->reason || before->count != fact->count)
@@ -180,15 +183,17 @@ bool collect_setting(struct logs *logs, const struct match *match)
     }
 }
 
-/* The shortest timeout counts: a busy leader warns late. */
-static void learn_timeout(struct logs *logs, uint64_t election_ns)
+/* Keeps the shortest estimate of the election timeout. Estimates come from a leader's warnings, and
+ * a busy leader warns late. */
+static void keep_shortest_timeout(struct logs *logs, uint64_t election_ns)
 {
     if (election_ns && (!logs->election_ns || election_ns < logs->election_ns))
         logs->election_ns = election_ns;
 }
 
-/* Returns 1 + the index of the match's voter list, adding it if new, or 0 if there are too many
- * lists. A fact stores this in `point_ns`, which is unused until the facts are ordered. */
+/* Returns 1 + the index of the match's voter list in logs->lists, adding the list if it is new.
+ * Returns 0 if there are too many lists. The caller stores the result in fact->point_ns, which is
+ * unused until the lines are ordered. */
 static size_t intern_voter_list(struct logs *logs, const struct match *match)
 {
     struct voter_list list = {.count = min_u64(match->fact.count, VOTERS_MAX)};
@@ -219,14 +224,14 @@ void collect_fact(struct logs *logs, struct match *match, bool newest_first)
     if (fact->kind == FACT_VOTERS)
         fact->point_ns = intern_voter_list(logs, match);
     if (fact->kind == FACT_UNANSWERED && format->election_by_silence)
-        learn_timeout(logs, format->election_by_silence(fact->took_ns));
+        keep_shortest_timeout(logs, format->election_by_silence(fact->took_ns));
     logs->prevote |= fact->kind == FACT_PRECANDIDATE;
-    if (fact->at_ns < logs->forgotten_ns && !names_members(fact)) {
+    if (fact->at_ns < logs->forgotten_ns && !identifies_members(fact)) {
         fact_drop_as(logs, fact, FATE_TOO_MANY);
         return;
     }
     if ((fact->kind == FACT_LEADER_LOST && !fact->old) ||
-        (fact_repeats(fact) && !keep_unless_repeat(logs, fact, newest_first))) {
+        (is_repetitive_line(fact) && !keep_unless_repeat(logs, fact, newest_first))) {
         free(fact->text);
         return;
     }
@@ -244,9 +249,9 @@ void collect_fact(struct logs *logs, struct match *match, bool newest_first)
 
 /* ---- the end ---- */
 
-/* Keeps only the Raft group with the most elections, breaking ties by the number of facts. Servers
- * such as TiKV mix the lines of thousands of groups. */
-static void choose_group(struct logs *logs)
+/* Keeps only the Raft group with the most election lines; a tie goes to the group with more lines.
+ * Servers such as TiKV mix the lines of thousands of groups. */
+static void keep_busiest_raft_group(struct logs *logs)
 {
     struct map weights = {0};
     uint64_t most = 0;
@@ -269,9 +274,10 @@ static void choose_group(struct logs *logs)
     collect_sweep(logs);
 }
 
-/* Vault has an entry in its log when it first starts, and `vault operator init` runs a Raft of one
- * node before that. Neither is a restart. */
-static void find_first_starts(struct logs *logs)
+/* Prevents Vault's first start from looking like a restart. Vault already has a log entry then, so
+ * the start's commit count is reset to 0. Earlier lines are dropped: they come from the one-node
+ * Raft that `vault operator init` runs. */
+static void mark_first_starts(struct logs *logs)
 {
     struct later {
         struct fact *start;
@@ -351,8 +357,8 @@ static void find_voters(struct logs *logs)
 void collect_end(struct logs *logs)
 {
     size_t count = logs->count;
-    choose_group(logs);
-    find_first_starts(logs);
+    keep_busiest_raft_group(logs);
+    mark_first_starts(logs);
     if (logs->format->ids == IDS_NAMES)
         aliases_merge(logs);
     find_voters(logs);

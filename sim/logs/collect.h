@@ -1,4 +1,4 @@
-/* Stores matched log lines as facts, in bounded memory. */
+/* Stores parsed log lines (struct fact), in bounded memory. */
 #ifndef SIM_LOGS_COLLECT_H
 #define SIM_LOGS_COLLECT_H
 
@@ -7,19 +7,19 @@
 
 /* Stores the cluster setting that a match reports. Returns false if it does not report one. */
 bool collect_setting(struct logs *logs, const struct match *match);
-/* Stores the match's fact unless it repeats another, and takes ownership of its text. The fact must
- * already have its source and time. */
+/* Stores a parsed line unless it repeats another, and takes ownership of its text. The caller must
+ * have set its source and time. */
 void collect_fact(struct logs *logs, struct match *match, bool newest_first);
-/* Marks a fact for removal by `collect_sweep`. */
+/* Marks a parsed line for removal by `collect_sweep`. */
 void fact_drop(struct fact *fact);
-/* Like fact_drop, but also counts the fact's line under `fate` instead of FATE_READ. */
+/* Marks a parsed line for removal, and counts it in the category `fate` instead of as analysed. */
 void fact_drop_as(struct logs *logs, struct fact *fact, enum line_fate fate);
 void collect_sweep(struct logs *logs);
-/* Moves the fact at from[i] to i, without a second copy of all facts. Overwrites `from`. */
-void collect_reorder(struct logs *logs, size_t *from);
+/* Reorders logs->facts in place, moving the element at from[i] to i. Overwrites `from`. */
+void facts_reorder(struct logs *logs, size_t *from);
 
-/* Keeps only one Raft group, drops the facts from before the cluster was formed, and finds the
- * voters. Call it after the last file, with each source's facts in order. */
+/* Keeps only one Raft group, drops the lines from before the cluster was formed, and finds the
+ * voters. Call it after the last file, with each log's lines in order. */
 void collect_end(struct logs *logs);
 
 #endif

@@ -28,7 +28,7 @@ struct walk {
     struct layer layers[CONTAINER_DEPTH + 1];
 };
 
-static bool allow_bytes(void *meter, size_t count)
+static bool count_bytes_against_limit(void *meter, size_t count)
 {
     struct layer *layer = meter;
     struct walk *walk = layer->walk;
@@ -41,7 +41,7 @@ static bool allow_bytes(void *meter, size_t count)
     return !walk->refused;
 }
 
-static bool allow_file(struct walk *walk)
+static bool count_file_against_limit(struct walk *walk)
 {
     if (!walk->refused && ++walk->files > CONTAINER_FILES)
         walk->refused =
@@ -57,35 +57,35 @@ static void report_skipped(const struct walk *walk, const char *name, const char
 }
 
 /* Reads the rest of the stream. Otherwise libarchive would unpack it without the size limit. */
-static void drain(struct log_stream *stream)
+static void drain_stream(struct log_stream *stream)
 {
     char rest[1 << 14];
     while (stream_read(stream, rest, sizeof rest) == sizeof rest)
         ;
 }
 
-/* macOS puts a file's attributes into a second file, ._NAME, in archives and on foreign disks. */
+/* Returns true for a "._NAME" metadata file, which macOS adds to archives and non-Apple disks. */
 static bool is_apple_double(const struct log_stream *stream)
 {
     static const char magic[] = {0, 5, 0x16, 7};
     return stream->head_size >= sizeof magic && memcmp(stream->head, magic, sizeof magic) == 0;
 }
 
-static bool open_stream(void *context, struct log_stream *stream)
+static bool visit_stream(void *context, struct log_stream *stream)
 {
     struct walk *walk = context;
     struct error why;
     walk->layers[walk->depth].walk = walk;
-    stream->allow = allow_bytes;
+    stream->allow = count_bytes_against_limit;
     stream->meter = &walk->layers[walk->depth];
-    /* A compressed file keeps its name, and counts once. */
-    if ((!stream->outer || stream->name != stream->outer->name) && !allow_file(walk))
+    /* Do not count the contents of a compressed file as a second file; they have the same name. */
+    if ((!stream->outer || stream->name != stream->outer->name) && !count_file_against_limit(walk))
         return false;
     stream_peek(stream);
     if (is_apple_double(stream)) {
         if (stream->name == walk->path)
             report_skipped(walk, stream->name, "a macOS metadata file");
-    } else if (!archive_recognised(stream)) {
+    } else if (!is_archive_or_compressed(stream)) {
         walk->visitor->file(walk->visitor->context, stream);
     } else if (walk->depth == CONTAINER_DEPTH) {
         walk->refused =
@@ -93,12 +93,12 @@ static bool open_stream(void *context, struct log_stream *stream)
                     walk->path, CONTAINER_DEPTH);
     } else {
         walk->depth++;
-        if (!archive_unpack(stream, open_stream, walk, &why))
+        if (!archive_unpack(stream, visit_stream, walk, &why))
             report_skipped(walk, stream->name, why.text);
         walk->depth--;
     }
     if (stream->outer && !walk->refused)
-        drain(stream);
+        drain_stream(stream);
     return !walk->refused;
 }
 
@@ -112,31 +112,32 @@ static size_t fill_from_file(struct log_stream *stream, char *bytes, size_t room
     return count < 0 ? 0 : (size_t)count;
 }
 
-static void open_file(struct walk *walk, const char *name, int file)
+static void visit_open_file(struct walk *walk, const char *name, int file)
 {
     struct stat status;
     struct log_stream stream = {.name = name, .fill = fill_from_file, .state = &file};
     if (fstat(file, &status) == 0 && S_ISREG(status.st_mode) && status.st_mtime > 0)
         stream.changed_s = (uint64_t)status.st_mtime;
     memset(walk->layers, 0, sizeof walk->layers);
-    open_stream(walk, &stream);
+    visit_stream(walk, &stream);
 }
 
-static bool open_path(struct walk *walk, const char *path);
+static bool visit_path(struct walk *walk, const char *path);
 
-/* Links to files are followed, as /var/log/containers has them; links to folders could loop. */
-static void open_entry(struct walk *walk, const char *path)
+/* Visits one entry of a folder. Follows links to files, which /var/log/containers uses. Skips links
+ * to folders, which could form a loop. */
+static void visit_folder_entry(struct walk *walk, const char *path)
 {
     struct stat own, target;
     bool exists = lstat(path, &own) == 0 && stat(path, &target) == 0;
     if (exists && !S_ISDIR(own.st_mode) && !S_ISREG(target.st_mode))
         report_skipped(walk, path,
                        S_ISDIR(target.st_mode) ? "a link to a folder" : "not a regular file");
-    else if (!exists || !open_path(walk, path))
+    else if (!exists || !visit_path(walk, path))
         report_skipped(walk, path, strerror(errno));
 }
 
-static bool open_folder(struct walk *walk, const char *path)
+static bool visit_folder(struct walk *walk, const char *path)
 {
     struct dirent **entries;
     struct text inner = {0};
@@ -148,7 +149,7 @@ static bool open_folder(struct walk *walk, const char *path)
         text_clear(&inner);
         text_add(&inner, "%s%s%s", path, path[strlen(path) - 1] == '/' ? "" : "/", name);
         if (!walk->refused && strcmp(name, ".") != 0 && strcmp(name, "..") != 0)
-            open_entry(walk, text_of(&inner));
+            visit_folder_entry(walk, text_of(&inner));
         free(entries[i]);
     }
     free((void *)entries);
@@ -157,15 +158,15 @@ static bool open_folder(struct walk *walk, const char *path)
 }
 
 /* Visits a file or a folder. Returns false, with errno set, if it cannot be opened. */
-static bool open_path(struct walk *walk, const char *path)
+static bool visit_path(struct walk *walk, const char *path)
 {
     struct stat status;
     if (stat(path, &status) == 0 && S_ISDIR(status.st_mode))
-        return open_folder(walk, path);
+        return visit_folder(walk, path);
     int file = open(path, O_RDONLY | O_CLOEXEC);
     if (file < 0)
         return false;
-    open_file(walk, path, file);
+    visit_open_file(walk, path, file);
     close(file);
     return true;
 }
@@ -176,8 +177,8 @@ bool container_walk(const char *path, const struct container_visitor *visitor, s
     struct walk walk = {
         .visitor = visitor, .path = piped ? "standard input" : path, .error = error};
     if (piped)
-        open_file(&walk, walk.path, STDIN_FILENO);
-    else if (!open_path(&walk, path))
+        visit_open_file(&walk, walk.path, STDIN_FILENO);
+    else if (!visit_path(&walk, path))
         return refuse(error, "cannot read %.300s: %s", path,
                       errno == ENOENT ? "no such file" : strerror(errno));
     return !walk.refused;
@@ -187,7 +188,7 @@ bool container_open(struct log_stream *stream, const struct container_visitor *v
                     struct error *error)
 {
     struct walk walk = {.visitor = visitor, .path = stream->name, .error = error};
-    bool read = open_stream(&walk, stream);
+    bool read = visit_stream(&walk, stream);
     stream->allow = NULL;
     stream->meter = NULL;
     return read;

@@ -21,7 +21,8 @@ struct document {
     uint64_t number; /* the current line number */
     struct log_entry entry;
     bool quoted, escaped;
-    /* For JSON, the open values without white space and delivered records. For CSV, one cell. */
+    /* The text being parsed. For JSON, it holds the unfinished objects and arrays, minus white
+     * space and the records already delivered. For CSV, it holds one cell. */
     char text[TEXT_SIZE];
     size_t size, string_size;
 
@@ -51,8 +52,9 @@ static void add_byte(struct document *document, char c)
 
 /* ---- JSON ---- */
 
-/* Delivers a top-level value or an array item if it is a record, and returns whether it was. Loki
- * puts the labels before the array: {"stream": {"pod": "etcd-0"}, "values": [RECORD, ..]}. */
+/* Passes a JSON value to the callback if it is a log record, and returns whether it was. For Loki,
+ * also reads the labels from the enclosing object: {"stream": {"pod": "etcd-0"}, "values": [RECORD,
+ * ..]}. */
 static bool deliver_if_record(struct document *document, const struct opened *value)
 {
     struct log_entry *entry = &document->entry;
@@ -70,7 +72,7 @@ static bool deliver_if_record(struct document *document, const struct opened *va
     return true;
 }
 
-static void close_value(struct document *document)
+static void close_object_or_array(struct document *document)
 {
     if (--document->depth >= DEPTH_MAX)
         return;
@@ -85,7 +87,7 @@ static void close_value(struct document *document)
         document->size = value->begin - (value->begin && document->text[value->begin - 1] == ',');
 }
 
-static void add_to_string(struct document *document, char c)
+static void parse_json_string_byte(struct document *document, char c)
 {
     bool ends = c == '"' && !document->escaped;
     /* Keep only the beginning of a long string, without splitting an escape. */
@@ -97,13 +99,13 @@ static void add_to_string(struct document *document, char c)
     document->quoted = !ends;
 }
 
-static void add_to_json(struct document *document, char c)
+static void parse_json_byte(struct document *document, char c)
 {
     bool opens = c == '{' || c == '[';
-    if (document->quoted && c == '\n') { /* not JSON: look for the next value */
+    if (document->quoted && c == '\n') { /* a newline in a string is invalid: start over */
         document_restart(document, document->number);
     } else if (document->quoted) {
-        add_to_string(document, c);
+        parse_json_string_byte(document, c);
     } else if ((unsigned char)c > ' ' && (opens || document->depth)) {
         if (opens && document->depth++ < DEPTH_MAX)
             document->opened[document->depth - 1] =
@@ -112,7 +114,7 @@ static void add_to_json(struct document *document, char c)
         document->quoted = c == '"';
         document->string_size = 0;
         if (c == '}' || c == ']')
-            close_value(document);
+            close_object_or_array(document);
     }
 }
 
@@ -149,7 +151,7 @@ static void end_row(struct document *document)
     clear_entry(&document->entry, document->number + 1);
 }
 
-static void add_to_csv(struct document *document, char c)
+static void parse_csv_byte(struct document *document, char c)
 {
     bool after_quote = document->escaped;
     document->escaped = c == '"' && document->quoted;
@@ -168,11 +170,11 @@ static void add_to_csv(struct document *document, char c)
     }
 }
 
-/* ---- both ---- */
+/* ---- detecting and parsing either format ---- */
 
 /* Returns true if the row has only column names, one of them for the log line. A lone "etcd.log" is
  * a title, not a header. */
-static bool is_header(const char *at, const char *end)
+static bool is_csv_header(const char *at, const char *end)
 {
     bool has_line = false;
     for (size_t column = 0; at < end; column++) {
@@ -217,8 +219,8 @@ enum document_kind document_kind(const char *bytes, size_t size)
         first = newline + 1;
         newline = memchr(first, '\n', (size_t)(end - first));
     }
-    return newline && newline - first < HEADER_MAX && is_header(first, newline) ? DOCUMENT_CSV
-                                                                                : DOCUMENT_NONE;
+    return newline && newline - first < HEADER_MAX && is_csv_header(first, newline) ? DOCUMENT_CSV
+                                                                                    : DOCUMENT_NONE;
 }
 
 struct document *document_new(enum document_kind kind, void (*take)(void *, struct log_entry *),
@@ -240,18 +242,18 @@ void document_restart(struct document *document, uint64_t number)
     document->quoted = document->escaped = false;
 }
 
-void document_add(struct document *document, const char *bytes, size_t size)
+void document_parse_bytes(struct document *document, const char *bytes, size_t size)
 {
     for (size_t i = 0; i < size; i++) {
         if (document->kind == DOCUMENT_JSON)
-            add_to_json(document, bytes[i]);
+            parse_json_byte(document, bytes[i]);
         else
-            add_to_csv(document, bytes[i]);
+            parse_csv_byte(document, bytes[i]);
         document->number += bytes[i] == '\n';
     }
 }
 
-bool document_is_open(const struct document *document)
+bool document_is_inside_json(const struct document *document)
 {
     return document->depth > 0;
 }

@@ -10,15 +10,16 @@ enum document_kind { DOCUMENT_NONE, DOCUMENT_JSON, DOCUMENT_CSV };
 /* Detects a file's kind from its first bytes. JSON with one object per line is DOCUMENT_NONE. */
 enum document_kind document_kind(const char *bytes, size_t size);
 
-/* The parser passes each record to `take` as an entry, whose line may still be in an envelope. */
+/* The parser calls `take` with the log line of each record. That line may still have a collector's
+ * prefix. */
 struct document;
 struct document *document_new(enum document_kind kind, void (*take)(void *, struct log_entry *),
                               void *context);
 /* Resets the parser, and sets the current line number. */
 void document_restart(struct document *document, uint64_t number);
-void document_add(struct document *document, const char *bytes, size_t size);
+void document_parse_bytes(struct document *document, const char *bytes, size_t size);
 /* Returns true if the input so far ends inside a JSON object or array. */
-bool document_is_open(const struct document *document);
+bool document_is_inside_json(const struct document *document);
 /* Delivers a last CSV row that lacks a newline, and frees the document. */
 void document_end(struct document *document);
 

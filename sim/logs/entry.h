@@ -8,7 +8,8 @@
 
 enum { LINE_SIZE = 16384 /* the rest of a line is ignored */, ORIGIN_SIZE = 128 };
 
-/* The writer of a line. A field is "" if the envelope does not give it. */
+/* The writer of a line, according to a collector such as journald or Docker. A field is "" if
+ * unknown. */
 struct log_origin {
     char label[ORIGIN_SIZE]; /* the pod, host or service */
     char unit[ORIGIN_SIZE];  /* the container or program there */
@@ -16,7 +17,7 @@ struct log_origin {
 
 struct log_entry {
     struct log_origin origin;
-    struct stamp received;    /* the envelope's time; grain_ns is 0 if it has none */
+    struct stamp received;    /* the collector's time; grain_ns is 0 if there is none */
     int64_t east_ns;          /* the UTC offset found at the start of its file */
     uint64_t number;          /* the line number at which it begins in the file */
     bool is_long, is_damaged; /* is_long: too long for `line`; is_damaged: cut off or has zeros */

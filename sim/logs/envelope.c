@@ -32,7 +32,7 @@ static bool is_digit(char c)
     return c >= '0' && c <= '9';
 }
 
-static size_t name_size(const char *at)
+static size_t name_length(const char *at)
 {
     size_t size = 0;
     for (char c; (c = at[size]) != '\0'; size++)
@@ -49,14 +49,14 @@ static const char *skip_blanks(const char *at)
     return at;
 }
 
-static void set_name(char name[ORIGIN_SIZE], const char *word, size_t size)
+static void copy_origin_name(char name[ORIGIN_SIZE], const char *word, size_t size)
 {
     size = min_u64(size, ORIGIN_SIZE - 1);
     memcpy(name, word, size);
     name[size] = '\0';
 }
 
-static bool is_level(const char *word, size_t size)
+static bool is_level_word(const char *word, size_t size)
 {
     static const char *const levels[] = {"trace",   "debug", "info",  "notice", "warn",
                                          "warning", "error", "fatal", "crit",   "debg"};
@@ -68,7 +68,7 @@ static bool is_level(const char *word, size_t size)
 
 /* Returns true if a program's line begins here, with JSON or with a time as in "[2026-..." and
  * "raft2026/...". */
-static bool begins_line(const char *at, const struct date *today)
+static bool starts_program_line(const char *at, const struct date *today)
 {
     struct stamp stamp;
     at += *at == '[' ? 1 : strncmp(at, "raft", 4) == 0 ? 4 : 0;
@@ -92,14 +92,16 @@ static bool skip_pattern(const char **at, const char *shape)
 static const char *strip_compose_prefix(const char *at, struct log_entry *entry,
                                         const struct date *today)
 {
-    size_t size = name_size(at);
+    size_t size = name_length(at);
     const char *bar = skip_blanks(at + size);
     if (!size || *bar != '|')
         return NULL;
-    /* capnslog has "W | " after its time, so a service of that name has a time after it. */
-    if (is_level(at, size) && bar <= at + size + 1 && !begins_line(skip_blanks(bar + 1), today))
+    /* Do not mistake capnslog's level, as in "W | ", for a service name. It is a service only if a
+     * timestamp or JSON follows. */
+    if (is_level_word(at, size) && bar <= at + size + 1 &&
+        !starts_program_line(skip_blanks(bar + 1), today))
         return NULL;
-    set_name(entry->origin.label, at, size);
+    copy_origin_name(entry->origin.label, at, size);
     return bar + 1;
 }
 
@@ -108,11 +110,11 @@ static const char *strip_kubectl_prefix(const char *at, struct log_entry *entry)
 {
     if (strncmp(at, "[pod/", 5) != 0)
         return NULL;
-    const char *pod = at + 5, *end = pod + name_size(pod), *slash = strchr(pod, '/');
+    const char *pod = at + 5, *end = pod + name_length(pod), *slash = strchr(pod, '/');
     if (*end != ']' || !slash || slash > end)
         return NULL;
-    set_name(entry->origin.label, pod, (size_t)(slash - pod));
-    set_name(entry->origin.unit, slash + 1, (size_t)(end - slash - 1));
+    copy_origin_name(entry->origin.label, pod, (size_t)(slash - pod));
+    copy_origin_name(entry->origin.unit, slash + 1, (size_t)(end - slash - 1));
     return end + 1;
 }
 
@@ -123,19 +125,19 @@ static const char *strip_name_prefix(const char *at, struct log_entry *entry,
 {
     const char *words[3];
     for (size_t count = 0; count < countof(words); count++) {
-        size_t size = name_size(at);
+        size_t size = name_length(at);
         bool is_file = count == 0 && at[size] == ':' && memchr(at, '.', size);
         bool is_prose = *at >= 'A' && *at <= 'Z' && strcspn(at, "/-_.0123456789") >= size;
-        if (!size || (at[size] != ' ' && !is_file) || is_level(at, size) || is_prose)
+        if (!size || (at[size] != ' ' && !is_file) || is_level_word(at, size) || is_prose)
             return NULL;
         words[count] = at;
         at = skip_blanks(at + size + 1);
         /* stern --timestamps=short has neither year nor zone, so its time is skipped. */
-        if (!skip_pattern(&at, "00-00 00:00:00 ") && !begins_line(at, today))
+        if (!skip_pattern(&at, "00-00 00:00:00 ") && !starts_program_line(at, today))
             continue;
         const char *label = words[count ? count - 1 : 0];
-        set_name(entry->origin.label, label, name_size(label));
-        set_name(entry->origin.unit, words[count], count ? size : 0);
+        copy_origin_name(entry->origin.label, label, name_length(label));
+        copy_origin_name(entry->origin.unit, words[count], count ? size : 0);
         return at;
     }
     return NULL;
@@ -145,17 +147,17 @@ static const char *strip_name_prefix(const char *at, struct log_entry *entry,
  * and BusyBox has "FACILITY.LEVEL " before the program. */
 static const char *strip_syslog_header(const char *at, struct log_entry *entry)
 {
-    size_t host = name_size(at), address = strspn(at, "0123456789abcdefABCDEF:.");
+    size_t host = name_length(at), address = strspn(at, "0123456789abcdefABCDEF:.");
     if (address > host + 1 && at[address] == ' ' && memchr(at + host + 1, ':', address - host - 1))
         host = address; /* an IPv6 address */
     bool has_host = at[host] == ' ';
-    if (!host || (!has_host && at[host] != '[') || is_level(at, host))
+    if (!host || (!has_host && at[host] != '[') || is_level_word(at, host))
         return NULL;
     const char *program = has_host ? at + host + 1 : at;
-    size_t facility = name_size(program);
+    size_t facility = name_length(program);
     if (has_host && program[facility] == ' ' && memchr(program, '.', facility))
         program += facility + 1;
-    const char *end = program + name_size(program), *colon = end;
+    const char *end = program + name_length(program), *colon = end;
     if (*colon == '[') {
         colon += 1 + strspn(colon + 1, "0123456789");
         colon += *colon == ']';
@@ -163,8 +165,8 @@ static const char *strip_syslog_header(const char *at, struct log_entry *entry)
     if (end == program || colon[0] != ':' || (colon[1] != ' ' && colon[1] != '\0'))
         return NULL;
     if (has_host)
-        set_name(entry->origin.label, at, host);
-    set_name(entry->origin.unit, program, (size_t)(end - program));
+        copy_origin_name(entry->origin.label, at, host);
+    copy_origin_name(entry->origin.unit, program, (size_t)(end - program));
     return colon + 1;
 }
 
@@ -174,7 +176,7 @@ static const char *strip_rfc5424_header(const char *at, struct log_entry *entry)
     for (int i = 0; i < 4; i++) {
         size_t size = strcspn(at, " ");
         if (i < 2)
-            set_name(i ? entry->origin.unit : entry->origin.label, at, size);
+            copy_origin_name(i ? entry->origin.unit : entry->origin.label, at, size);
         at = skip_blanks(at + size);
     }
     if (*at == '-')
@@ -203,7 +205,7 @@ static const char *strip_logcli_labels(const char *at, struct log_entry *entry)
         return NULL;
     while (*at != '}') {
         char name[ORIGIN_SIZE], value[ORIGIN_SIZE];
-        size_t size = name_size(at);
+        size_t size = name_length(at);
         if (at[size] != '=' || at[size + 1] != '"')
             return NULL;
         const char *end = at + size + 2;
@@ -211,8 +213,8 @@ static const char *strip_logcli_labels(const char *at, struct log_entry *entry)
             end += end[0] == '\\' && end[1] ? 2 : 1;
         if (!*end)
             return NULL;
-        set_name(name, at, size);
-        set_name(value, at + size + 2, (size_t)(end - at) - size - 2);
+        copy_origin_name(name, at, size);
+        copy_origin_name(value, at + size + 2, (size_t)(end - at) - size - 2);
         struct field_use use = field_use(name);
         if (use.role != FIELD_LINE)
             record_add_field(&record, use, value);
@@ -221,15 +223,16 @@ static const char *strip_logcli_labels(const char *at, struct log_entry *entry)
     return skip_blanks(at + 1);
 }
 
-/* Prefers the innermost envelope's time, which is nearest to the program's, unless that would lose
- * the zone (syslog has none). */
-static void set_received(struct log_entry *entry, const struct stamp *stamp)
+/* Stores a collector's timestamp. An inner wrapper's time replaces an outer one's, because it is
+ * closer to the program's. The exception is when that would lose the time zone, which syslog
+ * omits. */
+static void store_collector_time(struct log_entry *entry, const struct stamp *stamp)
 {
     if (stamp->has_zone || !entry->received.has_zone)
         entry->received = *stamp;
 }
 
-/* Strips an envelope that begins with a time. */
+/* Strips a collector's prefix that begins with a timestamp, and stores that time. */
 static const char *strip_timed_envelope(const char *at, struct log_entry *entry,
                                         const struct date *today)
 {
@@ -244,11 +247,11 @@ static const char *strip_timed_envelope(const char *at, struct log_entry *entry,
         return NULL;
     at = skip_blanks(at);
     const char *inner = is_rfc5424 ? strip_rfc5424_header(at, entry) : strip_cri_tags(at);
-    inner = inner ? inner : begins_line(at, today) ? at : strip_syslog_header(at, entry);
+    inner = inner ? inner : starts_program_line(at, today) ? at : strip_syslog_header(at, entry);
     inner = inner ? inner : strip_logcli_labels(at, entry);
     inner = inner ? inner : strip_name_prefix(at, entry, today);
     if (inner)
-        set_received(entry, &stamp);
+        store_collector_time(entry, &stamp);
     return inner;
 }
 
@@ -258,7 +261,7 @@ static const char *strip_journal_full_prefix(const char *at, struct log_entry *e
                                              const struct date *today)
 {
     struct stamp stamp;
-    if (name_size(at) != 3 || at[3] != ' ' || *at < 'F' || *at > 'W')
+    if (name_length(at) != 3 || at[3] != ' ' || *at < 'F' || *at > 'W')
         return NULL;
     at += 4;
     if (!stamp_read(&at, today, &stamp) || *at != ' ')
@@ -272,7 +275,7 @@ static const char *strip_journal_full_prefix(const char *at, struct log_entry *e
         return at + strlen(at);
     const char *inner = strip_syslog_header(skip_blanks(at), entry);
     if (inner)
-        set_received(entry, &stamp);
+        store_collector_time(entry, &stamp);
     return inner;
 }
 
@@ -317,8 +320,9 @@ static void remove_colours(char *line)
     *to = '\0';
 }
 
-/* Docker's json-file ends the last part with a newline. */
-static bool is_docker_part(const char *line, const char *end, struct line_part *part)
+/* Fills `part` from a line of Docker's json-file log, or returns false for another format. Only the
+ * last part of a split line ends with a newline. */
+static bool parse_docker_part(const char *line, const char *end, struct line_part *part)
 {
     struct json_item log, stream;
     if (strncmp(line, "{\"log\":", 7) != 0 || !json_next(&line, &log) || *log.value != '"' ||
@@ -332,11 +336,11 @@ static bool is_docker_part(const char *line, const char *end, struct line_part *
     return true;
 }
 
-bool envelope_part(const char *line, const char *end, struct line_part *part)
+bool envelope_parse_part(const char *line, const char *end, struct line_part *part)
 {
     enum { TIME_SIZE = 40, TAGS = sizeof " stderr P " - 1 };
     if (*line == '{')
-        return is_docker_part(line, end, part);
+        return parse_docker_part(line, end, part);
     const char *tags = memchr(line, ' ', min_u64((size_t)(end - line), TIME_SIZE));
     if (!tags || end - tags < TAGS || !strip_cri_tags(tags + 1))
         return false;

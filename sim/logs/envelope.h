@@ -5,20 +5,21 @@
 
 #include "sim/logs/entry.h"
 
-/* Strips colours and all envelopes from the entry's line, and stores their origin and time. `today`
- * supplies missing years. Returns false if the line is JSON but is not itself a record; it may
- * still contain records. */
+/* Strips colour codes and all collectors' wrappers from the entry's line, and stores the origin and
+ * time that the wrappers give. `today` supplies missing years. Returns false if the line is JSON
+ * but not a log record; it may still contain records. */
 bool envelope_strip(struct log_entry *entry, const struct date *today);
 
-/* A container runtime may write a line in parts, and lines of its other stream between them. */
+/* One part of a long line that a container runtime split. Lines from the other stream (stdout or
+ * stderr) may come between the parts. */
 struct line_part {
     const char *text, *end;
     bool is_error; /* written to standard error */
     bool is_last;
     bool is_tagged; /* explicitly marked as a part, rather than just lacking a newline */
 };
-/* Fills `part` from the line up to `end`. Returns false if the line is not in a container runtime's
- * envelope. */
-bool envelope_part(const char *line, const char *end, struct line_part *part);
+/* Parses the line up to `end` as a container runtime's output, and fills `part`. Returns false if
+ * the line is in another format. */
+bool envelope_parse_part(const char *line, const char *end, struct line_part *part);
 
 #endif

@@ -1,4 +1,4 @@
-/* The categories in which input lines are counted. Every line has exactly one such fate. */
+/* The categories ("fates") in which input lines are counted. Every line is in exactly one. */
 #ifndef SIM_LOGS_FATE_H
 #define SIM_LOGS_FATE_H
 

@@ -25,7 +25,7 @@ bool kafka_number(const char *text, const char *label, uint64_t *number)
 
 /* ---- values ---- */
 
-static int32_t value_at(const char *at)
+static int32_t parse_int_at(const char *at)
 {
     uint64_t number;
     if (at && starts_with(at, "-1"))
@@ -34,20 +34,20 @@ static int32_t value_at(const char *at)
                                                                 : KAFKA_NOT_LOGGED;
 }
 
-static int32_t value_after(const char *text, const char *label)
+static int32_t parse_int_after(const char *text, const char *label)
 {
-    return value_at(kafka_after(text, label));
+    return parse_int_at(kafka_after(text, label));
 }
 
 /* Parses a list of brokers such as "[1, 3]", "[1,3]" or "1,3 ". A truncated list counts as
  * missing. */
-static struct kafka_brokers brokers_at(const char *at)
+static struct kafka_brokers parse_broker_list(const char *at)
 {
     struct kafka_brokers brokers = {0};
-    for (at = at ? at + (*at == '[') : ""; value_at(at) >= 0;) {
+    for (at = at ? at + (*at == '[') : ""; parse_int_at(at) >= 0;) {
         if (brokers.count == KAFKA_REPLICAS_MAX)
             return (struct kafka_brokers){.count = KAFKA_NOT_LOGGED};
-        brokers.ids[brokers.count++] = value_at(at);
+        brokers.ids[brokers.count++] = parse_int_at(at);
         at += strspn(at, "0123456789");
         at += *at == ',' ? strspn(at, ", ") : 0;
     }
@@ -56,7 +56,7 @@ static struct kafka_brokers brokers_at(const char *at)
 
 /* Returns a field's new value, or NULL. A whole partition is logged as "name=VALUE" for each field,
  * and a change as "name: OLD -> VALUE". */
-static const char *new_value(const char *text, const char *name)
+static const char *find_new_field_value(const char *text, const char *name)
 {
     for (const char *at = kafka_after(text, name); at; at = kafka_after(at, name))
         if (*at == '=' || *at == ':')
@@ -64,7 +64,7 @@ static const char *new_value(const char *text, const char *name)
     return NULL;
 }
 
-static size_t name_size(const char *at)
+static size_t topic_name_length(const char *at)
 {
     return strspn(at, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-");
 }
@@ -78,7 +78,7 @@ static uint64_t topic_id_in(const char *text)
     if (!at || !(starts_with(at, "id ") || starts_with(at, "ID ")))
         return 0;
     at += strlen(starts_with(at + 3, "Some(") ? "id Some(" : "id ");
-    if (name_size(at) < ID_SIZE)
+    if (topic_name_length(at) < ID_SIZE)
         return 0;
     memcpy(id, at, ID_SIZE);
     return name_hash(id);
@@ -88,8 +88,8 @@ static uint64_t topic_id_in(const char *text)
 
 enum subject { OF_NOTHING, OF_BROKER, OF_TOPIC, OF_PARTITION };
 
-/* The known kinds of line. The broker, topic or partition follows `begins`. The first match
- * wins. */
+/* The known kinds of line. A line must start with `begins` and contain `holds`. Its broker, topic
+ * or partition comes right after `begins`. The first match wins. */
 static const struct form {
     const char *begins, *holds;
     enum kafka_event event;
@@ -137,9 +137,9 @@ static bool read_subject(enum subject subject, const char *at, struct kafka_line
     if (subject == OF_NOTHING)
         return true;
     if (subject == OF_BROKER)
-        return (line->broker = value_at(at)) >= 0;
+        return (line->broker = parse_int_at(at)) >= 0;
     line->name = at;
-    line->topic_size = line->name_size = name_size(at);
+    line->topic_size = line->name_size = topic_name_length(at);
     line->topic_id = topic_id_in(at);
     if (subject == OF_TOPIC)
         return line->name_size > 0;
@@ -150,53 +150,54 @@ static bool read_subject(enum subject subject, const char *at, struct kafka_line
     return dash > 1 && dash < line->name_size && at[dash - 1] == '-';
 }
 
-static void read_fields(const char *text, struct kafka_line *line)
+static void read_partition_fields(const char *text, struct kafka_line *line)
 {
-    const char *replicas = new_value(text, "(replicas");
-    line->leader = value_at(new_value(text, " leader"));
-    line->old_leader = value_after(text, " leader: ");
-    line->leader_epoch = value_at(new_value(text, " leaderEpoch"));
-    line->partition_epoch = value_at(new_value(text, " partitionEpoch"));
-    line->isr = brokers_at(new_value(text, " isr"));
-    line->replicas = brokers_at(replicas ? replicas : new_value(text, " replicas"));
+    const char *replicas = find_new_field_value(text, "(replicas");
+    line->leader = parse_int_at(find_new_field_value(text, " leader"));
+    line->old_leader = parse_int_after(text, " leader: ");
+    line->leader_epoch = parse_int_at(find_new_field_value(text, " leaderEpoch"));
+    line->partition_epoch = parse_int_at(find_new_field_value(text, " partitionEpoch"));
+    line->isr = parse_broker_list(find_new_field_value(text, " isr"));
+    line->replicas =
+        parse_broker_list(replicas ? replicas : find_new_field_value(text, " replicas"));
 }
 
-static void read_role(const char *text, struct kafka_line *line)
+static void read_role_change(const char *text, struct kafka_line *line)
 {
-    line->leader = value_after(text, " Current leader is ");
-    line->old_leader = value_after(text, " Previous leader Some(");
-    line->leader_epoch = value_after(text, " starts at leader epoch ");
-    line->partition_epoch = value_after(text, " with partition epoch ");
-    line->isr = brokers_at(kafka_after(text, " ISR "));
-    /* A follower of Kafka 3.9 names the new leader as the previous one. */
+    line->leader = parse_int_after(text, " Current leader is ");
+    line->old_leader = parse_int_after(text, " Previous leader Some(");
+    line->leader_epoch = parse_int_after(text, " starts at leader epoch ");
+    line->partition_epoch = parse_int_after(text, " with partition epoch ");
+    line->isr = parse_broker_list(kafka_after(text, " ISR "));
+    /* Kafka 3.9 followers log the new leader as "Previous leader", so ignore that value. */
     if (line->old_leader == line->leader)
         line->old_leader = KAFKA_NOT_LOGGED;
 }
 
-static void read_values(const char *text, struct kafka_line *line)
+static void read_event_values(const char *text, struct kafka_line *line)
 {
     const char *setting = kafka_after(text, "min.insync.replicas ");
     switch ((int)line->event) {
     case KAFKA_PARTITION_CREATED:
     case KAFKA_PARTITION_CHANGED:
     case KAFKA_KEEPS_ROLE:
-        read_fields(text, line);
+        read_partition_fields(text, line);
         break;
     case KAFKA_LEADS:
     case KAFKA_FOLLOWS:
-        read_role(text, line);
+        read_role_change(text, line);
         break;
     case KAFKA_ISR_UPDATED:
-        line->leader = value_after(text, " broker=");
-        line->isr = brokers_at(kafka_after(text, " updated to "));
-        line->partition_epoch = value_after(text, " version updated to ");
+        line->leader = parse_int_after(text, " broker=");
+        line->isr = parse_broker_list(kafka_after(text, " updated to "));
+        line->partition_epoch = parse_int_after(text, " version updated to ");
         break;
     case KAFKA_PARTITIONS_CHANGE:
-        line->number = value_after(text, ": changing ");
+        line->number = parse_int_after(text, ": changing ");
         break;
     case KAFKA_MIN_ISR:
     case KAFKA_STATIC_MIN_ISR: /* "to 2", "-> 2" or "= 2" */
-        line->number = value_after(setting, " ") > 0 ? value_after(setting, " ") : 0;
+        line->number = parse_int_after(setting, " ") > 0 ? parse_int_after(setting, " ") : 0;
         break;
     default:
         break;
@@ -223,16 +224,17 @@ struct kafka_line kafka_line_read(const char *message)
         line.event = form->event;
         if (!read_subject(form->subject, message + strlen(form->begins), &line))
             break;
-        read_values(message, &line);
+        read_event_values(message, &line);
         return line;
     }
     return empty_line;
 }
 
-/* ---- facts ---- */
+/* ---- compact storage of lines ---- */
 
-/* A packed text is a quotable phrase such as "leads orders-0", with the values after its zero byte.
- * The fact's `count` holds the hash of the topic's id. */
+/* A compacted line is a readable phrase such as "leads orders-0", then a zero byte, then the
+ * values. These are the verbs for that phrase. The hash of the topic's id is stored in
+ * fact->count. */
 static const char *const verbs[] = {
     [KAFKA_PARTITION_CREATED] = "creates",
     [KAFKA_PARTITION_CHANGED] = "changes",

@@ -5,7 +5,8 @@
 
 #include "sim/logs/log.h"
 
-/* Returns the text after the first `label`, or NULL. Here and below, `text` may be NULL. */
+/* Returns the text after the first occurrence of `label`. Returns NULL if there is none, or if
+ * `text` is NULL. */
 const char *kafka_after(const char *text, const char *label);
 /* Reads the number after the first `label`. Returns false if it is missing or negative. */
 bool kafka_number(const char *text, const char *label, uint64_t *number);
@@ -21,7 +22,7 @@ enum kafka_event {
     KAFKA_UNFENCING_GRANTED,
     KAFKA_REGISTERED_AGAIN, /* by a new process */
     KAFKA_PARTITIONS_CHANGE,
-    /* Logged by each controller when it applies a record, and again after each start. */
+    /* Logged by each controller when it applies a metadata record, and again after each start. */
     KAFKA_FENCED,
     KAFKA_UNFENCED,
     KAFKA_SHUTTING_DOWN,
@@ -38,8 +39,8 @@ enum kafka_event {
     KAFKA_FOLLOWS,
     KAFKA_KEEPS_ROLE, /* the partition changed within a leader epoch */
     KAFKA_ISR_UPDATED,
-    /* Logged by controllers and brokers. A line without a name sets the default. `number` is 0 if
-     * the setting was removed. */
+    /* Changes of min.insync.replicas, logged by controllers and brokers. A line without a topic
+     * name sets the default. `number` is 0 if the setting was removed. */
     KAFKA_MIN_ISR,
     KAFKA_STATIC_MIN_ISR,
 };
@@ -66,11 +67,12 @@ struct kafka_line {
 /* Parses a line. `message` is the text after the logger's prefix, such as "[Broker id=1] ". */
 struct kafka_line kafka_line_read(const char *message);
 
-/* Compacts the text of a fact about a partition or a topic, keeping its values. There may be
- * hundreds of thousands of such lines, and truncating them would lose the values after a long name.
- * Returns false if the fact is about something else. */
+/* Compacts the stored text of a line about a partition or a topic, keeping its values. Returns
+ * false for any other line. There may be hundreds of thousands of such lines, and truncating them
+ * would lose the values after a long name. */
 bool kafka_fact_pack(struct fact *fact);
-/* Parses a fact, packed or not. The event is KAFKA_NOTHING if the fact is not a FACT_KAFKA. */
+/* Parses a stored log line, compacted or not. The event is KAFKA_NOTHING unless the line is a
+ * FACT_KAFKA. */
 struct kafka_line kafka_fact_read(const struct fact *fact);
 
 #endif

@@ -93,24 +93,25 @@ static struct level_mark level_mark_at(const char *line, size_t at)
     return mark.level ? mark : error_phrase_at(line, at);
 }
 
-static bytes16 are_letters(bytes16 bytes)
+static bytes16 mask_of_letters(bytes16 bytes)
 {
     return ((bytes | ' ') >= 'a') & ((bytes | ' ') <= 'z');
 }
 
-/* Returns a mask of the bytes from[1..16] that may begin a level mark. Reads from[0..17]. */
-static bytes16 find_mark_candidates(const char *from)
+/* Returns a mask of the bytes from[1..16] at which a log level may begin. Reads from[0..17]. */
+static bytes16 mask_of_level_candidates(const char *from)
 {
     bytes16 before, here, next;
     memcpy(&before, from, sizeof before);
     memcpy(&here, from + 1, sizeof here);
     memcpy(&next, from + 2, sizeof next);
-    bytes16 begins = ~(are_letters(before) | (before == '_') | ((before >= '0') & (before <= '9')));
+    bytes16 begins =
+        ~(mask_of_letters(before) | (before == '_') | ((before >= '0') & (before <= '9')));
     bytes16 small = (before == '\t') | (before == '[') | ((here == 'l') & (next == 'e')) |
                     (((here == 'p') | (here == 'f')) & (next == 'a')) |
                     ((here == 'o') & (next == 'u'));
-    /* An "m" may end an ANSI colour code. */
-    return are_letters(here) & (((here < 'a') & (begins | (before == 'm'))) | (begins & small));
+    /* A level may also follow an "m", which ends an ANSI colour code. */
+    return mask_of_letters(here) & (((here < 'a') & (begins | (before == 'm'))) | (begins & small));
 }
 
 struct level_mark level_find(const char *line, size_t size)
@@ -122,7 +123,7 @@ struct level_mark level_find(const char *line, size_t size)
         bool is_inside = at && at + STEP < size;
         if (!is_inside)
             memcpy(edge + !at, line + at - !!at, min_u64(size - at, STEP + 1) + !!at);
-        const bytes16 found = find_mark_candidates(is_inside ? line + at - 1 : edge);
+        const bytes16 found = mask_of_level_candidates(is_inside ? line + at - 1 : edge);
         uint64_t halves[2];
         memcpy(halves, &found, sizeof halves);
         for (size_t i = 0; (halves[0] | halves[1]) && i < STEP; i++) {

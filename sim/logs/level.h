@@ -11,11 +11,11 @@ enum log_level { LEVEL_NONE, LEVEL_INFO, LEVEL_WARNING, LEVEL_ERROR, LEVEL_FATAL
 
 struct level_mark {
     enum log_level level;
-    size_t at, end; /* the mark's range in the line; empty if it is part of the message */
+    size_t at, end; /* where the level is in the line; empty if the message only implies it */
 };
 
-/* Returns the first level mark in the line. The line may still be in its envelope, and must have a
- * zero byte at or after `size`. */
+/* Finds the first log level, such as "WARN", in the line. The line may still have a collector's
+ * prefix. It must have a zero byte at or after `size`. */
 struct level_mark level_find(const char *line, size_t size);
 
 const char *level_name(enum log_level level);

@@ -8,7 +8,8 @@
 
 enum { VALUE_SIZE = 4096, WORD_ROOM = 160 };
 
-/* hclog sorts the keys of its JSON. In its text, the subject of a message comes first. */
+/* The keys that can name the subject of a message, in order of preference. hclog's text format puts
+ * that key first, but its JSON sorts keys alphabetically. */
 static const char *const subjects[] = {"peer",      "target",  "from",   "server-id",
                                        "candidate", "node",    "leader", "follower",
                                        "index",     "command", "address"};
@@ -36,7 +37,7 @@ static struct word json_field_text(const char *object, const char *key)
 
 /* Appends a raft.Server as Go prints it: like %+v if `with_keys`, else like %v. Returns false if
  * the object is not a server. */
-static bool add_server(struct text *text, const char *object, bool with_keys)
+static bool append_raft_server(struct text *text, const char *object, bool with_keys)
 {
     struct word suffrage = json_field_text(object, "Suffrage");
     if (*object != '{' || !*suffrage.text)
@@ -47,7 +48,7 @@ static bool add_server(struct text *text, const char *object, bool with_keys)
     return true;
 }
 
-static void add_value(struct text *text, const struct json_item *item)
+static void append_hclog_value(struct text *text, const struct json_item *item)
 {
     char value[VALUE_SIZE];
     size_t digits = strspn(item->value, "0123456789");
@@ -57,12 +58,12 @@ static void add_value(struct text *text, const struct json_item *item)
         text_add(text, "\"[");
         for (size_t i = 0; json_next(&list, &server); i++) {
             text_add(text, "%s", i ? " " : "");
-            add_server(text, server.value, true);
+            append_raft_server(text, server.value, true);
         }
         text_add(text, "]\"");
     } else if (*list == '{' && json_find(list, "Suffrage", &server)) {
         text_add(text, "\"");
-        add_server(text, item->value, false);
+        append_raft_server(text, item->value, false);
         text_add(text, "\"");
     } else if (digits && digits < 20 && strcmp(item->key, "time") == 0) { /* a Duration */
         text_add(text, "%.*sns", (int)digits, item->value);
@@ -72,7 +73,7 @@ static void add_value(struct text *text, const struct json_item *item)
     }
 }
 
-static void hclog_as_text(char *line, size_t room, const struct json_item *message)
+static void convert_hclog_json_to_text(char *line, size_t room, const struct json_item *message)
 {
     struct text text = {0};
     char words[VALUE_SIZE];
@@ -89,11 +90,11 @@ static void hclog_as_text(char *line, size_t room, const struct json_item *messa
     for (int pass = 0; pass < 2; pass++)
         for (const char *at = line; json_next(&at, &item);) {
             bool is_first = first < countof(subjects) && subject_rank(item.key) == first;
-            /* A raft.Raft has no public fields, so it is {}. */
+            /* Also skip "{}" values: a raft.Raft has no public fields to print. */
             if (is_first == (pass == 1) || *item.key == '@' || strncmp(item.value, "{}", 2) == 0)
                 continue;
             text_add(&text, "%s %s=", text.count == bare ? ":" : "", item.key);
-            add_value(&text, &item);
+            append_hclog_value(&text, &item);
         }
     snprintf(line, room, "%s", text_of(&text));
     text_close(&text);
@@ -150,10 +151,10 @@ void line_fold_spaces(char *line)
 void line_normalize(char line[LINE_SIZE])
 {
     struct json_item message;
-    /* An unknown envelope may stand before the JSON. */
+    /* An unrecognised prefix may come before the JSON. */
     char *json = *line == '{' ? line : strstr(line, "{\"@");
     if (json && strstr(json, "\"@message\"") && json_find(json, "@message", &message))
-        hclog_as_text(json, LINE_SIZE - (size_t)(json - line), &message);
+        convert_hclog_json_to_text(json, LINE_SIZE - (size_t)(json - line), &message);
     line_fold_spaces(line);
     char *to = strchr(line, '\\');
     if (!to)

@@ -28,7 +28,7 @@ const char *reason_name(enum reason reason)
     return names[reason];
 }
 
-bool fact_repeats(const struct fact *fact)
+bool is_repetitive_line(const struct fact *fact)
 {
     return fact->kind == FACT_DISCONNECTED || fact->kind == FACT_CONNECTED ||
            fact->kind == FACT_DENIED || fact->kind == FACT_NO_LEADER ||

@@ -1,15 +1,15 @@
-/* Defines facts, which are the election-related lines of real logs as plain values, and the formats
- * of those logs.
+/* Defines `struct fact`, one parsed election-related line of a real log, and the log formats.
  *
  * A format is a table of text patterns in formats/NAME.c and a row of logs.def. The reader (read.c)
- * takes each line out of its container and envelope, and match.c searches it for these patterns. */
+ * unpacks files and strips what collectors added to each line. Then match.c searches the line for
+ * the patterns. */
 #ifndef SIM_LOGS_LOG_H
 #define SIM_LOGS_LOG_H
 
 #include "sim/base/base.h"
 
-/* The kinds of fact, as X(id, name). `node` is the member that logged the line, and is the subject
- * of the comments below; `peer` is the other member. */
+/* The kinds of parsed log line, as X(id, name). The comments below describe `node`, the member that
+ * logged the line. `peer` is the other member. */
 #define FACTS(X)                                                                                   \
     X(TIMEOUT, "timeout")            /* its election timeout ran out in `term` */                  \
     X(PRECANDIDATE, "pre-candidate") /* asks for pre-votes; `term` has not changed */              \
@@ -34,11 +34,11 @@
     X(START, "start")             /* started; `count` entries were committed before */             \
     X(BOOT, "boot")               /* a new process logs its first lines */                         \
     X(JOINS, "joins")             /* the node is new: its next start is its first */               \
-    X(INITIALIZED, "initialized") /* like JOINS; its earlier lines are ignored */                  \
+    X(INITIALIZED, "initialized") /* first start; earlier lines are ignored */                     \
     X(TICKS_SKIPPED, "ticks skipped") /* skipped ticks at startup, so campaigns early */           \
     X(DISCONNECTED, "disconnected")   /* lost or cannot reach `peer`, for `reason` */              \
     X(DENIED, "denied")               /* denied a request of `peer`, for `reason` */               \
-    X(JOIN_FAILED, "join failed")     /* no gossip or status from `host`, for `reason` */          \
+    X(JOIN_FAILED, "join failed")     /* cannot join or query `host`, for `reason` */              \
     X(JOINED, "joined")               /* gossip came from `host` */                                \
     X(NO_LEADER, "no leader")         /* a request failed because the node knows no leader */      \
     X(NO_VOTER, "no voter")           /* does not campaign: it is in no configuration */           \
@@ -71,8 +71,8 @@ enum fact_kind { FACTS(X) FACT_COUNT };
     X(OTHER, "other")       /* closed on purpose, or no reason given */                            \
     X(GONE, "closed")       /* end of file or reset: the peer's process ended, or a proxy's */     \
     X(REFUSED, "refused")   /* nobody listens there */                                             \
-    X(SILENT, "silent")     /* nothing came for the time that an open connection allows */         \
-    X(TIMEOUT, "timeout")   /* an attempt got no answer; the line does not say since when */       \
+    X(SILENT, "silent")     /* an open connection timed out */                                     \
+    X(TIMEOUT, "timeout")   /* an attempt timed out; the peer may have been down for long */       \
     X(FAILED, "failed")     /* the connection failed, and the line does not say why */             \
     X(NAME, "name")         /* the peer's name does not resolve */                                 \
     X(NO_ROUTE, "no-route") /* no route to the peer's host or network */                           \
@@ -80,11 +80,11 @@ enum fact_kind { FACTS(X) FACT_COUNT };
     X(PLAINTEXT, "plaintext")     /* one side uses TLS and the other does not */                   \
     X(LOGIN, "login")             /* credentials or a shared key were not accepted */              \
     X(CLUSTER, "cluster")         /* the two have different cluster ids */                         \
-    X(STRANGER, "not-member")     /* one is not in the other's list of members */                  \
+    X(STRANGER, "not-member")     /* one side does not know the other as a member */               \
     X(FORBIDDEN, "authorization") /* the peer's authorizer refuses the request */                  \
     X(ERROR, "error")             /* the peer answers with an error that raftsim does not know */  \
     X(DISK_FULL, "disk-full")                                                                      \
-    X(DATA, "data")             /* its data is damaged, or less than it once acknowledged */       \
+    X(DATA, "data")             /* its data is damaged, or lacks acknowledged entries */           \
     X(PORT_TAKEN, "port-taken") /* another process listens on its port */
 
 #define X(id, name) REASON_##id,
@@ -96,7 +96,7 @@ const char *reason_name(enum reason reason);
 struct fact {
     uint64_t at_ns;                /* as logged: since 1970, on the member's own clock */
     uint64_t low_ns, high_ns;      /* the range of its true time, on the common clock */
-    uint64_t point_ns;             /* one instant in that range, consistent with the order */
+    uint64_t point_ns;             /* a time in that range that fits the order of lines */
     uint64_t node, peer, old;      /* member ids, or hashes of names; 0 if not in the line */
     uint64_t term, old_term;       /* 0 if not in the line */
     uint64_t log_term, log_index;  /* where the node's log ends */
@@ -104,27 +104,27 @@ struct fact {
     uint64_t took_ns, count;
     uint64_t group; /* the Raft group, if the server is in many; otherwise 0 */
     uint64_t line;
-    char *text;         /* the line from the known text on, unless `packed`; owned by the logs */
+    char *text;         /* the line from the match on, unless `packed`; owned by the logs */
     uint32_t source;    /* index into logs.sources */
     uint16_t port;      /* the port in the line's error message, or 0 */
-    uint16_t host_at;   /* offset in `text` of an unnamed peer's or a listener's address, or 0 */
-    uint16_t prefix;    /* unknown text before the program's own: see prefix.h */
+    uint16_t host_at;   /* offset in `text` of the address matched by {host}, or 0 */
+    uint16_t prefix;    /* identifies unrecognised text before the line: see prefix.h */
     uint8_t kind;       /* enum fact_kind */
     uint8_t reason;     /* enum reason */
     bool prevote;       /* a request, vote, grant or refusal of a pre-vote */
     bool by_reply;      /* for HIGHER_TERM: the term came from a reply */
     bool by_leader;     /* for HIGHER_TERM: it came from the leader, not a vote request */
-                        /* `by_leader` has two more uses. On FOLLOWS: gossip announced the leader,
-                         * as it does every later one. On CONNECTED or DISCONNECTED: the node was
-                         * replicating. */
+                        /* `by_leader` has two more meanings. For FOLLOWS: the line is a gossip
+                         * announcement, so later leaders will be announced too. For CONNECTED or
+                         * DISCONNECTED: the node logged the line while replicating as leader. */
     bool term_at_least; /* the line has no term: the true one may be higher */
     bool term_inferred; /* the line has no term: `term` comes from other lines */
     bool coarse;        /* `at_ns` is a whole second */
     bool packed;        /* `text` was compacted by the format's `pack` */
 };
 
-/* Returns true for the kinds of fact that a failing cluster logs many times per second. */
-bool fact_repeats(const struct fact *fact);
+/* Returns true for the kinds of line that a failing cluster logs many times per second. */
+bool is_repetitive_line(const struct fact *fact);
 
 /* A pattern for one kind of log line.
  *
@@ -143,45 +143,45 @@ struct log_text {
     bool prevote;
 };
 
-/* How a member's id is written. This says nothing else about the system. */
+/* How the logs write a member's id. Do not use this to infer which system wrote them. */
 enum log_ids { IDS_HEXADECIMAL, IDS_DECIMAL, IDS_FROM_ZERO, IDS_NAMES };
 
 /* A program that logs in this format, with its default settings. A LOGS row in sim/scenario/systems
- * gives it a preset and remedies. */
+ * links it to a simulation preset and to suggested fixes. */
 struct log_program {
     /* Text that identifies the program's lines. "NAME[" also matches lines whose envelope names
      * that program. It is NULL in the last row, which covers all other programs. */
     const char *mark;
     const char *name;
     uint64_t heartbeat_ns, election_ns; /* defaults, used if the logs do not give them */
-    bool is_layout; /* the mark is only a layout of lines, which other programs have too */
+    bool is_layout; /* `mark` identifies only a line layout, which other programs use too */
 };
 
 struct logs;
 
-/* Everything that the reader and `diagnose` know about a system's logs. They test these members,
- * never the format's name or address. The members from `live_texts` on are optional. */
+/* Describes one system's logs. The reader and `diagnose` must decide by these fields, never by
+ * which format it is. The fields from `live_texts` on are optional. */
 struct log_format {
     const char *name;
     const char *help; /* the systems that write this format, shown to users */
     enum log_ids ids;
     const struct log_program *programs;
     const struct log_text *texts;
-    /* Further texts that can only be used where all members' logs are complete and on one clock,
-     * as in a live run. They are tried before `texts`. */
+    /* Extra patterns for live runs, where all members' logs are complete and on one clock. They are
+     * tried before `texts`. */
     const struct log_text *live_texts;
 
-    /* Parts of the warnings that a healthy cluster logs too, or that follow from any failover. NULL
-     * ends the list. */
+    /* Substrings that identify routine warnings: those that a healthy cluster logs too, or that
+     * follow any failover. NULL ends the list. */
     const char *const *routine;
 
     /* How lines are written. */
     const char *foreign_mark; /* a line that contains this is from another program */
     const char *name_prefix;  /* an optional prefix that is stripped from member names */
-    bool uses_hclog;          /* as JSON, its lines lack the colons and equals signs of `texts` */
-    bool many_texts;          /* a line may match several texts, such as one per member */
+    bool uses_hclog;          /* uses hclog, whose JSON lacks the ':' and '=' in `texts` */
+    bool many_texts;          /* a line may match several patterns, such as one per member */
     bool lists_voters_apart;  /* FACT_START or FACT_VOTERS opens a list; each FACT_VOTER adds one */
-    bool terms_before;        /* a line without a term belongs to that of the lines before it */
+    bool terms_before;        /* a line without a term inherits it from earlier lines */
 
     /* What the logs leave out, or add. */
     bool omits_writer;     /* a member may log a change of its role without naming itself */
@@ -208,12 +208,14 @@ struct log_format {
 
     /* Returns the member that wrote a line whose pattern has no {node}, or 0 if it is unknown. */
     uint64_t (*writer_of)(const char *line);
-    /* Returns the election timeout that `took_ns` of a FACT_UNANSWERED implies, or 0. */
+    /* Infers the election timeout from how long a follower had been silent when the leader warned
+     * about it. Returns 0 if that is not possible. */
     uint64_t (*election_by_silence)(uint64_t silent_ns);
-    /* Compacts a fact's text. If it returns false, the reader truncates the text as usual. */
+    /* Compacts the stored text of a line. If it returns false, the reader truncates the text as
+     * usual. */
     bool (*pack)(struct fact *fact);
-    /* Corrects or removes the facts whose meaning depends on the lines around them. logs_order
-     * calls it last, if there are any facts. */
+    /* Corrects or removes the parsed lines whose meaning depends on the lines around them.
+     * logs_order calls it last, unless there are no lines. */
     void (*refine)(struct logs *logs);
     /* Returns true if this program or version may log a shutdown in words that `texts` lacks. */
     bool (*may_hide_shutdown)(const struct logs *logs);

@@ -1,5 +1,5 @@
-/* Reads the logs of a cluster's members in one pass. Lines about elections are kept as facts and
- * the rest are only counted, so memory does not grow with the files. */
+/* Reads the logs of a cluster's members in one pass. Lines about elections are parsed and kept
+ * (struct fact). All other lines are only counted, so memory does not grow with the files. */
 #ifndef SIM_LOGS_LOGS_H
 #define SIM_LOGS_LOGS_H
 
@@ -17,7 +17,7 @@ struct name_text {
 /* The lines of one member in one file. A file of `docker compose logs` has several. */
 struct log_source {
     char *path;
-    char *label, *unit; /* from the envelope: for example a pod and its container; or "" */
+    char *label, *unit; /* from a collector: such as a pod and its container; or "" */
     uint32_t file;
     uint64_t node;
     uint64_t first_ns, last_ns; /* the times of its first and last line, on its own clock */
@@ -40,13 +40,13 @@ struct member {
     char name[NAME_SIZE];     /* "" if only the id is known */
     char address[NAME_SIZE];  /* or "" */
     char endpoint[NAME_SIZE]; /* the address with its domain and port */
-    struct short_text shown;  /* see member_name */
+    struct short_text shown;  /* the name shortened for tables */
     bool has_log;
     bool is_voter; /* at the end of the logs */
 };
 
-/* Evidence that one member's lines may come from several: the first line whose prefix differs from
- * the previous line's. See prefix.h. */
+/* A sign that lines attributed to one member come from several: the first line whose unrecognised
+ * prefix differs from the previous line's. See prefix.h. */
 struct merged {
     uint64_t node; /* 0 if there is no such line */
     uint64_t line;
@@ -54,7 +54,7 @@ struct merged {
     char prefixes[2][NAME_SIZE];
 };
 
-/* The index of facts that search.h uses. */
+/* The index of the parsed lines, for search.h. */
 struct log_index {
     struct index_entry *entries;
     uint64_t *earliest_ns; /* for each position, the least low_ns from there on */
@@ -75,22 +75,22 @@ struct logs {
     size_t source_count, source_room;
     struct member *members;
     size_t member_count, member_room;
-    struct voter_list *lists; /* see collect.c */
+    struct voter_list *lists; /* the distinct lists of voters in the logs */
     size_t list_count, list_room;
     size_t file_count; /* without those that were skipped */
     struct skipped *skipped;
     size_t skipped_count, skipped_room;
-    struct unread *unread; /* the most important first */
+    struct unread *unread; /* unrecognised errors and warnings, the most important first */
     size_t unread_count;
     struct unread *warnings; /* warnings that a pattern did match */
     size_t warning_count;
-    uint64_t fates[FATE_COUNT]; /* the number of input lines with each fate */
-    uint64_t left_out;          /* while reading: the entry that was last left out */
+    uint64_t fates[FATE_COUNT]; /* the number of input lines in each category */
+    uint64_t left_out;          /* while reading: identifies the line that was dropped last */
     struct merged merged;
-    size_t unowned_count; /* facts that were left out because their member is unknown */
+    size_t unowned_count; /* lines that were dropped because their writer is unknown */
     size_t group_count;   /* Raft groups in the logs; only the busiest is kept */
     uint64_t group;
-    uint64_t forgotten_ns; /* facts before this time were too many to keep; 0: none */
+    uint64_t forgotten_ns; /* earlier lines were dropped to save memory; 0 if none were */
     /* The cluster's settings, or 0 if no log gives them. */
     uint64_t heartbeat_ns, election_ns;
     bool prevote, prevote_known;
@@ -107,9 +107,10 @@ bool log_reader_read(struct log_reader *reader, const char *path, struct error *
  * no file was usable, but fills `unread` and `fates` even then. */
 bool log_reader_end(struct log_reader *reader, struct error *error);
 
-/* Puts the facts of all logs in one order, on one clock; then the format refines them. */
+/* Puts the parsed lines of all logs in one order, on one clock. Then calls the format's
+ * `refine`. */
 void logs_order(struct logs *logs);
-/* Gives a term to the facts whose lines have none (terms.c). */
+/* Infers the term of each parsed line that does not state one (terms.c). */
 void logs_find_terms(struct logs *logs);
 
 static inline bool is_election(const struct fact *fact)

@@ -5,7 +5,7 @@
 
 #include "sim/base/base.h"
 
-/* A member of an object, or an item of an array, whose key is "". */
+/* A member of an object, or an element of an array. An array element's key is "". */
 struct json_item {
     char key[64];
     const char *value, *end; /* the value's raw text */

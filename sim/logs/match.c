@@ -9,9 +9,11 @@
 #include "sim/logs/alias.h"
 #include "sim/logs/reason.h"
 
-/* A needle is the longest literal part of a text; the search looks for its first HEAD bytes. */
+/* A pattern's "needle" is its longest literal part. The search looks for the first HEAD bytes of
+ * each needle. */
 enum { HEAD = 8, NEEDLES_MAX = 512, BUCKETS = 256 };
-/* How far before its needle a text may begin. A Kafka topic's name has up to 249 characters. */
+/* How many bytes before its longest literal part a match may begin. This leaves room for a Kafka
+ * topic name of up to 249 characters. */
 enum { REACH = 400 };
 
 struct needle {
@@ -29,7 +31,7 @@ struct matcher {
     struct needle needles[NEEDLES_MAX + 1];
 };
 
-static size_t pair_at(const char *at)
+static size_t byte_pair_at(const char *at)
 {
     return (size_t)(unsigned char)at[0] << 8 | (unsigned char)at[1];
 }
@@ -47,7 +49,7 @@ static bool is_alphanumeric(char c)
 }
 
 /* Returns true if a pattern's field, such as {term}, begins here. "{Name:" is literal text. */
-static bool is_field(const char *at)
+static bool starts_field(const char *at)
 {
     return at[0] == '{' && (at[1] == '}' || (at[1] >= 'a' && at[1] <= 'z'));
 }
@@ -55,12 +57,12 @@ static bool is_field(const char *at)
 static size_t literal_size(const char *at)
 {
     size_t size = 0;
-    while (at[size] && !is_field(at + size))
+    while (at[size] && !starts_field(at + size))
         size++;
     return size;
 }
 
-static void longest_literal(const char *text, struct needle *needle)
+static void find_longest_literal(const char *text, struct needle *needle)
 {
     needle->size = 0;
     while (*text) {
@@ -112,14 +114,14 @@ struct short_text log_phrase(const struct log_format *format, enum fact_kind kin
     return phrase;
 }
 
-static void add_text(struct matcher *matcher, const struct log_format *format,
-                     const struct log_text *text)
+static void add_pattern(struct matcher *matcher, const struct log_format *format,
+                        const struct log_text *text)
 {
     struct needle needle = {.format = format, .text = text};
-    longest_literal(text->text, &needle);
+    find_longest_literal(text->text, &needle);
     must(needle.size >= HEAD && matcher->count < NEEDLES_MAX);
     for (size_t i = 0; i + 1 < HEAD; i++) {
-        uint8_t *shift = &matcher->shift[pair_at(needle.begin + i)];
+        uint8_t *shift = &matcher->shift[byte_pair_at(needle.begin + i)];
         uint8_t least = (uint8_t)(HEAD - 2 - i);
         *shift = *shift < least ? *shift : least;
     }
@@ -131,11 +133,11 @@ static void add_text(struct matcher *matcher, const struct log_format *format,
     matcher->needles[matcher->count] = needle;
 }
 
-static void add_texts(struct matcher *matcher, const struct log_format *format,
-                      const struct log_text *texts)
+static void add_patterns(struct matcher *matcher, const struct log_format *format,
+                         const struct log_text *texts)
 {
     for (const struct log_text *text = texts; text && text->text; text++)
-        add_text(matcher, format, text);
+        add_pattern(matcher, format, text);
 }
 
 static struct matcher *empty_matcher(void)
@@ -149,15 +151,15 @@ struct matcher *matcher_new(void)
 {
     struct matcher *matcher = empty_matcher();
     for (size_t i = 0; i < log_format_count(); i++)
-        add_texts(matcher, log_format_at(i), log_format_at(i)->texts);
+        add_patterns(matcher, log_format_at(i), log_format_at(i)->texts);
     return matcher;
 }
 
 struct matcher *matcher_new_live(const struct log_format *format)
 {
     struct matcher *matcher = empty_matcher();
-    add_texts(matcher, format, format->live_texts);
-    add_texts(matcher, format, format->texts);
+    add_patterns(matcher, format, format->live_texts);
+    add_patterns(matcher, format, format->texts);
     return matcher;
 }
 
@@ -171,10 +173,10 @@ static bool is_needle_at(const struct needle *needle, const char *at, const char
     return (size_t)(end - at) >= needle->size && memcmp(at, needle->begin, needle->size) == 0;
 }
 
-const char *matcher_next(const struct matcher *matcher, const char *at, const char *end)
+const char *matcher_next_candidate(const struct matcher *matcher, const char *at, const char *end)
 {
     while (end - at >= HEAD) {
-        uint8_t shift = matcher->shift[pair_at(at + HEAD - 2)];
+        uint8_t shift = matcher->shift[byte_pair_at(at + HEAD - 2)];
         if (shift) {
             at += shift;
             continue;
@@ -189,7 +191,7 @@ const char *matcher_next(const struct matcher *matcher, const char *at, const ch
 
 /* ---- fields ---- */
 
-static int digit_of(char c, unsigned base)
+static int digit_value(char c, unsigned base)
 {
     int digit = c >= '0' && c <= '9' ? c - '0' : c >= 'a' && c <= 'f' ? c - 'a' + 10 : 99;
     return digit < (int)base ? digit : -1;
@@ -199,7 +201,7 @@ static bool read_number(const char **at, unsigned base, uint64_t *number)
 {
     const char *begin = *at;
     *number = 0;
-    for (int digit; (digit = digit_of(**at, base)) >= 0; (*at)++) {
+    for (int digit; (digit = digit_value(**at, base)) >= 0; (*at)++) {
         if (*number > (UINT64_MAX - (uint64_t)digit) / base)
             return false;
         *number = *number * base + (uint64_t)digit;
@@ -276,8 +278,9 @@ static uint16_t peer_port_in(const char *error)
     return port;
 }
 
-/* Returns the length of an error, which ends with its line or its enclosing quotes. It may contain
- * quotes itself, as in: Get "http://10.0.0.2:2380/version": dial tcp. */
+/* Returns the length of an error message, which ends at the end of the line or at its closing
+ * quote. The message may contain quotes itself, as in: Get "http://10.0.0.2:2380/version": dial
+ * tcp. */
 static size_t error_size(const char *at)
 {
     size_t size = 0;
@@ -291,23 +294,23 @@ static size_t error_size(const char *at)
     return size;
 }
 
-static void read_reason(const char **at, struct match *match)
+static void read_error_reason(const char **at, struct match *match)
 {
     char error[1024];
     size_t size = error_size(*at);
     snprintf(error, sizeof error, "%.*s", (int)size, *at);
     match->fact.reason = (uint8_t)reason_of_error(error);
     match->fact.port =
-        /* A DNS error has the resolver's port. */
+        /* Ignore the port in a DNS error: it is the resolver's, not the peer's. */
         match->fact.reason == REASON_NAME ? 0 : peer_port_in(error);
     *at += size;
 }
 
-/* Reads the error of a failed attempt to connect. It does not show when the peer exited or stopped
- * responding, so those reasons are replaced by weaker ones. */
+/* Reads the error of a failed attempt to connect. Such an error does not show when the peer exited
+ * or went silent. So the two reasons that imply a time are replaced by ones that do not. */
 static void read_connect_error(const char **at, struct match *match)
 {
-    read_reason(at, match);
+    read_error_reason(at, match);
     if (match->fact.reason == REASON_GONE)
         match->fact.reason = REASON_FAILED;
     if (match->fact.reason == REASON_SILENT)
@@ -347,7 +350,7 @@ static bool read_voters(const char **at, enum log_ids ids, struct match *match)
 }
 
 /* Reads the voters' ids from a map such as "{1=GRANTED, 2=VoterState(id=2, ..)}". */
-static bool read_ballots(const char **at, enum log_ids ids, struct match *match)
+static bool read_voter_map(const char **at, enum log_ids ids, struct match *match)
 {
     uint64_t id;
     *at += **at == '{';
@@ -362,7 +365,7 @@ static bool read_ballots(const char **at, enum log_ids ids, struct match *match)
     return true;
 }
 
-static uint64_t *number_field(struct fact *fact, const char *name, size_t size)
+static uint64_t *numeric_field_by_name(struct fact *fact, const char *name, size_t size)
 {
     const struct {
         const char *name;
@@ -384,12 +387,13 @@ static bool name_equals(const char *name, size_t size, const char *known)
     return strlen(known) == size && memcmp(name, known, size) == 0;
 }
 
-/* Reads the field of that name from *at on. */
+/* Parses the value of the pattern field `name`, such as "term", into `match`, and advances `*at`.
+ * Returns false if the text is not a valid value. */
 static bool read_field(const struct log_format *format, const char *name, size_t size,
                        const char **at, struct match *match)
 {
     struct fact *fact = &match->fact;
-    uint64_t *number = number_field(fact, name, size);
+    uint64_t *number = numeric_field_by_name(fact, name, size);
     if (number)
         return read_number(at, 10, number);
     if (name_equals(name, size, "node"))
@@ -403,11 +407,11 @@ static bool read_field(const struct log_format *format, const char *name, size_t
     if (name_equals(name, size, "voters"))
         return read_voters(at, format->ids, match);
     if (name_equals(name, size, "ballots"))
-        return read_ballots(at, format->ids, match);
+        return read_voter_map(at, format->ids, match);
     if (name_equals(name, size, "host"))
         return read_host(at, match);
     if (name_equals(name, size, "reason")) {
-        read_reason(at, match);
+        read_error_reason(at, match);
     } else if (name_equals(name, size, "refusal")) {
         read_connect_error(at, match);
     } else if (name_equals(name, size, "message")) {
@@ -437,8 +441,8 @@ static const char *find_literal(const char *at, const char *text)
 }
 
 /* Returns true if the pattern `text` matches exactly at `at`, and fills the match's fields. */
-static bool match_here(const struct log_format *format, const char *text, const char *at,
-                       struct match *match)
+static bool match_pattern_at(const struct log_format *format, const char *text, const char *at,
+                             struct match *match)
 {
     while (*text) {
         size_t size = literal_size(text);
@@ -461,7 +465,7 @@ static bool match_here(const struct log_format *format, const char *text, const 
     return true;
 }
 
-static bool is_key(const char *at, const char *key, size_t size)
+static bool is_key_at(const char *at, const char *key, size_t size)
 {
     for (size_t i = 0; i < size; i++)
         if (at[i] != key[i] && !(key[i] == '_' && at[i] == ' '))
@@ -471,17 +475,18 @@ static bool is_key(const char *at, const char *key, size_t size)
 
 /* Returns the value of a key in a structured line, or NULL. Accepts "key":"value", "key":value,
  * key=value and key: value. */
-static const char *find_value(const char *line, const char *key, size_t size)
+static const char *find_value_of_key(const char *line, const char *key, size_t size)
 {
     for (const char *at = line; *at; at++) {
         const char *end = at + size;
-        if (!is_key(at, key, size) ||
+        if (!is_key_at(at, key, size) ||
             (at > line && (is_alphanumeric(at[-1]) || at[-1] == '-' || at[-1] == '_')))
             continue;
         end += *end == '"';
         if (*end != ':' && *end != '=')
             continue;
-        /* In "since we have a leader: from=..", the word ends a sentence, and the keys follow. */
+        /* Skip a word that only looks like a key, as "leader" does in "since we have a leader:
+         * from=..". */
         bool spaced = *end == ':' && end[1] == ' ';
         end += spaced ? 2 : 1;
         if (spaced && end[strspn(end, "abcdefghijklmnopqrstuvwxyz-_")] == '=')
@@ -495,7 +500,7 @@ uint32_t log_voters(const struct log_format *format, const struct fact *fact,
                     uint64_t voters[VOTERS_MAX])
 {
     struct match match = {0};
-    const char *at = find_value(fact->text, "voters", strlen("voters"));
+    const char *at = find_value_of_key(fact->text, "voters", strlen("voters"));
     if (!at)
         return 0;
     at += *at == '(';
@@ -513,15 +518,15 @@ static uint8_t reason_by_name(const char *name, size_t size)
     return (uint8_t)reason;
 }
 
-/* Reads the fields that a mapping such as "peer=remote-peer-id took=took" lists. A missing key
- * leaves its field unchanged. */
+/* Fills the match from the keys of a structured line. `fields` lists FIELD=KEY pairs, such as
+ * "peer=remote-peer-id took=took". A missing key leaves its field unchanged. */
 static void read_keyed_fields(const struct log_format *format, const char *fields, const char *line,
                               struct match *match)
 {
     while (fields && *fields) {
         const char *name = fields, *equals = strchr(fields, '=');
         size_t size = strcspn(equals + 1, " ");
-        const char *value = find_value(line, equals + 1, size);
+        const char *value = find_value_of_key(line, equals + 1, size);
         if (name_equals(name, (size_t)(equals - name), "because"))
             match->fact.reason = reason_by_name(equals + 1, size);
         else if (value)
@@ -531,17 +536,18 @@ static void read_keyed_fields(const struct log_format *format, const char *field
     }
 }
 
-/* Matches the pattern around its needle. It may begin before the needle, so this tries each start,
- * the nearest first. */
-static bool match_around(const struct needle *needle, const char *line, const char *at,
-                         struct match *match)
+/* Matches a whole pattern, given that its longest literal part (the needle) was found at `at`. The
+ * match may begin earlier in the line, so this tries each start, the nearest first. */
+static bool match_around_needle(const struct needle *needle, const char *line, const char *at,
+                                struct match *match)
 {
     const char *least = at - line > REACH ? at - REACH : line;
     for (const char *begin = at;; begin--) {
         if (begin == line || !is_alphanumeric(begin[-1]) || !is_alphanumeric(*begin)) {
             *match = (struct match){
                 .fact = {.kind = (uint8_t)needle->text->kind, .prevote = needle->text->prevote}};
-            if (match_here(needle->format, needle->text->text, begin, match) && match->end > at) {
+            if (match_pattern_at(needle->format, needle->text->text, begin, match) &&
+                match->end > at) {
                 read_keyed_fields(needle->format, needle->text->fields, begin, match);
                 match->fact.text = copy_text(begin);
                 if (match->host && match->host - begin <= UINT16_MAX)
@@ -559,16 +565,16 @@ size_t matcher_read(const struct matcher *matcher, const char *line, const char 
 {
     const char *end = line + strlen(line);
     size_t count = 0;
-    while (count == 0 && (*at = matcher_next(matcher, *at, end)) != NULL) {
+    while (count == 0 && (*at = matcher_next_candidate(matcher, *at, end)) != NULL) {
         const char *first = NULL, *after = *at + 1;
         for (uint16_t i = matcher->buckets[bucket_of(*at)]; i; i = matcher->needles[i].next) {
             const struct needle *needle = &matcher->needles[i];
             struct match match;
-            /* The first matching pattern wins, but several rows may share it and each yield a
-             * fact. */
+            /* The first matching pattern wins. If several table rows have that same pattern, each
+             * of them yields a match. */
             if ((matched->only && matched->only != needle->format) ||
                 (first && strcmp(first, needle->text->text) != 0) ||
-                !is_needle_at(needle, *at, end) || !match_around(needle, line, *at, &match))
+                !is_needle_at(needle, *at, end) || !match_around_needle(needle, line, *at, &match))
                 continue;
             first = needle->text->text;
             after = match.end > after ? match.end : after;

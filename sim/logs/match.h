@@ -10,7 +10,8 @@
 
 enum { WORD_SIZE = 128, VOTERS_MAX = 32, LABEL_SIZE = 128 };
 
-/* The result of matching one pattern. `word` and `voters` are fields that facts do not keep. */
+/* The result of matching one pattern. Only `fact` is stored long-term; `word` and `voters` are
+ * not. */
 struct match {
     struct fact fact;
     char word[WORD_SIZE];
@@ -21,23 +22,24 @@ struct match {
     const char *end;  /* the end of the match in the line; another may follow */
 };
 
-/* Returns a phrase to search a log for: the longest literal part of the first pattern of this kind.
- * It is empty if the format has no such pattern. */
+/* Returns a phrase that users can grep for to find lines of this kind, or "" if the format has no
+ * such lines. It is the longest literal part of the first such pattern. */
 struct short_text log_phrase(const struct log_format *format, enum fact_kind kind);
 
-/* Fills `voters` from a FACT_VOTERS and returns their number, or 0 if its text lacks some. */
+/* Parses the voters' ids from a FACT_VOTERS line, and returns their number. Returns 0 if the stored
+ * text does not list them all. */
 uint32_t log_voters(const struct log_format *format, const struct fact *fact,
                     uint64_t voters[VOTERS_MAX]);
 
 struct matcher;
 
 struct matcher *matcher_new(void);
-/* Creates a matcher for one format, including its `live_texts`. */
+/* Creates a matcher for one format, including the patterns that only live runs use. */
 struct matcher *matcher_new_live(const struct log_format *format);
 void matcher_free(struct matcher *matcher);
 
 /* Returns the first position from `at` on where a pattern may match, or NULL. */
-const char *matcher_next(const struct matcher *matcher, const char *at, const char *end);
+const char *matcher_next_candidate(const struct matcher *matcher, const char *at, const char *end);
 
 /* matcher_read finds the first position from `*at` on where a pattern matches, calls `take` for
  * each match there, and returns their number. If `only` is set, other formats are ignored. */

@@ -31,7 +31,7 @@ struct member *members_add(struct logs *logs, uint64_t id)
 
 /* Shortens an address: "10.0.0.2:2380" to "10.0.0.2", "vault-1.vault-internal:8201" to "vault-1".
  * Loopback addresses keep their ports, since nothing else distinguishes them. */
-static void copy_address(char address[NAME_SIZE], const char *host)
+static void copy_shortened_address(char address[NAME_SIZE], const char *host)
 {
     const char *port = strrchr(host, ':');
     char word[NAME_SIZE];
@@ -50,7 +50,7 @@ void members_add_address(struct logs *logs, uint64_t id, const char *url)
     if (!member || !*url)
         return;
     const char *scheme = strstr(url, "://"), *host = scheme ? scheme + 3 : url;
-    copy_address(member->address, host);
+    copy_shortened_address(member->address, host);
     escape_into(member->endpoint, NAME_SIZE, host);
 }
 
@@ -107,8 +107,9 @@ static void copy_path_component(char name[NAME_SIZE], const char *part, size_t s
     escape_into(name, NAME_SIZE, word);
 }
 
-/* Writes a source's candidate name number `choice`. The order is its label, its unit, its file,
- * then the folders above that. Returns false if there are no more candidates. */
+/* Writes the `choice`-th candidate for the name of a log's member. The candidates are the pod or
+ * host, the container or program, the file, then each folder above the file. Returns false if there
+ * are no more. */
 static bool candidate_name(const struct log_source *source, size_t choice, char name[NAME_SIZE])
 {
     if (choice < 2) {
@@ -127,15 +128,15 @@ static bool candidate_name(const struct log_source *source, size_t choice, char 
         end = --begin;
     }
     copy_path_component(name, begin, (size_t)(end - begin), choice > 2);
-    /* The kubelet numbers a container's files by its restarts. */
+    /* Do not use a name such as "0.log": the kubelet names files by the restart count. */
     if (choice == 2 && strcmp(end, ".log") == 0 && begin > source->path &&
         !name[strspn(name, "0123456789")] && strlen(name) < 3)
         name[0] = '\0';
     return true;
 }
 
-/* Returns true if another member has the same candidate name. A replacement member may reuse a
- * label, so labels count only if the logs overlap in time. */
+/* Returns true if another member has the same candidate name. A replacement member may reuse a pod
+ * or host name, so such a name counts as shared only if the two logs overlap in time. */
 static bool is_name_shared(const struct logs *logs, const struct log_source *source, size_t choice,
                            const char *name)
 {
@@ -151,9 +152,9 @@ static bool is_name_shared(const struct logs *logs, const struct log_source *sou
 }
 
 /* Gives the member the first candidate name that no other member has. If there is only one file,
- * the member's address or id is better than the file's name. */
-static void name_by_source(const struct logs *logs, const struct log_source *source,
-                           struct member *member)
+ * its name is not used: the member's address or id says more. */
+static void name_member_after_its_log(const struct logs *logs, const struct log_source *source,
+                                      struct member *member)
 {
     char name[NAME_SIZE];
     for (size_t choice = 0; !*member->name && candidate_name(source, choice, name); choice++) {
@@ -169,8 +170,9 @@ static const char *full_name(const struct member *member)
     return *member->name ? member->name : member->address;
 }
 
-/* Shortens a name so that it keeps the first place in which it differs from a similar one. */
-static struct short_text distinct_name(const struct logs *logs, const char *name)
+/* Shortens a name for tables. If another member's name would look the same, keeps the part where
+ * the two first differ. */
+static struct short_text shorten_distinctly(const struct logs *logs, const char *name)
 {
     struct short_text shown = short_name(name, SHOWN_WIDTH);
     size_t size = strlen(name), common = size;
@@ -194,7 +196,7 @@ static struct short_text distinct_name(const struct logs *logs, const char *name
     return shown;
 }
 
-/* Members keep their domains and ports if nothing else tells them apart. */
+/* Restores the domain and port of members whose shortened addresses are equal. */
 static void disambiguate_addresses(struct logs *logs)
 {
     struct member *end = logs->members + logs->member_count;
@@ -211,13 +213,14 @@ static void disambiguate_addresses(struct logs *logs)
     }
 }
 
-/* If two short names would be equal, all long names are numbered instead: "ip-10#2". */
+/* Sets each member's short name for tables. If two would be equal, all shortened names get a number
+ * instead, as in "ip-10#2". */
 static void shorten_names(struct logs *logs)
 {
     struct member *members = logs->members;
     bool clashes = false;
     for (size_t i = 0; i < logs->member_count; i++) {
-        members[i].shown = distinct_name(logs, full_name(&members[i]));
+        members[i].shown = shorten_distinctly(logs, full_name(&members[i]));
         for (size_t j = 0; j < i; j++)
             clashes |= strcmp(members[i].shown.text, members[j].shown.text) == 0 &&
                        strcmp(full_name(&members[i]), full_name(&members[j])) != 0;
@@ -244,7 +247,7 @@ static int by_name(const void *a, const void *b)
     return order ? order : (one->id > other->id) - (one->id < other->id);
 }
 
-void members_name(struct logs *logs)
+void members_assign_names(struct logs *logs)
 {
     for (size_t i = 0; i < logs->count; i++) {
         const struct fact *fact = &logs->facts[i];
@@ -257,7 +260,7 @@ void members_name(struct logs *logs)
         if (!member)
             continue;
         member->has_log = true;
-        name_by_source(logs, &logs->sources[i], member);
+        name_member_after_its_log(logs, &logs->sources[i], member);
     }
     if (!logs->member_count)
         return;

@@ -9,10 +9,10 @@
 struct member *members_add(struct logs *logs, uint64_t id);
 /* Adds the member, and sets its address from `url` (a URL or HOST:PORT) unless that is "". */
 void members_add_address(struct logs *logs, uint64_t id, const char *url);
-/* Removes the members that are not voters and that no fact mentions. */
+/* Removes the members that are not voters and that no parsed line mentions. */
 void members_remove_unused(struct logs *logs);
 /* Names each member that has a log, and sorts all by name. */
-void members_name(struct logs *logs);
+void members_assign_names(struct logs *logs);
 
 /* Returns the length of the path without its extensions and rotation suffixes. For
  * "a/m1.previous.log.2.gz", that is the length of "a/m1". */

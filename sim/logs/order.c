@@ -1,8 +1,8 @@
-/* Puts the facts of all logs in one order, on one clock.
+/* Puts the parsed lines of all logs in one order, on one clock.
  *
- * Members' clocks differ, and raft's own lines may carry whole seconds only. But a cause comes
- * before its effect: a vote is cast after it was requested. Each such pair of lines bounds how far
- * one clock is ahead of the other, and when a line was written within its second. */
+ * Members' clocks differ, and some Raft lines have only whole seconds. But a cause comes before its
+ * effect: a vote is cast after it was requested. Each such pair of lines limits how far one clock
+ * can be ahead of the other, and when a line was written within its second. */
 #include <stdlib.h>
 
 #include "sim/base/map.h"
@@ -14,7 +14,8 @@
 enum { SOURCES_MAX = 100, PASSES = 8 };
 enum { SLACK = 5000000 }; /* ns by which a line may lag its event */
 
-/* The kinds of cause. A kind, the members and a term form a key in the map of causes. */
+/* Events that cause a line in another member's log: a vote request, its answer, an election win,
+ * and entering a term. Causes are looked up by kind, members and term. */
 enum cause_kind { CAUSE_ASKED, CAUSE_ANSWERED, CAUSE_ELECTED, CAUSE_IN_TERM };
 
 static uint64_t *cause_slot(struct map *map, enum cause_kind kind, const uint64_t key[3],
@@ -24,37 +25,39 @@ static uint64_t *cause_slot(struct map *map, enum cause_kind kind, const uint64_
                    key[2] << 3 | (uint64_t)kind << 1 | prevote, NONE);
 }
 
-/* Stores `position` in *first unless an earlier fact is there. A member that restarts logs its term
- * again, perhaps in another file. */
-static void keep_earliest(uint64_t *first, const struct fact *facts, size_t position)
+/* Stores `position` in *first unless an earlier line is already stored there. The same event can
+ * appear twice: a member that restarts logs its term again, perhaps in another file. */
+static void keep_earliest_cause(uint64_t *first, const struct fact *facts, size_t position)
 {
     if (*first == NONE || (facts[position].source != facts[*first].source &&
                            facts[position].at_ns < facts[*first].at_ns))
         *first = position;
 }
 
-/* Records the fact in the map as a possible cause of later facts. */
-static void record_cause(struct map *map, const struct logs *logs, size_t position)
+/* Adds the line at `position` to the map if it can cause a line in another log, as a vote request
+ * causes a vote. */
+static void index_possible_cause(struct map *map, const struct logs *logs, size_t position)
 {
     const struct fact *facts = logs->facts, *fact = &facts[position];
     uint64_t key[] = {fact->node, fact->peer, fact->term};
     if (fact->kind == FACT_ASKED)
-        keep_earliest(cause_slot(map, CAUSE_ASKED, key, fact->prevote), facts, position);
+        keep_earliest_cause(cause_slot(map, CAUSE_ASKED, key, fact->prevote), facts, position);
     if (fact->kind == FACT_VOTED || fact->kind == FACT_REJECTED)
-        keep_earliest(cause_slot(map, CAUSE_ANSWERED, key, fact->prevote), facts, position);
+        keep_earliest_cause(cause_slot(map, CAUSE_ANSWERED, key, fact->prevote), facts, position);
     key[1] = 0;
     if (fact->kind == FACT_LEADER)
-        keep_earliest(cause_slot(map, CAUSE_ELECTED, key, false), facts, position);
-    /* A member also becomes a follower in a term that it has long been in, such as when it starts.
-     */
+        keep_earliest_cause(cause_slot(map, CAUSE_ELECTED, key, false), facts, position);
+    /* "Became follower" means entering a term only right after a "higher term" line. A member also
+     * logs it for a term that it has long been in, such as when it starts. */
     bool enters = position > 0 && fact[-1].source == fact->source &&
                   fact[-1].kind == FACT_HIGHER_TERM && fact[-1].term == fact->term;
     if (fact->kind == FACT_LEADER || fact->kind == FACT_CANDIDATE ||
         (fact->kind == FACT_FOLLOWER && enters))
-        keep_earliest(cause_slot(map, CAUSE_IN_TERM, key, false), facts, position);
+        keep_earliest_cause(cause_slot(map, CAUSE_IN_TERM, key, false), facts, position);
 }
 
-/* Returns the position of the fact that caused this one, or NONE. */
+/* Returns the position of the line that caused this one, such as the request for a vote, or
+ * NONE. */
 static size_t cause_of(struct map *map, const struct fact *fact)
 {
     uint64_t key[] = {fact->peer, fact->node, fact->term};
@@ -64,7 +67,7 @@ static size_t cause_of(struct map *map, const struct fact *fact)
     case FACT_VOTED:
     case FACT_REJECTED:
         return *cause_slot(map, CAUSE_ASKED, key, fact->prevote);
-    case FACT_IGNORED: /* the request was for a term that its receiver did not enter */
+    case FACT_IGNORED: /* the receiver logs its own term, one below the request's */
         key[2] += !fact->prevote;
         return *cause_slot(map, CAUSE_ASKED, key, fact->prevote);
     case FACT_GRANT:
@@ -86,7 +89,7 @@ static size_t *find_causes(const struct logs *logs)
     struct map map = {0};
     size_t *causes = allocate(logs->count + 1, sizeof *causes);
     for (size_t i = 0; i < logs->count; i++)
-        record_cause(&map, logs, i);
+        index_possible_cause(&map, logs, i);
     for (size_t i = 0; i < logs->count; i++) {
         causes[i] = cause_of(&map, &logs->facts[i]);
         if (causes[i] != NONE && logs->facts[causes[i]].source == logs->facts[i].source)
@@ -98,26 +101,29 @@ static size_t *find_causes(const struct logs *logs)
 
 /* ---- clocks ---- */
 
-/* bound[a][b]: the clock of source b is at most so much ahead of that of a. */
+/* Limits on the clock offsets between logs. bound[a][b] is the most, in ns, by which log b's clock
+ * can be ahead of log a's. */
 struct clocks {
     size_t count;
     int64_t *bound;
 };
 
-static int64_t *bound(const struct clocks *clocks, size_t a, size_t b)
+static int64_t *offset_bound(const struct clocks *clocks, size_t a, size_t b)
 {
     return &clocks->bound[a * clocks->count + b];
 }
 
 static void tighten_bound(const struct clocks *clocks, size_t a, size_t b, int64_t ns)
 {
-    if (ns < *bound(clocks, a, b))
-        *bound(clocks, a, b) = ns;
+    if (ns < *offset_bound(clocks, a, b))
+        *offset_bound(clocks, a, b) = ns;
 }
 
-/* Pre-votes prove nothing about clocks: a member asks for them many times in one term, and not
- * every answer is logged, so the line that seems to be the cause may be of a later round. */
-static void find_bounds(const struct clocks *clocks, const struct logs *logs, const size_t *causes)
+/* Derives limits on the clock offsets from pairs of cause and effect. Pre-votes are skipped: a
+ * member asks for them many times in one term and not every answer is logged, so an answer could be
+ * paired with a later request. */
+static void find_clock_offset_bounds(const struct clocks *clocks, const struct logs *logs,
+                                     const size_t *causes)
 {
     for (size_t i = 0; i < clocks->count * clocks->count; i++)
         clocks->bound[i] = FAR;
@@ -134,14 +140,16 @@ static void find_bounds(const struct clocks *clocks, const struct logs *logs, co
     for (size_t k = 0; k < clocks->count; k++)
         for (size_t a = 0; a < clocks->count; a++)
             for (size_t b = 0; b < clocks->count; b++)
-                if (*bound(clocks, a, k) != FAR && *bound(clocks, k, b) != FAR)
-                    tighten_bound(clocks, a, b, *bound(clocks, a, k) + *bound(clocks, k, b));
+                if (*offset_bound(clocks, a, k) != FAR && *offset_bound(clocks, k, b) != FAR)
+                    tighten_bound(clocks, a, b,
+                                  *offset_bound(clocks, a, k) + *offset_bound(clocks, k, b));
 }
 
-/* Returns how far b's clock is ahead of a's: 0 if the bounds allow it, else their midpoint. */
+/* Estimates how far b's clock is ahead of a's. Returns 0 if the limits allow equal clocks.
+ * Otherwise returns the midpoint of the limits, or the only known limit. */
 static int64_t clock_offset(const struct clocks *clocks, size_t a, size_t b)
 {
-    int64_t most = *bound(clocks, a, b), least = *bound(clocks, b, a);
+    int64_t most = *offset_bound(clocks, a, b), least = *offset_bound(clocks, b, a);
     if (most >= -SLACK && (least == FAR || least >= -SLACK))
         return 0;
     if (most == FAR)
@@ -149,19 +157,20 @@ static int64_t clock_offset(const struct clocks *clocks, size_t a, size_t b)
     return least == FAR ? most : most - (most + least) / 2;
 }
 
-static bool have_bound(const struct clocks *clocks, size_t a, size_t b)
+static bool are_clocks_comparable(const struct clocks *clocks, size_t a, size_t b)
 {
-    return *bound(clocks, a, b) != FAR || *bound(clocks, b, a) != FAR;
+    return *offset_bound(clocks, a, b) != FAR || *offset_bound(clocks, b, a) != FAR;
 }
 
-/* Returns the reference clock: the source that agrees with the most others. */
+/* Returns the index of the log whose clock agrees with the most other logs. */
 static size_t choose_reference_clock(const struct clocks *clocks)
 {
     size_t best = 0, most = 0;
     for (size_t a = 0; a < clocks->count; a++) {
         size_t agree = 0;
         for (size_t b = 0; b < clocks->count; b++)
-            agree += a != b && have_bound(clocks, a, b) && clock_offset(clocks, a, b) == 0;
+            agree +=
+                a != b && are_clocks_comparable(clocks, a, b) && clock_offset(clocks, a, b) == 0;
         if (agree > most) {
             most = agree;
             best = a;
@@ -176,10 +185,10 @@ static void correct_clock_offsets(struct logs *logs, const size_t *causes)
     if (clocks.count > SOURCES_MAX)
         return;
     clocks.bound = allocate(clocks.count * clocks.count + 1, sizeof *clocks.bound);
-    find_bounds(&clocks, logs, causes);
+    find_clock_offset_bounds(&clocks, logs, causes);
     size_t right = choose_reference_clock(&clocks);
     for (size_t i = 0; i < logs->source_count; i++)
-        if (i != right && have_bound(&clocks, right, i))
+        if (i != right && are_clocks_comparable(&clocks, right, i))
             logs->sources[i].ahead_ns = clock_offset(&clocks, right, i);
     free(clocks.bound);
     for (size_t i = 0; i < logs->count; i++) {
@@ -204,8 +213,8 @@ static void reduce_upper_bound(struct fact *fact, uint64_t high_ns)
         fact->high_ns = high_ns > fact->low_ns ? high_ns : fact->low_ns;
 }
 
-/* Narrows the time ranges of facts with whole-second timestamps. It uses two rules: a file's lines
- * are in time order, and causes come before their effects. */
+/* Narrows the possible time range of lines with whole-second timestamps. It uses two rules: a
+ * file's lines are in time order, and causes come before their effects. */
 static void narrow_time_ranges(struct logs *logs, const size_t *causes)
 {
     uint64_t *bounds = allocate(logs->source_count + 1, sizeof *bounds);
@@ -234,7 +243,8 @@ static void narrow_time_ranges(struct logs *logs, const size_t *causes)
 
 /* ---- one order ---- */
 
-/* Merges the sources by repeatedly taking the earliest next fact whose cause is already placed. */
+/* Merges all logs into one order. Each step takes the earliest of the logs' next lines, skipping
+ * any line whose cause has not been placed yet. */
 static void merge_sources(struct logs *logs, const size_t *causes)
 {
     size_t count = logs->count, sources = logs->source_count;
@@ -264,7 +274,7 @@ static void merge_sources(struct logs *logs, const size_t *causes)
         heads[logs->facts[best].source] = next[best];
         merged[placed] = best;
     }
-    collect_reorder(logs, merged);
+    facts_reorder(logs, merged);
     free(merged);
     free(next);
     free(heads);

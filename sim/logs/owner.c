@@ -30,25 +30,29 @@ void sources_free(struct log_source *sources, size_t count)
     free(sources);
 }
 
-/* The evidence in one stretch's facts about which members wrote it. */
+/* Evidence about which members wrote one stretch: a part of a file in which time does not jump
+ * back. */
 struct writers {
-    uint64_t first, last; /* the first and last node that its facts name, or 0 */
+    uint64_t first, last; /* the first and last writer that its lines name, or 0 */
     bool several;
     bool has_election;
-    uint64_t place;                     /* a hash of its label, or else of its file's stem */
-    const struct fact *role, *own_join; /* the latest role change and own join, or NULL */
-    bool has_started;                   /* the process started and has not joined the gossip yet */
+    /* A hash of its pod or host name, or else of its file's stem. */
+    uint64_t place;
+    /* The latest role change, and the writer's own gossip join; or NULL. */
+    const struct fact *role, *own_join;
+    bool has_started; /* the process started and has not joined the gossip yet */
 };
 
-/* Compares the NAME in two lines that end in "NAME.REGION ADDRESS" after the same text. */
-static bool names_differ(const struct fact *one, const struct fact *other)
+/* Returns true if two gossip lines "EventMemberJoin: NAME.REGION ADDRESS" have different NAMEs. */
+static bool join_names_differ(const struct fact *one, const struct fact *other)
 {
     size_t size = strcspn(one->text, ".");
     return strncmp(one->text, other->text, min_u64(size + 1, one->host_at)) != 0;
 }
 
-/* Returns true if the writer of the previous lines cannot have written this one: a leader does not
- * lose its leader, and a process always joins its own gossip first. */
+/* Returns true if this line must come from another member than the lines before it. There are two
+ * signs. A leader seems to lose its leader. Or the first gossip join after a start, which is always
+ * the process's own, has a new name. Also updates `writers`. */
 static bool is_from_another_writer(struct writers *writers, const struct fact *fact)
 {
     const struct fact *role = writers->role, *joined = writers->own_join;
@@ -59,12 +63,12 @@ static bool is_from_another_writer(struct writers *writers, const struct fact *f
     if (fact->kind == FACT_JOINED && writers->has_started) {
         writers->has_started = false;
         writers->own_join = fact;
-        return joined && names_differ(joined, fact);
+        return joined && join_names_differ(joined, fact);
     }
     return fact->kind == FACT_LEADER_LOST && role && role->kind == FACT_LEADER;
 }
 
-static uint64_t place_of(const struct log_source *source)
+static uint64_t hash_label_or_file_stem(const struct log_source *source)
 {
     struct text place = {0};
     if (*source->label)
@@ -76,14 +80,14 @@ static uint64_t place_of(const struct log_source *source)
     return hash;
 }
 
-/* Returns the writers of each stretch. Marks a stretch as mixed if a member's lines resume after
- * another member's. */
+/* Finds which members wrote each of logs->sources. Sets a source's `is_mixed` if one member's lines
+ * resume after another member's. */
 static struct writers *find_writers(struct logs *logs)
 {
     struct writers *all = allocate(logs->source_count + 1, sizeof *all);
     struct map seen = {0};
     for (size_t i = 0; i < logs->source_count; i++)
-        all[i].place = place_of(&logs->sources[i]);
+        all[i].place = hash_label_or_file_stem(&logs->sources[i]);
     for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
         struct writers *writers = &all[fact->source];
         writers->has_election |= is_election(fact) || fact->kind == FACT_FOLLOWS ||
@@ -107,16 +111,18 @@ static struct writers *find_writers(struct logs *logs)
     return all;
 }
 
-/* ---- stretches that name no member ---- */
+/* ---- logs that do not name their writer ---- */
 
-static bool overlap(const struct log_source *one, const struct log_source *other)
+static bool do_logs_overlap(const struct log_source *one, const struct log_source *other)
 {
     return one->first_ns + NS_PER_S < other->last_ns && other->first_ns + NS_PER_S < one->last_ns;
 }
 
-/* Returns the member that other stretches with the same label or file stem belong to, or 0 if that
- * is unclear. Rotated files, and the units of one host, belong to one member. */
-static uint64_t node_of_place(const struct logs *logs, const struct writers *all, size_t stretch)
+/* Returns the member that wrote the other logs with the same pod or host name, or the same file
+ * stem. Returns 0 if that is ambiguous. This assigns rotated files, and the programs of one host,
+ * to one member. */
+static uint64_t member_of_related_logs(const struct logs *logs, const struct writers *all,
+                                       size_t stretch)
 {
     const struct log_source *source = &logs->sources[stretch];
     uint64_t node = 0;
@@ -127,14 +133,17 @@ static uint64_t node_of_place(const struct logs *logs, const struct writers *all
         bool is_rival = *source->label ? all[stretch].has_election && all[i].has_election &&
                                              strcmp(source->unit, other->unit) != 0
                                        : true;
-        if (all[i].several || (node && node != other->node) || (is_rival && overlap(source, other)))
+        if (all[i].several || (node && node != other->node) ||
+            (is_rival && do_logs_overlap(source, other)))
             return 0;
         node = other->node;
     }
     return node;
 }
 
-static bool is_alone_in_place(const struct logs *logs, const struct writers *all, size_t stretch)
+/* Returns true if no other log with the same pod or host name, or file stem, has a member yet. */
+static bool lacks_identified_sibling(const struct logs *logs, const struct writers *all,
+                                     size_t stretch)
 {
     for (size_t i = 0; i < logs->source_count; i++)
         if (i != stretch && all[i].place == all[stretch].place && logs->sources[i].node)
@@ -142,7 +151,8 @@ static bool is_alone_in_place(const struct logs *logs, const struct writers *all
     return true;
 }
 
-static bool is_any_named(const struct logs *logs, const struct writers *all)
+/* Returns true if any log names its writer or shows an election. */
+static bool has_any_member_log(const struct logs *logs, const struct writers *all)
 {
     for (size_t i = 0; i < logs->source_count; i++)
         if (all[i].first || all[i].has_election)
@@ -150,22 +160,23 @@ static bool is_any_named(const struct logs *logs, const struct writers *all)
     return false;
 }
 
-/* Assigns a member to each stretch that names none. A log with elections may get a made-up id. A
- * few stray lines beside other logs do not, since they may be from a known member. */
-static void assign_unnamed_stretches(struct logs *logs, const struct writers *all)
+/* Assigns a member to each log that does not name its writer. If no related log identifies the
+ * member, a log with elections gets a made-up id. A few stray lines next to other logs get none,
+ * since they may be from a known member. */
+static void assign_unidentified_logs(struct logs *logs, const struct writers *all)
 {
-    bool any_named = is_any_named(logs, all);
+    bool any_named = has_any_member_log(logs, all);
     for (int pass = 0; pass < 2; pass++)
         for (size_t i = 0; i < logs->source_count; i++) {
             struct log_source *source = &logs->sources[i];
             if (all[i].first || source->is_mixed || all[i].has_election != (pass == 0))
                 continue;
-            source->node = node_of_place(logs, all, i);
+            source->node = member_of_related_logs(logs, all, i);
             bool is_own =
-                all[i].has_election || (is_alone_in_place(logs, all, i) &&
+                all[i].has_election || (lacks_identified_sibling(logs, all, i) &&
                                         (!any_named || *source->label || logs->file_count > 1));
             if (!source->node && is_own)
-                source->node = all[i].place + (is_alone_in_place(logs, all, i) ? 0 : i);
+                source->node = all[i].place + (lacks_identified_sibling(logs, all, i) ? 0 : i);
             source->is_nameless = source->node && !logs_member(logs, source->node);
         }
 }
@@ -178,7 +189,7 @@ static bool has_log(const struct logs *logs, uint64_t node)
     return false;
 }
 
-/* Returns true for the kinds of fact whose peer is never the writer itself. */
+/* Returns true for the kinds of line whose `peer` is never the writer itself. */
 static bool is_about_another_member(const struct fact *fact)
 {
     return fact->kind == FACT_DISCONNECTED || fact->kind == FACT_CONNECTED ||
@@ -187,15 +198,16 @@ static bool is_about_another_member(const struct fact *fact)
            fact->kind == FACT_HEARTBEAT_LATE || fact->kind == FACT_LEADER_LOST;
 }
 
-/* Returns true if the writer could be member `id`: that member has no log and is not one of its
- * peers. `peers` holds (writer, peer) pairs. */
+/* Returns true if an unidentified writer could be member `id`. That requires that `id` has no log
+ * yet, and that the writer never mentions it as a peer. `peers` holds (writer, peer) pairs. */
 static bool could_be_member(const struct logs *logs, const struct map *peers, uint64_t writer,
                             uint64_t id)
 {
     return id && !map_find(peers, writer, id) && !has_log(logs, id);
 }
 
-/* Returns the only voter that has no log and is not a peer of the writer, or 0. */
+/* Identifies a writer by elimination. Returns the only voter that has no log and that the writer
+ * never mentions as a peer, or 0. */
 static uint64_t only_remaining_voter(const struct logs *logs, const struct map *peers,
                                      uint64_t writer)
 {
@@ -213,8 +225,8 @@ static uint64_t only_remaining_voter(const struct logs *logs, const struct map *
     return has_peers ? left : 0;
 }
 
-/* Returns the member that the others first name as leader after the writer's first win. Returns 0
- * if the writer had stepped down or another member had won by then. */
+/* Identifies a writer by its first election win: returns the leader that the other logs name next.
+ * Returns 0 if the writer had stepped down or another member had won by then. */
 static uint64_t leader_named_by_others(const struct logs *logs, uint64_t writer)
 {
     const struct fact *end = logs->facts + logs->count, *won = NULL, *named = NULL;
@@ -241,7 +253,8 @@ static uint64_t leader_named_by_others(const struct logs *logs, uint64_t writer)
                                               : named->old;
 }
 
-/* Returns the member at the address with which the writer first joined its own gossip, or 0. */
+/* Identifies a writer by the first gossip join after its start, which has its own address. Returns
+ * the member at that address, or 0. */
 static uint64_t member_of_first_join(const struct logs *logs, uint64_t writer)
 {
     const struct fact *joined = NULL;
@@ -262,9 +275,9 @@ static uint64_t member_of_first_join(const struct logs *logs, uint64_t writer)
     return 0;
 }
 
-/* Replaces made-up ids by real ones where other lines reveal them. Raft's lines in hclog's JSON
- * never give a server's own address. */
-static void identify_writers(struct logs *logs)
+/* Replaces made-up member ids by real ones where other lines reveal them. This is needed for
+ * hashicorp/raft's JSON logs, whose Raft lines never give the server's own address. */
+static void replace_made_up_ids(struct logs *logs)
 {
     enum { SOURCES_MAX = 100 };
     struct map peers = {0};
@@ -300,10 +313,10 @@ static void identify_writers(struct logs *logs)
 
 /* ---- lines that name no member ---- */
 
-/* Assigns a writer to each fact without one, or drops it. In concatenated logs, a line belongs to
- * the member that wrote the lines before and after it. Between two members, only the lines from a
- * process's start on can be assigned. */
-static void assign_writers(struct logs *logs, const struct writers *all)
+/* Assigns a member to each line that does not name its writer, or drops the line. In concatenated
+ * logs, a line belongs to the member that wrote the lines before and after it. Where one member's
+ * log ends and another's begins, lines are dropped until a process start is logged. */
+static void assign_lines_to_members(struct logs *logs, const struct writers *all)
 {
     uint64_t *latest = allocate(logs->source_count + 1, sizeof *latest);
     uint64_t *next = allocate(logs->count + 1, sizeof *next);
@@ -331,7 +344,7 @@ static void assign_writers(struct logs *logs, const struct writers *all)
     collect_sweep(logs);
 }
 
-/* Drops duplicate facts. A log may be given twice: as a file and in an archive, or as two excerpts
+/* Drops duplicate lines. A log may be given twice: as a file and in an archive, or as two excerpts
  * that overlap. */
 static void drop_duplicate_facts(struct logs *logs)
 {
@@ -384,9 +397,11 @@ static int by_member(const void *a, const void *b)
     return order ? order : (one > other) - (one < other);
 }
 
-/* Replaces the stretches by one source per member and file. A stretch's first and last line extend
- * a member's time range only if they are known to be its own. */
-static void join_stretches(struct logs *logs, const struct writers *all, struct placed *placed)
+/* Rebuilds logs->sources with one source per member and file. If several members share a part of a
+ * file, that part's first and last timestamps count only for a member known to have written those
+ * lines. */
+static void regroup_by_member_and_file(struct logs *logs, const struct writers *all,
+                                       struct placed *placed)
 {
     struct log_source *stretches = logs->sources;
     size_t stretch_count = logs->source_count;
@@ -447,7 +462,7 @@ static void sort_facts(struct logs *logs, struct placed *placed)
     size_t *from = allocate(logs->count, sizeof *from);
     for (size_t i = 0; i < logs->count; i++)
         from[i] = (size_t)(placed[i].fact - logs->facts);
-    collect_reorder(logs, from);
+    facts_reorder(logs, from);
     free(from);
 }
 
@@ -474,7 +489,8 @@ uint64_t owner_of(const struct logs *logs, const char *path, const struct unread
     return any_count == 1 ? any : covering_count == 1 ? covering : 0;
 }
 
-/* A win may be logged in two lines, of which only the second names the winner. */
+/* Drops the first of two lines that report the same election win. Only the second line names the
+ * winner. */
 static void drop_repeated_wins(struct logs *logs)
 {
     struct fact **wins = allocate(logs->source_count + 1, sizeof(struct fact *));
@@ -495,12 +511,12 @@ void owners_find(struct logs *logs)
     if (logs->format->omits_writer)
         drop_repeated_wins(logs);
     struct writers *all = find_writers(logs);
-    assign_unnamed_stretches(logs, all);
-    identify_writers(logs);
-    assign_writers(logs, all);
+    assign_unidentified_logs(logs, all);
+    replace_made_up_ids(logs);
+    assign_lines_to_members(logs, all);
     drop_duplicate_facts(logs);
     struct placed *placed = allocate(logs->count + 1, sizeof *placed);
-    join_stretches(logs, all, placed);
+    regroup_by_member_and_file(logs, all, placed);
     sort_sources(logs);
     sort_facts(logs, placed);
     free(placed);

@@ -20,7 +20,8 @@ static bool skip_timestamp(const char **at)
     return stamp_read(at, &(struct date){1971, 1, 1}, &stamp);
 }
 
-/* Returns where the program's own line begins: at JSON, or at the last time before its level. */
+/* Returns where the program's own text begins in the line: at a JSON object, or at the last
+ * timestamp before the log level. */
 static const char *program_line_start(const char *line)
 {
     if (*line == '{' && line[1] == '"')
@@ -93,8 +94,8 @@ uint16_t log_prefixes_add(struct log_prefixes *prefixes, const char *line)
     return (uint16_t)prefixes->count;
 }
 
-static void add_merged(struct logs *logs, const struct fact *fact, const struct log_prefix *one,
-                       const struct log_prefix *other)
+static void note_conflicting_prefixes(struct logs *logs, const struct fact *fact,
+                                      const struct log_prefix *one, const struct log_prefix *other)
 {
     struct merged *merged = &logs->merged;
     if (merged->node)
@@ -106,9 +107,10 @@ static void add_merged(struct logs *logs, const struct fact *fact, const struct 
     memcpy(merged->prefixes[1], other->text, NAME_SIZE);
 }
 
-/* A change of words suggests a second writer at once. A change of numbers does so only if earlier
- * numbers return, which means that two writers alternate. */
-void log_prefixes_compare(const struct log_prefixes *prefixes, struct logs *logs)
+/* Looks for signs that several members wrote one log. Any change in a prefix's words is such a
+ * sign. A change in its numbers, such as a process id, counts only if an earlier number returns,
+ * which means that two writers alternate. */
+void log_prefixes_find_conflict(const struct log_prefixes *prefixes, struct logs *logs)
 {
     struct map latest = {0}, seen = {0};
     for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
@@ -119,7 +121,7 @@ void log_prefixes_compare(const struct log_prefixes *prefixes, struct logs *logs
         const struct log_prefix *other = &prefixes->items[fact->prefix - 1];
         bool is_back = (*map_put(&seen, fact->source, fact->prefix, 0))++ > 0;
         if (one->words != other->words || (one != other && is_back))
-            add_merged(logs, fact, one, other);
+            note_conflicting_prefixes(logs, fact, one, other);
         *before = fact->prefix;
     }
     map_close(&latest);

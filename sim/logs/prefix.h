@@ -1,6 +1,6 @@
-/* Tracks prefixes: text before a program's own line that is not a known envelope. A prefix may be a
- * label that identifies the member, so the user is warned if one member's lines have different
- * ones. */
+/* Tracks unrecognised text in front of a program's own log line. Such a prefix may be a label that
+ * identifies the member. So the user is warned if lines attributed to one member have different
+ * prefixes. */
 #ifndef SIM_LOGS_PREFIX_H
 #define SIM_LOGS_PREFIX_H
 
@@ -17,7 +17,7 @@ struct log_prefixes {
 /* Adds the line's prefix to the set. Returns its index plus 1, or 0 if the line has none. */
 uint16_t log_prefixes_add(struct log_prefixes *prefixes, const char *line);
 /* Fills logs->merged if one member's lines have different prefixes. Call it after owners_find. */
-void log_prefixes_compare(const struct log_prefixes *prefixes, struct logs *logs);
+void log_prefixes_find_conflict(const struct log_prefixes *prefixes, struct logs *logs);
 void log_prefixes_close(struct log_prefixes *prefixes);
 
 #endif

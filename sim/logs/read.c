@@ -23,7 +23,7 @@
 #include "sim/logs/split.h"
 #include "sim/logs/track.h"
 
-enum { SOURCES_MAX = 20000, FIRST_LINE_SIZE = 120 /* quoted when nothing in a file is known */ };
+enum { SOURCES_MAX = 20000, FIRST_LINE_SIZE = 120 /* quoted if no line is recognised */ };
 
 struct file {
     char *path;
@@ -53,7 +53,7 @@ struct log_reader {
     const struct log_entry *entry;
     const struct track *track;
     enum line_fate fate;
-    struct fact fact; /* the entry's last fact; its text is not valid */
+    struct fact fact; /* the line's latest match; do not use its `text` */
 };
 
 struct log_reader *log_reader_new(struct logs *logs)
@@ -90,17 +90,18 @@ void logs_close(struct logs *logs)
 
 /* ---- lines ---- */
 
-static bool has_mark(const struct log_entry *entry, const char *mark)
+static bool has_program_marker(const struct log_entry *entry, const char *mark)
 {
     size_t size = strlen(entry->origin.unit);
     return strstr(entry->line, mark) ||
            (strncmp(mark, entry->origin.unit, size) == 0 && strcmp(mark + size, "[") == 0);
 }
 
-/* Identifies the program by the first mark that names one. A mere layout is overridden by any
- * earlier row, and by the line that settles the format: a client with that layout may log
- * "discovery failed" too. */
-static void choose_program(struct log_reader *reader, bool settles)
+/* Identifies which program wrote the logs, such as k3s or PD. The first marker that names a program
+ * is final. A guess from the line layout alone can still be replaced, by an earlier row of
+ * `programs` or by the line that settles the format. That is because a client with the same layout
+ * may log "discovery failed" too. */
+static void identify_program(struct log_reader *reader, bool settles)
 {
     const struct log_program *row = reader->logs->format->programs, *known = reader->logs->program;
     if (known && known->mark && !known->is_layout)
@@ -109,15 +110,16 @@ static void choose_program(struct log_reader *reader, bool settles)
         known = NULL;
     bool layout_counts = settles || !reader->format_is_settled;
     while (row != known && row->mark &&
-           !((layout_counts || !row->is_layout) && has_mark(reader->entry, row->mark)))
+           !((layout_counts || !row->is_layout) && has_program_marker(reader->entry, row->mark)))
         row++;
     reader->logs->program = row;
 }
 
-/* Chooses the format of the logs, and returns false if the match is from another system. Any
- * program may log "removed member" or a Java exception, so such lines do not settle it. */
-static bool choose_format(struct log_reader *reader, const struct log_format *format,
-                          const struct fact *fact)
+/* Detects the log format from a matched line. Returns false if the line belongs to another system
+ * than the one detected. Only a distinctive line settles the format, because any program may log
+ * "removed member" or a Java exception. */
+static bool accept_format_of_match(struct log_reader *reader, const struct log_format *format,
+                                   const struct fact *fact)
 {
     struct logs *logs = reader->logs;
     bool is_distinctive = fact->node || fact->peer || fact->term || fact->kind == FACT_NAME ||
@@ -137,14 +139,15 @@ static bool choose_format(struct log_reader *reader, const struct log_format *fo
         for (size_t i = 0; i < reader->tracks.stretch_count; i++)
             reader->tracks.stretches[i].source = 0;
     }
-    bool settles = is_distinctive && fact->kind != FACT_VERSION; /* clients log one too */
+    bool settles = is_distinctive && fact->kind != FACT_VERSION; /* clients log a version too */
     logs->format = format;
-    choose_program(reader, settles);
+    identify_program(reader, settles);
     reader->format_is_settled |= settles;
     return true;
 }
 
-/* Returns 1 + the index of the source for the entry's stretch, or 0 if there are too many. */
+/* Returns 1 + the index in logs->sources of the log that the current line belongs to, adding that
+ * log if it is new. Returns 0 if there are too many logs. */
 static uint32_t source_of_entry(struct log_reader *reader)
 {
     struct log_stretch *stretch = &reader->tracks.stretches[reader->track->stretch];
@@ -157,14 +160,14 @@ static uint32_t source_of_entry(struct log_reader *reader)
     return stretch->source;
 }
 
-static void handle_match(void *context, const struct log_format *format, struct match *match)
+static void store_matched_line(void *context, const struct log_format *format, struct match *match)
 {
     struct log_reader *reader = context;
     struct logs *logs = reader->logs;
     struct fact *fact = &match->fact;
     const struct stamp *stamp = &reader->track->stamp;
     bool is_foreign = format->foreign_mark && strstr(reader->entry->line, format->foreign_mark);
-    bool is_known = !is_foreign && choose_format(reader, format, fact);
+    bool is_known = !is_foreign && accept_format_of_match(reader, format, fact);
     reader->files[reader->file_count - 1].known += is_known;
     bool is_setting = is_known && collect_setting(logs, match);
     enum line_fate fate = !is_known                 ? FATE_OTHER_PROGRAM
@@ -184,16 +187,16 @@ static void handle_match(void *context, const struct log_format *format, struct 
     fact->line = reader->entry->number;
     fact->source = source_of_entry(reader) - 1;
     fact->at_ns = stamp->at_ns;
-    fact->low_ns = reader->entry_count; /* temporary: see reverse_entries */
+    fact->low_ns = reader->entry_count; /* a line counter for now; see reverse_line_order */
     fact->high_ns = stamp->at_ns + stamp->grain_ns - 1;
     fact->coarse = stamp->grain_ns >= NS_PER_S;
     logs->has_zone |= stamp->has_zone;
     collect_fact(logs, match, is_newest_first(&reader->tracks));
 }
 
-/* Adds a date to a limit that has none: the first such time of day from one hour before the logs
- * begin. */
-static void add_date(struct stamp *limit, uint64_t first_ns)
+/* Gives a date to a --since or --until value that has only a time of day. Picks the first such time
+ * that is at most one hour before `first_ns`, or later. */
+static void complete_date_of_limit(struct stamp *limit, uint64_t first_ns)
 {
     const uint64_t hour_ns = 3600 * NS_PER_S, day_ns = 24 * hour_ns;
     if (limit->has_year || !limit->grain_ns)
@@ -203,19 +206,20 @@ static void add_date(struct stamp *limit, uint64_t first_ns)
     limit->has_year = true;
 }
 
-/* Returns true if the time is outside --since and --until, using their dates as known so far. */
-static bool is_outside(const struct log_reader *reader, const struct stamp *stamp)
+/* Returns true if the time is before --since or after --until. If these lack a date, it is derived
+ * from the earliest line read so far. */
+static bool is_outside_time_range(const struct log_reader *reader, const struct stamp *stamp)
 {
     struct stamp since = reader->logs->since, until = reader->logs->until;
-    add_date(&since, reader->first_ns);
-    add_date(&until, since.at_ns ? since.at_ns : reader->first_ns);
+    complete_date_of_limit(&since, reader->first_ns);
+    complete_date_of_limit(&until, since.at_ns ? since.at_ns : reader->first_ns);
     return stamp->grain_ns &&
            (stamp->at_ns < since.at_ns || (until.grain_ns && stamp->at_ns > until.at_ns));
 }
 
-/* Counts the entry under its fate. An error without a time is treated as unrecognised, so that it
- * is quoted. */
-static void count_entry(struct log_reader *reader, struct level_mark mark)
+/* Counts the current line in its category (enum line_fate). An error without a timestamp is treated
+ * as unrecognised, so that the report quotes it. */
+static void classify_and_count_line(struct log_reader *reader, struct level_mark mark)
 {
     struct file *file = &reader->files[reader->file_count - 1];
     const struct log_entry *entry = reader->entry;
@@ -231,9 +235,9 @@ static void count_entry(struct log_reader *reader, struct level_mark mark)
                                      .is_read = reader->fate != FATE_UNKNOWN &&
                                                 reader->fate != FATE_OTHER_PROGRAM &&
                                                 reader->fate != FATE_NO_TIME,
-                                     .is_outside = is_outside(reader, stamp),
+                                     .is_outside = is_outside_time_range(reader, stamp),
                                      .fates = file->fates};
-    reboots_read(&reader->reboots, entry, line.is_outside && reader->logs->until.grain_ns);
+    reboots_scan_line(&reader->reboots, entry, line.is_outside && reader->logs->until.grain_ns);
     if (line.is_read) {
         unread_add_known(reader->warnings, &line, &reader->fact);
         map_put(&reader->origins, line.file, name_hash(entry->origin.unit), 0);
@@ -247,12 +251,12 @@ static void count_entry(struct log_reader *reader, struct level_mark mark)
                                               : FATE_UNKNOWN]++;
 }
 
-static bool handle_entry(void *context, struct log_entry *entry)
+static bool parse_log_line(void *context, struct log_entry *entry)
 {
     struct log_reader *reader = context;
     struct file *file = &reader->files[reader->file_count - 1];
-    struct matched matched = {reader->format_is_settled ? reader->logs->format : NULL, handle_match,
-                              reader};
+    struct matched matched = {reader->format_is_settled ? reader->logs->format : NULL,
+                              store_matched_line, reader};
     uint64_t known = file->known;
     if (!*file->first_line)
         snprintf(file->first_line, FIRST_LINE_SIZE, "%.*s", FIRST_LINE_SIZE - 1, entry->line);
@@ -270,13 +274,13 @@ static bool handle_entry(void *context, struct log_entry *entry)
     while (matcher_read(reader->matcher, entry->line, &at, &matched) && reader->logs->format &&
            reader->logs->format->many_texts)
         ;
-    count_entry(reader, level_find(entry->line, strlen(entry->line)));
+    classify_and_count_line(reader, level_find(entry->line, strlen(entry->line)));
     return file->known != known;
 }
 
 /* ---- files ---- */
 
-static void reverse(struct fact *first, struct fact *end)
+static void reverse_facts(struct fact *first, struct fact *end)
 {
     for (; end - first > 1; first++) {
         struct fact last = *--end;
@@ -285,14 +289,15 @@ static void reverse(struct fact *first, struct fact *end)
     }
 }
 
-/* Reverses the order of the entries. The facts of one entry share `low_ns`, and stay in order. */
-static void reverse_entries(struct fact *first, struct fact *end)
+/* Reverses the lines of a newest-first file. Several matches from one line, which share `low_ns`,
+ * keep their order. */
+static void reverse_line_order(struct fact *first, struct fact *end)
 {
-    reverse(first, end);
+    reverse_facts(first, end);
     for (struct fact *next = first; first < end; first = next) {
         while (next < end && next->low_ns == first->low_ns)
             next++;
-        reverse(first, next);
+        reverse_facts(first, next);
     }
 }
 
@@ -318,7 +323,7 @@ static void read_file(void *context, struct log_stream *stream)
     uint64_t changed_s = stream->changed_s ? stream->changed_s : (uint64_t)date_s();
     struct error why;
     tracks->today = date_of(max_u64(min_u64(changed_s * NS_PER_S, NS_MAX), NS_MAX / 100));
-    const struct splitting splitting = {reader->sieve, tracks->today,  handle_entry,
+    const struct splitting splitting = {reader->sieve, tracks->today,  parse_log_line,
                                         reader,        reader->unread, file->fates};
     if (!split_stream(stream, &splitting, &why))
         file->problem = copy_text(why.text);
@@ -333,16 +338,17 @@ static void read_file(void *context, struct log_stream *stream)
         source->is_mixed = stretch->is_mixed;
         source->is_newest_first = is_newest_first(tracks);
         source->reboot_line =
-            reboots_latest(&reader->reboots, stretch->origin.label, source->is_newest_first);
+            reboots_latest_line(&reader->reboots, stretch->origin.label, source->is_newest_first);
     }
     size_t first = logs->count;
     while (first > 0 && logs->sources[logs->facts[first - 1].source].file == reader->file_count - 1)
         first--;
-    /* Drop a damaged file's facts: the member would seem to have stopped where it is cut off. */
+    /* Drop all parsed lines of a damaged file. Otherwise the member would seem to have stopped
+     * where the file is cut off. */
     while (file->problem && logs->count > first)
         free(logs->facts[--logs->count].text);
     if (is_newest_first(tracks) && first < logs->count)
-        reverse_entries(logs->facts + first, logs->facts + logs->count);
+        reverse_line_order(logs->facts + first, logs->facts + logs->count);
     tracks_close(tracks);
     reboots_close(&reader->reboots);
 }
@@ -364,7 +370,7 @@ static const char *why_unusable(const struct file *file)
 }
 
 /* Reports that no file is usable, describing the one with the most recognised lines. */
-static bool refuse_files(const struct log_reader *reader, struct error *error)
+static bool report_no_usable_file(const struct log_reader *reader, struct error *error)
 {
     const struct file *file = reader->files;
     struct text message = {0};
@@ -392,7 +398,7 @@ static bool refuse_files(const struct log_reader *reader, struct error *error)
     return false;
 }
 
-static void count_files(const struct log_reader *reader)
+static void list_skipped_files(const struct log_reader *reader)
 {
     struct logs *logs = reader->logs;
     for (size_t i = 0; i < reader->file_count; i++) {
@@ -408,9 +414,9 @@ static void count_files(const struct log_reader *reader)
     }
 }
 
-/* Sums the files' line counts. logs->fates already counts the lines whose facts were dropped
- * later. */
-static void count_lines(const struct log_reader *reader)
+/* Sums the line counts of all files into logs->fates. That array already counts the lines that were
+ * parsed but then dropped, so those are subtracted from FATE_READ. */
+static void sum_line_counts(const struct log_reader *reader)
 {
     uint64_t *fates = reader->logs->fates, read = 0;
     for (size_t i = 0; i < reader->file_count; i++)
@@ -427,8 +433,8 @@ static void count_lines(const struct log_reader *reader)
     fates[FATE_READ] = read;
 }
 
-static struct unread *finish_groups(const struct log_reader *reader, struct unread_table *table,
-                                    size_t *count)
+static struct unread *finish_warning_groups(const struct log_reader *reader,
+                                            struct unread_table *table, size_t *count)
 {
     struct logs *logs = reader->logs;
     struct unread *groups = unread_end(table, count);
@@ -448,35 +454,35 @@ static struct unread *finish_groups(const struct log_reader *reader, struct unre
     return groups;
 }
 
-static void finish_facts(struct logs *logs)
+static void resolve_members_and_terms(struct logs *logs)
 {
     uint64_t first_ns = NS_MAX;
     collect_end(logs);
     owners_find(logs);
     if (logs->format->terms_before)
         logs_find_terms(logs);
-    members_name(logs);
+    members_assign_names(logs);
     for (size_t i = 0; i < logs->source_count; i++)
         first_ns = min_u64(first_ns, logs->sources[i].first_ns);
-    add_date(&logs->since, first_ns);
-    add_date(&logs->until, logs->since.at_ns ? logs->since.at_ns : first_ns);
+    complete_date_of_limit(&logs->since, first_ns);
+    complete_date_of_limit(&logs->until, logs->since.at_ns ? logs->since.at_ns : first_ns);
 }
 
 bool log_reader_end(struct log_reader *reader, struct error *error)
 {
     struct logs *logs = reader->logs;
-    count_files(reader);
-    bool read = logs->file_count > 0 || refuse_files(reader, error);
+    list_skipped_files(reader);
+    bool read = logs->file_count > 0 || report_no_usable_file(reader, error);
     if (read && logs->count)
-        finish_facts(logs);
+        resolve_members_and_terms(logs);
     if (read && !logs->count && logs->unowned_count)
         read = refuse(error, "lines from several members are mixed and cannot be told apart: use "
                              "one file per member");
-    log_prefixes_compare(&reader->prefixes, logs);
+    log_prefixes_find_conflict(&reader->prefixes, logs);
     log_prefixes_close(&reader->prefixes);
-    count_lines(reader);
-    logs->unread = finish_groups(reader, reader->unread, &logs->unread_count);
-    logs->warnings = finish_groups(reader, reader->warnings, &logs->warning_count);
+    sum_line_counts(reader);
+    logs->unread = finish_warning_groups(reader, reader->unread, &logs->unread_count);
+    logs->warnings = finish_warning_groups(reader, reader->warnings, &logs->warning_count);
     map_close(&reader->origins);
     for (size_t i = 0; i < reader->file_count; i++) {
         free(reader->files[i].path);

@@ -2,7 +2,8 @@
 
 #include <string.h>
 
-/* The first match counts, so a DNS lookup that times out is a problem with the name. */
+/* Error phrases and their meanings. The first match wins, so a DNS lookup that times out counts as
+ * REASON_NAME, not as a timeout. */
 static const struct known_error {
     const char *text;
     enum reason reason;
@@ -54,7 +55,8 @@ static const struct known_error {
     {"crc mismatch", REASON_DATA},
     {"failed to open state database", REASON_OTHER}, /* a Nomad client's, not Raft's */
     {"invalid database", REASON_DATA},
-    /* etcd logs this only for a peer that was connected: one that shuts down forgets its peers. */
+    /* This means that the peer is going away: an etcd member that shuts down forgets its peers.
+     * etcd logs it only for a peer that was connected. */
     {"failed to find local node", REASON_GONE},
     {"EOF", REASON_GONE},
     {"onnection reset", REASON_GONE},
@@ -67,7 +69,8 @@ static const struct known_error {
     {"handshake timeout", REASON_TIMEOUT},
 };
 
-/* Short phrases such as "tls: ", closed connections and expired timers occur in healthy logs. */
+/* Returns true if the phrase indicates an error in whatever line it appears. That excludes short
+ * phrases such as "tls: ", closed connections and timeouts, which healthy logs contain too. */
 static bool is_unambiguous(const struct known_error *error)
 {
     enum { PHRASE_MIN = 8 };

@@ -8,10 +8,11 @@
 enum reason reason_of_error(const char *error);
 /* Classifies any log line, ignoring the phrases that also occur in harmless lines. */
 enum reason reason_of_line(const char *line);
-/* Returns false for the reasons that any crash produces, such as a refused connection. */
+/* Returns true if the reason points to a particular cause, such as DNS or TLS. Returns false for
+ * symptoms that any crash produces, such as a refused connection. */
 bool reason_is_specific(enum reason reason);
-/* Iterates over the phrases by which reason_of_line finds specific reasons. Start with a position
- * of 0; returns NULL at the end. */
+/* Returns the next error phrase that indicates a specific reason in any log line, or NULL at the
+ * end. Start with `*position` at 0. */
 const char *reason_next_phrase(size_t *position);
 
 #endif

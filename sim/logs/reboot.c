@@ -11,18 +11,19 @@ static void add_reboot(struct reboots *reboots, uint64_t line)
         map_put(&reboots->lines, reboots->host, true, line);
 }
 
-void reboots_read(struct reboots *reboots, const struct log_entry *entry, bool is_outside)
+void reboots_scan_line(struct reboots *reboots, const struct log_entry *entry, bool is_outside)
 {
     static const char *const marks[] = REBOOT_MARKS;
     bool is_kernel = strcmp(entry->origin.unit, "kernel") == 0, is_mark = false;
     for (size_t i = 0; i < countof(marks) && (is_kernel || *entry->line == '-'); i++)
         is_mark |= strstr(entry->line, marks[i]) != NULL;
-    /* In a journal of several hosts, journalctl also prints a mark where the host changes. */
+    /* Count the pending boot marker only if the host stayed the same: in a journal of several
+     * hosts, journalctl also prints one where the host changes. */
     if (reboots->pending && (entry->number != reboots->pending + 1 || !*entry->origin.label ||
                              name_hash(entry->origin.label) == reboots->host))
         add_reboot(reboots, reboots->pending);
     reboots->pending = 0;
-    /* A mark from journalctl has no host and no time, so it takes them from the previous line. */
+    /* A boot marker from journalctl has no host and no time, so keep those of the previous line. */
     if (!is_mark || is_kernel) {
         reboots->host = name_hash(entry->origin.label);
         reboots->is_outside = is_outside;
@@ -35,7 +36,7 @@ void reboots_read(struct reboots *reboots, const struct log_entry *entry, bool i
         reboots->pending = entry->number;
 }
 
-uint64_t reboots_latest(const struct reboots *reboots, const char *host, bool is_newest_first)
+uint64_t reboots_latest_line(const struct reboots *reboots, const char *host, bool is_newest_first)
 {
     const uint64_t *line = map_find(&reboots->lines, name_hash(host), is_newest_first);
     if (reboots->pending && reboots->host == name_hash(host) && !(line && is_newest_first))

@@ -69,7 +69,8 @@ struct field_use field_use(const char *name)
         if (known > size || (known < size && name[size - known - 1] != '.') ||
             strcasecmp(name + size - known, fields[i].name) != 0)
             continue;
-        /* "log.origin.file.line" and "error.message" must not hide "message". */
+        /* Rank nested fields lower, so that a top-level "message" wins over "error.message" or
+         * "log.origin.file.line". */
         size_t depth = 0;
         for (size_t j = 0; fields[i].role == FIELD_LINE && j < size; j++)
             depth += name[j] == '.';
@@ -99,8 +100,9 @@ void record_add_field(struct record_fields *record, struct field_use use, const 
     record->ranks[use.role] = use.rank;
 }
 
-/* The journal writes a message with control characters as an array of its bytes. */
-static void copy_bytes(const char *array, char *text, size_t room)
+/* Converts a JSON array of byte values to text. journalctl writes a message that way if it has
+ * control characters. */
+static void decode_byte_array(const char *array, char *text, size_t room)
 {
     size_t count = 0;
     for (struct json_item item; count + 1 < room && json_next(&array, &item);)
@@ -117,7 +119,7 @@ static void read_field_value(struct record_fields *record, const char *name, str
         return;
     if (*array == '[' && use.role == FIELD_LINE &&
         strspn(array + strspn(array, "[ "), "0123456789")) {
-        copy_bytes(array, value, sizeof value);
+        decode_byte_array(array, value, sizeof value);
     } else {
         /* Elasticsearch's "fields" are arrays of one value. */
         if ((*array == '[' && !json_next(&array, item)) ||
@@ -128,10 +130,10 @@ static void read_field_value(struct record_fields *record, const char *name, str
     record_add_field(record, use, value);
 }
 
-/* Reads the fields of an object. Returns the object, this or a nested one, that is a line of zap,
- * slog or hclog; or NULL. */
-static const char *read_object(struct record_fields *record, const char *object, const char *path,
-                               size_t depth)
+/* Reads the fields of a JSON object, recursively. Returns the object that a program's logger (zap,
+ * slog or hclog) wrote, which may be this one or a nested one. Returns NULL if there is none. */
+static const char *read_object_fields(struct record_fields *record, const char *object,
+                                      const char *path, size_t depth)
 {
     const char *program = NULL, *at = object;
     for (struct json_item item; json_next(&at, &item);) {
@@ -142,7 +144,7 @@ static const char *read_object(struct record_fields *record, const char *object,
         if (*item.value != '{') {
             read_field_value(record, name, &item);
         } else if (depth < DEPTH_MAX) {
-            const char *inner = read_object(record, item.value, name, depth + 1);
+            const char *inner = read_object_fields(record, item.value, name, depth + 1);
             program = program ? program : inner;
         }
     }
@@ -151,12 +153,12 @@ static const char *read_object(struct record_fields *record, const char *object,
 
 void record_add_json(struct record_fields *record, const char *json)
 {
-    read_object(record, json, "", 0);
+    read_object_fields(record, json, "", 0);
 }
 
 /* Reads Loki's ["time", "line"], or a row of Logs Insights: [{"field": "@message", "value": ..},
  * ..]. */
-static void read_array(struct record_fields *record, const char *at)
+static void read_array_record(struct record_fields *record, const char *at)
 {
     struct json_item item, name, value;
     for (size_t i = 0; json_next(&at, &item); i++) {
@@ -170,8 +172,8 @@ static void read_array(struct record_fields *record, const char *at)
     }
 }
 
-/* Returns true for a zap or hclog line without an envelope. Its fields, such as "host", do not
- * identify the writer. */
+/* Returns true for a zap or hclog JSON line that no collector has wrapped. Its fields are not read
+ * as metadata: a "host" field there does not name the writer. */
 static bool is_bare_program_line(const char *json)
 {
     return (strncmp(json, "{\"level\":", 9) == 0 || strncmp(json, "{\"@level\":", 10) == 0 ||
@@ -187,11 +189,12 @@ enum log_record_kind record_read(const char *json, struct log_entry *entry)
     struct stamp own;
     const char *program = NULL;
     if (*json == '[')
-        read_array(&record, json);
+        read_array_record(&record, json);
     else
-        program = is_bare_program_line(json) ? json : read_object(&record, json, "", 0);
-    /* A collector may add the fields that it parsed to the line. Without a time in it, "message" is
-     * only a part of a line, as TiKV and Log4j write it. */
+        program = is_bare_program_line(json) ? json : read_object_fields(&record, json, "", 0);
+    /* The message field is the whole log line if it has a timestamp, even if a collector added
+     * parsed fields such as "level". Without a timestamp, such fields mean that the object itself
+     * is the log line, as TiKV and Log4j write it. */
     if (record.ranks[FIELD_LINE] && (stamp_find(entry->line, &(struct date){1971, 1, 1}, &own) ||
                                      (!program && !json_find(json, "level", &level))))
         return LOG_RECORD_ENVELOPE;

@@ -7,7 +7,8 @@
 
 enum field_role { FIELD_NONE, FIELD_LINE, FIELD_TIME, FIELD_LABEL, FIELD_UNIT, FIELD_ROLES };
 
-/* If several fields have the same role, the one with the lowest rank is used. */
+/* What a JSON field or CSV column provides. If several have the same role, the one with the lowest
+ * rank is used. */
 struct field_use {
     enum field_role role;
     size_t rank;
@@ -15,7 +16,7 @@ struct field_use {
 /* Returns a field's role and rank by its name, ignoring case. Nested keys are joined by dots. */
 struct field_use field_use(const char *name);
 
-/* A record that is being read. Initialise it with only `entry` set. */
+/* A JSON or CSV record that is being read. Initialise it with only `entry` set. */
 struct record_fields {
     struct log_entry *entry;
     size_t ranks[FIELD_ROLES]; /* the rank of the best field so far for each role, or 0 */
@@ -27,9 +28,10 @@ void record_add_json(struct record_fields *record, const char *json);
 enum log_record_kind {
     LOG_RECORD_NONE,
     LOG_RECORD_PROGRAM,  /* the object, or one within it, is the program's line */
-    LOG_RECORD_ENVELOPE, /* a field holds a line, which may be in another envelope */
+    LOG_RECORD_ENVELOPE, /* a field holds the line, which may be wrapped again */
 };
-/* Fills the entry from a JSON record. `json` must not be the entry's line. */
+/* Extracts the log line, its time and its origin from a JSON record into `entry`. `json` must not
+ * point into entry->line. */
 enum log_record_kind record_read(const char *json, struct log_entry *entry);
 
 #endif

@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
-/* The index lists all facts once per lookup key, sorted by kind, then by that key, then by
- * position. */
+/* The index holds three sorted lists of all parsed lines, one per lookup key. Each list is sorted
+ * by kind of line, then by its key, then by position. */
 enum index_key { BY_KIND, BY_NODE, BY_PEER, INDEX_KEYS };
 
 struct index_entry {
@@ -64,15 +64,15 @@ void logs_index(struct logs *logs)
                     orders[index_key]);
 }
 
-static bool is_wanted(const struct search *search, const struct fact *fact)
+static bool matches_filters(const struct search *search, const struct fact *fact)
 {
     return (!search->node || search->node == fact->node) &&
            (!search->peer || search->peer == fact->peer) &&
            (!search->above_term || fact->term > search->above_term);
 }
 
-/* Returns the position of the first fact of this kind in [from, to) that has the search's node (or
- * else its peer). Returns `to` if there is none. */
+/* Returns the first position in [from, to) of a line of this kind, or `to` if there is none. The
+ * line must match the search's node, or its peer if the search has no node. */
 static size_t next_of_kind(const struct logs *logs, const struct search *search, uint32_t kind,
                            size_t from, size_t to)
 {
@@ -96,12 +96,12 @@ static size_t next_of_kind(const struct logs *logs, const struct search *search,
 static const struct fact *search_from(const struct logs *logs, const struct search *search,
                                       size_t from)
 {
-    enum { NEAR = 16 }; /* scanning this many facts is faster than the index */
+    enum { NEAR = 16 }; /* scanning this many lines is faster than an index lookup */
     uint64_t kinds = logs->index.kinds & (search->kinds ? search->kinds : UINT64_MAX);
     size_t to = search->to < logs->count ? search->to : logs->count;
     while (kinds && from < to) {
         for (size_t near = from + NEAR; from < near && from < to; from++)
-            if (kinds >> logs->facts[from].kind & 1 && is_wanted(search, &logs->facts[from]))
+            if (kinds >> logs->facts[from].kind & 1 && matches_filters(search, &logs->facts[from]))
                 return &logs->facts[from];
         size_t next = to;
         for (uint32_t kind = 0; kind < 64 && from < next; kind++)

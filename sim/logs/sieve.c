@@ -8,8 +8,9 @@
 #include "sim/logs/reason.h"
 #include "sim/logs/reboot.h"
 
-/* The search hashes GRAM bytes (a gram) at every STRIDE-th position. The table holds STRIDE
- * consecutive grams of each part, so one of them is hit at any alignment. */
+/* For speed, the search hashes GRAM bytes (a "gram") only at every STRIDE-th position of the input.
+ * The table holds STRIDE consecutive grams of each search string, so one of them is hit at any
+ * alignment. */
 enum { GRAM = 5, STRIDE = 4, PART_MIN = GRAM + STRIDE - 1, HASH_BITS = 15 };
 
 struct gram {
@@ -24,14 +25,14 @@ struct sieve {
     size_t count, room;
 };
 
-static size_t hash_at(const char *at)
+static size_t hash_gram(const char *at)
 {
     uint32_t four;
     memcpy(&four, at, sizeof four);
     return (four + (uint32_t)(unsigned char)at[4] * 0x01000193U) * 0x9e3779b1U >> (32 - HASH_BITS);
 }
 
-static void add_part(struct sieve *sieve, const char *part)
+static void add_search_string(struct sieve *sieve, const char *part)
 {
     size_t size = strlen(part);
     must(size >= PART_MIN && sieve->count + STRIDE < UINT16_MAX);
@@ -43,14 +44,15 @@ static void add_part(struct sieve *sieve, const char *part)
     char *copy = copy_text(part);
     for (size_t i = 0; i < STRIDE; i++) {
         size_t offset = (size - PART_MIN) / 2 + i;
-        uint16_t *first = &sieve->first[hash_at(part + offset)];
+        uint16_t *first = &sieve->first[hash_gram(part + offset)];
         sieve->grams[sieve->count++] = (struct gram){copy, size, offset, *first};
         *first = (uint16_t)sieve->count;
     }
 }
 
-/* Sets `part` to the longest piece of a pattern that has no field and none of `breaks`. */
-static void longest_part(const char *text, const char *breaks, struct text *part)
+/* Sets `part` to the longest piece of the pattern `text` that contains no {field} and none of the
+ * characters in `breaks`. */
+static void find_longest_literal(const char *text, const char *breaks, struct text *part)
 {
     const char *begin = text;
     text_clear(part);
@@ -76,20 +78,21 @@ static void add_with_quotes_as(struct sieve *sieve, const char *part, const char
     struct text escaped = {0};
     for (const char *at = part; *at; at++)
         text_bytes(&escaped, *at == '"' ? quote : at, *at == '"' ? strlen(quote) : 1);
-    add_part(sieve, text_of(&escaped));
+    add_search_string(sieve, text_of(&escaped));
     text_close(&escaped);
 }
 
-static void add_text(struct sieve *sieve, const struct log_format *format, const char *text)
+static void add_pattern(struct sieve *sieve, const struct log_format *format, const char *text)
 {
     struct text part = {0};
-    /* JSON escapes these. hclog's JSON also lacks the colons and equals signs of its text. */
-    longest_part(text, format->uses_hclog ? "\"\\\t<>&':=" : "\"\\\t<>&'", &part);
+    /* Avoid characters that JSON escapes. For hclog also avoid ':' and '=', which only its text
+     * format has. */
+    find_longest_literal(text, format->uses_hclog ? "\"\\\t<>&':=" : "\"\\\t<>&'", &part);
     if (part.count >= PART_MIN) {
-        add_part(sieve, text_of(&part));
+        add_search_string(sieve, text_of(&part));
     } else {
-        longest_part(text, "", &part);
-        add_part(sieve, text_of(&part));
+        find_longest_literal(text, "", &part);
+        add_search_string(sieve, text_of(&part));
         add_with_quotes_as(sieve, text_of(&part), "\\\"");
     }
     text_close(&part);
@@ -100,13 +103,13 @@ struct sieve *sieve_new(void)
     struct sieve *sieve = allocate(1, sizeof *sieve);
     for (size_t i = 0; i < log_format_count(); i++)
         for (const struct log_text *text = log_format_at(i)->texts; text->text; text++)
-            add_text(sieve, log_format_at(i), text->text);
+            add_pattern(sieve, log_format_at(i), text->text);
     static const char *const reboots[] = REBOOT_MARKS;
     for (size_t i = 0; i < countof(reboots); i++)
-        add_part(sieve, reboots[i]);
+        add_search_string(sieve, reboots[i]);
     size_t position = 0;
     for (const char *phrase; (phrase = reason_next_phrase(&position)) != NULL;)
-        add_part(sieve, phrase);
+        add_search_string(sieve, phrase);
     return sieve;
 }
 
@@ -118,11 +121,12 @@ void sieve_free(struct sieve *sieve)
     free(sieve);
 }
 
-static const char *next_part(const struct sieve *sieve, const char *at, const char *end)
+static const char *find_next_search_string(const struct sieve *sieve, const char *at,
+                                           const char *end)
 {
     size_t size = (size_t)(end - at);
     for (size_t i = 0; i + GRAM <= size; i += STRIDE)
-        for (size_t next = sieve->first[hash_at(at + i)]; next;) {
+        for (size_t next = sieve->first[hash_gram(at + i)]; next;) {
             const struct gram *gram = &sieve->grams[next - 1];
             size_t begin = i - gram->offset;
             if (gram->offset <= i && gram->size <= size - begin && at[begin] == *gram->part &&
@@ -133,9 +137,9 @@ static const char *next_part(const struct sieve *sieve, const char *at, const ch
     return NULL;
 }
 
-/* A line with a Unicode space passes too, because it may match once the space is replaced. The
- * search works in windows, so that frequent hits of one kind do not repeat a long search for the
- * other. */
+/* Also returns lines with a Unicode space, because they may match once that space is replaced. The
+ * input is searched in small windows. Otherwise each Unicode space would repeat a long search for
+ * the next pattern. */
 const char *sieve_next(const struct sieve *sieve, const char *at, const char *end)
 {
     enum { WINDOW = 1024 };
@@ -143,7 +147,7 @@ const char *sieve_next(const struct sieve *sieve, const char *at, const char *en
         const char *stop =
             end - at > WINDOW ? memchr(at + WINDOW, '\n', (size_t)(end - at) - WINDOW) : NULL;
         stop = stop ? stop : end;
-        const char *part = next_part(sieve, at, stop);
+        const char *part = find_next_search_string(sieve, at, stop);
         const char *space = line_find_unicode_space(at, part ? part : stop);
         if (space || part)
             return space ? space : part;

@@ -1,5 +1,5 @@
-/* A fast filter on raw bytes that finds the lines to decode. It looks for a part of each pattern
- * that no envelope or logger alters. */
+/* A fast filter on raw bytes that finds the log lines worth decoding. For each known pattern, it
+ * searches for a substring that stays the same however the line was wrapped or escaped. */
 #ifndef SIM_LOGS_SIEVE_H
 #define SIM_LOGS_SIEVE_H
 

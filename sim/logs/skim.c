@@ -7,8 +7,8 @@
 enum {
     EXACT_COUNT = 4000, /* this many errors and warnings per file are all decoded */
     BLOCK_COUNT = 48,   /* after those, at most this many per block and level */
-    HEAD_COUNT = 8,     /* of which at most this many with the same beginning */
-    HEAD_SIZE = 112,    /* the size of that beginning, counted from the level */
+    HEAD_COUNT = 8,     /* per block, at most this many that begin with the same text */
+    HEAD_SIZE = 112,    /* the bytes that are compared for that, from the log level on */
     SLOTS = 4096,
 };
 
@@ -23,12 +23,14 @@ struct skim {
     uint64_t *fates;
     uint64_t block, exact;
     uint32_t decoded[LEVEL_FATAL + 1]; /* lines decoded in this block, by level */
-    /* Caches each level's latest mark: most lines have the same bytes at the same position. */
+    /* Caches where each log level (such as "WARN") was last found, and its first bytes. Most lines
+     * have it at the same position. */
     struct level_mark marks[LEVEL_FATAL + 1];
     uint32_t mark_bytes[LEVEL_FATAL + 1];
-    bool is_open;            /* the line before was decoded */
-    bool in_trace;           /* the line before is an error or a warning, or a part of one */
-    struct seen *waiting[2]; /* slots that await the latest decoded line's result, or NULL */
+    bool is_open;  /* the line before was decoded */
+    bool in_trace; /* the line before is an error or a warning, or a part of one */
+    /* Cache slots to fill once the latest decoded line is classified, or NULL. */
+    struct seen *waiting[2];
     struct seen lines[SLOTS], heads[SLOTS];
 };
 
@@ -49,8 +51,9 @@ void skim_next_block(struct skim *skim)
 
 typedef uint16_t pairs __attribute__((vector_size(16)));
 
-/* Hashes the letters that are not hexadecimal digits. The hash ignores their positions, so numbers
- * of different lengths do not change it and 16 bytes can be processed at once. */
+/* Hashes the text without digits, the letters a to f and most punctuation, so that decimal and
+ * hexadecimal numbers do not affect the result. Positions are ignored too: the length of a number
+ * then does not matter, and 16 bytes can be processed at once. */
 static uint64_t hash_letters(const char *at, size_t size)
 {
     pairs sums = {0}, squares = {0};
@@ -73,7 +76,7 @@ static uint64_t hash_letters(const char *at, size_t size)
     return chance_mix((uint64_t)sum << 16 | square) | 1;
 }
 
-static struct level_mark mark_of(struct skim *skim, const char *line, size_t size)
+static struct level_mark find_level_cached(struct skim *skim, const char *line, size_t size)
 {
     const size_t width = sizeof *skim->mark_bytes;
     for (enum log_level level = LEVEL_INFO; level < LEVEL_FATAL; level++)
@@ -90,7 +93,7 @@ static struct level_mark mark_of(struct skim *skim, const char *line, size_t siz
 
 static void store_pending_result(struct skim *skim)
 {
-    const struct unread_result result = unread_close(skim->unread);
+    const struct unread_result result = unread_flush_pending(skim->unread);
     for (size_t i = 0; i < countof(skim->waiting); i++) {
         if (skim->waiting[i])
             skim->waiting[i]->result = result;
@@ -99,23 +102,24 @@ static void store_pending_result(struct skim *skim)
     skim->is_open = false;
 }
 
-void skim_interrupt(struct skim *skim)
+void skim_before_forced_decode(struct skim *skim)
 {
     if (skim->waiting[0])
         store_pending_result(skim);
     skim->is_open = skim->in_trace = true;
 }
 
-static bool count_as(struct skim *skim, struct unread_result result)
+/* Counts a line under a cached classification. Always returns false, meaning "do not decode". */
+static bool count_without_decoding(struct skim *skim, struct unread_result result)
 {
     skim->fates[result.fate]++;
     if (result.shape)
-        unread_repeat(skim->unread, result.shape);
+        unread_count_repeat(skim->unread, result.shape);
     return false;
 }
 
-/* Hashes the exception that `line` names, or returns 0. One message may be followed by different
- * exceptions. */
+/* Hashes the Java exception that `line` names, or returns 0. This keeps messages apart that are
+ * equal but are followed by different exceptions. */
 static uint64_t hash_exception(const char *line, const char *limit)
 {
     enum { NEAR = 200 };
@@ -139,16 +143,16 @@ static bool should_decode_problem(struct skim *skim, const char *line, const cha
     struct seen *head = &skim->heads[head_key / 2 % SLOTS];
     bool is_known = head->key == head_key, is_fresh = is_known && head->block == skim->block;
     if (is_fresh && head->decoded >= HEAD_COUNT)
-        return count_as(skim, head->result);
+        return count_without_decoding(skim, head->result);
     uint64_t key =
         (size > HEAD_SIZE ? hash_letters(line, size) : head_key) + hash_exception(end, limit);
     struct seen *same = &skim->lines[key / 2 % SLOTS];
     if (same->key == key && (same->block == skim->block || *decoded >= BLOCK_COUNT / 2))
-        return count_as(skim, same->result);
+        return count_without_decoding(skim, same->result);
     if (is_known && *decoded >= BLOCK_COUNT / 2)
-        return count_as(skim, head->result);
+        return count_without_decoding(skim, head->result);
     if (*decoded == BLOCK_COUNT)
-        return count_as(skim, (struct unread_result){FATE_PROBLEM, 0});
+        return count_without_decoding(skim, (struct unread_result){FATE_PROBLEM, 0});
     ++*decoded;
     uint32_t new_count = (is_fresh ? head->decoded : 0) + (same->key != key);
     *head = (struct seen){.key = head_key, .block = skim->block, .decoded = new_count};
@@ -161,8 +165,8 @@ static bool should_decode_problem(struct skim *skim, const char *line, const cha
 bool skim_should_decode(struct skim *skim, const char *line, const char *end, const char *limit)
 {
     size_t size = (size_t)(end - line);
-    const struct level_mark mark = mark_of(skim, line, size);
-    if (!mark.level && skim->is_open && unread_is_open(skim->unread))
+    const struct level_mark mark = find_level_cached(skim, line, size);
+    if (!mark.level && skim->is_open && unread_accepts_continuation(skim->unread))
         return true;
     if (skim->is_open)
         store_pending_result(skim);

@@ -13,10 +13,11 @@
 enum {
     FOLLOWED_MAX = 64,
     PARTS_MAX = 64,  /* how many lines to search for the rest of a split line */
-    JOINED = '\037', /* overwrites the first byte of a part that was joined */
+    JOINED = '\037', /* marks a partial line that has already been appended to an earlier one */
 };
 
-/* An origin whose last line in each block is decoded. */
+/* A pod, host or program whose last line in each block is decoded, to find out when its log
+ * ends. */
 struct followed {
     struct log_origin origin;
     const char *last; /* in the current block, or NULL */
@@ -33,7 +34,7 @@ struct splitter {
     uint64_t record_count; /* records that `document` has found */
     uint64_t latest_ns;    /* the time of the last decoded line */
     struct local_zone zone;
-    bool lacks_newlines;      /* records look like Docker's partial lines, but never end */
+    bool lacks_newlines;      /* lines lack Docker's final newline: do not join them */
     struct log_origin origin; /* the origin of the line that `document` is parsing */
     struct log_entry entry, part;
     char block[SPLIT_BLOCK + 1];
@@ -44,7 +45,7 @@ static bool is_same_origin(const struct log_origin *one, const struct log_origin
     return strcmp(one->label, other->label) == 0 && strcmp(one->unit, other->unit) == 0;
 }
 
-static void follow_origin(struct splitter *splitter, const struct log_origin *origin)
+static void watch_origin_last_line(struct splitter *splitter, const struct log_origin *origin)
 {
     for (size_t i = 0; i < splitter->followed_count; i++)
         if (is_same_origin(&splitter->followed[i].origin, origin))
@@ -53,7 +54,8 @@ static void follow_origin(struct splitter *splitter, const struct log_origin *or
         splitter->followed[splitter->followed_count++] = (struct followed){*origin, NULL};
 }
 
-/* Passes each line of the entry to the callback. A record may hold several, as in a stack trace. */
+/* Passes each line of the entry to the callback. One JSON or CSV record may hold several lines, as
+ * for a stack trace. */
 static void deliver_lines(struct splitter *splitter, const struct log_entry *entry)
 {
     const struct splitting *splitting = splitter->splitting;
@@ -71,11 +73,11 @@ static void deliver_lines(struct splitter *splitter, const struct log_entry *ent
         part->line[size] = '\0';
         at += size;
         if (splitting->take(splitting->context, part))
-            follow_origin(splitter, &entry->origin);
+            watch_origin_last_line(splitter, &entry->origin);
     }
 }
 
-static void handle_record(void *context, struct log_entry *entry)
+static void deliver_parsed_record(void *context, struct log_entry *entry)
 {
     struct splitter *splitter = context;
     splitter->record_count++;
@@ -108,10 +110,11 @@ static const char *line_begin(const struct splitter *splitter, const char *at)
     return at;
 }
 
-/* Copies a line into the entry, without the zero bytes that a crash leaves in a file. Also skips
- * the 8-byte length that journalctl -o export puts before a message with control characters; a
- * newline may split that length. */
-static struct log_entry *load_line(struct splitter *splitter, const char *begin, const char *end)
+/* Copies a line into the splitter's entry, and removes two kinds of binary data. One is the zero
+ * bytes that a crash leaves in a file. The other is the 8-byte length that `journalctl -o export`
+ * puts before a message with control characters; a newline byte may have cut that length short. */
+static struct log_entry *copy_line_to_entry(struct splitter *splitter, const char *begin,
+                                            const char *end)
 {
     struct log_entry *entry = &splitter->entry;
     for (size_t size = 8; size >= 6; size--)
@@ -137,19 +140,20 @@ static struct log_entry *load_line(struct splitter *splitter, const char *begin,
     return entry;
 }
 
-/* Appends the later parts of a line to the entry, and marks them in the block. */
-static void join_parts(struct splitter *splitter, const char *begin, const char *end)
+/* Reassembles a long line that a container runtime wrote in parts. Marks the later parts as JOINED
+ * in the block, so that they are not read again. */
+static void join_partial_lines(struct splitter *splitter, const char *begin, const char *end)
 {
     struct line_part first, parts[PARTS_MAX];
     const char *lines[PARTS_MAX];
     size_t count = 0, passed = 0;
-    if (splitter->lacks_newlines || !envelope_part(begin, end, &first) || first.is_last)
+    if (splitter->lacks_newlines || !envelope_parse_part(begin, end, &first) || first.is_last)
         return;
     bool is_whole = false;
     for (const char *at = end; at < splitter->end && passed < PARTS_MAX && !is_whole; passed++) {
         lines[count] = at;
         at = line_end(splitter, at);
-        if (envelope_part(lines[count], at, &parts[count]) &&
+        if (envelope_parse_part(lines[count], at, &parts[count]) &&
             parts[count].is_error == first.is_error)
             is_whole = parts[count++].is_last;
     }
@@ -164,12 +168,12 @@ static void join_parts(struct splitter *splitter, const char *begin, const char 
         splitter->block[lines[i] - splitter->block] = JOINED;
     }
     text_bytes(&whole, first.end, (size_t)(end - first.end));
-    load_line(splitter, whole.data, whole.data + whole.count);
+    copy_line_to_entry(splitter, whole.data, whole.data + whole.count);
     text_close(&whole);
 }
 
 /* Returns the start of a second JSON record in the line, or NULL. */
-static const char *second_record(struct splitter *splitter, const char *line)
+static const char *find_second_json_record(struct splitter *splitter, const char *line)
 {
     for (const char *at = line; (at = strchr(at, '}')) != NULL;) {
         at += 1 + strspn(at + 1, " ");
@@ -180,39 +184,39 @@ static const char *second_record(struct splitter *splitter, const char *line)
 }
 
 /* Delivers the JSON records in the text, and returns true if there were any. */
-static bool deliver_records(struct splitter *splitter, const char *begin, const char *end)
+static bool deliver_json_records(struct splitter *splitter, const char *begin, const char *end)
 {
     uint64_t records = splitter->record_count;
     document_restart(splitter->document, splitter->number);
-    document_add(splitter->document, begin, (size_t)(end - begin) - (end[-1] == '\n'));
+    document_parse_bytes(splitter->document, begin, (size_t)(end - begin) - (end[-1] == '\n'));
     if (splitter->record_count == records)
         return false;
-    splitter->splitting->fates[FATE_DAMAGED] += document_is_open(splitter->document);
+    splitter->splitting->fates[FATE_DAMAGED] += document_is_inside_json(splitter->document);
     return true;
 }
 
 static void decode_line(struct splitter *splitter, const char *begin, const char *end)
 {
     const struct date *today = &splitter->splitting->today;
-    struct log_entry *entry = load_line(splitter, begin, end);
-    const char *second = entry->is_damaged ? NULL : second_record(splitter, entry->line);
+    struct log_entry *entry = copy_line_to_entry(splitter, begin, end);
+    const char *second = entry->is_damaged ? NULL : find_second_json_record(splitter, entry->line);
     if (*begin == '{' && begin[1] == '"' && (second || end - begin >= LINE_SIZE)) {
-        join_parts(splitter, begin, end);
-        if (deliver_records(splitter, begin, end))
+        join_partial_lines(splitter, begin, end);
+        if (deliver_json_records(splitter, begin, end))
             return;
         envelope_strip(entry, today);
-    } else if (second) { /* the first record is cut off, or carries the shared envelope */
+    } else if (second) { /* the text before it is a truncated record or a collector's prefix */
         const char *rest = begin + (second - entry->line);
-        envelope_strip(load_line(splitter, begin, rest), today);
+        envelope_strip(copy_line_to_entry(splitter, begin, rest), today);
         entry->is_damaged = *entry->line != '{';
         deliver_lines(splitter, entry);
         splitter->origin = entry->origin;
-        deliver_records(splitter, rest, end);
+        deliver_json_records(splitter, rest, end);
         splitter->origin = (struct log_origin){"", ""};
         return;
     } else {
-        join_parts(splitter, begin, end);
-        if (!envelope_strip(entry, today) && deliver_records(splitter, begin, end))
+        join_partial_lines(splitter, begin, end);
+        if (!envelope_strip(entry, today) && deliver_json_records(splitter, begin, end))
             return;
     }
     deliver_lines(splitter, entry); /* JSON of an unknown kind is read as text */
@@ -229,7 +233,7 @@ static void consume_line(struct splitter *splitter)
     splitter->at = end;
 }
 
-/* Returns this origin's last line with a timestamp in the block, or NULL. */
+/* Returns the last timestamped line that this pod or host wrote in the block, or NULL. */
 static const char *find_last_line_of(struct splitter *splitter, const struct log_origin *origin)
 {
     enum { NAMELESS_TRIES = 500 };
@@ -240,7 +244,7 @@ static const char *find_last_line_of(struct splitter *splitter, const struct log
         return NULL;
     for (const char *end = splitter->end; end > splitter->at && tries--;) {
         const char *begin = line_begin(splitter, end - 1);
-        struct log_entry *entry = load_line(splitter, begin, end);
+        struct log_entry *entry = copy_line_to_entry(splitter, begin, end);
         struct stamp stamp;
         bool may_be = strstr(entry->line, origin->label) != NULL;
         if (may_be)
@@ -253,8 +257,9 @@ static const char *find_last_line_of(struct splitter *splitter, const struct log
     return NULL;
 }
 
-/* Returns the next line before `limit` that is an origin's last in this block, or else `limit`. */
-static const char *next_final_line(struct splitter *splitter, const char *limit)
+/* Returns the next line that is the last line of a watched pod or host in this block. Returns
+ * `limit` if there is none before it. */
+static const char *next_last_line_of_origin(struct splitter *splitter, const char *limit)
 {
     for (size_t i = 0; i < splitter->followed_count; i++) {
         struct followed *followed = &splitter->followed[i];
@@ -272,7 +277,7 @@ static const char *next_final_line(struct splitter *splitter, const char *limit)
 static bool time_jumps_back(struct splitter *splitter, const char *line)
 {
     struct stamp stamp;
-    const struct log_entry *entry = load_line(splitter, line, line_end(splitter, line));
+    const struct log_entry *entry = copy_line_to_entry(splitter, line, line_end(splitter, line));
     if (!stamp_find(entry->line, &splitter->splitting->today, &stamp))
         return false;
     bool back = stamp.at_ns + 2 * NS_PER_S < splitter->latest_ns;
@@ -290,13 +295,13 @@ static void decode_selected_lines(struct splitter *splitter)
             sifted = sieve_next(splitter->splitting->sieve, splitter->at, splitter->end);
             sifted = sifted ? line_begin(splitter, sifted) : splitter->end;
         }
-        const char *next = next_final_line(splitter, sifted);
+        const char *next = next_last_line_of_origin(splitter, sifted);
         bool decodes_all =
             next > splitter->at && next < splitter->end && time_jumps_back(splitter, next);
         while (splitter->at < next) {
             const char *end = line_end(splitter, splitter->at);
             if (decodes_all)
-                skim_interrupt(splitter->skim);
+                skim_before_forced_decode(splitter->skim);
             if (decodes_all ||
                 skim_should_decode(splitter->skim, splitter->at, end, splitter->end)) {
                 consume_line(splitter);
@@ -306,21 +311,23 @@ static void decode_selected_lines(struct splitter *splitter)
             }
         }
         if (next < splitter->end && next == splitter->at) {
-            skim_interrupt(splitter->skim);
+            skim_before_forced_decode(splitter->skim);
             consume_line(splitter);
         }
     }
 }
 
-/* Looks ahead for the zone, because the first lines may lack it. */
-static void find_zone(struct splitter *splitter)
+/* Scans the block for the time zone before any line is decoded, because the first lines may lack
+ * it. */
+static void find_time_zone(struct splitter *splitter)
 {
     struct stamp stamp;
     for (const char *at = splitter->at, *end; at < splitter->end && !splitter->zone.is_known;
          at = end) {
         end = line_end(splitter, at);
-        if (stamp_find(load_line(splitter, at, end)->line, &splitter->splitting->today, &stamp))
-            local_zone_learn(&splitter->zone, &stamp);
+        if (stamp_find(copy_line_to_entry(splitter, at, end)->line, &splitter->splitting->today,
+                       &stamp))
+            local_zone_infer(&splitter->zone, &stamp);
     }
 }
 
@@ -349,7 +356,7 @@ static void split_lines(struct splitter *splitter, struct log_stream *stream, si
             skip_rest_of_line(splitter);
         is_cut = splitter->end > block && splitter->end[-1] != '\n';
         if (is_first)
-            find_zone(splitter);
+            find_time_zone(splitter);
         if (is_first && last)
             time_jumps_back(splitter, last);
         while (is_first && splitter->at < splitter->end)
@@ -363,7 +370,8 @@ static void split_lines(struct splitter *splitter, struct log_stream *stream, si
     }
 }
 
-static bool split_text(struct splitter *splitter, struct log_stream *stream, struct error *why)
+static bool split_lines_or_records(struct splitter *splitter, struct log_stream *stream,
+                                   struct error *why)
 {
     char *block = splitter->block;
     size_t size = stream_read(stream, block, SPLIT_BLOCK);
@@ -375,15 +383,15 @@ static bool split_text(struct splitter *splitter, struct log_stream *stream, str
     if (size >= 8 && memcmp(block, "LPKSHHRH", 8) == 0)
         return refuse(why, "this is a binary journal: export it with journalctl -o json --file");
     enum document_kind kind = document_kind(block + begin, size - begin);
-    splitter->document = document_new(kind ? kind : DOCUMENT_JSON, handle_record, splitter);
+    splitter->document = document_new(kind ? kind : DOCUMENT_JSON, deliver_parsed_record, splitter);
     if (kind == DOCUMENT_NONE)
         split_lines(splitter, stream, begin, size);
     for (; kind != DOCUMENT_NONE && size; begin = 0) {
-        document_add(splitter->document, block + begin, size - begin);
+        document_parse_bytes(splitter->document, block + begin, size - begin);
         size = stream_read(stream, block, SPLIT_BLOCK);
     }
     if (kind == DOCUMENT_JSON)
-        splitter->splitting->fates[FATE_DAMAGED] += document_is_open(splitter->document);
+        splitter->splitting->fates[FATE_DAMAGED] += document_is_inside_json(splitter->document);
     document_end(splitter->document);
     return true;
 }
@@ -394,8 +402,8 @@ bool split_stream(struct log_stream *stream, const struct splitting *splitting, 
     splitter->splitting = splitting;
     splitter->number = 1;
     splitter->skim = skim_new(splitting->unread, splitting->fates);
-    bool read = split_text(splitter, stream, why);
-    unread_close(splitting->unread);
+    bool read = split_lines_or_records(splitter, stream, why);
+    unread_flush_pending(splitting->unread);
     free(splitter->skim);
     free(splitter);
     if (*stream->problem.text)

@@ -1,8 +1,8 @@
-/* Splits a file into entries and removes their envelopes.
+/* Splits a log file into lines, and strips what collectors such as Docker put around each line.
  *
  * Decoding every line of a large file would take too long. After the first block, only these lines
- * are decoded: those that pass the sieve, the last line of each origin in a block, and the errors
- * and warnings that skim.h picks. */
+ * are decoded: lines that may match a pattern (sieve.h), each pod's or host's last line in a block,
+ * and a sample of the errors and warnings (skim.h). */
 #ifndef SIM_LOGS_SPLIT_H
 #define SIM_LOGS_SPLIT_H
 
@@ -16,10 +16,11 @@ enum { SPLIT_BLOCK = 1 << 20 }; /* bytes read at once; a longer line is cut ther
 struct splitting {
     const struct sieve *sieve;
     struct date today; /* supplies the year for timestamps without one */
-    /* Returns true if the entry was recognised; the last line of its origin is then decoded too. */
+    /* Receives each decoded line, and returns true if it recognised the line. From then on, the
+     * last line of that pod or host in each block is decoded too. */
     bool (*take)(void *context, struct log_entry *entry);
     void *context;
-    /* Lines that yield no entry are counted here. */
+    /* Lines that are not passed to `take` are counted in these two. */
     struct unread_table *unread;
     uint64_t *fates;
 };

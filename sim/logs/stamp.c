@@ -136,7 +136,8 @@ static bool read_syslog_time(const char **at, const struct date *latest, struct 
     *at += **at == ' ';
     if (!read_digits(at, one_digit ? 1 : 2, &day) || !skip_one_of(at, " ") || day < 1 || day > 31)
         return false;
-    /* A zone east of Greenwich may be a day ahead. */
+    /* A date after `latest` belongs to the previous year. Allow one extra day, because an eastern
+     * time zone may be a day ahead. */
     bool later = days_since_1970(latest->year, month, day) >
                  days_since_1970(latest->year, latest->month, latest->day) + 1;
     stamp->has_year = false;
@@ -222,7 +223,8 @@ bool stamp_find(const char *line, const struct date *latest, struct stamp *stamp
         bool is_one = (*at >= '0' && *at <= '9') ? read_date_time(&end, &here)
                       : *at >= 'A' && *at <= 'S' ? read_syslog_time(&end, latest, &here)
                                                  : false;
-        /* The program's own stamp comes after those that others put before it. */
+        /* Prefer the later of equally precise timestamps: collectors put theirs before the
+         * program's own. */
         if (is_one && (!found || here.grain_ns <= stamp->grain_ns)) {
             *stamp = here;
             found = true;
@@ -238,7 +240,7 @@ bool stamp_parse(const char *words, struct stamp *stamp)
     const char *colon = strchr(words, ':'), *at = whole;
     if (strlen(words) > sizeof whole - 10)
         return false;
-    /* The seconds may be missing, or the whole time of day. */
+    /* Fill in zeros if the seconds or the whole time of day are missing. */
     int size = (int)(colon ? (size_t)(colon + 1 - words) + strspn(colon + 1, "0123456789")
                            : strlen(words));
     const char *missing = !colon ? " 00:00:00" : words[size] == ':' ? "" : ":00";
@@ -248,12 +250,12 @@ bool stamp_parse(const char *words, struct stamp *stamp)
     return (dated ? read_date_time(&at, stamp) : read_time_of_day(&at, 0, stamp)) && !*at;
 }
 
-static uint64_t distance(uint64_t a, uint64_t b)
+static uint64_t absolute_difference(uint64_t a, uint64_t b)
 {
     return max_u64(a, b) - min_u64(a, b);
 }
 
-void local_zone_learn(struct local_zone *zone, const struct stamp *stamp)
+void local_zone_infer(struct local_zone *zone, const struct stamp *stamp)
 {
     const struct stamp before = zone->last;
     zone->last = *stamp;
@@ -261,10 +263,12 @@ void local_zone_learn(struct local_zone *zone, const struct stamp *stamp)
         return;
     const struct stamp *zoned = stamp->has_zone ? stamp : &before,
                        *bare = stamp->has_zone ? &before : stamp;
-    uint64_t if_utc_ns = distance(bare->at_ns, zoned->at_ns);
-    uint64_t if_local_ns = distance(bare->at_ns, zoned->at_ns + (uint64_t)zoned->east_ns);
+    uint64_t if_utc_ns = absolute_difference(bare->at_ns, zoned->at_ns);
+    uint64_t if_local_ns =
+        absolute_difference(bare->at_ns, zoned->at_ns + (uint64_t)zoned->east_ns);
     uint64_t gap_ns = min_u64(if_utc_ns, if_local_ns);
-    /* Any close pair counts, because daylight saving time changes the zone. */
+    /* Keep the known zone unless these two lines are close in time. A close pair may override it,
+     * because daylight saving time changes the zone. */
     if (zone->is_known && gap_ns > max_u64(zone->gap_ns, 60 * NS_PER_S))
         return;
     *zone = (struct local_zone){*stamp, if_local_ns < if_utc_ns ? zoned->east_ns : 0, gap_ns, true};

@@ -15,7 +15,7 @@ size_t stream_read(struct log_stream *stream, char *bytes, size_t room)
         if (got == 0)
             break;
     }
-    /* The outer stream's problem is the cause of this one's. */
+    /* If the enclosing stream failed too, report its error, which is the root cause. */
     if (count < room && *stream->problem.text && stream->outer && *stream->outer->problem.text)
         stream->problem = stream->outer->problem;
     return count;

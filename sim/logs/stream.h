@@ -10,7 +10,8 @@ enum { STREAM_HEAD = 512 }; /* bytes needed to detect a stream's format */
 struct log_stream {
     const char *name;   /* for example "bundle.tar.gz/logs/m1.log" */
     uint64_t changed_s; /* when the file was last written, since 1970 */
-    /* Returns up to `room` bytes; 0 at the end, and after setting `problem`. */
+    /* Reads up to `room` bytes and returns their number. Returns 0 at the end, or on an error after
+     * setting `problem`. */
     size_t (*fill)(struct log_stream *stream, char *bytes, size_t room);
     void *state;              /* private data for `fill` */
     struct log_stream *outer; /* the stream that contains this one, or NULL */
@@ -22,9 +23,11 @@ struct log_stream {
     size_t head_size, head_read;
 };
 
-/* Returns fewer than `room` bytes only at the end. */
+/* Reads up to `room` bytes and returns their number, which is less only at the end of the
+ * stream. */
 size_t stream_read(struct log_stream *stream, char *bytes, size_t room);
-/* Fills `head` before the first read, which returns these bytes again. */
+/* Reads the first bytes into `head` without consuming them. Call it before the first
+ * stream_read. */
 void stream_peek(struct log_stream *stream);
 /* A stream over bytes in memory. `rest` is moved on as they are read. */
 struct log_bytes {

@@ -9,22 +9,23 @@
 #include "sim/logs/collect.h"
 #include "sim/logs/members.h"
 
-/* What the lines of one source have shown so far. */
+/* What one member's log has shown so far. */
 struct known {
     uint64_t term;
     uint64_t leader; /* that term's leader, or 0 if unknown */
     enum fact_kind kind;
 };
 
-static struct known *known_new(const struct logs *logs)
+static struct known *allocate_per_source_state(const struct logs *logs)
 {
     return allocate(logs->source_count + 1, sizeof(struct known));
 }
 
-/* Returns true if the logs show pre-vote in use. Campaigning twice for one term is such a sign. */
+/* Returns true if the logs show that pre-vote is on. A member that campaigns twice for the same
+ * term must be using pre-vote. */
 static bool shows_prevotes(const struct logs *logs)
 {
-    struct known *known = known_new(logs);
+    struct known *known = allocate_per_source_state(logs);
     bool shown = logs->prevote;
     for (size_t i = 0; i < logs->count && !shown; i++) {
         const struct fact *fact = &logs->facts[i];
@@ -38,10 +39,12 @@ static bool shows_prevotes(const struct logs *logs)
     return shown;
 }
 
-/* With pre-vote on, a campaign begins with a pre-vote. The target of a transfer skips it. */
-static void resolve_campaigns(struct logs *logs)
+/* Turns each FACT_CAMPAIGN line into a pre-vote or a real candidacy. With pre-vote on, it is a
+ * pre-vote unless the win follows directly: the target of a leadership transfer skips the
+ * pre-vote. */
+static void classify_campaign_lines(struct logs *logs)
 {
-    struct known *next = known_new(logs);
+    struct known *next = allocate_per_source_state(logs);
     logs->prevote = shows_prevotes(logs);
     for (size_t i = logs->count; i-- > 0;) {
         struct fact *fact = &logs->facts[i];
@@ -56,11 +59,12 @@ static void resolve_campaigns(struct logs *logs)
     free(next);
 }
 
-/* Gives a lost-leader line the term of the next campaign, which follows at once. With `all`, the
- * lines before a file's first term get one too, but never a higher one than that. */
+/* Fills in the term of each "lost leader" line from the member's next campaign, which follows at
+ * once. With `all`, every other line that still lacks a term is filled in too, with at most the
+ * next term that its log shows. */
 static void infer_terms_from_later_lines(struct logs *logs, bool all)
 {
-    struct known *next = known_new(logs);
+    struct known *next = allocate_per_source_state(logs);
     for (size_t i = logs->count; i-- > 0;) {
         struct fact *fact = &logs->facts[i];
         if (fact->term && (fact->kind == FACT_CANDIDATE || fact->kind == FACT_PRECANDIDATE))
@@ -73,8 +77,9 @@ static void infer_terms_from_later_lines(struct logs *logs, bool all)
     free(next);
 }
 
-/* Returns the term in which a follower next lost this winner as its leader, or 0. */
-static uint64_t term_when_lost(const struct logs *logs, const struct fact *won)
+/* Returns the term in which a follower first reported losing the leader that `won` elected, or 0 if
+ * no follower did. */
+static uint64_t term_when_leader_was_lost(const struct logs *logs, const struct fact *won)
 {
     const struct fact *first = NULL;
     for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++)
@@ -84,13 +89,14 @@ static uint64_t term_when_lost(const struct logs *logs, const struct fact *won)
     return first ? first->term : 0;
 }
 
-/* Takes a win's term from the followers if the log begins after the campaign, whose line has it. */
+/* Only a campaign's line has the term. If a leader's log begins after its campaign, this takes the
+ * term of its win from the followers' logs. */
 static void infer_terms_from_followers(struct logs *logs)
 {
     bool *begun = allocate(logs->source_count + 1, sizeof *begun);
     for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
         if (fact->kind == FACT_LEADER && !fact->term && !begun[fact->source])
-            fact->term = term_when_lost(logs, fact);
+            fact->term = term_when_leader_was_lost(logs, fact);
         begun[fact->source] |= is_election(fact);
     }
     free(begun);
@@ -98,7 +104,7 @@ static void infer_terms_from_followers(struct logs *logs)
 
 static void infer_terms_from_earlier_lines(struct logs *logs)
 {
-    struct known *all = known_new(logs);
+    struct known *all = allocate_per_source_state(logs);
     for (size_t i = 0; i < logs->count; i++) {
         struct fact *fact = &logs->facts[i];
         struct known *known = &all[fact->source];
@@ -107,7 +113,7 @@ static void infer_terms_from_earlier_lines(struct logs *logs)
                           : fact->kind == FACT_LEADER_LOST ? fact->old
                                                            : 0;
         if (!fact->term) {
-            /* A leader logs a newer term once for each peer. */
+            /* A leader logs "newer term" once per peer, so raise the term only the first time. */
             bool newer = fact->kind == FACT_HIGHER_TERM && known->leader == fact->node;
             bool another =
                 known->leader && (fact->kind == FACT_LEADER ||
@@ -139,8 +145,8 @@ static int by_winner(const void *a, const void *b)
 }
 
 /* Returns the node's first win of that term or a later one, or NULL. */
-static const struct win *first_win(const struct win *wins, size_t count, uint64_t node,
-                                   uint64_t term)
+static const struct win *first_win_from_term(const struct win *wins, size_t count, uint64_t node,
+                                             uint64_t term)
 {
     const struct win least = {node, term, 0};
     size_t low = 0;
@@ -154,7 +160,8 @@ static const struct win *first_win(const struct win *wins, size_t count, uint64_
     return low < count && wins[low].node == node ? &wins[low] : NULL;
 }
 
-/* A follower may have missed terms. Its leader's own log says which term that leader won. */
+/* Corrects a follower's estimated term to the term that its leader won, according to the leader's
+ * own log. The follower may have missed some terms. */
 static void infer_terms_from_leaders(struct logs *logs)
 {
     struct win *wins = allocate(logs->count, sizeof *wins);
@@ -169,8 +176,9 @@ static void infer_terms_from_leaders(struct logs *logs)
         struct fact *fact = &logs->facts[i];
         if (fact->kind != FACT_FOLLOWS || !fact->term_at_least)
             continue;
-        const struct win *won = first_win(wins, count, fact->peer, fact->term);
-        /* With pre-vote, a member may return to a leader that won before its own log began. */
+        const struct win *won = first_win_from_term(wins, count, fact->peer, fact->term);
+        /* Do not use a higher term that was won only later: with pre-vote, the member may be
+         * returning to a leader whose win is older than the leader's log. */
         if (won && (won->term == fact->term || won->at_ns <= fact->at_ns + NS_PER_S)) {
             fact->term = won->term;
             fact->term_at_least = false;
@@ -179,9 +187,10 @@ static void infer_terms_from_leaders(struct logs *logs)
     free(wins);
 }
 
-/* For a line that ends in "NAME ADDRESS", returns the member at that address, or 0. Sets `name` to
- * the hash of NAME. */
-static uint64_t joined_member(const struct logs *logs, const struct fact *fact, uint64_t *name)
+/* Returns the member at the address in a gossip line "EventMemberJoin: NAME ADDRESS", or 0. Sets
+ * `name` to the hash of NAME. */
+static uint64_t member_in_join_line(const struct logs *logs, const struct fact *fact,
+                                    uint64_t *name)
 {
     const char *before = strstr(fact->text, "Join: ");
     char word[NAME_SIZE];
@@ -198,7 +207,8 @@ static uint64_t joined_member(const struct logs *logs, const struct fact *fact, 
     return 0;
 }
 
-/* Returns the only member whose log has this name as its label, or else the name's hash itself. */
+/* Returns the member whose pod or host name has the hash `name`. Returns `name` itself if no member
+ * matches, or several do. */
 static uint64_t member_with_label(const struct logs *logs, uint64_t name)
 {
     uint64_t id = 0;
@@ -213,15 +223,17 @@ static uint64_t member_with_label(const struct logs *logs, uint64_t name)
     return id ? id : name;
 }
 
-/* Turns gossip's announcements of a leader into FACT_FOLLOWS, unless Raft's lines report the same
- * election. Gossip gives the leader's name, whereas Raft's lines have its address. */
+/* Turns each "New leader elected" gossip line into a FACT_FOLLOWS, or drops it if a Raft line
+ * reports the same election. Gossip gives the leader's name, which must be mapped to the address
+ * that Raft's lines use. */
 static void resolve_announcements(struct logs *logs)
 {
     const uint64_t near_ns = 5 * NS_PER_S;
     struct map elections = {0}, names = {0}, heard = {0};
     bool any = false;
     for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
-        uint64_t name = 0, id = fact->kind == FACT_JOINED ? joined_member(logs, fact, &name) : 0;
+        uint64_t name = 0,
+                 id = fact->kind == FACT_JOINED ? member_in_join_line(logs, fact, &name) : 0;
         if (id)
             map_put(&names, name, 0, id);
         if (fact->kind == FACT_LEADER || fact->kind == FACT_FOLLOWS)
@@ -263,7 +275,7 @@ void logs_find_terms(struct logs *logs)
     resolve_announcements(logs);
     for (size_t i = 0; i < logs->count; i++)
         logs->facts[i].term_inferred = !logs->facts[i].term;
-    resolve_campaigns(logs);
+    classify_campaign_lines(logs);
     infer_terms_from_later_lines(logs, false);
     infer_terms_from_followers(logs);
     infer_terms_from_earlier_lines(logs);

@@ -4,9 +4,10 @@
 
 #include "sim/base/quantity.h"
 
-/* Zones differ by quarters of an hour. */
+/* Time zone offsets are multiples of 15 minutes. */
 #define QUARTER_NS ((int64_t)NS_PER_S * 900)
 
+/* Starts a new stretch: a series of lines from one origin in which time does not jump back. */
 static void begin_stretch(struct tracks *tracks, struct track *track,
                           const struct log_origin *origin)
 {
@@ -18,7 +19,7 @@ static void begin_stretch(struct tracks *tracks, struct track *track,
         (struct log_stretch){.origin = *origin, .first_ns = UINT64_MAX};
 }
 
-static struct track *track_of(struct tracks *tracks, const struct log_origin *origin)
+static struct track *find_or_add_track(struct tracks *tracks, const struct log_origin *origin)
 {
     uint64_t label = name_hash(origin->label), unit = name_hash(origin->unit);
     const uint64_t *found = map_find(&tracks->by_origin, label, unit);
@@ -35,9 +36,11 @@ static struct track *track_of(struct tracks *tracks, const struct log_origin *or
     return track;
 }
 
-/* Derives the zone offset between the program's time and the envelope's, which is only slightly
- * later. A larger gap means that the line was shipped late, and is ignored. */
-static void learn_zone(struct track *track, const struct stamp *own, const struct stamp *received)
+/* Infers the time zone difference between the program's timestamp and the collector's. The
+ * collector stamps a line almost at once, so the gap should be close to a multiple of 15 minutes.
+ * If the gap is over a minute off, the line was shipped late and is ignored. */
+static void infer_zone_offset(struct track *track, const struct stamp *own,
+                              const struct stamp *received)
 {
     const int64_t late_ns = 60 * (int64_t)NS_PER_S, zones_ns = QUARTER_NS * 4 * 26;
     int64_t ns = (int64_t)(received->at_ns - own->at_ns);
@@ -52,10 +55,11 @@ static void learn_zone(struct track *track, const struct stamp *own, const struc
     track->keeps_own = own->has_year && (own->has_zone || !received->has_zone);
 }
 
-/* Returns the line's time: the program's own, in UTC if either stamp has a zone. Uses the
- * envelope's time if the program gives none, or only whole seconds. */
-static struct stamp combine_times(const struct track *track, struct stamp own,
-                                  struct stamp received)
+/* Returns the line's time. Prefers the program's own timestamp, in UTC if either timestamp has a
+ * zone. Uses the collector's timestamp (`received`) if the program logs no time, or only whole
+ * seconds. */
+static struct stamp choose_line_time(const struct track *track, struct stamp own,
+                                     struct stamp received)
 {
     if (track->knows_zone && track->keeps_own) {
         received.at_ns -= (uint64_t)track->zone_ns;
@@ -71,11 +75,12 @@ static struct stamp combine_times(const struct track *track, struct stamp own,
     return !own.grain_ns || refines ? received : own;
 }
 
-/* Puts lines with and without a zone on one clock. That clock is UTC if the zone is known before
- * the first line without one. */
-static void unify_zone(struct track *track, int64_t file_east_ns, struct stamp *own)
+/* Converts a timestamp so that lines with and without a time zone are comparable. All times become
+ * UTC if the zone is known by the first line that lacks one. Otherwise they all become local
+ * time. */
+static void convert_to_common_zone(struct track *track, int64_t file_east_ns, struct stamp *own)
 {
-    local_zone_learn(&track->local, own);
+    local_zone_infer(&track->local, own);
     int64_t east_ns = track->local.is_known ? track->local.east_ns : file_east_ns;
     track->stays_local |= !own->has_zone && !track->local.is_known && !east_ns;
     if (!east_ns || own->has_zone != track->stays_local)
@@ -84,8 +89,8 @@ static void unify_zone(struct track *track, int64_t file_east_ns, struct stamp *
     own->has_zone = !track->stays_local;
 }
 
-static void detect_time_jump(struct tracks *tracks, struct track *track, const struct stamp *stamp,
-                             const struct log_origin *origin)
+static void split_if_time_jumps(struct tracks *tracks, struct track *track,
+                                const struct stamp *stamp, const struct log_origin *origin)
 {
     const struct stamp *before = &track->stamp;
     bool forwards = stamp->at_ns >= before->at_ns + before->grain_ns;
@@ -97,7 +102,7 @@ static void detect_time_jump(struct tracks *tracks, struct track *track, const s
          is_first = !tracks->forwards && !tracks->backwards;
     tracks->forwards += forwards;
     tracks->backwards += backwards;
-    /* Threads of one process write their lines slightly out of order. */
+    /* Ignore jumps of under a second: threads write their lines slightly out of order. */
     if (gap_ns < NS_PER_S || is_first || backwards == was_newest_first)
         return;
     if (track->stretch_count < STRETCHES_MAX)
@@ -108,17 +113,17 @@ static void detect_time_jump(struct tracks *tracks, struct track *track, const s
 
 const struct track *tracks_add(struct tracks *tracks, const struct log_entry *entry)
 {
-    struct track *track = track_of(tracks, &entry->origin);
+    struct track *track = find_or_add_track(tracks, &entry->origin);
     struct stamp own;
     if (!track)
         return NULL;
     if (!stamp_find(entry->line, &tracks->today, &own))
         own = (struct stamp){0};
     if (own.grain_ns && !entry->received.grain_ns)
-        unify_zone(track, entry->east_ns, &own);
+        convert_to_common_zone(track, entry->east_ns, &own);
     if (own.grain_ns && entry->received.grain_ns) {
         bool knew = track->knows_zone;
-        learn_zone(track, &own, &entry->received);
+        infer_zone_offset(track, &own, &entry->received);
         /* Discard the times so far, which were in another zone. */
         if (!knew && track->zone_ns && track->keeps_own) {
             tracks->stretches[track->stretch].first_ns = UINT64_MAX;
@@ -126,11 +131,11 @@ const struct track *tracks_add(struct tracks *tracks, const struct log_entry *en
             track->stamp.grain_ns = 0;
         }
     }
-    struct stamp stamp = combine_times(track, own, entry->received);
+    struct stamp stamp = choose_line_time(track, own, entry->received);
     if (!stamp.grain_ns || stamp.at_ns >= NS_MAX)
         return track;
     if (track->stamp.grain_ns)
-        detect_time_jump(tracks, track, &stamp, &entry->origin);
+        split_if_time_jumps(tracks, track, &stamp, &entry->origin);
     struct log_stretch *stretch = &tracks->stretches[track->stretch];
     stretch->first_ns = min_u64(stretch->first_ns, stamp.at_ns);
     stretch->last_ns = max_u64(stretch->last_ns, stamp.at_ns);

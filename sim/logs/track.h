@@ -1,5 +1,6 @@
-/* Determines the time of each line of a file, and splits each origin's lines into stretches in
- * which time does not jump back. In a file of concatenated logs, each log is one stretch. */
+/* Determines the time of each line of a log file. Lines are tracked per origin: the pod, host or
+ * program that wrote them. An origin's lines are split into "stretches" wherever time jumps back,
+ * so each log in a file of concatenated logs becomes one stretch. */
 #ifndef SIM_LOGS_TRACK_H
 #define SIM_LOGS_TRACK_H
 
@@ -16,18 +17,19 @@ struct log_stretch {
     uint32_t source; /* for the caller's use; initially 0 */
 };
 
-/* The lines of one origin. */
+/* The time and time zone of the lines from one origin (a pod, host or program). */
 struct track {
     struct stamp stamp; /* its last line's time; grain_ns is 0 if no line had one */
     struct local_zone local;
-    bool stays_local; /* lines were read before their zone was known */
+    bool stays_local; /* times stay local: lines were read before their zone was known */
     size_t stretch, stretch_count;
-    /* The offset from the program's time to the envelope's, whose zones may differ. */
+    /* The time zone difference between the collector's timestamp (such as Docker's) and the
+     * program's own. */
     int64_t zone_ns;
     bool knows_zone, keeps_own; /* keeps_own: times are in the program's zone */
 };
 
-/* The tracks of one file. Initialise it with only `today` set. */
+/* The time tracking state of all origins in one file. Initialise it with only `today` set. */
 struct tracks {
     struct date today;
     struct map by_origin;
@@ -35,11 +37,12 @@ struct tracks {
     size_t count, room;
     struct log_stretch *stretches;
     size_t stretch_count, stretch_room;
-    uint64_t forwards, backwards; /* how often time moved each way between an origin's lines */
+    uint64_t forwards, backwards; /* how often time rose or fell between an origin's lines */
 };
 
-/* Adds the entry to its origin's track and returns the track, or NULL if there are too many
- * origins. The track's `stamp` is then the entry's time, or the previous line's if it has none. */
+/* Determines the time of a log line. Returns the state of the line's origin, or NULL if there are
+ * too many origins. Its `stamp` holds the line's time, or the previous line's time if this line has
+ * none. */
 const struct track *tracks_add(struct tracks *tracks, const struct log_entry *entry);
 void tracks_close(struct tracks *tracks);
 

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <zlib.h>
-/* The build defines one of the two if it finds libarchive. */
+/* The build defines one of these two macros if libarchive is installed. */
 #if defined RAFTSIM_ARCHIVE_LOADED || defined RAFTSIM_ARCHIVE_LINKED
 #include <archive.h>
 #include <archive_entry.h>
@@ -24,7 +24,7 @@ struct packing {
     bool has_files;
 };
 
-static const struct packing *packing_of(const struct log_stream *stream)
+static const struct packing *detect_archive_format(const struct log_stream *stream)
 {
     static const struct packing packings[] = {
         {"gzip", "\x1f\x8b", 0, GZIP, false},
@@ -45,9 +45,9 @@ static const struct packing *packing_of(const struct log_stream *stream)
     return NULL;
 }
 
-bool archive_recognised(const struct log_stream *stream)
+bool is_archive_or_compressed(const struct log_stream *stream)
 {
-    return packing_of(stream) != NULL;
+    return detect_archive_format(stream) != NULL;
 }
 
 struct unpacking {
@@ -85,7 +85,7 @@ static size_t fill_from_gzip(struct log_stream *stream, char *bytes, size_t room
             z->avail_in = (uInt)stream_read(stream->outer, gzip->chunk, CHUNK);
         }
         if (gzip->between && (z->avail_in == 0 || *z->next_in != 0x1f))
-            break; /* gzip also ignores padding at the end */
+            break; /* ignore trailing padding, as the gzip tool does */
         int status = inflate(z, Z_NO_FLUSH);
         gzip->between = status == Z_STREAM_END;
         if (gzip->between) {
@@ -160,7 +160,7 @@ static bool find_function(void *handle, const char *name, void *function)
     return address != NULL;
 }
 
-/* The library stays loaded, for the next archive. */
+/* Loads libarchive at run time. It is never unloaded, so that the next archive can reuse it. */
 static bool load_libarchive(struct library *library)
 {
     void *handle = dlopen("libarchive.so.13", RTLD_LAZY | RTLD_LOCAL);
@@ -186,7 +186,7 @@ static int enable_format(const struct library *library, enum packing_kind kind)
     return support[kind](library->archive);
 }
 
-static la_ssize_t feed_library(struct archive *archive, void *context, const void **bytes)
+static la_ssize_t read_for_libarchive(struct archive *archive, void *context, const void **bytes)
 {
     struct unpacking *unpacking = context;
     (void)archive;
@@ -195,7 +195,7 @@ static la_ssize_t feed_library(struct archive *archive, void *context, const voi
     return count == 0 && *unpacking->packed->problem.text ? -1 : (la_ssize_t)count;
 }
 
-static bool refuse_archive(const struct library *library, struct error *why)
+static bool report_libarchive_error(const struct library *library, struct error *why)
 {
     const char *message = library->error_string(library->archive);
     if (message && (strstr(message, "assphrase") || strstr(message, "ncrypt")))
@@ -207,18 +207,19 @@ static bool refuse_archive(const struct library *library, struct error *why)
                   message ? message : "unexpected end of file");
 }
 
-static size_t fill_from_library(struct log_stream *stream, char *bytes, size_t room)
+static size_t fill_from_libarchive(struct log_stream *stream, char *bytes, size_t room)
 {
     const struct library *library = stream->state;
     la_ssize_t count = library->read_data(library->archive, bytes, room);
     if (count < 0)
-        refuse_archive(library, &stream->problem);
+        report_libarchive_error(library, &stream->problem);
     return count < 0 ? 0 : (size_t)count;
 }
 
-/* libarchive converts names to the locale, and drops those that it cannot convert. */
-static int next_header(const struct library *library, struct archive_entry **entry,
-                       const char **path)
+/* Reads the next file's header and path. This switches to a UTF-8 locale for the call, because
+ * libarchive drops file names that it cannot convert to the current locale. */
+static int read_next_header_utf8(const struct library *library, struct archive_entry **entry,
+                                 const char **path)
 {
     locale_t utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0);
     locale_t before = utf8 ? uselocale(utf8) : (locale_t)0;
@@ -231,21 +232,22 @@ static int next_header(const struct library *library, struct archive_entry **ent
     return status;
 }
 
-static bool visit_entries(struct unpacking *unpacking, struct library *library, struct error *why)
+static bool visit_archive_files(struct unpacking *unpacking, struct library *library,
+                                struct error *why)
 {
     struct text name = {0};
     struct archive_entry *entry;
     const char *path;
     int status;
     bool more = true;
-    for (size_t count = 1; more && (status = next_header(library, &entry, &path)) != ARCHIVE_EOF;
-         count++) {
+    for (size_t count = 1;
+         more && (status = read_next_header_utf8(library, &entry, &path)) != ARCHIVE_EOF; count++) {
         if (status != ARCHIVE_OK && status != ARCHIVE_WARN) {
             text_close(&name);
-            return refuse_archive(library, why);
+            return report_libarchive_error(library, why);
         }
         struct log_stream inner = inner_stream_of(unpacking->packed, library);
-        inner.fill = fill_from_library;
+        inner.fill = fill_from_libarchive;
         if (unpacking->packing->has_files) {
             if (library->entry_filetype(entry) != AE_IFREG)
                 continue;
@@ -264,7 +266,7 @@ static bool visit_entries(struct unpacking *unpacking, struct library *library, 
     return true;
 }
 
-static bool unpack_by_library(struct unpacking *unpacking, struct error *why)
+static bool unpack_with_libarchive(struct unpacking *unpacking, struct error *why)
 {
     const struct packing *packing = unpacking->packing;
     struct library library = {.format = packing->name};
@@ -279,17 +281,18 @@ static bool unpack_by_library(struct unpacking *unpacking, struct error *why)
     /* ARCHIVE_WARN means that libarchive would run an external program, so refuse it too. */
     if (enable_format(&library, packing->kind) != ARCHIVE_OK)
         read = refuse(why, "this libarchive cannot read %s: unpack the file", packing->name);
-    else if (library.read_open(library.archive, unpacking, NULL, feed_library, NULL) != ARCHIVE_OK)
-        read = refuse_archive(&library, why);
+    else if (library.read_open(library.archive, unpacking, NULL, read_for_libarchive, NULL) !=
+             ARCHIVE_OK)
+        read = report_libarchive_error(&library, why);
     else
-        read = visit_entries(unpacking, &library, why);
+        read = visit_archive_files(unpacking, &library, why);
     library.read_free(library.archive);
     return read;
 }
 
 #else
 
-static bool unpack_by_library(struct unpacking *unpacking, struct error *why)
+static bool unpack_with_libarchive(struct unpacking *unpacking, struct error *why)
 {
     return refuse(why,
                   "%s files need libarchive: install libarchive-dev and build raftsim again, or "
@@ -305,12 +308,12 @@ bool archive_unpack(struct log_stream *packed,
 {
     struct unpacking *unpacking = allocate(1, sizeof *unpacking);
     unpacking->packed = packed;
-    unpacking->packing = packing_of(packed);
+    unpacking->packing = detect_archive_format(packed);
     unpacking->take = take;
     unpacking->context = context;
     must(unpacking->packing != NULL);
     bool read =
-        (unpacking->packing->kind == GZIP ? unpack_gzip : unpack_by_library)(unpacking, why);
+        (unpacking->packing->kind == GZIP ? unpack_gzip : unpack_with_libarchive)(unpacking, why);
     if (!read && *packed->problem.text)
         *why = packed->problem;
     free(unpacking);

@@ -5,8 +5,8 @@
 
 #include "sim/logs/stream.h"
 
-/* Returns true if the stream begins like one of these formats. */
-bool archive_recognised(const struct log_stream *stream);
+/* Returns true if the stream begins like a gzip, zstd, xz, bzip2, zip or tar file. */
+bool is_archive_or_compressed(const struct log_stream *stream);
 
 /* Passes each regular file of a packed stream to `take`, until that returns false. Returns false,
  * with the reason in `why`, if the rest of the stream cannot be read. */

@@ -23,9 +23,9 @@ struct unread_table {
     size_t count, room;
     struct map by_shape;
 
-    /* The latest line that was not part of a stack trace. */
+    /* The kind of the latest line that was not part of a stack trace. */
     enum { AFTER_NOTHING, AFTER_INFO, AFTER_READ, AFTER_UNREAD } after;
-    struct unread_line line; /* without its entry */
+    struct unread_line line; /* the pending line; its `entry` is NULL */
     struct unread_writer writer;
     uint64_t number, shape, trace_count;
     struct text text, cause;
@@ -45,7 +45,7 @@ static bool is_digit(char c)
     return c >= '0' && c <= '9';
 }
 
-static bool is_in_word(char c)
+static bool is_word_character(char c)
 {
     return is_digit(c) || ((c | ' ') >= 'a' && (c | ' ') <= 'z') || (c >= '-' && c <= '/') ||
            c == '_' || c == ':' || c == '@';
@@ -53,7 +53,7 @@ static bool is_in_word(char c)
 
 /* Returns true for words that vary between repeats of a message: numbers, ids, addresses, times,
  * paths, and values after "=" other than errors and constants. */
-static bool is_variable(const char *text, const char *word, size_t size)
+static bool is_variable_word(const char *text, const char *word, size_t size)
 {
     bool is_hex = size >= 8, is_constant = true;
     size_t dots = 0;
@@ -70,15 +70,15 @@ static bool is_variable(const char *text, const char *word, size_t size)
     return is_hex || is_host || (is_value && !is_constant && !is_error);
 }
 
-static uint64_t hash_shape(uint64_t shape, const char *text, const char *end)
+static uint64_t hash_constant_words(uint64_t shape, const char *text, const char *end)
 {
     size_t words = 0;
     for (const char *at = text; at < end && words < SHAPE_WORDS; at++) {
         const char *word = at;
         uint64_t hash = 0;
-        for (; at < end && is_in_word(*at); at++)
+        for (; at < end && is_word_character(*at); at++)
             hash = hash * 131 + (unsigned char)*at;
-        if (at > word && !is_variable(text, word, (size_t)(at - word))) {
+        if (at > word && !is_variable_word(text, word, (size_t)(at - word))) {
             shape = chance_mix(shape ^ hash);
             words++;
         }
@@ -87,13 +87,13 @@ static uint64_t hash_shape(uint64_t shape, const char *text, const char *end)
 }
 
 /* Returns the end of a JSON string whose inner quotes are no longer escaped. */
-static const char *value_end(const char *value)
+static const char *json_string_end(const char *value)
 {
     const char *end = strstr(value, "\",\"");
     return end ? end : value + strlen(value);
 }
 
-static const char *value_of(const char *line, const char *key)
+static const char *json_value_after_key(const char *line, const char *key)
 {
     const char *found = strstr(line, key);
     return found ? found + strlen(key) + strspn(found + strlen(key), " \"") : NULL;
@@ -104,7 +104,7 @@ static bool is_utf8_continuation(char c)
     return ((unsigned char)c & 0xc0) == 0x80;
 }
 
-static void add_quote(struct text *text, const char *begin, const char *end)
+static void append_excerpt(struct text *text, const char *begin, const char *end)
 {
     if (end - begin > HEAD_SIZE + TAIL_SIZE) {
         size_t size = HEAD_SIZE;
@@ -118,27 +118,29 @@ static void add_quote(struct text *text, const char *begin, const char *end)
     text_bytes(text, begin, (size_t)(end - begin));
 }
 
-/* Stores the line's text and shape. For JSON, the shape covers only the message and the error. */
+/* Stores an excerpt of the line's message, and the hash by which similar messages are grouped. For
+ * JSON, the hash covers only the message and error fields. */
 static void store_message(struct unread_table *table, const char *line, struct level_mark mark)
 {
-    const char *message = value_of(line, "\"msg\":"), *end;
-    message = message ? message : value_of(line, "\"message\":");
+    const char *message = json_value_after_key(line, "\"msg\":"), *end;
+    message = message ? message : json_value_after_key(line, "\"message\":");
     if (message) {
-        const char *error = value_of(line, "\"error\":");
+        const char *error = json_value_after_key(line, "\"error\":");
         end = strstr(message, ",\"stacktrace\":");
         end = end ? end - (end > message && end[-1] == '"') : message + strlen(message);
-        table->shape = hash_shape(mark.level, message, value_end(message));
-        table->shape = error ? hash_shape(table->shape, error, value_end(error)) : table->shape;
+        table->shape = hash_constant_words(mark.level, message, json_string_end(message));
+        table->shape =
+            error ? hash_constant_words(table->shape, error, json_string_end(error)) : table->shape;
     } else {
         message = line + mark.end + strspn(line + mark.end, "]\":| \t");
         end = message + strlen(message);
-        table->shape = hash_shape(mark.level, message, end);
+        table->shape = hash_constant_words(mark.level, message, end);
     }
     text_clear(&table->text);
-    add_quote(&table->text, message, end);
+    append_excerpt(&table->text, message, end);
 }
 
-static bool has_any(const char *text, const char *const *words)
+static bool contains_any(const char *text, const char *const *words)
 {
     while (words && *words && !strstr(text, *words))
         words++;
@@ -169,16 +171,16 @@ static enum topic topic_of(const char *text)
             text_bytes(&prose, text, size);
     }
     enum topic topic = TOPIC_DISK;
-    while (topic && !has_any(text_of(&prose), words[topic]))
+    while (topic && !contains_any(text_of(&prose), words[topic]))
         topic--;
     text_close(&prose);
     return topic;
 }
 
-static bool is_routine(const char *text)
+static bool is_routine_warning(const char *text)
 {
     for (size_t i = 0; i < log_format_count(); i++)
-        if (has_any(text, log_format_at(i)->routine))
+        if (contains_any(text, log_format_at(i)->routine))
             return true;
     return false;
 }
@@ -209,8 +211,8 @@ void unread_sort(struct unread *groups, size_t count)
     stable_sort(groups, count, sizeof *groups, by_importance);
 }
 
-/* Drops the least important groups. Each level has a quota, so a flood of one cannot evict the
- * others. */
+/* Frees space by dropping the least important groups. Each log level has its own quota, so a flood
+ * of warnings cannot evict the errors. */
 static void evict_groups(struct unread_table *table)
 {
     size_t kept[LEVEL_FATAL + 1] = {0}, count = 0;
@@ -243,8 +245,8 @@ static struct unread *insert_group(struct unread_table *table, const struct unre
     return &table->groups[table->count++];
 }
 
-/* Creates a group for the open line. Returns NULL if the line is routine and shows no failed
- * connection. */
+/* Creates a group for the pending error or warning. Returns NULL instead for a routine warning,
+ * unless that warning shows a failed connection. */
 static struct unread *add_group(struct unread_table *table)
 {
     static const char *const fatal[] = {"fatal", "Fatal", "OutOfMemoryError", NULL};
@@ -253,10 +255,10 @@ static struct unread *add_group(struct unread_table *table)
                            .level = table->line.mark.level,
                            .topic = topic_of(text),
                            .reason = table->line.reason};
-    if (group.level == LEVEL_ERROR && has_any(text, fatal) && !strstr(text, "on-fatal"))
+    if (group.level == LEVEL_ERROR && contains_any(text, fatal) && !strstr(text, "on-fatal"))
         group.level = LEVEL_FATAL;
     group.is_routine = group.level != LEVEL_FATAL && !group.topic &&
-                       !reason_is_specific(group.reason) && is_routine(text);
+                       !reason_is_specific(group.reason) && is_routine_warning(text);
     if (group.is_routine && !group.reason && !strstr(text, "could not be established"))
         return NULL;
     return insert_group(table, &group);
@@ -290,21 +292,21 @@ static void count_line_in_group(struct unread *group, const struct unread_table 
     group->writers[0] = table->writer;
 }
 
-static void add_detail(struct unread_table *table, const char *detail)
+static void append_detail_line(struct unread_table *table, const char *detail)
 {
     const char *end = detail + strlen(detail);
     /* An exception's message often names topics, keys or clients, so hash only its class. */
     const char *class = strstr(detail, "Exception: ");
-    table->shape = hash_shape(table->shape, detail, class ? class : end);
+    table->shape = hash_constant_words(table->shape, detail, class ? class : end);
     text_add(&table->text, " | ");
-    add_quote(&table->text, detail, end);
+    append_excerpt(&table->text, detail, end);
 }
 
-struct unread_result unread_close(struct unread_table *table)
+struct unread_result unread_flush_pending(struct unread_table *table)
 {
     if (table->after == AFTER_UNREAD) {
         if (table->cause.count)
-            add_detail(table, text_of(&table->cause));
+            append_detail_line(table, text_of(&table->cause));
         table->shape += table->line.reason;
         struct unread *group = group_of(table, table->shape);
         group = group ? group : add_group(table);
@@ -318,12 +320,12 @@ struct unread_result unread_close(struct unread_table *table)
     return table->result;
 }
 
-bool unread_is_open(const struct unread_table *table)
+bool unread_accepts_continuation(const struct unread_table *table)
 {
     return table->after == AFTER_UNREAD && table->trace_count < TRACE_MAX;
 }
 
-void unread_repeat(struct unread_table *table, uint64_t shape)
+void unread_count_repeat(struct unread_table *table, uint64_t shape)
 {
     struct unread *group = group_of(table, shape);
     if (group)
@@ -352,9 +354,9 @@ static bool is_stack_frame(const char *text)
     return has_prefix(text, "at ") || has_prefix(text, "... ") || has_prefix(text, "Suppressed: ");
 }
 
-/* Adds a continuation line. Keeps a stack trace's exception and last cause, and the lines that
- * follow a message ending in ':' or '='. */
-static void add_to_trace(struct unread_table *table, const char *text)
+/* Adds a continuation line to the pending message. Of a stack trace, only the exception and the
+ * last "Caused by" are kept. If the message ends in ':' or '=', the line is kept as its rest. */
+static void add_continuation_line(struct unread_table *table, const char *text)
 {
     const char *before = table->text.count ? &table->text.data[table->text.count - 1] : "";
     bool is_announced = (*before == ':' || *before == '=') && table->trace_count < 3;
@@ -365,7 +367,7 @@ static void add_to_trace(struct unread_table *table, const char *text)
     } else if (*text && !is_stack_frame(text) &&
                (is_announced || (!table->has_detail && is_exception(text)))) {
         table->has_detail = true;
-        add_detail(table, text);
+        append_detail_line(table, text);
     }
 }
 
@@ -373,11 +375,12 @@ static bool is_continuation(const struct unread_table *table, const struct unrea
                             const char *text)
 {
     struct stamp own;
-    /* A known reason must not disappear in the trace of an unrelated line. */
+    /* A line that names a known error starts a new message, or it would be hidden in the stack
+     * trace of an unrelated line. */
     if (reason_is_specific(line->reason) && !line->is_read &&
         (table->after != AFTER_UNREAD || !is_exception(text)))
         return false;
-    if (is_exception(text)) /* an unmatched exception may say more than the line before */
+    if (is_exception(text)) /* an unrecognised exception is not attached to a recognised error */
         return table->after == AFTER_UNREAD || table->after == AFTER_INFO || line->is_read;
     return is_stack_frame(text) ||
            (table->after >= AFTER_READ && (table->after == AFTER_READ || table->line.mark.level) &&
@@ -392,7 +395,8 @@ static struct unread_writer writer_of(const struct unread_line *line)
                                   .at_ns = line->stamp.at_ns};
 }
 
-/* Returns the member in a Kafka log prefix such as "[BrokerServer id=2]", or 0. */
+/* Returns 1 + the node id in a Kafka log prefix such as "[BrokerServer id=2]", or 0 if the line has
+ * no such prefix. */
 static uint64_t kafka_node_of(const char *line)
 {
     for (const char *at = strchr(line, '['); at; at = strchr(at + 1, '[')) {
@@ -408,8 +412,8 @@ static uint64_t kafka_node_of(const char *line)
     return 0;
 }
 
-static void open_line(struct unread_table *table, const struct unread_line *line,
-                      struct level_mark mark)
+static void begin_pending_message(struct unread_table *table, const struct unread_line *line,
+                                  struct level_mark mark)
 {
     table->line = *line;
     table->line.entry = NULL;
@@ -431,37 +435,38 @@ bool unread_add(struct unread_table *table, const struct unread_line *line)
     bool has_reason = line->reason && !line->is_read;
     if ((mark.level == LEVEL_INFO && !has_reason) ||
         (mark.level && (line->is_read || line->is_outside))) {
-        unread_close(table);
+        unread_flush_pending(table);
         table->after = mark.level == LEVEL_INFO || line->is_outside ? AFTER_INFO : AFTER_READ;
         table->result = (struct unread_result){FATE_UNKNOWN, 0};
         return false;
     }
     const struct unread_writer writer = writer_of(line);
     if (table->after == AFTER_UNREAD && !is_same_writer(&writer, &table->writer))
-        unread_close(table);
+        unread_flush_pending(table);
     if (is_continuation(table, line, text)) {
-        /* "join failed:" and its reason in the next lines are one message. */
+        /* A line such as "join failed:" and the indented reason below it are one message. The
+         * reason was recognised, so count the first line as recognised too. */
         if (table->after == AFTER_UNREAD && line->is_read && table->trace_count < 3 &&
             !is_exception(text) && text > entry->line) {
             table->line.fates[FATE_READ]++;
             table->after = AFTER_READ;
         }
         if (table->after == AFTER_UNREAD)
-            add_to_trace(table, text);
+            add_continuation_line(table, text);
         if (line->reason && !reason_is_specific(table->line.reason))
             table->line.reason = line->reason;
         table->trace_count++;
         line->fates[FATE_CONTINUED] += !line->is_read;
         return !line->is_read;
     }
-    unread_close(table);
+    unread_flush_pending(table);
     table->result = (struct unread_result){FATE_UNKNOWN, 0};
     if (is_exception(text))
         mark = (struct level_mark){LEVEL_ERROR, 0, 0};
     if ((!mark.level && !has_reason) || line->is_outside)
         return false;
     table->after = AFTER_UNREAD;
-    open_line(table, line, mark);
+    begin_pending_message(table, line, mark);
     return true;
 }
 
@@ -493,7 +498,7 @@ void unread_add_known(struct unread_table *table, const struct unread_line *line
     group = group ? group : insert_group(table, &key);
     if (key.subject == WARNING_HEARTBEAT || key.subject == WARNING_SYNC)
         group->longest_ns = max_u64(group->longest_ns, fact->took_ns);
-    open_line(table, line, line->mark);
+    begin_pending_message(table, line, line->mark);
     count_line_in_group(group, table);
 }
 

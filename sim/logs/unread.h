@@ -1,8 +1,9 @@
-/* Groups the errors and warnings that no pattern matches by their shape: their words without
- * numbers, ids, addresses and times. A stack trace belongs to the line before it. If there are too
- * many shapes, the least important are dropped. A line with a known reason counts at any level.
+/* Groups the errors and warnings that match no known log pattern. Lines form one group if they have
+ * the same "shape": the same words, ignoring numbers, ids, addresses and times. A stack trace
+ * belongs to the line before it. If there are too many groups, the least important are dropped. A
+ * line that names a known error (reason.h) is included whatever its log level.
  *
- * A second table summarises the warnings that patterns did match, by subject and reason. */
+ * A second table summarises the warnings that did match a pattern, by subject and reason. */
 #ifndef SIM_LOGS_UNREAD_H
 #define SIM_LOGS_UNREAD_H
 
@@ -21,7 +22,7 @@ enum { WRITERS_MAX = 8 };
 
 struct unread_writer {
     uint32_t file;
-    uint64_t label, unit; /* hashes of its origin */
+    uint64_t label, unit; /* hashes of its pod or host, and of its container or program */
     uint64_t at_ns;       /* the time of its first line in the group */
     uint64_t kafka_node;  /* the Kafka node that the line names, or 0 */
     uint64_t node;        /* set after the last file; 0 if unknown */
@@ -34,8 +35,9 @@ struct unread {
     enum reason reason;
     enum warning_subject subject;
     uint64_t longest_ns; /* the longest heartbeat delay or slow disk write */
-    bool is_foreign;     /* no line from its writers was recognised */
-    bool is_routine;     /* normal after a failover; kept as it shows a failed connection */
+    bool is_foreign;     /* from a program none of whose lines were recognised */
+    /* Normal after a failover; kept only because it shows a failed connection. */
+    bool is_routine;
     /* The text, place and time of the group's earliest line. */
     char *text, *path;
     uint64_t line;
@@ -55,13 +57,14 @@ struct unread_line {
     enum reason reason;
     bool is_read;    /* a pattern matched it */
     bool is_outside; /* outside --since and --until */
-    uint64_t *fates; /* its file's line counts */
+    uint64_t *fates; /* the file's line counts, indexed by enum line_fate */
 };
 
-/* What a line was counted as, so that its repeats need no decoding. */
+/* How a line was classified. The caller caches this, so that it can count repeats of the line
+ * without parsing them. */
 struct unread_result {
     enum line_fate fate;
-    uint64_t shape; /* 0 if the line is in no group */
+    uint64_t shape; /* the key of the line's group, or 0 if it is in none */
 };
 
 struct unread_table;
@@ -69,14 +72,16 @@ struct unread_table *unread_new(void);
 /* Adds an error, a warning or a continuation of one. Returns false for any other line, which the
  * caller must count. */
 bool unread_add(struct unread_table *table, const struct unread_line *line);
-/* Counts a line that a pattern matched as `fact`, if the line reports a problem. */
+/* Adds a recognised line to the summary of warnings, if the line reports a problem. `fact` is the
+ * parsed line. */
 void unread_add_known(struct unread_table *table, const struct unread_line *line,
                       const struct fact *fact);
 /* Returns true if the latest error or warning can still take continuation lines. */
-bool unread_is_open(const struct unread_table *table);
-/* Finishes the open error or warning, and returns how the latest line was counted. */
-struct unread_result unread_close(struct unread_table *table);
-void unread_repeat(struct unread_table *table, uint64_t shape);
+bool unread_accepts_continuation(const struct unread_table *table);
+/* Adds the pending error or warning to its group; no more continuation lines can follow. Returns
+ * how the latest line was classified. */
+struct unread_result unread_flush_pending(struct unread_table *table);
+void unread_count_repeat(struct unread_table *table, uint64_t shape);
 /* Frees the table, and returns its groups. */
 struct unread *unread_end(struct unread_table *table, size_t *count);
 

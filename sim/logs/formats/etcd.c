@@ -147,7 +147,7 @@ static const struct log_text live_texts[] = {
 };
 
 /* Returns the writer's id from the "local-member-id" that many JSON lines have, or 0. */
-static uint64_t local_member(const char *line)
+static uint64_t parse_local_member_id(const char *line)
 {
     static const char key[] = "\"local-member-id\":";
     const char *found = strstr(line, key);
@@ -157,8 +157,8 @@ static uint64_t local_member(const char *line)
     return strtoull(found + strspn(found, " \""), NULL, 16);
 }
 
-/* `texts` has the shutdown lines of etcd 3.3 to 3.6, but not of programs that embed etcd or its
- * library. Without a version, only the lines of its transport identify etcd. */
+/* Returns true unless the logs come from etcd 3.3 to 3.6, whose shutdown lines are the only ones
+ * recognised. If no version is logged, lines about peer connections are taken as proof of etcd. */
 static bool is_unknown_server(const struct logs *logs)
 {
     if (logs->program->mark)
@@ -227,13 +227,14 @@ const struct log_format log_etcd = {
     .live_texts = live_texts,
     .programs = programs,
     .routine = routine,
-    .foreign_mark = "[region ", /* TiKV before 3.0 wrote these texts, for thousands of groups */
+    /* TiKV before 3.0 logged the same messages, for thousands of groups. */
+    .foreign_mark = "[region ",
     .silence_ns = 5 * NS_PER_S,
     .probe_ns = 5 * NS_PER_S,
     .checks_quorum = true,
     .forgets_peers = true,
     .prevote = "--pre-vote (etcd 3.4 and later)",
     .full_timeout = "--initial-election-tick-advance=false",
-    .writer_of = local_member,
+    .writer_of = parse_local_member_id,
     .may_hide_shutdown = is_unknown_server,
 };

@@ -99,7 +99,8 @@ static const struct log_text texts[] = {
     {NULL, FACT_COUNT, NULL, false},
 };
 
-/* Most are logged at the level "debug" only. Answers name the voter by its id, not its address. */
+/* Patterns for live runs; most of these lines appear only at debug level. Vote replies name the
+ * voter by its id, not its address. */
 static const struct log_text live_texts[] = {
     {"raft: asking for vote: term={term}", FACT_ASKED, NULL, false},
     {"raft: vote granted: from={peer} term={term}", FACT_GRANT, NULL, false},
@@ -114,10 +115,10 @@ static const struct log_text live_texts[] = {
     {NULL, FACT_COUNT, NULL, false},
 };
 
-/* Derives the election timeout from a leader's first warning about a silent follower, or returns 0.
- * The warning comes when the lease expires, after half of the election timeout. That timeout is a
- * whole number of seconds: the multiplier. */
-static uint64_t election_by_lease(uint64_t silent_ns)
+/* Infers the election timeout from a leader's first warning about a silent follower, or returns 0.
+ * The leader warns when its lease expires, after half an election timeout. The timeout is assumed
+ * to be a whole number of seconds, as the Raft multiplier setting makes it. */
+static uint64_t infer_election_timeout(uint64_t silent_ns)
 {
     enum { LATE_MS = 20, MULTIPLIER_MAX = 10 };
     uint64_t multiplier = silent_ns / (NS_PER_S / 2);
@@ -126,7 +127,7 @@ static uint64_t election_by_lease(uint64_t silent_ns)
 }
 
 /* Marks the lines about connections that only a leader logs. */
-static void mark_replication(struct logs *logs)
+static void mark_leader_only_lines(struct logs *logs)
 {
     for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++)
         fact->by_leader |= starts_with(fact->text, "failed to appendEntries") ||
@@ -135,7 +136,8 @@ static void mark_replication(struct logs *logs)
                            starts_with(fact->text, "pipelining replication");
 }
 
-/* The library logs no shutdown; `texts` has only the shutdown lines of the programs below. */
+/* Returns true if the program is not Nomad, Vault or Consul. Its shutdown would then go unnoticed,
+ * because the library itself logs none. */
 static bool is_unknown_program(const struct logs *logs)
 {
     return !logs->program->mark;
@@ -194,7 +196,7 @@ const struct log_format log_hashicorp = {
     .dials_to_vote = true,
     .prevote = "a version that has pre-vote (hashicorp/raft 1.7, Consul 1.20, Nomad 1.9)",
     .login_refused = "the gossip keys differ",
-    .election_by_silence = election_by_lease,
-    .refine = mark_replication,
+    .election_by_silence = infer_election_timeout,
+    .refine = mark_leader_only_lines,
     .may_hide_shutdown = is_unknown_program,
 };

@@ -10,15 +10,15 @@
 #include "sim/logs/kafka_line.h"
 
 #define TO "={node}] Completed transition to "
-/* A broker has other clients, which log the same words about other connections. Older versions
- * write "nodeId=" for "id=". */
+/* Match only the Raft client: a broker's other clients log the same messages about other
+ * connections. Older versions write "nodeId=" for "id=". */
 #define RAFT "[RaftManager {}={node}] "
 /* Ends both "[QuorumController id=1] " and the "[Controller 1] " of older versions. */
 #define CONTROLLER "{node}] "
 #define BROKER "Broker id={node}] "
 
-/* If a field has two keys, the second wins: Kafka 4 has "leaderId" only where it is not a plain
- * number. */
+/* If a field is mapped to two keys, the second wins. Kafka 4 logs the leader's number as "leader",
+ * and has "leaderId" only where the value is not a plain number. */
 static const struct log_text texts[] = {
     {TO "{} from null", FACT_START, "term=epoch count=epoch", false},
     {TO "{} from null", FACT_VOTERS, "voters=voters", false},
@@ -51,8 +51,8 @@ static const struct log_text texts[] = {
      NULL, false},
     {"={node}] Beginning graceful shutdown", FACT_STOPPED, NULL, false},
     {"kafka:type=kafka.Log4jController", FACT_BOOT, NULL, false},
-    /* Require the logger's name last, as Kafka writes it: applications log their client's version
-     * too. */
+    /* Require Kafka's own layout, with the logger's name last. Otherwise the version that an
+     * application's Kafka client logs would match too. */
     {"Kafka version: {word} (org.apache.kafka.common.utils.AppInfoParser)", FACT_VERSION, NULL,
      false},
     {"Terminating process due to signal", FACT_STOPPED, NULL, false},
@@ -74,7 +74,8 @@ static const struct log_text texts[] = {
     {"java.net.UnknownHostException", FACT_DISCONNECTED, "because=name", false},
     {"java.nio.channels.UnresolvedAddressException", FACT_DISCONNECTED, "because=name", false},
     {"SocketException: Network is unreachable", FACT_DISCONNECTED, "because=no-route", false},
-    /* These name no peer. The first two give their time to the exception on the next line. */
+    /* These lines name no peer. The first two are matched for their timestamp, which the exception
+     * on the next line lacks. */
     {"failed due to authentication error", FACT_DENIED, NULL, false},
     {"] Unexpected error handling request RequestHeader(apiKey=VOTE", FACT_DENIED, NULL, false},
     {"errors.SslAuthenticationException", FACT_DENIED, "because=certificate", false},
@@ -82,7 +83,8 @@ static const struct log_text texts[] = {
     {"errors.SaslAuthenticationException", FACT_DENIED, "because=login", false},
     {"errors.AuthorizerNotReadyException", FACT_DENIED, "because=authorization", false},
     {"errors.ClusterAuthorizationException", FACT_DENIED, "because=authorization", false},
-    /* Skip a broker's listener: a failure there is a client's. */
+    /* Match only the controller's listener and the Raft client. A failure on a broker's listener
+     * concerns a client, not the quorum. */
     {"CONTROLLER, nodeId={}] Failed authentication with {refusal}", FACT_DENIED, NULL, false},
     {"RaftManager {}] Failed authentication with {refusal}", FACT_DENIED, NULL, false},
     {"No readable meta.properties files found", FACT_FATAL, "because=data", false},
@@ -126,9 +128,9 @@ static bool is_exception(const struct fact *fact)
     return fact->kind == FACT_DISCONNECTED && !starts_with(fact->text, "[RaftManager ");
 }
 
-/* Copies the reason into "Error connecting to node" from the exception on the next line. The reader
- * drops repeats of both, so this uses the node's nearest exception, scanning in the direction of
- * `step`. */
+/* Gives each "Error connecting to node" line the reason from the exception logged after it. The
+ * reader drops repeats of both lines, so this uses the node's nearest exception within a second.
+ * `step` is 1 to use earlier exceptions, and -1 to use later ones. */
 static void copy_exception_reasons(struct logs *logs, int step)
 {
     struct map nearest = {0};
@@ -147,7 +149,8 @@ static void copy_exception_reasons(struct logs *logs, int step)
     map_close(&nearest);
 }
 
-/* Kafka's client makes up a response with one of these errors if none came. */
+/* Returns true if the peer really answered. If no answer came, Kafka's client makes up a response
+ * with one of these three errors. */
 static bool is_real_response(const struct fact *fact)
 {
     return !strstr(fact->text, " NETWORK_EXCEPTION ") &&
@@ -156,8 +159,8 @@ static bool is_real_response(const struct fact *fact)
 }
 
 /* Fills in the peer, port and reason that the patterns cannot read. Returns false if the line says
- * nothing about a link. */
-static bool complete_link_fact(struct fact *fact)
+ * nothing about a connection to another node. */
+static bool complete_disconnect_line(struct fact *fact)
 {
     uint64_t number;
     const char *address = kafka_after(fact->text, "] Error connecting to node ");
@@ -179,18 +182,19 @@ static bool complete_link_fact(struct fact *fact)
     return fact->peer != fact->node; /* a node that starts tries its own address, too */
 }
 
-/* "Node 2 disconnected" also precedes the line about each failed attempt. Only the first of a
- * series can be the end of an open connection. */
-static void refine_links(struct logs *logs)
+/* Corrects the reasons of lost connections. Kafka logs "Node 2 disconnected" for each failed
+ * attempt to connect too, so only the first line of a series counts as the end of an open
+ * connection. */
+static void refine_disconnect_reasons(struct logs *logs)
 {
     const uint64_t series_ns = 15 * NS_PER_S;
-    struct map failed = {0}, closed = {0}; /* by node and peer: when last */
+    struct map failed = {0}, closed = {0}; /* (node, peer) -> time of the latest such line */
     copy_exception_reasons(logs, -1);
     copy_exception_reasons(logs, 1);
     for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
         if (fact->kind != FACT_DISCONNECTED)
             continue;
-        bool is_link = complete_link_fact(fact);
+        bool is_link = complete_disconnect_line(fact);
         uint64_t failed_ns = *map_put(&failed, fact->node, fact->peer, 0);
         bool is_closed = fact->reason == REASON_GONE;
         bool repeats =
@@ -206,11 +210,11 @@ static void refine_links(struct logs *logs)
     map_close(&closed);
 }
 
-/* Kafka does not log why an attempt failed, but the peer's log may show that it runs and listens on
- * other ports. */
-static void find_wrong_ports(struct logs *logs)
+/* Marks a failed connection as refused if the peer's log shows that the peer was running but
+ * listening only on other ports. Kafka itself does not log why an attempt failed. */
+static void mark_wrong_port_as_refused(struct logs *logs)
 {
-    struct map listens = {0}; /* by node and port; port 0: on any */
+    struct map listens = {0}; /* (node, port) pairs; port 0 means that the node listens at all */
     for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
         uint64_t port;
         if (fact->kind != FACT_KAFKA || !starts_with(fact->text, "Awaiting socket "))
@@ -228,20 +232,23 @@ static void find_wrong_ports(struct logs *logs)
     map_close(&listens);
 }
 
-static bool changes_state(const struct fact *fact)
+static bool is_role_change(const struct fact *fact)
 {
     return fact->kind == FACT_FOLLOWS || fact->kind == FACT_LEADER_LOST ||
            fact->kind == FACT_FOLLOWER || fact->kind == FACT_START;
 }
 
-/* In Kafka 4 a node whose pre-vote fails follows its old leader again, whether or not it has heard
- * from it. It has heard from it only if it does not time out once more. */
+/* Drops "follows the old leader again" lines that are not real contact. In Kafka 4, a node whose
+ * pre-vote fails returns to its old leader even without hearing from it. The line is kept only if
+ * the node's log continues for a fetch timeout without losing the leader again. */
 static void drop_unconfirmed_follows(struct logs *logs)
 {
-    struct map followed = {0}, doubted = {0}; /* by node: the term; 1 + position of its return */
+    /* Per node: the term that it last followed a leader in, and 1 + the position of its unconfirmed
+     * return to that leader. */
+    struct map followed = {0}, doubted = {0};
     for (size_t i = 0; i < logs->count; i++) {
         struct fact *fact = &logs->facts[i];
-        if (!changes_state(fact))
+        if (!is_role_change(fact))
             continue;
         uint64_t *doubt = map_put(&doubted, fact->node, 0, 0);
         uint64_t *term = map_put(&followed, fact->node, 0, 0);
@@ -272,9 +279,10 @@ static bool applies_metadata(const struct fact *fact)
     return event >= KAFKA_OPENS && event <= KAFKA_KEEPS_ROLE;
 }
 
-/* A node that is only a broker fetches the metadata log, but has no part in elections. It still
- * shows who led, and whom it has failed to reach since it last received metadata. */
-static void refine_observers(struct logs *logs)
+/* Drops most lines of broker-only nodes, which fetch the metadata log but take no part in
+ * elections. Among the lines kept are those that show who led, and the connection failures since
+ * the broker last received metadata. */
+static void filter_broker_only_lines(struct logs *logs)
 {
     struct map controllers = {0}, brokers = {0};
     for (size_t i = 0; i < logs->member_count; i++)
@@ -310,8 +318,8 @@ static void refine_observers(struct logs *logs)
     map_close(&brokers);
 }
 
-/* Confluent logs its own version: its 7.5.1-ccs is Kafka 3.5, and its 8.0 is Kafka 4.0. */
-static void refine_version(char *version)
+/* Converts a Confluent version to Kafka's: 7.5.1-ccs is Kafka 3.5, and 8.0 is Kafka 4.0. */
+static void convert_confluent_version(char *version)
 {
     if (strstr(version, "-c") && (starts_with(version, "7.") || starts_with(version, "8."))) {
         version[0] = version[0] == '7' ? '3' : '4';
@@ -319,14 +327,14 @@ static void refine_version(char *version)
     }
 }
 
-static void refine(struct logs *logs)
+static void refine_kraft_logs(struct logs *logs)
 {
-    refine_version(logs->version);
-    refine_links(logs);
-    find_wrong_ports(logs);
+    convert_confluent_version(logs->version);
+    refine_disconnect_reasons(logs);
+    mark_wrong_port_as_refused(logs);
     drop_unconfirmed_follows(logs);
     collect_sweep(logs);
-    refine_observers(logs);
+    filter_broker_only_lines(logs);
     collect_sweep(logs);
 }
 
@@ -361,5 +369,5 @@ const struct log_format log_kraft = {
     .has_brokers = true,
     .followers_fetch = true,
     .pack = kafka_fact_pack,
-    .refine = refine,
+    .refine = refine_kraft_logs,
 };

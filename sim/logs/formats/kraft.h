@@ -7,7 +7,8 @@
 /* The leader answers a fetch after this time at the latest. */
 #define FETCH_WAIT_NS (500 * NS_PER_MS)
 
-/* Returns the fetch timeout in a FACT_FOLLOWS, or Kafka's default if it has none or is NULL. */
+/* Returns the fetch timeout that a FACT_FOLLOWS line logged. Returns Kafka's default if the line
+ * has none, or if `follows` is NULL. */
 static inline uint64_t fetch_timeout_ns(const struct fact *follows)
 {
     enum { DEFAULT_MS = 2000, MOST_MS = 3600000 };

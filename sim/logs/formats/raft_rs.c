@@ -39,7 +39,8 @@ static const struct log_program programs[] = {
     {NULL, "raft-rs", 200 * NS_PER_MS, 2 * NS_PER_S, false},
 };
 
-/* The library logs no shutdown, and `texts` has no program's own lines. */
+/* Always true: raft-rs logs no shutdown, and the shutdown lines of programs that embed it are not
+ * recognised. */
 static bool may_hide_shutdown(const struct logs *logs)
 {
     (void)logs;
