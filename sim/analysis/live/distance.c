@@ -2,11 +2,13 @@
 
 #include <math.h>
 
-/* A value is far above another if it is this many times as large, after the slack. */
+/* A value counts as far above another if it is at least FAR times the other, plus the tolerance. */
 #define FAR 1.5
-/* Tails are tested at many values, so each test needs a stricter significance level than KS. */
+/* The significance level of the test for outliers. It is stricter than that of the
+ * Kolmogorov-Smirnov test, because many thresholds are tried. */
 #define TAIL_LEVEL 0.001
-/* A figure is inconclusive if its noise exceeds both its slack and this fraction of its value. */
+/* A comparison is inconclusive if the measurement noise exceeds both the tolerance and this
+ * fraction of the simulated median. */
 #define NOISY_SHARE 0.2
 
 /* Returns how far the cumulative distribution of `a` rises above that of `b`, after `b` is moved
@@ -25,20 +27,22 @@ static double cdf_excess(const struct figure_samples *a, const struct figure_sam
 
 /* ---- tails ---- */
 
-static double log_choose(size_t of, size_t count)
+static double log_binomial_coefficient(size_t of, size_t count)
 {
     return lgamma((double)of + 1) - lgamma((double)count + 1) - lgamma((double)(of - count) + 1);
 }
 
-/* Fisher's exact test: the chance that `in_a` or more of the `in_a + in_b` largest values belong to
- * `a`, if both samples come from one distribution. */
+/* Returns the p-value of Fisher's exact test. Two samples have sizes `a` and `b`, and contain
+ * `in_a` and `in_b` large values. The result is the chance that the first holds at least `in_a` of
+ * the large values, if both come from one distribution. */
 static double fisher_p_value(size_t a, size_t b, size_t in_a, size_t in_b)
 {
-    double all = log_choose(a + b, in_a + in_b), sum = 0, term = 1;
+    double all = log_binomial_coefficient(a + b, in_a + in_b), sum = 0, term = 1;
     if ((double)in_a / (double)a <= (double)in_b / (double)b)
         return 1;
     for (size_t more = 0; more <= in_b && in_a + more <= a && term > sum / 1e6; more++) {
-        term = exp(log_choose(a, in_a + more) + log_choose(b, in_b - more) - all);
+        term = exp(log_binomial_coefficient(a, in_a + more) +
+                   log_binomial_coefficient(b, in_b - more) - all);
         sum += term;
     }
     return sum;
@@ -50,8 +54,8 @@ struct tail {
 
 /* Finds the threshold at which `a` has the most significant excess of large values over `b`. Values
  * of `b` that are not far below the threshold count as reaching it. */
-static struct tail heavier_tail(const struct figure_samples *a, const struct figure_samples *b,
-                                double slack)
+static struct tail most_significant_tail(const struct figure_samples *a,
+                                         const struct figure_samples *b, double slack)
 {
     struct tail best = {.chance = 1};
     for (size_t i = 0, below = 0; i < a->count; i++) {
@@ -77,13 +81,14 @@ static size_t count_at_least(const struct figure_samples *samples, double from)
 
 /* ---- the size of a difference ---- */
 
-static double statistic_of(const struct figure_samples *samples, uint64_t percent)
+static double quantile_or_mean(const struct figure_samples *samples, uint64_t percent)
 {
     return (percent ? figure_quantile(samples, percent) : figure_mean(samples)).value;
 }
 
-/* Stores the size of the difference in `distance`. Uses the first statistic that is off by more
- * than SLIGHT_SHARE, or else the one that is farthest off. */
+/* Stores the size of the difference in `distance`. For times, tries the median, mean, p90 and p10
+ * in turn. Uses the first that differs by at least SLIGHT_SHARE, or else the one that differs most.
+ * For counts, uses the mean. */
 static void measure_difference(struct distance *distance, const struct figure_samples *real,
                                const struct figure_samples *simulated,
                                struct figure_tolerance tolerance)
@@ -93,7 +98,7 @@ static void measure_difference(struct distance *distance, const struct figure_sa
     double most = -1;
     for (size_t i = 0; i < count && most < SLIGHT_SHARE; i++) {
         uint64_t percent = tolerance.counts ? of_counts[i] : of_times[i];
-        double a = statistic_of(real, percent), b = statistic_of(simulated, percent);
+        double a = quantile_or_mean(real, percent), b = quantile_or_mean(simulated, percent);
         double base = tolerance.whole > 0 ? tolerance.whole : b;
         double share = a == b ? 0 : isinf(b) ? -b : (a - b) / base;
         double weight = a == b || fabs(a - b) <= tolerance.slack ? 0 : fabs(share);
@@ -110,7 +115,7 @@ static void measure_difference(struct distance *distance, const struct figure_sa
 
 /* ---- noise ---- */
 
-static double noise_of(double late_ms, struct figure_tolerance tolerance)
+static double measurement_error_of(double late_ms, struct figure_tolerance tolerance)
 {
     return tolerance.counts ? late_ms > tolerance.stall_ms : fmax(late_ms, tolerance.calm_noise_ms);
 }
@@ -124,19 +129,19 @@ static bool is_significantly_larger(const struct figure_samples *a, const struct
                                     struct figure_tolerance tolerance, double critical)
 {
     return cdf_excess(b, a, tolerance.slack) > critical ||
-           heavier_tail(a, b, tail_slack(tolerance)).chance < TAIL_LEVEL;
+           most_significant_tail(a, b, tail_slack(tolerance)).chance < TAIL_LEVEL;
 }
 
-/* Decides whether noise can explain the difference. The real side counts as larger only if it still
- * is with each sample's noise subtracted, and as smaller only if it still is with the noise
- * added. */
+/* Decides whether measurement noise can explain the difference. The real samples count as larger
+ * only if they are still larger after subtracting each one's noise. They count as smaller only if
+ * they are still smaller after adding it. */
 static void account_for_noise(struct distance *distance, const struct figure_samples *real,
                               const struct figure_samples *simulated,
                               struct figure_tolerance tolerance)
 {
     struct figure_samples least = {0}, greatest = {0}, noise = {0};
     for (size_t i = 0; i < real->count; i++) {
-        double off = noise_of(real->late_ms[i], tolerance);
+        double off = measurement_error_of(real->late_ms[i], tolerance);
         figure_samples_add(&least, real->items[i] - off, 0);
         figure_samples_add(&greatest, real->items[i] + off, 0);
         figure_samples_add(&noise, off, 0);
@@ -145,7 +150,7 @@ static void account_for_noise(struct distance *distance, const struct figure_sam
     figure_samples_sort(&greatest);
     figure_samples_sort(&noise);
     bool apart = distance->shifted || distance->tail.found;
-    distance->noise = statistic_of(&noise, 75);
+    distance->noise = quantile_or_mean(&noise, 75);
     distance->differs =
         apart && (is_significantly_larger(&least, simulated, tolerance, distance->critical) ||
                   is_significantly_larger(simulated, &greatest, tolerance, distance->critical));
@@ -153,7 +158,7 @@ static void account_for_noise(struct distance *distance, const struct figure_sam
                            cdf_excess(&least, simulated, tolerance.slack));
     bool may_hide =
         worst_ks > distance->critical ||
-        distance->noise > fmax(tolerance.slack, NOISY_SHARE * statistic_of(simulated, 50));
+        distance->noise > fmax(tolerance.slack, NOISY_SHARE * quantile_or_mean(simulated, 50));
     distance->noisy = !distance->differs && (apart || (may_hide && !tolerance.counts));
     figure_samples_close(&least);
     figure_samples_close(&greatest);
@@ -183,8 +188,8 @@ struct distance figure_distance(const struct figure_samples *real,
         .critical = one_percent * sqrt(1 / (double)real->count + 1 / (double)simulated->count)};
     distance.shifted = fmax(cdf_excess(real, simulated, slack),
                             cdf_excess(simulated, real, slack)) > distance.critical;
-    struct tail tail = heavier_tail(real, simulated, far_slack);
-    struct tail missing = heavier_tail(simulated, real, far_slack);
+    struct tail tail = most_significant_tail(real, simulated, far_slack);
+    struct tail missing = most_significant_tail(simulated, real, far_slack);
     if (missing.chance < tail.chance)
         tail = missing;
     distance.tail.found = tail.chance < TAIL_LEVEL;

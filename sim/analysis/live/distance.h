@@ -1,4 +1,4 @@
-/* Tests whether the real samples of a figure differ from the simulated ones, and by how much. */
+/* Tests whether the real samples of a metric differ from the simulated ones, and by how much. */
 #ifndef SIM_ANALYSIS_LIVE_DISTANCE_H
 #define SIM_ANALYSIS_LIVE_DISTANCE_H
 
@@ -7,11 +7,12 @@
 /* A relative difference below this fraction counts as slight. */
 #define SLIGHT_SHARE 0.1
 
-/* The tolerances that apply when the samples of a figure are compared. */
+/* The tolerances for comparing the real and simulated samples of a metric. */
 struct figure_tolerance {
     double slack; /* values that are closer count as equal */
-    /* For a phase, the simulated median of the whole failover; a difference is expressed as a
-     * fraction of it. If 0, a difference is a fraction of the simulated value. */
+    /* For a phase of a failover, the simulated median of the whole failover. Relative differences
+     * are then fractions of this value. If it is 0, they are fractions of the metric's own
+     * simulated value. */
     double whole;
     bool counts;          /* the samples are counts, so sizes are compared by the mean */
     double calm_noise_ms; /* each real time may be off by this much, even without a stall */
@@ -20,10 +21,10 @@ struct figure_tolerance {
 
 struct distance {
     double ks, critical; /* the Kolmogorov-Smirnov (KS) statistic, and its limit at 1 % */
-    bool shifted;        /* KS exceeds the limit even if a curve is moved by the slack */
-    /* `found` is set if one side has far larger values than the other, more often than chance
-     * explains. KS misses this if it happens in only a few runs. `real` and `simulated` count the
-     * samples that are `from` or more. */
+    bool shifted;        /* KS exceeds its limit even after allowing for `slack` */
+    /* Outliers, which KS misses if only a few runs have them. `found` is set if either the real or
+     * the simulated runs have far larger values, more often than chance explains. `real` and
+     * `simulated` count the samples that are at least `from`. */
     struct {
         bool found;
         double from;
@@ -31,7 +32,7 @@ struct distance {
     } tail;
     bool differs;      /* the shift or the tail is more than the machine's noise can explain */
     bool noisy;        /* noise can explain the difference, or could hide one */
-    double noise;      /* the 75th percentile of the real samples' noise */
+    double noise;      /* the 75th percentile of the real samples' measurement error */
     double resolution; /* the smallest detectable shift; infinite with too few samples */
     /* The fields below give the size of the difference, at the statistic that shows it best. */
     uint64_t percent; /* the quantile that is compared; 0 for the mean */

@@ -1,12 +1,12 @@
-/* Draws the real and the simulated distribution of one figure in one chart. */
+/* Draws the real and the simulated distribution of one metric in one chart. */
 #include <math.h>
 
 #include "sim/analysis/live/page.h"
 #include "sim/show/gnuplot/diagram.h"
 #include "sim/show/terminal/page.h"
 
-/* Ranks a figure for the chart: first the figure behind the verdict, then the failover with the
- * most samples, then any time. */
+/* Returns a metric's priority for the chart; the highest is drawn. First comes the metric behind
+ * the verdict, then the failover time with the most samples, then any other time. */
 static size_t chart_priority(const struct live_study *study, size_t at)
 {
     enum figure_kind kind = figure_at(at)->kind;

@@ -29,14 +29,14 @@ static void pack_sample(const struct figure_source *source, double value, uint64
     bytes_add(source->packed, &sample, sizeof sample);
 }
 
-static void pack_interval(const struct figure_source *source, struct interval time)
+static void pack_duration_sample(const struct figure_source *source, struct interval time)
 {
     pack_sample(source, value_ms(time.to_ns - time.from_ns).number,
                 stalls_during_ns(source->stalls, time));
 }
 
-static uint64_t stalls_in_episode_ns(const struct figure_source *source,
-                                     const struct episode *episode)
+static uint64_t machine_stall_in_outage_ns(const struct figure_source *source,
+                                           const struct episode *episode)
 {
     uint64_t converged_ns = episode_converged_ns(episode);
     return stalls_during_ns(source->stalls,
@@ -45,12 +45,12 @@ static uint64_t stalls_in_episode_ns(const struct figure_source *source,
                                                                      : converged_ns});
 }
 
-static uint64_t stalls_in_outages_ns(const struct figure_source *source)
+static uint64_t machine_stall_in_all_outages_ns(const struct figure_source *source)
 {
     const struct episode *episodes;
     uint64_t late_ns = 0;
     for (uint32_t i = 1, all = measures_episodes(source->run->measures, &episodes); i < all; i++)
-        late_ns += stalls_in_episode_ns(source, &episodes[i]);
+        late_ns += machine_stall_in_outage_ns(source, &episodes[i]);
     return late_ns;
 }
 
@@ -69,14 +69,16 @@ static uint64_t count_terms(const struct run *run, bool only_won)
     return count;
 }
 
-static void pack_elections(const struct figure_source *source)
+static void pack_election_count(const struct figure_source *source)
 {
-    pack_sample(source, (double)count_terms(source->run, true), stalls_in_outages_ns(source));
+    pack_sample(source, (double)count_terms(source->run, true),
+                machine_stall_in_all_outages_ns(source));
 }
 
-static void pack_terms(const struct figure_source *source)
+static void pack_term_count(const struct figure_source *source)
 {
-    pack_sample(source, (double)count_terms(source->run, false), stalls_in_outages_ns(source));
+    pack_sample(source, (double)count_terms(source->run, false),
+                machine_stall_in_all_outages_ns(source));
 }
 
 static bool has_requests(const struct run *run)
@@ -84,8 +86,9 @@ static bool has_requests(const struct run *run)
     return run->scenario->client_count > 0 && measures_service(run->measures)->any[FLOW_COMMANDS];
 }
 
-/* Returns the longest wait of a client. The wait for the first leader is left out: it would differ
- * from the simulation, or hide a shorter wait that does. */
+/* Returns the longest wait of any client after the first election. The wait for the first leader is
+ * excluded: it always differs from the simulation, and could hide a real difference in a shorter
+ * wait. */
 static struct interval longest_wait(const struct run *run)
 {
     const struct episode *start;
@@ -96,11 +99,11 @@ static struct interval longest_wait(const struct run *run)
 static void pack_longest_wait(const struct figure_source *source)
 {
     if (has_requests(source->run))
-        pack_interval(source, longest_wait(source->run));
+        pack_duration_sample(source, longest_wait(source->run));
 }
 
-/* Packs the longest wait of a client before the first fault. A client's first wait includes
- * connecting, so it counts only if it is also the longest wait of the run. */
+/* Adds a sample: the longest wait of any client before the first fault. A client's first wait
+ * includes connecting, so it counts only if it is also the longest wait of the run. */
 static void pack_wait_before_faults(const struct figure_source *source)
 {
     const struct run *run = source->run;
@@ -115,9 +118,9 @@ static void pack_wait_before_faults(const struct figure_source *source)
         pack_sample(source, value_ms(wait_ns).number, 0);
 }
 
-/* Packs the number of nodes whose membership (voter, learner or none) differs between the start and
- * the end. A server may refuse a change that the simulation makes, without any effect on
- * elections. */
+/* Adds a sample: the number of nodes whose membership (voter, learner or none) changed during the
+ * run. This reveals a change that the real server refused but the simulation made, even if
+ * elections are unaffected. */
 static void pack_changed_members(const struct figure_source *source)
 {
     const struct run *run = source->run;
@@ -130,8 +133,8 @@ static void pack_changed_members(const struct figure_source *source)
         pack_sample(source, count, 0);
 }
 
-/* Packs the time from each action to the first election after it, unless another action comes
- * first. */
+/* Adds one sample per fault or operator action: the time until the next leader is elected. There is
+ * no sample if another action comes first. */
 static void pack_fault_to_election(const struct figure_source *source)
 {
     const struct run *run = source->run;
@@ -144,7 +147,7 @@ static void pack_fault_to_election(const struct figure_source *source)
         const struct deed *deed = fault_find(
             run->cluster, (struct fault_query){.during = timespan_until(episodes[i].elected_ns)});
         if (deed && deed != last)
-            pack_interval(source, (struct interval){deed->began_ns, episodes[i].elected_ns});
+            pack_duration_sample(source, (struct interval){deed->began_ns, episodes[i].elected_ns});
         last = deed;
     }
 }
@@ -163,9 +166,9 @@ static bool has_frequent_writer(const struct run *run, uint64_t at_ns)
     return false;
 }
 
-/* Packs 1 if an outage began with a stall that neither a server's log nor a client would show,
- * otherwise 0. */
-static void pack_unseen_stalls(const struct figure_source *source)
+/* Adds a sample: 1 if an outage began with a stalled leader that neither a real server's log nor a
+ * client would reveal, otherwise 0. */
+static void pack_unlogged_stall_flag(const struct figure_source *source)
 {
     const struct run *run = source->run;
     const struct episode *episodes;
@@ -180,12 +183,12 @@ static void pack_unseen_stalls(const struct figure_source *source)
 #define CONVERGENCE "failover.convergence_ms"
 #define CATCH_UP "snapshots.catch_up_ms"
 
-/* The figures, in the order in which the page lists them. */
+/* The compared metrics, in the order in which the report lists them. */
 static const struct figure figures[] = {
     {CONVERGENCE, "convergence", CONVERGENCE, FIGURE_TIME, .use = USE_WITH_FOLLOWERS},
     {"failover.total_ms", "convergence to commit", CONVERGENCE, FIGURE_TIME, USE_WITHOUT_FOLLOWERS,
      .probed = PROBED_ONCE},
-    {"terms", "terms per run", FAILOVER, FIGURE_COUNT, .pack = pack_terms},
+    {"terms", "terms per run", FAILOVER, FIGURE_COUNT, .pack = pack_term_count},
     {"elected_after_fault_ms", "fault to election", FAILOVER, FIGURE_WHOLE, USE_FROM_FAULT,
      .pack = pack_fault_to_election},
     {"failover.outage_ms", "failover", FAILOVER, FIGURE_WHOLE, USE_FROM_LOSS,
@@ -204,7 +207,7 @@ static const struct figure figures[] = {
     {"consume.stall_ms", "consumer stall", "produce.stall_ms", .kind = FIGURE_TIME},
     {"consume.stalled_partitions", "partitions unread", "produce.stall_ms", .kind = FIGURE_COUNT},
     {"consume.stopped_groups", "groups stopped", "produce.stall_ms", .kind = FIGURE_COUNT},
-    {"elections", "elections per run", FAILOVER, FIGURE_COUNT, .pack = pack_elections},
+    {"elections", "elections per run", FAILOVER, FIGURE_COUNT, .pack = pack_election_count},
     {"outage.total_ms", "downtime per run", FAILOVER, FIGURE_TIME, USE_FROM_LOSS,
      .probed = PROBED_PER_ELECTION},
     {"changed_members", "members changed", FAILOVER, FIGURE_COUNT, .pack = pack_changed_members},
@@ -213,7 +216,8 @@ static const struct figure figures[] = {
     {"failover.elected_ms", "loss to election", NULL, FIGURE_WHOLE, .use = USE_FROM_LOSS},
     {"failover.split_votes", "split votes", .kind = FIGURE_COUNT},
     {"calm_wait_ms", "wait without faults", NULL, FIGURE_TIME, .pack = pack_wait_before_faults},
-    {"unseen_stalls", "unseen stalls", NULL, FIGURE_COUNT, USE_NEVER, .pack = pack_unseen_stalls},
+    {"unseen_stalls", "unseen stalls", NULL, FIGURE_COUNT, USE_NEVER,
+     .pack = pack_unlogged_stall_flag},
 };
 _Static_assert(countof(figures) == FIGURES, "FIGURES counts the rows");
 
@@ -241,7 +245,7 @@ static struct value infinite_if_unfinished(const struct figure_source *source, s
     return endless ? (struct value){.known = true, .number = INFINITY} : value;
 }
 
-static void pack_episodes(const struct figure_source *source, const struct metric_ref *ref)
+static void pack_sample_per_outage(const struct figure_source *source, const struct metric_ref *ref)
 {
     const struct episode *episodes;
     for (uint32_t i = 0, all = measures_episodes(source->run->measures, &episodes); i < all; i++) {
@@ -249,13 +253,15 @@ static void pack_episodes(const struct figure_source *source, const struct metri
         struct value value = episode_value(ref, &episodes[i], &unended);
         value = infinite_if_unfinished(source, value, unended);
         if (value.known && episode_counts(ref, &episodes[i], i))
-            pack_sample(source, value.number, stalls_in_episode_ns(source, &episodes[i]));
+            pack_sample(source, value.number, machine_stall_in_outage_ns(source, &episodes[i]));
     }
 }
 
-/* Partitions that lose a broker together are not independent, so they give one sample: that of the
- * slowest. A controlled shutdown moves them one after the other, within a second. */
-static void pack_partitions(const struct figure_source *source, const struct metric_ref *ref)
+/* Adds one sample per lost broker: the value of its slowest partition. Partitions that lose the
+ * same broker are not independent samples. They are grouped if they lose it within a second,
+ * because a controlled shutdown moves them one by one. */
+static void pack_partition_failovers(const struct figure_source *source,
+                                     const struct metric_ref *ref)
 {
     const struct partition_episode *episode, *first = NULL;
     double longest = 0;
@@ -289,12 +295,13 @@ static void pack_metric(const struct figure_source *source)
     bool known = metric_resolve(figure->name, &ref, NULL);
     must(known);
     if (ref.metric->kind == METRIC_PARTITION) {
-        pack_partitions(source, &ref);
+        pack_partition_failovers(source, &ref);
     } else if (ref.metric->kind == METRIC_EPISODE) {
-        pack_episodes(source, &ref);
+        pack_sample_per_outage(source, &ref);
     } else {
-        /* The measured interval may be unknown; then assume that the longest stall hit it. */
-        uint64_t late_ns = figure->use == USE_FROM_LOSS ? stalls_in_outages_ns(source)
+        /* For outage metrics, use the machine's stalls during the outages. For other metrics the
+         * measured interval is unknown, so assume that the longest stall hit it. */
+        uint64_t late_ns = figure->use == USE_FROM_LOSS ? machine_stall_in_all_outages_ns(source)
                                                         : stalls_longest_ns(source->stalls);
         struct samples samples = measure_samples(source->run->measures, &ref, 0);
         for (size_t i = 0; i < samples.count; i++)

@@ -6,7 +6,7 @@
 #include "sim/show/notes.h"
 #include "sim/show/times.h"
 
-static void add_value(cJSON *object, const char *name, struct figure_value value)
+static void add_value_with_interval(cJSON *object, const char *name, struct figure_value value)
 {
     cJSON *item = cJSON_AddObjectToObject(object, name);
     tree_add_number(item, "value", value.value);
@@ -19,13 +19,13 @@ static cJSON *add_sample_summary(cJSON *object, const char *name,
 {
     cJSON *side = cJSON_AddObjectToObject(object, name);
     tree_add_count(side, "count", samples->count);
-    add_value(side, "mean", figure_mean(samples));
-    add_value(side, "p50", figure_quantile(samples, 50));
-    add_value(side, "p90", figure_quantile(samples, 90));
+    add_value_with_interval(side, "mean", figure_mean(samples));
+    add_value_with_interval(side, "p50", figure_quantile(samples, 50));
+    add_value_with_interval(side, "p90", figure_quantile(samples, 90));
     return side;
 }
 
-static const char *size_name(bool differs, bool large)
+static const char *difference_size_name(bool differs, bool large)
 {
     return !differs ? NULL : large ? "large" : "slight";
 }
@@ -35,7 +35,7 @@ static void add_difference(cJSON *object, const struct distance *distance)
     char statistic[24] = "mean";
     if (distance->percent)
         snprintf(statistic, sizeof statistic, "p%" PRIu64, distance->percent);
-    tree_add_text(object, "size", size_name(distance->differs, distance->large));
+    tree_add_text(object, "size", difference_size_name(distance->differs, distance->large));
     cJSON *difference = cJSON_AddObjectToObject(object, "difference");
     tree_add_text(difference, "statistic", statistic);
     tree_add_number(difference, "real", distance->real);
@@ -51,7 +51,7 @@ static void add_difference(cJSON *object, const struct distance *distance)
     tree_add_count(tail, "simulated", distance->tail.simulated);
 }
 
-static void add_numbers(cJSON *object, const char *name, const double *numbers, size_t count)
+static void add_number_array(cJSON *object, const char *name, const double *numbers, size_t count)
 {
     cJSON *list = cJSON_AddArrayToObject(object, name);
     for (size_t i = 0; i < count; i++)
@@ -73,13 +73,13 @@ static cJSON *figure_to_json(const struct live_study *study, size_t at)
     tree_add_number(object, "resolution_ms",
                     figure_at(at)->kind == FIGURE_COUNT ? NAN : study->distances[at].resolution);
     cJSON *side = add_sample_summary(object, "real", real);
-    add_numbers(side, "samples", real->items, real->count);
-    add_numbers(side, "late_ms", real->late_ms, real->count);
+    add_number_array(side, "samples", real->items, real->count);
+    add_number_array(side, "late_ms", real->late_ms, real->count);
     add_sample_summary(object, "simulated", &study->simulated[at]);
     return object;
 }
 
-static void add_runs(cJSON *object, const struct live_study *study)
+static void add_run_statistics(cJSON *object, const struct live_study *study)
 {
     cJSON *runs = cJSON_AddObjectToObject(object, "runs");
     tree_add_count(runs, "asked", study->runs);
@@ -116,12 +116,13 @@ void live_study_json(const struct live_study *study, FILE *out)
     tree_add_text(object, "differs_in",
                   study->agreement == AGREEMENT_DIFFERS ? figure_at(study->culprit)->name : NULL);
     tree_add_text(object, "phase", study->phase < FIGURES ? figure_at(study->phase)->name : NULL);
-    tree_add_text(object, "size", size_name(study->agreement == AGREEMENT_DIFFERS, !study->slight));
+    tree_add_text(object, "size",
+                  difference_size_name(study->agreement == AGREEMENT_DIFFERS, !study->slight));
     cJSON_AddBoolToObject(object, "outages_compared", study->unseen_stalls == 0);
     tree_add_live_changes(object, &study->plan.changes);
     tree_add_results(object, &study->results);
     tree_add_number(object, "slack_ms", study->slack_ms);
-    add_runs(object, study);
+    add_run_statistics(object, study);
     times_add_json(&study->times, object);
     cJSON *figures = cJSON_AddObjectToObject(object, "figures");
     for (size_t i = 0; i < FIGURES; i++)

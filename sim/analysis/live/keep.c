@@ -9,8 +9,8 @@
 
 enum { FAULTS_FILE, TRACE_FILE, FIRST_LOG };
 
-/* Declares the files of a run. A node name that had to be changed to be a file name gets the node's
- * id appended, so that two nodes cannot share a file. */
+/* Declares the output files of a run. If a node's name must be altered to form a file name, its id
+ * is appended, so that two nodes cannot share a file. */
 void keep_declare_files(struct out_folder *folder, const struct scenario *scenario)
 {
     out_folder_declare(folder, "faults.tsv");
@@ -43,7 +43,7 @@ bool keep_open(struct keep *keep, const char *folder, const struct scenario *sce
     return ok;
 }
 
-void keep_line(void *context, uint32_t id, const char *line)
+void keep_write_log_line(void *context, uint32_t id, const char *line)
 {
     const struct keep *keep = context;
     if (keep->logs[id].stream)
@@ -69,8 +69,8 @@ static void write_fault(FILE *out, const struct cluster_state *cluster, const st
     fputc('\n', out);
 }
 
-static void write_record(void *state, const struct cluster_state *cluster,
-                         const struct record *record)
+static void write_trace_event(void *state, const struct cluster_state *cluster,
+                              const struct record *record)
 {
     const uint8_t *logged =
         KINDS(RECORD_STARTED, RECORD_CRASHED, RECORD_TERM, RECORD_BECAME_FOLLOWER,
@@ -95,11 +95,11 @@ void keep_subscribe(struct keep *keep, const struct cluster_state *cluster)
     keep->narrates = cluster_knows(cluster, KNOWS_MESSAGES);
     if (keep->scenario)
         cluster_subscribe(cluster, record_all_kinds,
-                          (struct subscription){.observe = write_record, .state = keep});
+                          (struct subscription){.observe = write_trace_event, .state = keep});
 }
 
 /* Saves the file if `ok`, and discards it after an earlier failure. Returns the new `ok`. */
-static bool close_file(struct file_out *file, bool ok, struct error *error)
+static bool save_or_discard_file(struct file_out *file, bool ok, struct error *error)
 {
     ok = ok && (!file->stream || file_out_keep(file, error));
     file_out_drop(file);
@@ -108,9 +108,10 @@ static bool close_file(struct file_out *file, bool ok, struct error *error)
 
 bool keep_close(struct keep *keep, struct error *error)
 {
-    bool ok = close_file(&keep->trace, close_file(&keep->faults, true, error), error);
+    bool ok =
+        save_or_discard_file(&keep->trace, save_or_discard_file(&keep->faults, true, error), error);
     for (size_t id = 1; id < countof(keep->logs); id++)
-        ok = close_file(&keep->logs[id], ok, error);
+        ok = save_or_discard_file(&keep->logs[id], ok, error);
     if (keep->is_open)
         ok = out_folder_end(&keep->folder, ok, error);
     out_folder_close(&keep->folder);

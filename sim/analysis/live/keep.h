@@ -1,5 +1,5 @@
-/* Writes the files of `live --keep`: each node's log, the faults as they happened, and all
- * records. */
+/* Writes the files of `live --keep`: each node's log, the faults as they happened, and all trace
+ * events. */
 #ifndef SIM_ANALYSIS_LIVE_KEEP_H
 #define SIM_ANALYSIS_LIVE_KEEP_H
 
@@ -14,7 +14,7 @@ struct keep {
     struct out_folder folder;
     struct file_out logs[LAB_HOSTS_MAX + 1], faults, trace;
     bool is_open;
-    bool narrates; /* the nodes print no log, so their records are written as sentences */
+    bool narrates; /* the nodes print no log, so their trace events are written as sentences */
 };
 
 void keep_declare_files(struct out_folder *folder, const struct scenario *scenario);
@@ -23,7 +23,7 @@ bool keep_open(struct keep *keep, const char *folder, const struct scenario *sce
                struct error *error);
 void keep_subscribe(struct keep *keep, const struct cluster_state *cluster);
 /* Appends a line to the log of node `id`. This is the callback for live_plan.line. */
-void keep_line(void *keep, uint32_t id, const char *line);
+void keep_write_log_line(void *keep, uint32_t id, const char *line);
 /* Closes the files and moves them from the staging folder to their final place. */
 bool keep_close(struct keep *keep, struct error *error);
 

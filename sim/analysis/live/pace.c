@@ -22,7 +22,7 @@ bool live_pace_admits(const struct live_pace *pace, uint32_t running, struct sys
 
 void live_pace_update(struct live_pace *pace, uint64_t number, uint32_t running, bool disturbed)
 {
-    if (number < pace->lowered_at) /* the run began under a higher limit */
+    if (number < pace->lowered_at) /* ignore runs that began before the limit was last lowered */
         return;
     if (disturbed) {
         pace->limit = (running + 1) / 2;

@@ -1,6 +1,6 @@
-/* Decides how many real clusters run at once. Idle clusters need little CPU, so idle time alone
- * would admit too many. The limit therefore also adapts to how runs end, like TCP's congestion
- * window. */
+/* Decides how many real clusters run at once. A cluster needs little CPU until a fault, so going by
+ * idle CPU time alone would start too many. The limit therefore adapts like TCP's congestion
+ * window: it grows after an undisturbed run, and halves after a disturbed one. */
 #ifndef SIM_ANALYSIS_LIVE_PACE_H
 #define SIM_ANALYSIS_LIVE_PACE_H
 

@@ -8,7 +8,7 @@
 #include "sim/show/terminal/page.h"
 #include "sim/show/times.h"
 
-static struct short_text number_text(const struct figure *figure, double number)
+static struct short_text format_metric_value(const struct figure *figure, double number)
 {
     if (isinf(number))
         return (struct short_text){"unfinished"};
@@ -39,20 +39,20 @@ static void add_relative_difference(const struct distance *distance, struct text
         text_add(text, " (%s %% %s)", number.text, share < 0 ? "less" : "more");
 }
 
-static void add_statistic(const struct figure *figure, const struct distance *distance,
-                          struct text *text)
+static void describe_differing_statistic(const struct figure *figure,
+                                         const struct distance *distance, struct text *text)
 {
     if (distance->percent == 0 || distance->percent == 50)
         text_add(text, distance->percent ? "the median" : "the mean");
     else
         text_add(text, "the p%" PRIu64, distance->percent);
     text_add(text, " is %s in real runs, against %s in the simulation",
-             number_text(figure, distance->real).text,
-             number_text(figure, distance->simulated).text);
+             format_metric_value(figure, distance->real).text,
+             format_metric_value(figure, distance->simulated).text);
     add_relative_difference(distance, text);
 }
 
-static void add_tail(const struct live_study *study, size_t at, struct text *text)
+static void describe_tail_difference(const struct live_study *study, size_t at, struct text *text)
 {
     const struct figure *figure = figure_at(at);
     const struct distance *distance = &study->distances[at];
@@ -62,21 +62,21 @@ static void add_tail(const struct live_study *study, size_t at, struct text *tex
         text_add(text, "did not end");
     else
         text_add(text, "%s %s or more", distance->tail.real == 1 ? "is" : "are",
-                 number_text(figure, distance->tail.from).text);
+                 format_metric_value(figure, distance->tail.from).text);
     text_add(text, ", compared with %s of %s simulated samples",
              short_count(distance->tail.simulated).text,
              short_count(study->simulated[at].count).text);
 }
 
-static void add_difference(const struct live_study *study, struct text *text)
+static void describe_main_difference(const struct live_study *study, struct text *text)
 {
     const struct figure *figure = figure_at(study->culprit);
     const struct distance *distance = &study->distances[study->culprit];
     text_add(text, "in %s: ", figure->words);
     if (distance->tail.found && (!distance->shifted || fabs(distance->share) < SLIGHT_SHARE))
-        add_tail(study, study->culprit, text);
+        describe_tail_difference(study, study->culprit, text);
     else
-        add_statistic(figure, distance, text);
+        describe_differing_statistic(figure, distance, text);
     if (study->slight)
         text_add(text, "; no figure differs by %.0f %% or more", 100 * SLIGHT_SHARE);
     if (study->phase < FIGURES)
@@ -110,7 +110,7 @@ static void add_detectable_difference(const struct live_study *study, struct tex
             continue;
         text_add(text, "%s %s in %s",
                  any ? " or" : "these runs could have detected a difference of",
-                 number_text(figure, resolution).text, figure->words);
+                 format_metric_value(figure, resolution).text, figure->words);
         any = true;
     }
     if (!any)
@@ -137,7 +137,7 @@ void live_study_reason(const struct live_study *study, struct text *text)
         sweep_harms_text(&study->all, text);
         break;
     case AGREEMENT_DIFFERS:
-        add_difference(study, text);
+        describe_main_difference(study, text);
         break;
     case AGREEMENT_TOO_FEW:
         text_add(text,
@@ -156,23 +156,27 @@ void live_study_reason(const struct live_study *study, struct text *text)
 
 /* ---- the table ---- */
 
-static void add_row(const struct live_study *study, size_t at, struct doc *doc)
+static void add_metric_row(const struct live_study *study, size_t at, struct doc *doc)
 {
     const struct figure *figure = figure_at(at);
     const struct distance *distance = &study->distances[at];
     text_add(doc_row(doc, ""), "%s%s", figure->kind == FIGURE_PHASE ? "  " : "", figure->words);
     doc_cell(doc, short_count(study->real[at].count).text);
-    doc_cell(doc, number_text(figure, quantile_or_mean(figure, &study->real[at], 50).value).text);
+    doc_cell(
+        doc,
+        format_metric_value(figure, quantile_or_mean(figure, &study->real[at], 50).value).text);
     doc_cell(doc,
-             number_text(figure, quantile_or_mean(figure, &study->simulated[at], 50).value).text);
+             format_metric_value(figure, quantile_or_mean(figure, &study->simulated[at], 50).value)
+                 .text);
     if (!figure->criterion)
         return;
-    doc_cell(doc, figure->kind == FIGURE_COUNT ? "" : number_text(figure, distance->noise).text);
+    doc_cell(doc,
+             figure->kind == FIGURE_COUNT ? "" : format_metric_value(figure, distance->noise).text);
     doc_cell(doc, live_study_figure_verdict(study, at));
     doc_paint(doc, distance->differs ? PAINT_BAD : distance->noisy ? PAINT_WARN : PAINT_NONE);
 }
 
-static void add_table(const struct live_study *study, struct doc *doc)
+static void add_comparison_table(const struct live_study *study, struct doc *doc)
 {
     static const struct doc_column columns[] = {
         {"", .at = 0},
@@ -192,7 +196,7 @@ static void add_table(const struct live_study *study, struct doc *doc)
         whole_differs = phase ? whole_differs : study->distances[i].differs;
         if (phase ? whole_differs && live_study_has_figure(study, i)
                   : live_study_judges_figure(study, i))
-            add_row(study, i, doc);
+            add_metric_row(study, i, doc);
     }
     text_add(doc_paragraph(doc, "", 0),
              "Times are medians, and counts are means. The cold start is not compared.");
@@ -227,8 +231,8 @@ static void add_run_summary(const struct live_study *study, struct text *text)
     live_changes_words(&study->plan.changes, text);
 }
 
-/* Prints the verdict and any harms, because real and simulated clusters can agree and both be
- * broken. */
+/* Prints the verdict. Also prints any harm seen in the real runs, because the real and the
+ * simulated cluster can agree and both be broken. */
 static void add_verdict(const struct live_study *study, struct doc *doc)
 {
     enum light light = sweep_light(&study->all, agreement_status(study->agreement));
@@ -269,7 +273,7 @@ void live_study_page(const struct live_study *study, struct doc *doc)
     add_verdict(study, doc);
     objectives_write(&study->all.objectives, NULL, doc);
     notes_print(study->scenario, NULL, doc);
-    add_table(study, doc);
+    add_comparison_table(study, doc);
     add_run_summary(study, doc_paragraph(doc, "", 0));
     times_print(&study->times, doc);
 }

@@ -1,4 +1,4 @@
-/* Presents a judged study as a text page, as JSON and as a chart. */
+/* Presents the comparison of real and simulated runs as text, as JSON and as a chart. */
 #ifndef SIM_ANALYSIS_LIVE_PAGE_H
 #define SIM_ANALYSIS_LIVE_PAGE_H
 
@@ -7,11 +7,11 @@
 #include "sim/show/gnuplot/draw.h"
 
 void live_study_page(const struct live_study *study, struct doc *doc);
-/* Appends the reason for the verdict, such as the figure that differs and by how much. */
+/* Appends the reason for the verdict, such as which metric differs and by how much. */
 void live_study_reason(const struct live_study *study, struct text *text);
 /* Prints the study as JSON with the schema raftsim-live/1. */
 void live_study_json(const struct live_study *study, FILE *out);
-/* Returns the index of the figure that the chart shows, or FIGURES if there is nothing to draw. */
+/* Returns the index of the metric that the chart shows, or FIGURES if there is nothing to draw. */
 size_t live_study_chart_figure(const struct live_study *study);
 /* Draws the chart into `folder`. This is a callback for drawing_wanted.of_folder. */
 enum drawn live_study_draw(const void *study, const char *folder, const char *name,

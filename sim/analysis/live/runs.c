@@ -20,22 +20,23 @@
 #include "sim/base/system.h"
 #include "sim/base/terminal.h"
 
-/* The load is measured for this long before a further run begins. */
+/* The machine's load is measured for this long before another run may start. */
 #define LOAD_INTERVAL_NS (400 * NS_PER_MS)
 /* The runs of a batch begin this far apart, so that their faults do not coincide. */
 #define STAGGER_NS NS_PER_S
-/* A batch accepts no more clusters after this time, or the servers' periodic tasks would become
- * due. */
+/* No more clusters are added to a batch after this time. Otherwise the waiting servers would begin
+ * their periodic tasks. */
 #define GATHER_NS (120 * NS_PER_S)
 
-/* The result that a child sends to the parent. One byte precedes it, to announce that the cluster
- * is warm. It is followed by a text, the run's row for the sweep, and its samples. */
+/* The header of the result that a child process sends to the parent. Before it, the child sends one
+ * byte to announce that its cluster has started up. After it come a message, the run's packed
+ * metrics, and its samples. */
 struct run_summary {
     enum live_end end;
     enum verdict verdict;
     struct lateness lateness;
     bool spoiled;
-    bool has_incident; /* a process refused a request of the operator, or exited by itself */
+    bool has_incident; /* a server refused an operator's request, or exited by itself */
     struct process_times times;
     uint32_t unchecked_harms;
     size_t text_size; /* the text is an error message, or the rule that was broken */
@@ -102,9 +103,9 @@ struct start_gate {
     bool announced;
 };
 
-/* Notifies the parent, once, that the cluster is warm. Returns true when the parent has
- * answered. */
-static bool may_begin(void *context)
+/* Returns true once the parent allows this run to begin. The first call tells the parent that the
+ * cluster has started up. */
+static bool poll_start_permission(void *context)
 {
     struct start_gate *gate = context;
     char byte = 0;
@@ -126,7 +127,7 @@ static _Noreturn void run_child(const struct live_study *study, uint64_t seed, u
     struct live_trial trial = {
         .plan = study->plan, .scenario = study->scenario, .seed = seed, .folder = folder.data};
     struct start_gate gate = {.socket = out};
-    trial.plan.may_begin = study->plan.server->system->starts_slowly ? may_begin : NULL;
+    trial.plan.may_begin = study->plan.server->system->starts_slowly ? poll_start_permission : NULL;
     trial.plan.gate = &gate;
     enum live_end end = live_trial_run(&trial);
     if (!gate.announced)
@@ -143,7 +144,7 @@ static _Noreturn void run_child(const struct live_study *study, uint64_t seed, u
 
 /* ---- in the parent ---- */
 
-static void stop_all(struct pool *pool, enum live_end end)
+static void stop_all_runs(struct pool *pool, enum live_end end)
 {
     if (pool->end != LIVE_RAN)
         return;
@@ -152,7 +153,7 @@ static void stop_all(struct pool *pool, enum live_end end)
         kill(pool->children[i].pid, SIGTERM);
 }
 
-static void begin_run(struct pool *pool)
+static void fork_next_run(struct pool *pool)
 {
     struct live_study *study = pool->study;
     uint64_t seed = pool->seeds[pool->pace.begun];
@@ -164,7 +165,7 @@ static void begin_run(struct pool *pool)
     if (pid < 0) {
         text_add(&study->trouble, "cannot start another run: %s; try a lower --jobs\n",
                  strerror(errno));
-        stop_all(pool, LIVE_FAILED);
+        stop_all_runs(pool, LIVE_FAILED);
         close(ends[0]);
     } else {
         pool->children[pool->count++] = (struct child){
@@ -185,8 +186,9 @@ static bool can_start_run(struct pool *pool)
     return pool->count == 0 || live_pace_admits(&pool->pace, pool->count, before, pool->load);
 }
 
-/* Starts or releases the next run of a batch. All clusters of a batch start up before any of them
- * is measured. */
+/* For servers that start slowly, runs are grouped into batches. This starts the batch's next
+ * cluster, or lets a waiting cluster begin its scenario. No scenario begins until all clusters of
+ * the batch have started up. */
 static void advance_batch(struct pool *pool)
 {
     struct child *next = NULL;
@@ -201,9 +203,9 @@ static void advance_batch(struct pool *pool)
         return;
     if (wall_ns() < pool->gathers_until_ns && pool->pace.begun < pool->seed_count &&
         can_start_run(pool)) {
-        begin_run(pool);
+        fork_next_run(pool);
     } else if (cold > 0) {
-        pool->released_ns = wall_ns(); /* the load is measured again once all are warm */
+        pool->released_ns = wall_ns(); /* wait until all clusters have started up */
     } else if (next && wall_ns() >= pool->released_ns + STAGGER_NS) {
         send(next->socket, "", 1, MSG_NOSIGNAL);
         next->released = true;
@@ -212,13 +214,14 @@ static void advance_batch(struct pool *pool)
     }
 }
 
-/* Returns true if the noise in this run was large enough to matter to a client. This only lowers
- * the number of concurrent runs: a client's wait is also a result, so it must never decide whether
- * the run counts. */
+/* Returns true if the machine delayed this run enough for a client to notice. The result only
+ * lowers the number of concurrent runs. It must never exclude a run, because client waits are among
+ * the results being measured. */
 static bool was_disturbed(const struct live_study *study, const struct run_summary *outcome,
                           size_t calm_before)
 {
-    /* A JVM answers its first requests slowly in a batch of any size. */
+    /* Ignore client waits here: a JVM answers its first requests slowly, however few runs are
+     * concurrent. */
     if (study->plan.server->system->starts_slowly)
         return outcome->spoiled;
     size_t calm = figure_named("calm_wait_ms");
@@ -270,7 +273,7 @@ static void handle_child_exit(struct pool *pool, const struct child *child, int 
     if (status != 0) {
         if (pool->end == LIVE_RAN && !interrupt_signal())
             text_add(&study->trouble, "raftsim crashed on seed %" PRIu64 "\n", child->seed);
-        stop_all(pool, interrupt_signal() ? LIVE_INTERRUPTED : LIVE_CRASHED);
+        stop_all_runs(pool, interrupt_signal() ? LIVE_INTERRUPTED : LIVE_CRASHED);
         return;
     }
     memcpy(&outcome, child->sent.data, sizeof outcome);
@@ -284,10 +287,10 @@ static void handle_child_exit(struct pool *pool, const struct child *child, int 
     if (outcome.end == LIVE_RAN)
         add_finished_run(pool, child, &outcome);
     else
-        stop_all(pool, outcome.end);
+        stop_all_runs(pool, outcome.end);
 }
 
-static void read_child(struct pool *pool, uint32_t at)
+static void read_from_child(struct pool *pool, uint32_t at)
 {
     unsigned char bytes[4096];
     struct child child = pool->children[at];
@@ -314,7 +317,7 @@ static void wait_for_children(struct pool *pool)
         return;
     for (uint32_t i = pool->count; i-- > 0;)
         if (pool->polled[i].revents)
-            read_child(pool, i);
+            read_from_child(pool, i);
 }
 
 enum live_end live_study_run_real(struct live_study *study)
@@ -337,11 +340,11 @@ enum live_end live_study_run_real(struct live_study *study)
     pool.results.of_servers = !server_reports_steps(study->plan.server);
     while (pool.count > 0 || (pool.end == LIVE_RAN && pool.pace.begun < pool.seed_count)) {
         if (interrupt_signal())
-            stop_all(&pool, LIVE_INTERRUPTED);
+            stop_all_runs(&pool, LIVE_INTERRUPTED);
         if (pool.end == LIVE_RAN && study->plan.server->system->starts_slowly)
             advance_batch(&pool);
         else if (pool.end == LIVE_RAN && pool.pace.begun < pool.seed_count && can_start_run(&pool))
-            begin_run(&pool);
+            fork_next_run(&pool);
         progress_show(&progress, study->done, pool.seed_count);
         wait_for_children(&pool);
     }

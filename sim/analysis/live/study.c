@@ -8,10 +8,11 @@
 #include "sim/base/interrupt.h"
 
 enum { SIMULATED_RUNS_MIN = 1000 };
-/* Real processes need time for a step, which the simulation leaves out. A fiftieth of the election
- * timeout covers that, and is too small to matter in practice. */
+/* Times count as equal if they differ by less than 1/50 of the election timeout. That covers real
+ * processing time, which the simulation omits, and is too small to matter in practice. */
 enum { SLACK_DIVISOR = 50 };
-/* If a smaller fraction of the runs has unseen stalls, the tests could not detect their effect. */
+/* Stalls that the real server would not log are ignored if they occur in less than this fraction of
+ * simulated runs: the statistical tests could not detect their effect. */
 #define UNSEEN_STALLS_MIN 0.02
 
 #define X(id, name, headline, status) {name, headline, status},
@@ -36,7 +37,8 @@ int agreement_status(enum agreement agreement)
     return agreements[agreement].status;
 }
 
-static void simulate(void *context, struct run **worlds, uint64_t job, struct bytes *result)
+static void simulate_one_seed(void *context, struct run **worlds, uint64_t job,
+                              struct bytes *result)
 {
     const struct live_study *study = context;
     run_execute(worlds[0], study->scenario, study->first_seed + job,
@@ -59,7 +61,7 @@ enum live_end live_study_run(struct live_study *study)
     batch_run_in_order(&(struct job_batch){.what = "simulated runs",
                                            .count = max_u64(SIMULATED_RUNS_MIN, 4 * study->runs),
                                            .context = study,
-                                           .work = simulate,
+                                           .work = simulate_one_seed,
                                            .take = add_simulated_run});
     figure_samples_sort(&study->simulated[figure_named("calm_wait_ms")]);
     return live_study_run_real(study);
@@ -98,9 +100,9 @@ const char *live_study_figure_verdict(const struct live_study *study, size_t at)
 }
 
 /* Returns how much longer real clients wait than simulated ones before the first fault. This
- * reveals delays of a server that raftsim's own measurement of lateness misses. The time before the
- * first fault is short, so all runs are pooled and a high quantile is used. */
-static double calm_noise_ms(const struct live_study *study)
+ * reveals server delays that raftsim's measurement of scheduling delays misses. The time before the
+ * first fault is short, so all runs are pooled and a high percentile is used. */
+static double extra_wait_without_faults_ms(const struct live_study *study)
 {
     size_t at = figure_named("calm_wait_ms");
     if (!live_study_has_figure(study, at))
@@ -109,7 +111,7 @@ static double calm_noise_ms(const struct live_study *study)
                        figure_quantile(&study->simulated[at], CALM_PERCENT).value);
 }
 
-static double unseen_stalls(const struct live_study *study)
+static double share_of_unlogged_stalls(const struct live_study *study)
 {
     const struct figure_samples *runs = &study->simulated[figure_named("unseen_stalls")];
     double share =
@@ -117,7 +119,8 @@ static double unseen_stalls(const struct live_study *study)
     return share >= UNSEEN_STALLS_MIN ? share : 0;
 }
 
-/* Returns the differing phase whose mean is farthest off, or FIGURES if no phase differs. */
+/* Returns the phase of a failover whose real and simulated means are farthest apart, among the
+ * phases that differ. Returns FIGURES if no phase differs. */
 static size_t most_different_phase(const struct live_study *study, size_t whole)
 {
     size_t culprit = FIGURES;
@@ -134,7 +137,7 @@ static size_t most_different_phase(const struct live_study *study, size_t whole)
     return culprit;
 }
 
-static double slack_ms(const struct scenario *scenario)
+static double processing_allowance_ms(const struct scenario *scenario)
 {
     uint64_t timeout_ns = NS_MAX;
     for (uint32_t id = 1; id <= scenario->node_count; id++) {
@@ -144,7 +147,7 @@ static double slack_ms(const struct scenario *scenario)
     return (double)timeout_ns / SLACK_DIVISOR / (double)NS_PER_MS;
 }
 
-static size_t count_finished(const struct figure_samples *samples)
+static size_t count_finite_samples(const struct figure_samples *samples)
 {
     size_t count = 0;
     while (count < samples->count && isfinite(samples->items[count]))
@@ -157,14 +160,14 @@ uint64_t live_study_sample_count(const struct live_study *study)
     uint64_t fewest = UINT64_MAX;
     for (size_t i = 0; i < FIGURES; i++)
         if (figure_at(i)->kind == FIGURE_WHOLE && live_study_judges_figure(study, i))
-            fewest = min_u64(fewest, count_finished(&study->real[i]));
+            fewest = min_u64(fewest, count_finite_samples(&study->real[i]));
     return fewest == UINT64_MAX ? study->done - study->spoiled : fewest;
 }
 
-/* Returns the extra slack for a server that logs no commits. There, each outage seems to end late:
- * raftsim's probe write must reach the new leader, be committed after its first entry, and be
- * answered. */
-static double probe_slack_ms(const struct live_study *study, size_t at)
+/* Returns the extra tolerance for a server that logs no commits. raftsim then detects the end of an
+ * outage by a probe write, so the outage seems longer: the write must reach the new leader, be
+ * committed after the leader's first entry, and be answered. */
+static double probe_write_allowance_ms(const struct live_study *study, size_t at)
 {
     const struct scenario *scenario = study->scenario;
     if (study->plan.server->system->shows_commits || figure_at(at)->probed == PROBED_NEVER)
@@ -184,8 +187,8 @@ static double simulated_median(const struct live_study *study, size_t at)
     return isfinite(median) ? median : 0;
 }
 
-/* Returns the tolerance of a figure. A difference matters if it would fail a baseline check, and
- * the method of measuring cannot explain it. */
+/* Returns how far a metric's real and simulated values may differ. A difference matters only if it
+ * would fail a baseline check and is larger than the measurement error. */
 static struct figure_tolerance tolerance_of(const struct live_study *study, size_t at)
 {
     const struct figure *figure = figure_at(at);
@@ -199,13 +202,13 @@ static struct figure_tolerance tolerance_of(const struct live_study *study, size
             ? criterion_least_ms(figure->criterion, simulated_median(study, at), BASELINE_TOLERANCE)
             : 0;
     return (struct figure_tolerance){
-        .slack = fmax(least_ms, study->slack_ms + probe_slack_ms(study, at)),
+        .slack = fmax(least_ms, study->slack_ms + probe_write_allowance_ms(study, at)),
         .whole = whole < at ? simulated_median(study, whole) : 0,
         .calm_noise_ms = study->calm_noise_ms};
 }
 
-/* Returns the judged figure that disagrees most, or FIGURES if all agree. A tie goes to a failover
- * figure, because its phases can explain the difference. */
+/* Returns the metric that disagrees most among those that decide the verdict, or FIGURES if all
+ * agree. A tie goes to a failover time, because its phases can explain the difference. */
 static size_t most_different_figure(const struct live_study *study)
 {
     size_t culprit = FIGURES;
@@ -246,9 +249,9 @@ void live_study_judge(struct live_study *study)
         figure_samples_sort(&study->real[i]);
         figure_samples_sort(&study->simulated[i]);
     }
-    study->slack_ms = slack_ms(study->scenario);
-    study->unseen_stalls = unseen_stalls(study);
-    study->calm_noise_ms = calm_noise_ms(study);
+    study->slack_ms = processing_allowance_ms(study->scenario);
+    study->unseen_stalls = share_of_unlogged_stalls(study);
+    study->calm_noise_ms = extra_wait_without_faults_ms(study);
     for (size_t i = 0; i < FIGURES; i++)
         study->distances[i] =
             live_study_has_figure(study, i)

@@ -7,7 +7,8 @@
 #include "sim/analysis/live/trial.h"
 #include "sim/analysis/sweep/sweep.h"
 
-/* The verdicts of a study, as X(id, name, headline, exit status). The first that applies wins. */
+/* The verdicts of comparing real with simulated runs, as X(id, name, headline, exit status). The
+ * first that applies wins. */
 #define AGREEMENTS(X)                                                                              \
     X(UNSAFE, "safety", "SAFETY BROKEN", 3)                                                        \
     X(LATE, "machine late", "MACHINE TOO LATE", 6)                                                 \
@@ -22,9 +23,10 @@
 enum agreement { AGREEMENTS(X) };
 #undef X
 
-/* With fewer samples the test would miss curves that are a third apart. */
+/* A verdict needs this many real samples. With fewer, the test would miss cumulative distributions
+ * that differ by a third. */
 enum { SAMPLES_ENOUGH = 20 };
-/* The quantile at which the waits without faults are compared. */
+/* The percentile at which real and simulated client waits are compared before any fault. */
 enum { CALM_PERCENT = 90 };
 
 struct live_study {
@@ -40,51 +42,52 @@ struct live_study {
     struct columns columns;
     struct sweep all;         /* the harms of all real runs, including spoiled ones */
     struct results results;   /* the results of the unspoiled runs */
-    uint32_t unchecked_harms; /* the harms that cannot be detected on these processes */
+    uint32_t unchecked_harms; /* a bit set of the harms that these servers cannot reveal */
     uint32_t most_at_once;
     double steal_share; /* the fraction of CPU time that the hypervisor took during real runs */
     /* The number of runs in which a process refused a request or exited by itself, and the lowest
      * seed among them. */
     uint64_t incidents, incident_seed;
-    struct lateness lateness; /* the worst among unspoiled runs, or among all if all are spoiled */
-    struct text unsafe;       /* "seed 7: RULE: DETAIL" for the first run that broke a rule */
-    struct text trouble;      /* the error message if the runs did not end with LIVE_RAN */
+    /* The worst scheduling delays; spoiled runs count only if all are spoiled. */
+    struct lateness lateness;
+    struct text unsafe;         /* "seed 7: RULE: DETAIL" for the first run that broke a rule */
+    struct text trouble;        /* the error message if the runs did not end with LIVE_RAN */
     struct process_times times; /* measured in the unspoiled runs */
     uint64_t simulated_runs;
     struct figure_samples real[FIGURES], simulated[FIGURES];
     /* live_study_judge sets the remaining fields. */
     struct distance distances[FIGURES];
-    double slack_ms;      /* allows for the time of real steps: closer times count as equal */
-    double calm_noise_ms; /* the extra wait of real over simulated clients, without faults */
-    /* The fraction of simulated runs with a stall that this server would not show. It is 0 unless
-     * the fraction is so large that outages cannot be compared. */
+    double slack_ms;      /* times that differ by less count as equal */
+    double calm_noise_ms; /* how much longer real clients wait, without faults */
+    /* The fraction of simulated runs in which an outage begins with a stalled leader that the real
+     * server would not log. It is set to 0 if it is too small to prevent comparing outages. */
     double unseen_stalls;
     enum agreement agreement;
     bool slight;    /* with DIFFERS: no difference is large, and there are enough samples */
-    size_t culprit; /* with DIFFERS or NOISY: the figure behind the verdict */
+    size_t culprit; /* with DIFFERS or NOISY: the metric behind the verdict */
     size_t phase;   /* with DIFFERS: the phase that explains the difference, or FIGURES */
 };
 
-/* Returns how many spoiled runs may be repeated. */
+/* Returns how many runs may be repeated because the machine's scheduling delays spoiled them. */
 static inline uint64_t live_study_max_repeats(const struct live_study *study)
 {
     return study->runs / 2;
 }
 
-/* Runs the simulation first, so that it disturbs no real run. After LIVE_INTERRUPTED the runs so
- * far can be judged. */
+/* Executes all simulated runs, then the real ones, so that the simulation's CPU load disturbs no
+ * real run. After LIVE_INTERRUPTED, the finished runs can still be judged. */
 enum live_end live_study_run(struct live_study *study);
 void live_study_judge(struct live_study *study);
-/* Returns true if the figure has comparable samples on both sides, and they are not all 0.
- * A count with its own `pack` function is included even then. */
+/* Returns true if the metric has comparable real and simulated samples. A metric whose samples are
+ * all 0 is excluded, unless it is a count with its own `pack` function. */
 bool live_study_has_figure(const struct live_study *study, size_t figure);
-/* Returns true if live_study_has_figure does, and the figure also counts for the verdict. */
+/* Returns true if the metric has comparable samples and counts towards the verdict. */
 bool live_study_judges_figure(const struct live_study *study, size_t figure);
 /* Returns "agrees", "differs", "cannot tell" or "too few". */
 const char *live_study_figure_verdict(const struct live_study *study, size_t figure);
-/* Returns the number of real samples behind the verdict: the failovers of the rarer kind (Raft or
- * partition), or the runs if there was no failover. Many clients do not make up for few
- * failovers. */
+/* Returns the number of real samples behind the verdict. That is the number of Raft failovers or of
+ * partition failovers, whichever is lower, or the number of runs if there was no failover. Client
+ * samples do not count. */
 uint64_t live_study_sample_count(const struct live_study *study);
 void live_study_close(struct live_study *study);
 

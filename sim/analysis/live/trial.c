@@ -10,9 +10,9 @@ static void subscribe_observers(void *context, const struct cluster_state *clust
     keep_subscribe(&trial->keep, cluster);
 }
 
-static enum live_end execute(struct live_trial *trial)
+static enum live_end run_on_real_processes(struct live_trial *trial)
 {
-    trial->plan.line = keep_line;
+    trial->plan.line = keep_write_log_line;
     trial->plan.context = &trial->keep;
     trial->live = live_new(&trial->plan);
     struct driver driver = live_driver(trial->live);
@@ -34,7 +34,7 @@ enum live_end live_trial_run(struct live_trial *trial)
     trial->strip = strip_new();
     trial->evidence = evidence_new();
     bool opened = !trial->folder || keep_open(&trial->keep, trial->folder, trial->scenario, &error);
-    enum live_end end = opened ? execute(trial) : LIVE_NOT_KEPT;
+    enum live_end end = opened ? run_on_real_processes(trial) : LIVE_NOT_KEPT;
     if (keep_close(&trial->keep, opened ? &error : &later) && opened)
         return end;
     text_add(&trial->trouble, "%s\n", error.text);

@@ -1,4 +1,4 @@
-/* Runs a scenario once on real processes, with all its observers. */
+/* Runs a scenario once on real server processes, and collects the results. */
 #ifndef SIM_ANALYSIS_LIVE_TRIAL_H
 #define SIM_ANALYSIS_LIVE_TRIAL_H
 
@@ -26,8 +26,8 @@ struct live_trial {
     struct keep keep;
 };
 
-/* Runs the trial. Call it only once per process, because it moves the process into new
- * namespaces. */
+/* Runs the scenario once on real processes. Call it only once per process, because it moves the
+ * process into new Linux namespaces. */
 enum live_end live_trial_run(struct live_trial *trial);
 void live_trial_close(struct live_trial *trial);
 
