@@ -1,28 +1,29 @@
-/* Tests the lanes of a run's picture in a browser. tests/pages/run runs it. */
+/* Tests the timeline that `raftsim plot` draws, in a browser. tests/pages/run runs this file. */
 import assert from 'node:assert/strict';
 import {execFileSync} from 'node:child_process';
 import {readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {test} from 'node:test';
 import {pathToFileURL} from 'node:url';
-import {RAFTSIM, draw, drawn, folder, open, saying, text} from './pictures.js';
+import {RAFTSIM, plot, drawnTexts, folder, open, findLabels, text} from './pictures.js';
 
 async function clickLabel(page, words) {
-  const [{x, y}] = await saying(page, words);
+  const [{x, y}] = await findLabels(page, words);
   await page.locator('#picture').click({position: {x, y: y - 4}});
 }
 
 test('the picture opens on the longest outage, and says why two candidates tie', async () => {
-  const page = await open(draw('scenarios/split-vote.json'));
+  const page = await open(plot('scenarios/split-vote.json'));
   assert.equal(await text(page, '#which'), 'outage 1 of 1');
-  assert.equal((await drawn(page)).filter(({words}) => /(gets 2, needs|2 of) 3.*\(split vote\)$/.test(words)).length, 2);
+  assert.equal((await drawnTexts(page))
+    .filter(({words}) => /(gets 2, needs|2 of) 3.*\(split vote\)$/.test(words)).length, 2);
   for (const candidate of ['n2', 'n3'])
-    assert.ok((await drawn(page)).some(({words}) => words === `votes for ${candidate}` || words === `\u2713 ${candidate}`));
+    assert.ok((await drawnTexts(page)).some(({words}) => words === `votes for ${candidate}` || words === `\u2713 ${candidate}`));
   assert.deepEqual(page.wrong, []);
 });
 
 test('a click tells what led to a message, and the address leads there again', async () => {
-  const url = draw('scenarios/cloudflare-2020.json'), page = await open(url);
+  const url = plot('scenarios/cloudflare-2020.json'), page = await open(url);
   await clickLabel(page, 'no: your log lacks entries');
   assert.match(await text(page, '#why'), /refuses to vote for/);
   const why = await text(page, '#why'), again = await open(url + await page.evaluate(() => location.hash));
@@ -31,7 +32,7 @@ test('a click tells what led to a message, and the address leads there again', a
 });
 
 test('with partitions it opens on the worst outage of one', async () => {
-  const page = await open(draw('scenarios/kraft-broker-crash.json')), words = (await drawn(page)).map(item => item.words);
+  const page = await open(plot('scenarios/kraft-broker-crash.json')), words = (await drawnTexts(page)).map(item => item.words);
   assert.ok(words.some(item => /orders\/1, orders\/4: their leader's broker crashed/.test(item)), words);
   assert.equal(await text(page, '#which'), 'partition outage 1 of 1');
   assert.equal(words.filter(item => /^no leader for 8/.test(item)).length, 2);
@@ -42,8 +43,8 @@ test('with partitions it opens on the worst outage of one', async () => {
 
 test('no arrow runs through a label where votes split', async () => {
   for (const [nodes, seed, width] of [[5, 1, 1300], [5, 1, 390], [5, 2, 1100], [9, 3, 1300], [9, 4, 390]]) {
-    const url = draw('scenarios/split-vote.json', '--seed', seed, '--set', `cluster.nodes=${nodes}`);
-    const page = await open(url, {viewport: {width, height: 900}}), labels = await drawn(page);
+    const url = plot('scenarios/split-vote.json', '--seed', seed, '--set', `cluster.nodes=${nodes}`);
+    const page = await open(url, {viewport: {width, height: 900}}), labels = await drawnTexts(page);
     const arrows = await page.evaluate(() => globalThis.arrows), edge = Math.max(...labels.filter(({x}) => x === 2).map(label => label.left + label.width));
     assert.ok(arrows.length > 10 && labels.length > 20);
     for (const [x1, y1, x2, y2] of arrows)
@@ -59,8 +60,8 @@ test('no arrow runs through a label where votes split', async () => {
 test('a Kafka run opens on the stall of its producers, with the partitions in view', async () => {
   const file = join(folder, 'zone.json');
   writeFileSync(file, execFileSync(RAFTSIM, ['new', '--preset', 'kraft', '--brokers', '6', '--zones', '3']));
-  const page = await open(draw(file, '--set', 'duration=60s', '--set', 'timeline=[{"at": "12s", "do": "crash", "node": "zone:a", "power": true}]'));
-  const words = await drawn(page), {y} = await page.locator('#picture').boundingBox();
+  const page = await open(plot(file, '--set', 'duration=60s', '--set', 'timeline=[{"at": "12s", "do": "crash", "node": "zone:a", "power": true}]'));
+  const words = await drawnTexts(page), {y} = await page.locator('#picture').boundingBox();
   assert.match(await text(page, '#which'), /^producers' stall 1 of/);
   assert.ok(words.some(item => /^producers wait (up to )?30(\.\d)? s/.test(item.words)));
   const rows = words.filter(item => item.x === 2 && /\/\d+$/.test(item.words));
@@ -70,12 +71,12 @@ test('a Kafka run opens on the stall of its producers, with the partitions in vi
 const laptops = [{width: 1366, height: 768}, {width: 1200, height: 800}];
 
 test("on a laptop the first screen has Kafka's controllers and their election", async () => {
-  const url = draw('scenarios/kraft-zone-lost.json', '--set', 'topics[0].partitions=8', '--set', 'expect={}');
+  const url = plot('scenarios/kraft-zone-lost.json', '--set', 'topics[0].partitions=8', '--set', 'expect={}');
   for (const viewport of laptops) {
     const page = await open(url, {viewport}), {y} = await page.locator('#picture').boundingBox();
     await page.evaluate(() => { location.hash = 'outage=0'; });
     await page.locator('#which', {hasText: 'start-up'}).waitFor();
-    const words = await drawn(page), names = words.filter(item => item.x === 2 && /^[bc]\d$/.test(item.words));
+    const words = await drawnTexts(page), names = words.filter(item => item.x === 2 && /^[bc]\d$/.test(item.words));
     assert.deepEqual(names.sort((a, b) => a.y - b.y).slice(0, 4).map(item => item.words), ['c1', 'c2', 'c3', 'b1']);
     const votes = words.filter(item => /^(votes for|\u2713) c/.test(item.words));
     assert.ok(votes.length > 0);
@@ -85,7 +86,7 @@ test("on a laptop the first screen has Kafka's controllers and their election", 
 
 test('on a laptop "Why?" and its answer are in the first screen', async () => {
   for (const viewport of laptops) {
-    const page = await open(draw('scenarios/split-vote.json'), {viewport});
+    const page = await open(plot('scenarios/split-vote.json'), {viewport});
     const isInFirstScreen = selector => page.locator(selector).evaluate(item => {
       const {left, bottom} = item.getBoundingClientRect();
       return scrollY === 0 && item.contains(document.elementFromPoint(left + 5, bottom - 3));
@@ -97,29 +98,29 @@ test('on a laptop "Why?" and its answer are in the first screen', async () => {
 });
 
 test('a run that broke a rule opens there, with the records that contradict it', async () => {
-  const page = await open(draw('scenarios/incidents/acks-1.json'));
-  assert.ok((await saying(page, 'broken: read-never-lost')).length);
+  const page = await open(plot('scenarios/incidents/acks-1.json'));
+  assert.ok((await findLabels(page, 'broken: read-never-lost')).length);
   assert.match(await text(page, '#why'), /These contradict each other:[^]*n1 takes over orders\/0/);
   assert.deepEqual(page.wrong, []);
 });
 
 test('keys move, zoom and step through outages', async () => {
-  const page = await open(draw('scenarios/split-vote.json')), start = await drawn(page);
+  const page = await open(plot('scenarios/split-vote.json')), start = await drawnTexts(page);
   const keyChangesPicture = async key => {
-    const was = JSON.stringify(await drawn(page));
+    const was = JSON.stringify(await drawnTexts(page));
     await page.keyboard.press(key);
-    return was !== JSON.stringify(await drawn(page));
+    return was !== JSON.stringify(await drawnTexts(page));
   };
   for (const key of ['ArrowRight', '+', '-', '0']) assert.ok(await keyChangesPicture(key), key);
   await page.keyboard.press('p');
   assert.equal(await text(page, '#which'), 'start-up');
   await page.keyboard.press('n');
-  assert.deepEqual(await drawn(page), start);
+  assert.deepEqual(await drawnTexts(page), start);
   assert.deepEqual(page.wrong, []);
 });
 
 test('a search finds words and times', async () => {
-  const page = await open(draw('scenarios/split-vote.json'));
+  const page = await open(plot('scenarios/split-vote.json'));
   await page.keyboard.press('/');
   await page.keyboard.type('n3 refuses term 2');
   await page.keyboard.press('Enter');
@@ -133,7 +134,7 @@ test('a search finds words and times', async () => {
 });
 
 test('tables lead to an outage and to a candidate', async () => {
-  const page = await open(draw('scenarios/split-vote.json'));
+  const page = await open(plot('scenarios/split-vote.json'));
   await page.locator('#outages button').first().click();
   assert.equal(await text(page, '#which'), 'start-up');
   await page.locator('#campaigns button').last().click();
@@ -141,7 +142,7 @@ test('tables lead to an outage and to a candidate', async () => {
 });
 
 test('phones, dark rooms and paper are served', async () => {
-  const url = draw('scenarios/split-vote.json');
+  const url = plot('scenarios/split-vote.json');
   const page = await open(url, {viewport: {width: 400, height: 800}, colorScheme: 'dark'});
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
   assert.equal(await page.evaluate(() => getComputedStyle(document.body).backgroundColor), 'rgb(21, 24, 28)');
@@ -164,7 +165,7 @@ etcd2  | 2026-03-04 02:13:26.716 I | raft: 2b became leader at term 8
   } catch ({status}) {
     assert.equal(status, 6); // The verdict is undecided, because the leader's own log ends earlier.
   }
-  const page = await open(pathToFileURL(path).href), words = (await drawn(page)).map(item => item.words);
+  const page = await open(pathToFileURL(path).href), words = (await drawnTexts(page)).map(item => item.words);
   assert.ok(words.some(item => /^02:13:2\d$|^:2\d\.\d+$/.test(item)), words);
   await clickLabel(page, 'yes');
   assert.match(await text(page, '#why'), /02:13:26\.714 .*cast MsgVote for 2b .*standard input:5/);
@@ -176,14 +177,14 @@ test('names and descriptions are text, whatever they hold', async () => {
   const bad = '</script></title><script>alert(1)</script><img src=x onerror=alert(2)><b>';
   writeFileSync(join(folder, 'hostile.json'), JSON.stringify({name: bad, description: bad,
     cluster: {nodes: ['n1', 'n2', 'n3']}, duration: '2s', expect: {}}));
-  const page = await open(draw(join(folder, 'hostile.json')));
+  const page = await open(plot(join(folder, 'hostile.json')));
   assert.equal(await text(page, 'h1'), bad);
   assert.equal(await page.locator('img, b:not(.told b, .key b, #asked)').count(), 0);
   assert.deepEqual(page.wrong, []);
 });
 
 test('the visible picture is saved as an SVG with the same words, and as a PNG of twice its size', async () => {
-  const page = await open(draw('split-vote')), words = (await drawn(page)).map(item => item.words);
+  const page = await open(plot('split-vote')), words = (await drawnTexts(page)).map(item => item.words);
   const {width, height} = await page.locator('#picture').boundingBox();
   const save = async button => readFileSync(await (await Promise.all([page.waitForEvent('download'), page.click(button)]))[0].path());
   const svg = await save('#svg'), png = await save('#png');

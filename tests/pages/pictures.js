@@ -21,14 +21,15 @@ after(async () => {
   rmSync(folder, {recursive: true});
 });
 
-export function draw(scenario, ...flags) {
+/* Runs `raftsim plot` on the scenario, and returns the URL of the page that it wrote. */
+export function plot(scenario, ...flags) {
   const words = execFileSync(RAFTSIM, ['plot', scenario, '--out', folder, ...flags],
     {cwd: top, encoding: 'utf8', env: {...process.env, PATH: '/nowhere'}}); // This PATH hides gnuplot.
   return pathToFileURL(words.split('\n')[0]).href;
 }
 
-/* Runs in the browser and records the text and arrows of the latest frame. Filling the background starts a new
- * frame. */
+/* Runs in the browser, and hooks the canvas to record the text and arrows of the latest frame. Painting the background
+ * marks a new frame, and clears what was recorded. */
 function recordCanvasCalls() {
   const {fillText, fillRect, moveTo, lineTo} = CanvasRenderingContext2D.prototype;
   globalThis.drawn = [];
@@ -51,7 +52,8 @@ function recordCanvasCalls() {
   };
 }
 
-/* Opens a picture. `page.wrong` collects console messages, errors, dialogs and requests for other URLs. */
+/* Opens a run's page in the browser. Anything unexpected is collected in `page.wrong`: console messages, errors,
+ * dialogs and requests for other URLs. */
 export async function open(url, options = {}) {
   const page = await browser.newPage({viewport: {width: 1280, height: 900}, reducedMotion: 'reduce', ...options});
   page.wrong = [];
@@ -65,7 +67,7 @@ export async function open(url, options = {}) {
   return page;
 }
 
-export const drawn = page => page.evaluate(() => new Promise(resolve =>
+export const drawnTexts = page => page.evaluate(() => new Promise(resolve =>
   requestAnimationFrame(() => requestAnimationFrame(() => resolve(globalThis.drawn)))));
-export const saying = async (page, words) => (await drawn(page)).filter(item => item.words === words);
+export const findLabels = async (page, words) => (await drawnTexts(page)).filter(item => item.words === words);
 export const text = (page, selector) => page.locator(selector).innerText();

@@ -5,7 +5,7 @@ import {mkdirSync, readFileSync, readdirSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {test} from 'node:test';
 import {fileURLToPath, pathToFileURL} from 'node:url';
-import {RAFTSIM, draw, folder, open, text, top} from './pictures.js';
+import {RAFTSIM, plot, folder, open, text, top} from './pictures.js';
 
 const cursorTime = page => page.evaluate(() => location.hash.replace('#at=', ''));
 const seconds = words => parseFloat(words) * {s: 1, ms: 1e-3, us: 1e-6, '\u00b5s': 1e-6, ns: 1e-9}[words.split(' ')[1]];
@@ -38,7 +38,7 @@ const KINDS = {
   'BeginQuorumEpoch request': 'begin epoch', 'EndQuorumEpoch request': 'end epoch',
 };
 
-function assertAsExplained(scenario, at, {rows, flying, troubled}) {
+function assertMatchesExplain(scenario, at, {rows, flying, troubled}) {
   const {state} = JSON.parse(spawnSync(RAFTSIM, ['explain', scenario, '--at', at, '--format', 'json'], {cwd: top}).stdout);
   const explanationOf = what => state.find(line => line.what === what)?.text ?? '', where = `${scenario} at ${at}`;
   for (const row of rows)
@@ -55,29 +55,29 @@ function assertAsExplained(scenario, at, {rows, flying, troubled}) {
 
 for (const scenario of ['split-vote', 'cloudflare-2020', 'random-members', 'live-pauses', 'kraft-broker-crash'])
   test(`at 40 drawn instants of ${scenario} the cluster is what explain --at says`, async () => {
-    const page = await open(draw(scenario)), next = seededRandom(Number(process.env.SEED ?? 42));
+    const page = await open(plot(scenario)), next = seededRandom(Number(process.env.SEED ?? 42));
     for (let i = 0; i < 40; i++) {
       const {width} = await page.locator('#overview').boundingBox(), way = next();
       if (way < .5 || !i) await page.locator('#overview').click({position: {x: 2 + next() * (width - 6), y: 20}});
       else if (way < .7) await page.keyboard.press(',');
       else await page.locator('#forth').click();
-      assertAsExplained(scenario, await cursorTime(page), await readClusterPanel(page));
+      assertMatchesExplain(scenario, await cursorTime(page), await readClusterPanel(page));
     }
     assert.deepEqual(page.wrong, []);
   });
 
 test('a broker that leads a partition on in a new epoch counts it once', async () => {
-  assertAsExplained('random-kafka', '59s', await readClusterPanel(await open(`${draw('random-kafka')}#at=59s`)));
+  assertMatchesExplain('random-kafka', '59s', await readClusterPanel(await open(`${plot('random-kafka')}#at=59s`)));
 });
 
 test('the sentence of an instant counts what it leaves out, and names the cause of an outage', async () => {
-  const url = draw('split-vote', '--set', 'timeline=[{"at": "1s", "do": "crash", "node": ["n3", "n4", "n5"]}]');
+  const url = plot('split-vote', '--set', 'timeline=[{"at": "1s", "do": "crash", "node": ["n3", "n4", "n5"]}]');
   assert.equal(await text(await open(`${url}#at=1s`), '#now'), 'n3 crashes; n4 crashes; and 1 more.');
-  assert.match(await text(await open(draw('cloudflare-2020')), '#now'), /^n2 refuses/);
+  assert.match(await text(await open(plot('cloudflare-2020')), '#now'), /^n2 refuses/);
 });
 
 test('it plays through quiet time and an election, pauses, and its address leads there again', async () => {
-  const url = draw('split-vote'), page = await open(url, {reducedMotion: 'no-preference'});
+  const url = plot('split-vote'), page = await open(url, {reducedMotion: 'no-preference'});
   assert.match(await text(page, '#now'), /^n1 crashes/);
   for (const key of ['>', '>', ' ']) await page.keyboard.press(key);
   assert.equal(await page.locator('#speed').inputValue(), '4');
@@ -92,7 +92,7 @@ test('it plays through quiet time and an election, pauses, and its address leads
 });
 
 test('for a reader who wants no motion it plays from event to event', async () => {
-  const page = await open(draw('split-vote')), events = new Set([await text(page, '#clock')]);
+  const page = await open(plot('split-vote')), events = new Set([await text(page, '#clock')]);
   for (let i = 0; i < 60; i++) await page.keyboard.press('.').then(async () => events.add(await text(page, '#clock')));
   await page.keyboard.press('n');
   await page.locator('#speed').selectOption('16');
@@ -106,15 +106,16 @@ test('for a reader who wants no motion it plays from event to event', async () =
 });
 
 test('cut links are shown with their direction', async () => {
-  const url = draw('split-vote', '--set', 'timeline=[{"at": "1s", "do": "cut", "from": "n2", "to": "n3", "for": "1s"},' +
+  const url = plot('split-vote', '--set', 'timeline=[{"at": "1s", "do": "cut", "from": "n2", "to": "n3", "for": "1s"},' +
     '{"at": "1s", "do": "cut", "from": "n4", "to": "n5", "both": true}]');
   assert.equal((await readClusterPanel(await open(`${url}#at=1.5s`))).cut, 'n2 \u2192 n3, n4 \u2194 n5');
   assert.equal((await readClusterPanel(await open(`${url}#at=2s`))).cut, 'n4 \u2194 n5');
 });
 
-/* Runs the command, and returns the records before that time and the number of actions that begin at it. Item numbers
- * are dropped, because a longer timeline shifts those of `chaos` items. */
-function recordsBefore(command, place, atSeconds) {
+/* Runs the plot command as `raftsim run`. Returns the trace events before `atSeconds`, and the number of faults that
+ * begin at that time. The events' `item` field is dropped, because adding a timeline entry renumbers the chaos
+ * entries. */
+function traceBefore(command, place, atSeconds) {
   const trace = join(place, 'trace.jsonl'), run = command.replace(' plot ', ' run ');
   assert.notEqual(spawnSync('/bin/sh', ['-c', `${run} --trace ${trace}`], {cwd: place}).status, 2, run);
   const records = readFileSync(trace, 'utf8').trim().split('\n').map(JSON.parse).filter(record => 'at_ns' in record);
@@ -122,9 +123,10 @@ function recordsBefore(command, place, atSeconds) {
     begun: records.filter(({record, at_ns}) => record === 'action_begin' && Math.abs(at_ns - atSeconds * 1e9) <= 1001).length};
 }
 
-/* Clicks each offer, runs what the clipboard then holds, and returns the offers' names. */
-async function tryOffers(page, place, atSeconds) {
-  const {past, begun} = recordsBefore(await text(page, '#replay'), place, atSeconds), names = await page.locator('#offers button').allInnerTexts();
+/* Clicks each fault in the "What if?" panel and runs the copied command. Checks that the fault begins and that earlier
+ * events stay the same. Returns the faults' names. */
+async function checkOfferedFaults(page, place, atSeconds) {
+  const {past, begun} = traceBefore(await text(page, '#replay'), place, atSeconds), names = await page.locator('#offers button').allInnerTexts();
   assert.ok(past.length > 1000);
   for (const name of names) {
     await page.locator('#offers').getByText(name, {exact: true}).click();
@@ -132,7 +134,7 @@ async function tryOffers(page, place, atSeconds) {
     const command = await page.evaluate(() => navigator.clipboard.readText());
     assert.equal(command, await page.locator('#command').textContent());
     assert.match(execFileSync('/bin/sh', ['-c', command], {cwd: place, encoding: 'utf8', env: {PATH: '/nowhere'}}), /-what-if-seed\d+\.html\n/);
-    const changed = recordsBefore(command, place, atSeconds);
+    const changed = traceBefore(command, place, atSeconds);
     assert.ok(changed.past === past, `${name} changed the past`);
     assert.ok(changed.begun > begun || name === 'heal all', `${name} did not begin`);
   }
@@ -148,19 +150,19 @@ async function openWithClipboard(url, name) {
 for (const [scenario, at, some] of [['split-vote', 1.5, ['crash', 'transfer', 'loss']], ['random-faults-etcd', 1.9, ['pause', 'flap']],
   ['kraft-broker-cut-off-tcp', 9, ['heartbeat-stop', 'block-dial']]])
   test(`each fault that ${scenario} offers runs, and leaves the past as it was`, async () => {
-    const [page, place] = await openWithClipboard(`${draw(fileURLToPath(new URL(`scenarios/${scenario}.json`, top)))}#at=${at}s`, scenario);
+    const [page, place] = await openWithClipboard(`${plot(fileURLToPath(new URL(`scenarios/${scenario}.json`, top)))}#at=${at}s`, scenario);
     await page.locator('#ring .follower').first().click();
-    const names = await tryOffers(page, place, at);
+    const names = await checkOfferedFaults(page, place, at);
     const {x, y, width, height} = await page.locator('#ring .wire').first().boundingBox();
     await page.mouse.click(x + width / 2, y + height / 2);
-    names.push(...await tryOffers(page, place, at));
+    names.push(...await checkOfferedFaults(page, place, at));
     assert.deepEqual(some.filter(name => !names.includes(name)), []);
     assert.deepEqual(page.wrong, []);
   });
 
 test('a node that is down says so, and "heal all" mends its links too', async () => {
   const timeline = 'timeline=[{"at": "1s", "do": "crash", "node": "n1"}, {"at": "1s", "do": "isolate", "node": "n1"}]';
-  const [page] = await openWithClipboard(`${draw('split-vote', '--set', timeline)}#at=2s`, 'healed');
+  const [page] = await openWithClipboard(`${plot('split-vote', '--set', timeline)}#at=2s`, 'healed');
   await page.locator('#ring .down').click();
   assert.match(await text(page, '#copied'), /^n1 is not running/);
   await page.locator('#offers').getByText('heal all').click();
@@ -173,9 +175,9 @@ test('a node that is down says so, and "heal all" mends its links too', async ()
 test('names with markup or shell characters stay text in the cluster and its commands', async () => {
   const bad = '<img src=x>\'"$(touch a)`touch b`;!', file = join(folder, `${bad}.json`);
   writeFileSync(file, JSON.stringify({name: bad, description: bad, cluster: {nodes: ['n1', 'n2', 'n3']}, duration: '4s'}));
-  const [page, place] = await openWithClipboard(`${draw(file, '--set', `description=${bad}`)}#at=3s`, 'hostile');
+  const [page, place] = await openWithClipboard(`${plot(file, '--set', `description=${bad}`)}#at=3s`, 'hostile');
   await page.locator('#nodes button').first().click();
-  await tryOffers(page, place, 3);
+  await checkOfferedFaults(page, place, 3);
   assert.deepEqual(readdirSync(place).sort(), ['reports', 'trace.jsonl']);
   assert.equal(await page.locator('img').count(), 0);
   assert.deepEqual(page.wrong, []);
@@ -209,7 +211,7 @@ test('a page from logs takes no term from a later line', async () => {
 });
 
 test('a long run says where it has left timers and logs out', async () => {
-  const page = await open(`${draw('leader-crash', '--set', 'duration=2h')}#at=1h`), {rows} = await readClusterPanel(page);
+  const page = await open(`${plot('leader-crash', '--set', 'duration=2h')}#at=1h`), {rows} = await readClusterPanel(page);
   assert.deepEqual(rows.map(row => row[5]), rows.map(row => row[1] === 'leader' && row[5] !== '?' ? row[5] : '?'));
   assert.match(await text(page, '#unknown'), /only around its longest outages/);
 });

@@ -39,12 +39,12 @@ function playgroundTest(claim, {fragment = '', ready = true, ...options}, use) {
   });
 }
 
-async function save(page, button) {
+async function clickAndSaveDownload(page, button) {
   const [download] = await Promise.all([page.waitForEvent('download'), button.click()]), path = join(folder, download.suggestedFilename());
   await download.saveAs(path);
   return path;
 }
-const downloadScenario = async page => readFileSync(await save(page, page.locator('#download')), 'utf8');
+const downloadScenario = async page => readFileSync(await clickAndSaveDownload(page, page.locator('#download')), 'utf8');
 
 async function replaceText(page, scenario) {
   await page.locator('.cm-content').click();
@@ -52,7 +52,7 @@ async function replaceText(page, scenario) {
   await page.keyboard.insertText(scenario);
 }
 
-/* Selects words through the editor's search, and types over them. */
+/* Finds the text `old` with the editor's search, and types `words` in its place. */
 async function typeOver(page, old, words) {
   await page.locator('.cm-content').click();
   await page.keyboard.press('Control+Home');
@@ -63,7 +63,7 @@ async function typeOver(page, old, words) {
   await page.keyboard.type(words);
 }
 
-async function goTo(page, time) {
+async function goToTime(page, time) {
   await picture(page).locator('#find').fill(time);
   await page.keyboard.press('Enter');
 }
@@ -129,7 +129,7 @@ playgroundTest('all errors are marked in place, and the old verdict is marked as
 playgroundTest('clicks crash, pause and cut at the cursor, keep the cursor and zoom, and can be undone', {}, async page => {
   const frame = picture(page), place = () => frame.locator('#cursor').evaluate(cursor => parseFloat(/[\d.]+/.exec(cursor.style.transform)));
   await frame.locator('#shorten').uncheck();
-  await goTo(page, '2.05s');
+  await goToTime(page, '2.05s');
   await frame.locator('#in').click();
   await frame.locator('#whole').hover();
   const before = await place();
@@ -140,7 +140,7 @@ playgroundTest('clicks crash, pause and cut at the cursor, keep the cursor and z
   await frame.locator('#ring .wire').nth(4).click();
   await addFault(page, 'cut');
   assert.deepEqual(JSON.parse(await downloadScenario(page)).timeline.slice(2).map(one => [one.at, one.do, one.node ?? one.from + one.to]),
-    /* Each fault begins 1 us after the last. */
+    /* Each fault begins 1 microsecond after the previous fault. */
     [['2.05s', 'crash', 'n4'], ['2.050001s', 'pause', 'n5'], ['2.050002s', 'cut', 'n2n3']]);
   assert.equal(parseFloat(await text(frame, '#clock')), 2.05);
   assert.ok(Math.abs(await place() - before) < 1);
@@ -156,11 +156,11 @@ playgroundTest('clicks crash, pause and cut at the cursor, keep the cursor and z
 playgroundTest("a fault that is added to a starter lasts as long as asked", {}, async page => {
   await page.locator('#system').selectOption('etcd-3.6');
   await waitForResult(page);
-  await goTo(page, '1s');
+  await goToTime(page, '1s');
   await picture(page).locator('#nodes tr').filter({hasText: 'follow'}).first().locator('button').click();
   await picture(page).locator('#lasts').fill('10s');
   await addFault(page, 'pause');
-  await goTo(page, '10.9s');
+  await goToTime(page, '10.9s');
   assert.match(await text(picture(page), '#faults'), /pause/);
 });
 
@@ -226,12 +226,12 @@ playgroundTest('a copied link names the version and restores the scenario', {}, 
 });
 
 playgroundTest('a downloaded scenario gives the same hash natively', {}, async page => {
-  await goTo(page, '1s');
+  await goToTime(page, '1s');
   await picture(page).locator('#ring .node').first().click();
   await addFault(page, 'pause');
   await page.locator('#show-details').click();
   await waitForResult(page, 'details');
-  const file = await save(page, page.locator('#download'));
+  const file = await clickAndSaveDownload(page, page.locator('#download'));
   const [, hash] = /trace (\w{16})/.exec(execFileSync('/bin/sh', ['-c', '"$0" run "$1" || :', RAFTSIM, file], {encoding: 'utf8'}));
   assert.ok((await text(page, '#details-output')).includes(`trace ${hash}`) && !SPLIT_VOTE.includes(hash));
 });
@@ -270,7 +270,7 @@ const MARKUP = '</script><img src=//x.invalid onerror=alert(1)>';
 playgroundTest('markup in names stays text in the picture, the output, the errors and the SVG',
   {fragment: linkTo(splitVoteWith({name: MARKUP, description: MARKUP, timeline: [{id: MARKUP, at: '2s', do: 'crash', node: 'n1'}]}))}, async page => {
     assert.equal(await picture(page).locator('h1').textContent(), MARKUP);
-    assert.ok(!readFileSync(await save(page, picture(page).locator('#svg')), 'utf8').includes('<img'));
+    assert.ok(!readFileSync(await clickAndSaveDownload(page, picture(page).locator('#svg')), 'utf8').includes('<img'));
     await page.locator('#show-details').click();
     await waitForResult(page, 'details');
     assert.ok((await text(page, '#details-output')).includes(MARKUP));

@@ -49,7 +49,8 @@ async function open(path, width = 1200, colorScheme = 'light') {
   return page;
 }
 
-/* Runs in the browser and lists labels that overlap, leave their chart or are too small, and elements that overflow. */
+/* Runs in the browser and lists layout problems: chart labels that overlap, extend outside their chart or are too
+ * small, and elements that overflow. */
 function findLayoutProblems() {
   const found = [], SLACK = 1.5, LEAST_PIXELS = 11;
   for (const svg of document.querySelectorAll('svg')) {
@@ -109,7 +110,7 @@ for (const name of Object.keys(scenarios)) {
   });
 }
 
-/* These commands print the path of their page on the last line, unlike `report`. */
+/* These commands write pages that compare settings. Unlike `report`, they print the page's path on the last line. */
 const settings = {
   compare: ['compare', 'scenarios/leader-crash.json', '--set', 'cluster.raft.pre_vote=false', '--runs', '500'],
   'compare of Kafka': ['compare', 'scenarios/kraft-zone-lost.json', '--set', 'disk.fsync="9ms"', '--runs', '20'],

@@ -1,5 +1,5 @@
-/* Describes the cluster at the cursor in text, below the ring: a row per node, then links, messages and partitions.
- * page.js calls makeCluster once, and player.js calls showCluster whenever the cursor moves. */
+/* Shows the cluster's state at the time cursor as text: a table row per node, then cut links, messages in flight and
+ * Kafka partitions. page.js calls makeCluster once, and player.js calls showCluster whenever the cursor moves. */
 
 const UNKNOWN = '?';
 
@@ -20,8 +20,8 @@ function describeRole({process, role, lead, member}, name) {
   return member ? `${words} (${member})` : words;
 }
 
-/* Returns a node's table cells: role, term, vote, timer, log and partitions. A node that is down fills only the
- * first. */
+/* Returns the texts of a node's table cells: role, term, vote, election timer, last log entry and number of partitions
+ * led. For a node that is down, all cells but the role are empty. */
 function nodeTableCells(state, time, name) {
   const {role, term, vote, timer, log, leads} = state, known = (value, words) => !role ? '' : value === undefined ? UNKNOWN : words();
   return [describeRole(state, name), known(term, () => String(term)), known(vote, () => vote ? name(vote) : ''),
@@ -59,7 +59,8 @@ function showCluster(scene, cluster) {
   showRing(scene.ring, run, cluster);
 }
 
-/* Builds the ring and the table of nodes. A click calls `pick(node)` or, on a link, `pick(from, to)`. */
+/* Builds the ring diagram and the table of nodes. Clicking a node calls `pick(node)`, and clicking a link calls
+ * `pick(from, to)`. */
 function makeCluster(scene, pick) {
   const {facts} = scene.run, COLUMNS = 6;
   scene.ring = makeRing($('ring'), facts, pick);

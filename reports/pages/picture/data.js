@@ -1,6 +1,7 @@
 'use strict';
-/* Decodes the run that sim/show/browser/ packs into the page: JSON facts, columns of records and columns of node
- * states. page.js calls unpack. A record is identified by its index; times are microseconds since the run began. */
+/* Decodes the run that sim/show/browser/ packs into the page: a JSON summary (`facts`), the trace events (`records`)
+ * and the nodes' states. page.js calls unpackRun. A trace event is identified by its index in the arrays of `records`.
+ * Times are microseconds since the run began. */
 
 const REJECT = 1, PREVOTE = 2, ARROW = 4, EVIDENCE = 8;
 
@@ -35,7 +36,8 @@ function makeTypedArray(Type, count, read) {
   return items;
 }
 
-function readColumns(next, count) {
+/* Reads `count` trace events into one array per field. `next` returns the next number of the packed data. */
+function readTraceEvents(next, count) {
   const column = (Type, read) => makeTypedArray(Type, count, read);
   let time = 0;
   const back = i => {
@@ -58,7 +60,8 @@ function readColumns(next, count) {
   };
 }
 
-/* Returns each node's state changes as columns. The column `since` holds the time at which the timer was set. */
+/* Reads each node's state changes into one array per field. It also derives the array `since`: the time at which the
+ * node's election timer was last set. */
 function readStates(next, {states: count, nodes}, records) {
   const plain = Type => makeTypedArray(Type, count, next), node = plain(Uint16Array);
   const summed = read => {
@@ -70,16 +73,17 @@ function readStates(next, {states: count, nodes}, records) {
     term: summed(change), due: summed(change), last: summed(change), lastTerm: summed(change), since: at.slice()};
   for (let i = 1; i < count; i++)
     if (node[i] === node[i - 1] && all.due[i] === all.due[i - 1]) all.since[i] = all.since[i - 1];
-  return byNode(nodes, id => Object.fromEntries(Object.entries(all).map(([name, column]) =>
+  return arrayByNode(nodes, id => Object.fromEntries(Object.entries(all).map(([name, column]) =>
     [name, column.subarray(firstIndexWhere(node, other => other >= id), firstIndexWhere(node, other => other > id))])));
 }
 
 /* Builds an array indexed by node number. Nodes are numbered from 1, so index 0 stands for no node. */
-const byNode = (nodes, make) => Array.from({length: nodes.length + 1}, (_, node) => make(node));
+const arrayByNode = (nodes, make) => Array.from({length: nodes.length + 1}, (_, node) => make(node));
 
-/* Matches the messages between nodes with their outcomes. `end` maps each send to its first arrival or loss, `endless`
- * lists the sends that have neither, and `longest` is the longest time in flight. */
-function findFlights(records, kinds) {
+/* Finds when each message between nodes stopped being in flight. In the result, `end` maps a send event to its first
+ * arrival or loss event. `endless` lists the messages that neither arrived nor were lost. `longest` is the longest time
+ * in flight. */
+function findMessageFlights(records, kinds) {
   const flights = {end: new Int32Array(records.count).fill(-1), endless: [], longest: 0};
   for (let i = records.count - 1; i >= 0; i--) {
     const kind = records.kind[i], sent = records.cause[i];
@@ -92,14 +96,14 @@ function findFlights(records, kinds) {
 }
 
 function findVotes(records, kinds, nodes) {
-  const votes = byNode(nodes, () => []);
+  const votes = arrayByNode(nodes, () => []);
   for (let i = 0; i < records.count; i++)
     if (records.kind[i] === kinds.voted && records.peer[i]) votes[records.node[i]].push(i);
   return votes;
 }
 
-/* Sorts arrivals and losses into those drawn as arrows (`drawn`) and the others (`rest`), in time order. `lost` lists
- * the losses among `rest`, and `longest` is the longest time in flight. */
+/* Splits message arrivals and losses into those drawn as arrows (`drawn`) and all others (`rest`), each in time order.
+ * `lost` lists the losses within `rest`. `longest` is the longest time that a message was in flight. */
 function findArrows(records, kinds) {
   const arrows = {drawn: [], rest: [], lost: [], longest: 0};
   for (let i = 0; i < records.count; i++) {
@@ -115,7 +119,7 @@ function findArrows(records, kinds) {
 }
 
 /* Returns the completed disk writes in order of completion, and the duration of the longest. */
-function findWrites(records, kinds) {
+function findDiskWrites(records, kinds) {
   const writes = {done: [], longest: 0};
   for (let i = 0; i < records.count; i++) {
     if (records.kind[i] !== kinds.durable || records.cause[i] < 0) continue;
@@ -125,8 +129,8 @@ function findWrites(records, kinds) {
   return writes;
 }
 
-/* Returns the leader whose messages the candidate received but ignored, being in a newer term; or 0 if there is
- * none. */
+/* Returns the leader whose messages a candidate received but ignored before campaigning, because the candidate's term
+ * was newer. Returns 0 if there is no such leader. */
 function ignoredLeader({records, kinds, messages}, {node, heard, at}) {
   const leaders = [messages.append, messages.heartbeat, messages.snapshot, messages.begin_epoch];
   for (let i = firstIndexWhere(records.at, time => time > heard); i < records.count && records.at[i] < at; i++)
@@ -135,9 +139,9 @@ function ignoredLeader({records, kinds, messages}, {node, heard, at}) {
   return 0;
 }
 
-/* Returns the periods that candidates waited before campaigning, and that controllers waited before fencing a
- * broker. */
-function findWaits(run) {
+/* Returns the waiting periods to mark in the picture: each candidate's wait before it campaigned, and each wait for a
+ * broker's session to expire. */
+function findWaitingPeriods(run) {
   const {facts} = run, name = node => facts.nodes[node - 1].name, last = [], waits = [];
   for (const campaign of facts.campaigns) {
     const {node, at, heard, why, silence} = campaign, before = last[node];
@@ -157,21 +161,21 @@ function findWaits(run) {
 
 const indexByName = names => Object.fromEntries(names.map((name, i) => [name, i]));
 
-async function unpack(base64) {
+async function unpackRun(base64) {
   const bytes = await inflate(base64), line = bytes.indexOf(10);
   const facts = JSON.parse(new TextDecoder().decode(bytes.subarray(0, line)));
   const kinds = indexByName(facts.kinds), messages = indexByName(facts.messages);
-  const next = varintReader(bytes, line + 1), records = readColumns(next, facts.count);
+  const next = varintReader(bytes, line + 1), records = readTraceEvents(next, facts.count);
   const run = {facts, kinds, messages, records, arrows: findArrows(records, kinds),
-    writes: findWrites(records, kinds), flights: findFlights(records, kinds),
-    cuts: byNode(facts.nodes, node => facts.cuts?.filter(([, from]) => from === node) ?? [])};
+    writes: findDiskWrites(records, kinds), flights: findMessageFlights(records, kinds),
+    cuts: arrayByNode(facts.nodes, node => facts.cuts?.filter(([, from]) => from === node) ?? [])};
   if (facts.states === undefined) { // A run reconstructed from real logs has no node states.
     run.votes = findVotes(records, kinds, facts.nodes);
     run.flights.endless = []; // Such messages may have arrived without being logged.
   } else {
     run.states = readStates(next, facts, records);
   }
-  return Object.assign(run, {waits: findWaits(run)});
+  return Object.assign(run, {waits: findWaitingPeriods(run)});
 }
 
 /* Returns the index of the first item that satisfies `fits`, by binary search. All later items must satisfy it too. */

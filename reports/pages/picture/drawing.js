@@ -1,5 +1,6 @@
-/* Draws the visible part of the run on the canvas; the entry point is draw(scene). `scene` holds the run and the
- * visible time range, and collects the position of everything drawn, for hit testing. */
+/* Draws the visible part of the run on the canvas, as one horizontal lane per node. The entry point is drawScene.
+ * `scene` holds the run and the visible time range. It also collects the position of each shape, so that a click can be
+ * matched to it. */
 
 const BAND = 20, ROW = 17, BARS = 20;
 const MANY = 800; // Above this many arrows, only their density is drawn.
@@ -11,18 +12,18 @@ const COLOURS = {
 
 /* ---- layout ---- */
 
-const xOf = (scene, time) => {
+const timeToX = (scene, time) => {
   const {view, size, scale} = scene;
   return size.left + (scale.place(time) - view.from) / (view.to - view.from) * size.span;
 };
-const timeAt = (scene, x) => {
+const xToTime = (scene, x) => {
   const {view, size, scale} = scene;
   return scale.time(view.from + (x - size.left) / size.span * (view.to - view.from));
 };
 const laneY = (scene, node) => scene.size.top + (scene.lanes[node] + .5) * scene.size.lane;
 
-/* Returns each node's lane number, counted from the top. Brokers that do not vote come last, so that the controllers'
- * election is visible without scrolling. */
+/* Returns each node's lane (its horizontal strip in the picture), counted from the top. Brokers that do not vote come
+ * last, so that the controllers' election is visible without scrolling. */
 function assignLanes({nodes}) {
   const last = ({broker, voter}) => Number(Boolean(broker && !voter)), lanes = [];
   [...nodes.keys()].sort((a, b) => last(nodes[a]) - last(nodes[b])).forEach((i, lane) => { lanes[i + 1] = lane; });
@@ -48,12 +49,12 @@ function computeLayout(scene, width) {
 function visibleRange(scene, from, to) {
   const {left, width} = scene.size;
   if (to < scene.from || from > scene.to) return null;
-  return [Math.max(left, xOf(scene, from)), Math.min(width, xOf(scene, to))];
+  return [Math.max(left, timeToX(scene, from)), Math.min(width, timeToX(scene, to))];
 }
 
 /* ---- time ---- */
 
-function roundStep(step) {
+function roundUpAxisStep(step) {
   const power = 10 ** Math.floor(Math.log10(step));
   return [1, 2, 5, 10].map(factor => factor * power).find(round => round >= step);
 }
@@ -63,8 +64,8 @@ function drawAxis(scene) {
   g.font = PLAIN;
   g.textAlign = 'center';
   for (let x = size.left; x < size.width - 24;) {
-    const from = timeAt(scene, x), step = roundStep(Math.max(timeAt(scene, x + 64) - from, 1));
-    const time = Math.ceil(from / step) * step, at = xOf(scene, time);
+    const from = xToTime(scene, x), step = roundUpAxisStep(Math.max(xToTime(scene, x + 64) - from, 1));
+    const time = Math.ceil(from / step) * step, at = timeToX(scene, time);
     if (at > size.left + 14 && at < size.width - 26 && time <= run.facts.end) {
       const decimals = Math.min(6, Math.max(0, 6 - Math.floor(Math.log10(step) + 1e-9)));
       g.fillStyle = ink.faint;
@@ -76,8 +77,8 @@ function drawAxis(scene) {
   }
 }
 
-/* Shades the quiet periods that the time axis compresses. */
-function drawGaps(scene) {
+/* Shades the idle periods, to show that the time axis is compressed there. */
+function shadeIdlePeriods(scene) {
   const {g, size, ink, scale} = scene;
   if (!scale.shortened) return;
   g.fillStyle = ink.gap;
@@ -97,7 +98,7 @@ function drawOutages(scene) {
   run.facts.outages.forEach((outage, i) => {
     const end = outage.end ?? run.facts.end, at = visibleRange(scene, outage.at, end);
     const here = i === scene.outage;
-    if (!at || (!here && (at[1] < past + 1 || outage.partitions))) return; // Partition outages have their own rows.
+    if (!at || (!here && (at[1] < past + 1 || outage.partitions))) return; // drawPartitions draws partition outages.
     past = at[1];
     const width = Math.max(2, at[1] - at[0]);
     g.font = BOLD;
@@ -154,7 +155,7 @@ function drawFaults(scene) {
   g.font = PLAIN;
   for (let i = seen.length - 1; i >= 0; i--) { // A label may extend up to the next fault in its row.
     seen[i].room = next[seen[i].row] ?? size.width;
-    next[seen[i].row] = Math.max(size.left, xOf(scene, seen[i].at));
+    next[seen[i].row] = Math.max(size.left, timeToX(scene, seen[i].at));
   }
   for (const fault of seen) {
     const [from, to] = visibleRange(scene, fault.at, fault.end ?? run.facts.end);
@@ -174,7 +175,7 @@ function drawFaults(scene) {
 
 /* ---- lanes ---- */
 
-/* Marks a period in which the logs say nothing about this member. */
+/* Fills a stretch of a node's lane with question marks, to show that the logs say nothing about the node then. */
 function drawQuestionMarks({g, ink}, from, to, y) {
   g.font = PLAIN;
   g.textAlign = 'left';
@@ -182,7 +183,8 @@ function drawQuestionMarks({g, ink}, from, to, y) {
   for (let x = from + 4; x < to - 8; x += 16) g.fillText('?', x, y + 4);
 }
 
-function drawBand(scene, node, item, next) {
+/* Draws the bar for one period in which a node keeps its state. `item` starts the period, and `next` ends it. */
+function drawStateBar(scene, node, item, next) {
   const {g, ink, run} = scene, [from, number, term, campaign] = item, look = run.facts.looks[number];
   const at = visibleRange(scene, from, next ? next[0] : run.facts.end), y = laneY(scene, node);
   if (!at || Math.floor(at[1]) === Math.floor(at[0]) || (look === 'ABSENT' && origin === null)) return;
@@ -192,23 +194,23 @@ function drawBand(scene, node, item, next) {
   else if (look === 'ABSENT') drawQuestionMarks(scene, at[0], at[1], y);
   else if (width > 3) drawDottedLine(scene, at[0], at[1], y);
   if (width <= 3) return;
-  if (tall && width > 12 && from > scene.from) { // Separate consecutive bands, which may have the same colour.
+  if (tall && width > 12 && from > scene.from) { // Leave a gap: the previous bar may have the same colour.
     g.fillStyle = ink.paper;
     g.fillRect(at[0] - 1, y - height / 2, 2, height);
   }
   g.font = BOLD;
-  const choices = bandLabels(run, look, term, run.facts.campaigns[campaign - 1]), box = [at[0], y - BAND / 2, at[1], y + BAND / 2];
+  const choices = stateBarLabels(run, look, term, run.facts.campaigns[campaign - 1]), box = [at[0], y - BAND / 2, at[1], y + BAND / 2];
   const words = firstFittingText(g, choices, width - 16);
-  if (tall) drawBandLabel(scene, choices, box, COLOURS[look]);
+  if (tall) labelStateBar(scene, choices, box, COLOURS[look]);
   else if (words) drawLabelInRange(scene, words, [at[0] + 8, at[1] - widthOf(g, words) - 8], y + 16, 'no');
   scene.hits.push({box, weak: true,
     campaign: campaign - 1, say: `${run.facts.nodes[node - 1].name}: ${run.facts.lookNames[number]},`
       + `${look === 'ABSENT' ? '' : ` ${TERM} ${term},`} from ${formatClock(from)}`});
 }
 
-/* Labels a band with the longest text that fits between the arrows that cross it. */
-function drawBandLabel(scene, choices, box, colour) {
-  const {g, ink} = scene, clear = box[2] - box[0] > 20 ? freeRanges(scene, box) : [];
+/* Labels a node's state bar with the longest of `choices` that fits between the message arrows crossing the bar. */
+function labelStateBar(scene, choices, box, colour) {
+  const {g, ink} = scene, clear = box[2] - box[0] > 20 ? rangesFreeOfArrows(scene, box) : [];
   scene.taken.push(box);
   for (const words of choices) {
     const room = clear.find(([from, to]) => to - from >= widthOf(g, words) + 14);
@@ -235,12 +237,12 @@ function drawDottedLine(scene, from, to, y) {
 function drawLanes(scene) {
   scene.run.facts.nodes.forEach(({lane}, i) => {
     for (let k = Math.max(0, firstIndexWhere(lane, item => item[0] > scene.from) - 1);
-      k < lane.length && lane[k][0] <= scene.to; k++) drawBand(scene, i + 1, lane[k], lane[k + 1]);
+      k < lane.length && lane[k][0] <= scene.to; k++) drawStateBar(scene, i + 1, lane[k], lane[k + 1]);
   });
 }
 
 /* Draws brackets above the lanes that show how long a node waited, and for what. */
-function drawWaits(scene) {
+function drawWaitBrackets(scene) {
   const {g, ink, run} = scene, {waits} = run;
   g.font = PLAIN;
   for (let i = firstIndexWhere(waits, wait => wait.to >= scene.from); i < waits.length; i++) {
@@ -263,7 +265,7 @@ function drawWaits(scene) {
 
 /* ---- marks in the lanes ---- */
 
-function addCross(g, x, y, half) {
+function addCrossToPath(g, x, y, half) {
   g.moveTo(x - half, y - half);
   g.lineTo(x + half, y + half);
   g.moveTo(x + half, y - half);
@@ -273,11 +275,11 @@ function addCross(g, x, y, half) {
 function drawCross({g}, x, y, half, width) {
   g.lineWidth = width;
   g.beginPath();
-  addCross(g, x, y, half);
+  addCrossToPath(g, x, y, half);
   g.stroke();
 }
 
-function drawFlag(scene, x, y) {
+function drawServingFlag(scene, x, y) {
   const {g, ink} = scene;
   g.fillStyle = ink.tell;
   g.fillRect(x - .75, y - 26, 1.5, 16);
@@ -290,9 +292,9 @@ function drawFlag(scene, x, y) {
   drawLabelInRange(scene, 'serves clients', [x + 11, x + 30], y - 16, 'tell');
 }
 
-function drawMark(scene, i) {
+function drawEventMark(scene, i) {
   const {g, ink, run} = scene, {records, kinds, facts} = run, kind = records.kind[i];
-  const node = records.node[i], x = xOf(scene, records.at[i]), y = laneY(scene, node);
+  const node = records.node[i], x = timeToX(scene, records.at[i]), y = laneY(scene, node);
   if (kind === kinds.crashed) {
     g.strokeStyle = ink.no;
     drawCross(scene, x, y, 6, 3);
@@ -313,7 +315,7 @@ function drawMark(scene, i) {
     scene.hits.push({box: [x - 7, y + 4, x + 9, y + 26], record: i});
     return;
   } else if (kind === kinds.serving) {
-    drawFlag(scene, x, y);
+    drawServingFlag(scene, x, y);
   } else if (kind === kinds.voted && records.peer[i] && records.peer[i] !== node) {
     const name = facts.nodes[records.peer[i] - 1].name;
     const words = scene.size.narrow ? `\u2713 ${name}` : `votes for ${name}`;
@@ -327,22 +329,22 @@ function drawMark(scene, i) {
   scene.hits.push({box: [x - 7, y - (kind === kinds.serving ? 27 : 8), x + 9, y + 8], record: i});
 }
 
-/* Draws event marks, skipping those that would overlap. If there are so many that they would hide the lanes, it draws
- * none. */
-function drawMarks(scene) {
+/* Draws the symbols for events such as crashes and votes, skipping symbols that would overlap. Draws nothing if the
+ * symbols are so many that they would hide the lanes. */
+function drawEventMarks(scene) {
   const {records} = scene.run, {marks} = scene, past = new Map();
   const first = firstIndexWhere(marks, i => records.at[i] >= scene.from), end = firstIndexWhere(marks, i => records.at[i] > scene.to);
   if (end - first > scene.size.span * scene.run.facts.nodes.length / 20) return;
   for (let k = first; k < end; k++) {
-    const i = marks[k], x = xOf(scene, records.at[i]), place = records.node[i] * 64 + records.kind[i];
+    const i = marks[k], x = timeToX(scene, records.at[i]), place = records.node[i] * 64 + records.kind[i];
     if (!records.node[i] || x - (past.get(place) ?? -99) < 11) continue;
     past.set(place, x);
-    drawMark(scene, i);
+    drawEventMark(scene, i);
   }
 }
 
 /* Draws disk writes as bars below the lanes, skipping a bar that the previous one would hide. */
-function drawWrites(scene) {
+function drawDiskWrites(scene) {
   const {g, ink, run} = scene, {records, writes} = run, past = [];
   g.fillStyle = ink.quiet;
   for (let k = firstIndexWhere(writes.done, i => records.at[i] >= scene.from); k < writes.done.length; k++) {
@@ -357,11 +359,12 @@ function drawWrites(scene) {
   }
 }
 
-/* Draws a tick above the lane for each command that the node received or dropped, as far as there is room. */
-function drawCommands(scene) {
+/* Draws a tick above a node's lane for each client command that the node received or dropped. A tick too close to the
+ * previous tick is skipped. */
+function drawClientCommands(scene) {
   const {g, ink, run, commands} = scene, {records, kinds} = run, past = [];
   for (let k = firstIndexWhere(commands, i => records.at[i] >= scene.from); k < commands.length; k++) {
-    const i = commands[k], node = records.node[i], x = xOf(scene, records.at[i]);
+    const i = commands[k], node = records.node[i], x = timeToX(scene, records.at[i]);
     if (records.at[i] > scene.to) break;
     if (!node || x < (past[node] ?? 0) + 5) continue;
     past[node] = x;
@@ -372,12 +375,13 @@ function drawCommands(scene) {
   }
 }
 
-/* Draws a dot below the lane for each line that the user's code logged, as far as there is room. */
+/* Draws a dot below a node's lane for each line that the user's code logged. A dot too close to the previous dot is
+ * skipped. */
 function drawLogLines(scene) {
   const {g, ink, run, logged} = scene, {records} = run, past = [];
   g.fillStyle = ink.tell;
   for (let k = firstIndexWhere(logged, i => records.at[i] >= scene.from); k < logged.length; k++) {
-    const i = logged[k], node = records.node[i], x = xOf(scene, records.at[i]);
+    const i = logged[k], node = records.node[i], x = timeToX(scene, records.at[i]);
     if (records.at[i] > scene.to) break;
     if (!node || x < (past[node] ?? 0) + 6) continue;
     past[node] = x;
@@ -389,14 +393,14 @@ function drawLogLines(scene) {
 
 /* ---- messages ---- */
 
-/* Returns [x1, y1, x2, y2] of the arrow from the sender's band to the receiver's. A lost message's arrow stops
- * short. */
+/* Returns [x1, y1, x2, y2] of a message's arrow from the sender's lane to the receiver's lane. The arrow of a lost
+ * message ends before it reaches the receiver. */
 function arrowEnds(scene, i) {
   const {records, kinds} = scene.run, sent = records.cause[i], lost = records.kind[i] === kinds.lost;
   const from = records.node[sent], to = records.peer[sent];
   const down = scene.lanes[to] - scene.lanes[from], way = down > 0 ? 1 : -1;
   const y1 = laneY(scene, from) + way * 11, y2 = laneY(scene, to) - way * 11;
-  const x1 = xOf(scene, records.at[sent]), x2 = xOf(scene, records.at[i]);
+  const x1 = timeToX(scene, records.at[sent]), x2 = timeToX(scene, records.at[i]);
   if (!lost) return [x1, y1, x2, y2];
   const part = Math.abs(down) > 1 ? .88 : .7;
   return [x1, y1, Math.max(x2, x1) + 10, y1 + (y2 - y1) * part];
@@ -442,7 +446,8 @@ function drawArrow(scene, i) {
   scene.hits.push({line: [x1, y1, x2, y2], record: i});
 }
 
-/* Ranks an arrow for labelling: highlighted ones first, then refusals, losses, vote replies and all others. */
+/* Returns how important it is to label this arrow. From highest to lowest: highlighted arrows, rejections, lost
+ * messages, vote replies, all others. */
 function labelPriority(scene, i) {
   const {records, kinds, messages} = scene.run, message = records.message[i];
   if (isHighlighted(scene, i)) return 9;
@@ -462,11 +467,11 @@ function labelArrow(scene, i, named) {
   const once = `${words[0]} ${records.node[sent]} ${records.at[sent]}`; // Label a broadcast only once.
   if (named.has(once) && !isHighlighted(scene, i)) return;
   const ends = [[y1, y2], [y2, y1]].map(([from, to]) => [from, Math.sign(to - from)]), room = size.lane - 22;
-  /* These lie between two lanes. */
+  /* Try y positions in the gaps between lanes, so that the label covers no state bar. */
   const heights = ends.flatMap(([from, way]) => [.5, .25, .75].map(part => from + way * room * part));
   for (const text of size.narrow ? words.slice(-1) : words)
     for (const y of heights) {
-      const [left, right] = lineExtent([x1, y1, x2, y2], y - 7, y + 7), half = widthOf(g, text) / 2 + 4.5;
+      const [left, right] = lineXRangeBetween([x1, y1, x2, y2], y - 7, y + 7), half = widthOf(g, text) / 2 + 4.5;
       const box = drawLabel(scene, text, right + half, y + 3, messageColour(run, sent)) ??
         drawLabel(scene, text, left - half, y + 3, messageColour(run, sent));
       if (!box) continue;
@@ -485,7 +490,8 @@ function visibleArrows(scene, list) {
   return seen;
 }
 
-/* Draws lost heartbeats and data messages as small crosses at the sender, as many per link as there is room for. */
+/* Draws lost heartbeats and data messages as small crosses at the sender. A cross too close to the previous cross of
+ * the same link is skipped. */
 function drawLostMessages(scene, seen) {
   const {g, ink, run} = scene, {records} = run, past = new Map();
   g.strokeStyle = ink.no;
@@ -493,11 +499,11 @@ function drawLostMessages(scene, seen) {
   g.lineWidth = 1;
   g.beginPath();
   for (const i of seen) {
-    const node = records.node[i], peer = records.peer[i], x = xOf(scene, records.at[records.cause[i]]);
+    const node = records.node[i], peer = records.peer[i], x = timeToX(scene, records.at[records.cause[i]]);
     const link = node * 65536 + peer, y = laneY(scene, node) + (scene.lanes[peer] > scene.lanes[node] ? 17 : -17);
     if (x < scene.size.left || x < (past.get(link) ?? -9) + 7) continue;
     past.set(link, x);
-    addCross(g, x + 2, y, 2.5);
+    addCrossToPath(g, x + 2, y, 2.5);
     scene.hits.push({box: [x - 3, y - 5, x + 7, y + 5], record: i});
   }
   g.stroke();
@@ -519,12 +525,12 @@ function drawRoutineMessages(scene, seen) {
 }
 
 /* Draws a histogram of the messages that each node sends per pixel column. It replaces arrows too dense to read. */
-function drawDensity(scene, seen) {
+function drawMessageHistogram(scene, seen) {
   const {g, ink, run, size} = scene, {records} = run, width = Math.ceil(size.width);
   const counts = new Uint32Array(width * (run.facts.nodes.length + 1));
   let most = 1;
   for (const i of seen) {
-    const sent = records.cause[i], x = Math.floor(xOf(scene, records.at[sent]));
+    const sent = records.cause[i], x = Math.floor(timeToX(scene, records.at[sent]));
     if (x < size.left || x >= width) continue;
     most = Math.max(most, ++counts[records.node[sent] * width + x]);
   }
@@ -538,9 +544,9 @@ function drawDensity(scene, seen) {
 function drawMessages(scene, drawn) {
   const {g, run} = scene, {arrows} = run, NAMED = 150;
   const rest = scene.routine ? visibleArrows(scene, arrows.rest) : [];
-  (rest.length > MANY ? drawDensity : drawRoutineMessages)(scene, rest);
+  (rest.length > MANY ? drawMessageHistogram : drawRoutineMessages)(scene, rest);
   drawLostMessages(scene, visibleArrows(scene, arrows.lost));
-  if (drawn.length > MANY) return drawDensity(scene, drawn);
+  if (drawn.length > MANY) return drawMessageHistogram(scene, drawn);
   for (const i of drawn) if (!isHighlighted(scene, i)) drawArrow(scene, i);
   for (const i of drawn) if (isHighlighted(scene, i)) drawArrow(scene, i);
   const named = new Set(), first = drawn.map(i => [labelPriority(scene, i), i]);
@@ -554,7 +560,7 @@ function drawMessages(scene, drawn) {
 
 /* ---- the whole picture ---- */
 
-function drawNames(scene) {
+function drawLaneNames(scene) {
   const {g, ink, size, run} = scene;
   g.fillStyle = ink.paper;
   g.fillRect(0, 0, size.left - 2, size.height);
@@ -574,8 +580,8 @@ function drawNames(scene) {
   drawPartitionNames(scene);
 }
 
-/* Circles the selected record and its causes. Messages are highlighted as arrows instead, except those that break a
- * safety rule, which may have no arrow. */
+/* Circles the selected event and its causes. Messages get a highlighted arrow instead of a circle. A message that
+ * breaks a safety rule is circled anyway, because it may have no arrow. */
 function circleCauses(scene) {
   const {g, ink, run, story} = scene, {records, kinds} = run;
   g.strokeStyle = ink.link;
@@ -584,7 +590,7 @@ function circleCauses(scene) {
     const message = [kinds.sent, kinds.delivered, kinds.lost].includes(records.kind[i]);
     if ((message && !(records.flags[i] & EVIDENCE)) || !records.node[i] || records.at[i] < scene.from || records.at[i] > scene.to) continue;
     g.beginPath();
-    g.arc(xOf(scene, records.at[i]), laneY(scene, records.node[i]), 9, 0, 7);
+    g.arc(timeToX(scene, records.at[i]), laneY(scene, records.node[i]), 9, 0, 7);
     g.stroke();
   }
 }
@@ -592,7 +598,7 @@ function circleCauses(scene) {
 function drawViolation(scene) {
   const {g, ink, run, size} = scene, {broken} = run.facts;
   if (!broken || broken.at < scene.from || broken.at > scene.to) return;
-  const x = xOf(scene, broken.at), words = `broken: ${broken.rule}`;
+  const x = timeToX(scene, broken.at), words = `broken: ${broken.rule}`;
   g.fillStyle = ink.no;
   g.fillRect(x - 1, BARS, 2.5, size.height);
   g.font = BOLD;
@@ -600,32 +606,32 @@ function drawViolation(scene) {
   drawLabel(scene, words, x - half > size.left ? x - half : x + half, size.height - 14, 'no');
 }
 
-function draw(scene) {
+function drawScene(scene) {
   const {g, ink, size} = scene;
   scene.hits = [];
   scene.taken = [];
   scene.named = null;
-  scene.from = timeAt(scene, size.left);
-  scene.to = timeAt(scene, size.width);
+  scene.from = xToTime(scene, size.left);
+  scene.to = xToTime(scene, size.width);
   const arrows = visibleArrows(scene, scene.run.arrows.drawn);
   scene.lines = arrows.length > MANY ? [] : arrows.map(i => arrowEnds(scene, i));
   g.fillStyle = ink.paper;
   g.fillRect(0, 0, size.width, size.height);
-  drawGaps(scene);
+  shadeIdlePeriods(scene);
   drawAxis(scene);
   drawOutages(scene);
   drawFaults(scene);
   drawLanes(scene);
-  drawWrites(scene);
-  drawCommands(scene);
+  drawDiskWrites(scene);
+  drawClientCommands(scene);
   drawLogLines(scene);
-  drawWaits(scene);
-  drawLeaderCounts(scene);
+  drawWaitBrackets(scene);
+  drawLedPartitionCounts(scene);
   drawPartitions(scene);
   drawMessages(scene, arrows);
-  drawMarks(scene);
+  drawEventMarks(scene);
   if (scene.named) scene.named();
   circleCauses(scene);
   drawViolation(scene);
-  drawNames(scene);
+  drawLaneNames(scene);
 }

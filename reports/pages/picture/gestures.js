@@ -1,5 +1,5 @@
 /* Pans and zooms the view by pointer, wheel and touch, and draws the overview of the whole run. page.js installs the
- * listeners. The wheel without a modifier key still scrolls the page. */
+ * listeners. Turning the wheel without a modifier key scrolls the page as usual. */
 
 function clampView(scene, from, to) {
   const end = scene.scale.place(scene.run.facts.end);
@@ -11,9 +11,9 @@ function clampView(scene, from, to) {
 function redraw(scene) {
   scene.frame ||= requestAnimationFrame(() => {
     scene.frame = 0;
-    draw(scene);
+    drawScene(scene);
     drawOverview(scene);
-    placeCursor(scene);
+    positionCursorLine(scene);
   });
 }
 
@@ -52,14 +52,14 @@ function showTimeRange(scene, from, to, glides) {
   moveView(scene, a - margin, b + margin, glides);
 }
 
-function centre(scene, time, glides) {
+function centreViewOn(scene, time, glides) {
   const half = (scene.view.to - scene.view.from) / 2, place = scene.scale.place(time);
   moveView(scene, place - half, place + half, glides);
 }
 
 /* ---- hit testing ---- */
 
-function distance(hit, x, y) {
+function distanceToShape(hit, x, y) {
   if (hit.box) {
     const [x1, y1, x2, y2] = hit.box, inside = x >= x1 && x <= x2 && y >= y1 && y <= y2;
     return inside ? (hit.weak ? 7.5 : 2) : Infinity;
@@ -70,10 +70,10 @@ function distance(hit, x, y) {
   return Math.hypot(x - x1 - near * (x2 - x1), y - y1 - near * (y2 - y1)) + (hit.weak ? 2 : 0);
 }
 
-function hitAt(scene, x, y) {
+function shapeAtPoint(scene, x, y) {
   let best = null, least = 8;
   for (const hit of scene.hits) {
-    const far = distance(hit, x, y);
+    const far = distanceToShape(hit, x, y);
     if (far >= least) continue;
     best = hit;
     least = far;
@@ -99,15 +99,15 @@ function listenToWheel(scene, canvas) {
   }, {passive: false});
 }
 
-function drag(scene, before, after) {
+function panOrPinchZoom(scene, before, after) {
   if (after.length === 1) return pan(scene, (before[0] - after[0]) / scene.size.span, false);
   const was = Math.max(20, Math.abs(before[0] - before[1]));
   const is = Math.max(20, Math.abs(after[0] - after[1]));
   return zoom(scene, was / is, (after[0] + after[1]) / 2, false);
 }
 
-/* Handles dragging, pinching and clicking on the canvas. `does` has the callbacks click(hit, x) and hover(hit, x,
- * y). */
+/* Handles dragging, pinching and clicking on the canvas. `does` holds the callbacks click(hit, x) and hover(hit, x, y),
+ * where `hit` is the shape under the pointer. */
 function listenToPointer(scene, canvas, does) {
   const fingers = new Map();
   let moved = 0;
@@ -117,17 +117,17 @@ function listenToPointer(scene, canvas, does) {
   });
   canvas.addEventListener('pointermove', event => {
     const {pointerId, offsetX, offsetY} = event;
-    if (!fingers.has(pointerId)) return does.hover(hitAt(scene, offsetX, offsetY), offsetX, offsetY);
+    if (!fingers.has(pointerId)) return does.hover(shapeAtPoint(scene, offsetX, offsetY), offsetX, offsetY);
     const before = [...fingers.values()];
     moved += Math.abs(offsetX - fingers.get(pointerId));
     fingers.set(pointerId, offsetX);
     if (moved < 5) return undefined;
     canvas.setPointerCapture(pointerId);
-    return drag(scene, before, [...fingers.values()]);
+    return panOrPinchZoom(scene, before, [...fingers.values()]);
   });
   const release = event => {
     if (!fingers.delete(event.pointerId) || moved >= 5 || event.type !== 'pointerup') return;
-    const hit = hitAt(scene, event.offsetX, event.offsetY);
+    const hit = shapeAtPoint(scene, event.offsetX, event.offsetY);
     does.click(hit, event.offsetX);
     if (event.pointerType === 'touch') does.hover(hit, event.offsetX, event.offsetY);
   };
@@ -137,7 +137,7 @@ function listenToPointer(scene, canvas, does) {
   canvas.addEventListener('dblclick', event => zoom(scene, .4, event.offsetX));
 }
 
-/* ---- the whole run below the picture ---- */
+/* ---- overview strip below the picture ---- */
 
 /* Returns a canvas with the overview of the whole run. It is cached until the width or the colours change. */
 function overviewImage(scene) {
@@ -180,7 +180,7 @@ function listenToOverview(scene) {
     if (event.type === 'pointermove' && !event.buttons) return;
     pause(scene);
     setCursor(scene, event.offsetX / scene.size.width * scene.run.facts.end);
-    centre(scene, scene.cursor, false);
+    centreViewOn(scene, scene.cursor, false);
   };
   scene.overview.addEventListener('pointerdown', go);
   scene.overview.addEventListener('pointermove', go);

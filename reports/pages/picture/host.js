@@ -1,5 +1,5 @@
-/* Connects the picture to the playground, which shows each run in a new frame. The frame's name
- * carries the view of the previous run. In any other window, these functions do nothing. */
+/* Connects the picture to the playground, which shows each run in a new iframe. The playground passes the previous
+ * run's cursor and zoom in the iframe's name. Outside the playground, no messages are sent or received. */
 
 const HOST_PREFIX = 'raftsim-playground:';
 const hosted = window !== parent && window.name.startsWith(HOST_PREFIX);
@@ -8,12 +8,12 @@ function postToHost(message) {
   if (hosted) parent.postMessage(message, '*');
 }
 
-/* Puts this place into the URL's fragment, except in the playground, whose frame has no URL of its own. */
+/* Sets the URL's fragment to `place`, such as "at=2.1s". Does nothing in the playground, whose iframe has no URL. */
 function setUrlFragment(place) {
   if (!hosted) history.replaceState(null, '', `#${place}`);
 }
 
-function reportView({cursor, view, scale, playing, routine}) {
+function postViewToHost({cursor, view, scale, playing, routine}) {
   postToHost({view: {cursor, from: scale.time(view.from), to: scale.time(view.to), playing: Boolean(playing),
     shortened: scale.shortened, routine, speed: $('speed').value}});
 }
@@ -32,13 +32,13 @@ function connectToHost(scene) {
   const {view, plays} = JSON.parse(window.name.slice(HOST_PREFIX.length));
   if (view) restoreView(scene, view);
   else if (plays && !scene.run.facts.broken && !prefersReducedMotion()) play(scene);
-  draw(scene);
+  drawScene(scene);
   const height = () => Math.ceil(document.documentElement.getBoundingClientRect().height);
   new ResizeObserver(() => postToHost({height: height()})).observe(document.body);
   addEventListener('keydown', event => {
     if (event.key === 'z' && (event.ctrlKey || event.metaKey) && !event.target.matches('input')) postToHost({undo: true});
   });
   addEventListener('message', ({source, data}) => source === parent && data.focus && scene.canvas.focus({preventScroll: true}));
-  reportView(scene);
+  postViewToHost(scene);
   postToHost({ready: true, height: height()});
 }

@@ -1,12 +1,12 @@
 /* Computes the state of the cluster at one instant (clusterAt) and the events that the player steps through
- * (findEvents). Values that the page's data does not contain are undefined. */
+ * (findEvents). A field is undefined if the data embedded in the page does not contain it. */
 
 const PROCESSES = ['not started', 'down', 'blocked', 'runs'], LEFT_OUT = 16;
 
 /* Returns the last item at or before `time` from a sorted list of [time, ...] items. */
 const lastAtOrBefore = (list, time) => list[firstIndexWhere(list, item => item[0] > time) - 1];
 
-function simulatedNode({facts, states}, node, time) {
+function simulatedNodeState({facts, states}, node, time) {
   const track = states[node], i = firstIndexWhere(track.at, at => at > time) - 1;
   const process = PROCESSES[i < 0 ? 0 : track.status[i] & 3];
   if (process === 'not started' || process === 'down') return {process};
@@ -22,7 +22,7 @@ const LOGGED_ROLES = {FOLLOWER: 'follower', ISOLATED: 'follower', PRECANDIDATE: 
   CANDIDATE: 'candidate', LEADER: 'leader', CUT_LEADER: 'leader'};
 
 /* Returns a node's state as reconstructed from real logs, which show only roles, terms and some votes. */
-function loggedNode({facts, records, votes}, node, time) {
+function loggedNodeState({facts, records, votes}, node, time) {
   const {lane, terms} = facts.nodes[node - 1], [, number, stoodIn] = lastAtOrBefore(lane, time) ?? [], look = facts.looks[number];
   const role = LOGGED_ROLES[look], voted = votes[node][firstIndexWhere(votes[node], i => records.at[i] > time) - 1];
   if (!role) return {process: {DOWN: 'down', HELD: 'blocked'}[look] ?? 'unknown'};
@@ -33,7 +33,7 @@ function loggedNode({facts, records, votes}, node, time) {
 
 /* Returns the messages in flight as [{sent, part}], where `part` is the fraction of the way travelled. A message that
  * never arrives stays halfway. */
-function messagesAt({records, kinds, flights}, time) {
+function messagesInFlightAt({records, kinds, flights}, time) {
   const found = flights.endless.filter(sent => records.at[sent] <= time).map(sent => ({sent, part: .5}));
   for (let sent = firstIndexWhere(records.at, at => at >= time - flights.longest); records.at[sent] <= time; sent++) {
     const end = flights.end[sent];
@@ -45,12 +45,12 @@ function messagesAt({records, kinds, flights}, time) {
 }
 
 function clusterAt(run, time) {
-  const {facts} = run, nodeAt = run.states ? simulatedNode : loggedNode;
+  const {facts} = run, nodeAt = run.states ? simulatedNodeState : loggedNodeState;
   return {
     time,
     nodes: facts.nodes.map(({leads, broker}, i) =>
       ({...nodeAt(run, i + 1, time), leads: broker ? lastAtOrBefore(leads, time)?.[1] ?? 0 : undefined})),
-    messages: messagesAt(run, time),
+    messages: messagesInFlightAt(run, time),
     cuts: run.cuts.flatMap((changes, from) => lastAtOrBefore(changes, time)?.slice(2).map(to => [from, to]) ?? []),
     faults: facts.faults.filter(({at, end}) => at <= time && (end ?? Infinity) > time),
     partitions: lastAtOrBefore(facts.troubled ?? [], time)?.[1].split('\n') ?? [],
@@ -59,20 +59,20 @@ function clusterAt(run, time) {
 
 /* ---- events ---- */
 
-/* The player stops at these kinds of record. The most significant kind comes first. */
+/* Stepping through the run stops at these kinds of trace event, listed from most to least significant. */
 const EVENT_KINDS = ['crashed', 'became_leader', 'campaign', 'stepped_down', 'started', 'paused', 'resumed',
   'action_begin', 'serving', 'voted', 'refused', 'broker_fenced', 'broker_unfenced', 'members', 'follows',
   'became_follower', 'term', 'action_end', 'partition_led', 'partition_changed', 'disk_hung', 'transferring',
   'transfer_aborted', 'snapshot_sent', 'snapshot_restored', 'disconnected', 'connected', 'delivered', 'lost'];
 
-/* Returns [time, ...records] for each instant at which something happened, keeping only its most significant
- * records. */
+/* Returns the stops for stepping through the run, each as [time, ...indexes of trace events]. If several events share
+ * an instant, only those of the most significant kind are kept. */
 function findEvents({records, kinds}) {
   const ranks = new Uint8Array(256), events = [];
   let best = 0;
   EVENT_KINDS.forEach((name, i) => ranks[kinds[name]] = EVENT_KINDS.length - i);
   for (let i = 0; i < records.count; i++) {
-    /* Rank "no leader works" last, or it would hide its cause. */
+    /* Rank the event "no leader works" lowest, so that its cause at the same instant is shown instead. */
     const kind = records.kind[i], outcome = kind === kinds.serving && !records.node[i];
     const rank = records.flags[i] & EVIDENCE ? EVENT_KINDS.length + 1 : outcome ? 1 : ranks[kind];
     const routine = (kind === kinds.delivered || kind === kinds.lost) && !(records.flags[records.cause[i]] & ARROW);

@@ -14,8 +14,9 @@ function widthOf(g, words) {
 
 const firstFittingText = (g, words, width) => width < 6 ? undefined : words.find(word => widthOf(g, word) <= width);
 
-/* Returns the x range [left, right] that a line covers between `top` and `bottom`, or null if it does not get there. */
-function lineExtent([x1, y1, x2, y2], top, bottom) {
+/* Returns the x range [left, right] of the part of a line that lies between the heights `top` and `bottom`. Returns
+ * null if no part does. */
+function lineXRangeBetween([x1, y1, x2, y2], top, bottom) {
   const from = Math.max(top, Math.min(y1, y2)), to = Math.min(bottom, Math.max(y1, y2));
   if (from > to) return null;
   const [a, b] = y1 === y2 ? [x1, x2] : [from, to].map(y => x1 + (x2 - x1) * (y - y1) / (y2 - y1));
@@ -23,8 +24,8 @@ function lineExtent([x1, y1, x2, y2], top, bottom) {
 }
 
 /* Returns the x ranges of the box that no arrow crosses, from left to right. */
-function freeRanges(scene, [from, top, to, bottom]) {
-  const passages = scene.lines.map(line => lineExtent(line, top, bottom)).filter(Boolean), clear = [];
+function rangesFreeOfArrows(scene, [from, top, to, bottom]) {
+  const passages = scene.lines.map(line => lineXRangeBetween(line, top, bottom)).filter(Boolean), clear = [];
   for (const [a, b] of passages.sort((one, other) => one[0] - other[0])) {
     if (a > from && from < to) clear.push([from, Math.min(a, to)]);
     from = Math.max(from, b);
@@ -32,10 +33,10 @@ function freeRanges(scene, [from, top, to, bottom]) {
   return from < to ? [...clear, [from, to]] : clear;
 }
 
-function isFree(scene, box) {
+function canPlaceLabel(scene, box) {
   const meets = other => box[0] < other[2] && other[0] < box[2] && box[1] < other[3] && other[1] < box[3];
   const crosses = line => {
-    const at = lineExtent(line, box[1], box[3]);
+    const at = lineXRangeBetween(line, box[1], box[3]);
     return at && at[0] < box[2] && at[1] > box[0];
   };
   return box[0] >= scene.size.left && box[2] <= scene.size.width && !scene.taken.some(meets) && !scene.lines.some(crosses);
@@ -44,7 +45,7 @@ function isFree(scene, box) {
 /* Draws a label centred on `x` and returns its box, or returns null if that place is occupied. */
 function drawLabel(scene, words, x, y, colour) {
   const {g} = scene, half = widthOf(g, words) / 2 + 4, box = [x - half, y - 10, x + half, y + 4];
-  if (!isFree(scene, box)) return null;
+  if (!canPlaceLabel(scene, box)) return null;
   scene.taken.push(box);
   g.textAlign = 'center';
   g.lineJoin = 'round';
@@ -59,7 +60,7 @@ function drawLabel(scene, words, x, y, colour) {
 /* Draws a label that starts at the leftmost free position between `from` and `to`. Returns its box, or null. */
 function drawLabelInRange(scene, words, [from, to], y, colour) {
   const width = widthOf(scene.g, words) + 9;
-  for (const [a, b] of freeRanges(scene, [from, y - 10, to + width, y + 4])) {
+  for (const [a, b] of rangesFreeOfArrows(scene, [from, y - 10, to + width, y + 4])) {
     const box = b - a >= width && drawLabel(scene, words, a + width / 2, y, colour);
     if (box) return box;
   }

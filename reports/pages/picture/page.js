@@ -1,5 +1,5 @@
-/* Starts the picture's page and fills in everything around the canvas: the outage's explanation, the causes of the
- * selected record, and the tables. Text is always inserted as text, never as HTML. */
+/* Starts the page that shows one run, and fills in everything around the canvas: the outage's explanation, the causes
+ * of the selected event, and the tables. Text is never inserted as HTML. */
 
 const $ = id => document.getElementById(id);
 
@@ -9,9 +9,10 @@ function element(tag, text, properties = {}) {
   return Object.assign(item, properties);
 }
 
-/* ---- causes of the selected record ---- */
+/* ---- causes of the selected event ---- */
 
-/* Returns a record and its causes, at most 40 in all. The search does not go back past a heartbeat or data message. */
+/* Returns a trace event and its direct and indirect causes, at most 40 events in all. The search does not follow the
+ * causes of heartbeats or data messages. */
 function causesOf(run, chosen) {
   const {records, kinds} = run, MOST = 40, found = new Set(), open = [chosen];
   const routine = i => i !== chosen && !(records.flags[i] & ARROW) &&
@@ -26,9 +27,9 @@ function causesOf(run, chosen) {
   return new Set([...found].sort((a, b) => a - b));
 }
 
-/* Highlights a record and its causes, and lists them in the "Why?" panel. Pass -1 to clear the selection. */
-function selectRecord(scene, chosen) {
-  const {run} = scene, {records} = run, x = chosen < 0 ? 0 : xOf(scene, records.at[chosen]);
+/* Highlights a trace event and its causes, and lists them in the "Why?" panel. Pass -1 to clear the selection. */
+function selectEvent(scene, chosen) {
+  const {run} = scene, {records} = run, x = chosen < 0 ? 0 : timeToX(scene, records.at[chosen]);
   scene.chosen = chosen;
   scene.story = chosen < 0 ? new Set() : causesOf(run, chosen);
   $('why').replaceChildren(element('h2',
@@ -36,15 +37,15 @@ function selectRecord(scene, chosen) {
   if (chosen < 0)
     $('why').append(element('p', 'Click an arrow, a band or a mark to see its causes.', {className: 'lead'}));
   else
-    $('why').append(makeRecordList(scene, scene.story));
-  $('why').scrollTop = $('why').scrollHeight; // The selected record is the last in the list.
+    $('why').append(makeEventList(scene, scene.story));
+  $('why').scrollTop = $('why').scrollHeight; // Scroll to the selected event, which is listed last.
   if (chosen >= 0) setCursor(scene, records.at[chosen]);
   if (chosen >= 0 && (x < scene.size.left || x > scene.size.width - 10))
-    centre(scene, records.at[chosen]);
+    centreViewOn(scene, records.at[chosen]);
   redraw(scene);
 }
 
-function makeRecordList(scene, story) {
+function makeEventList(scene, story) {
   const {records, kinds, facts} = scene.run, list = element('ol');
   for (const i of story) {
     const item = element('li', undefined, {className: i === scene.chosen ? 'chosen' : ''});
@@ -59,7 +60,7 @@ function makeRecordList(scene, story) {
   return list;
 }
 
-/* Fills a list with [{what, text}, ...] items, the form in which `raftsim explain` reports them. */
+/* Fills an HTML list from `told`, an array of {what, text} as in the JSON of `raftsim explain`. */
 function fillExplanationList(list, told) {
   list.replaceChildren(...told.map(({what, text}) => {
     const item = element('li');
@@ -68,9 +69,9 @@ function fillExplanationList(list, told) {
   }));
 }
 
-/* ---- the broken rule ---- */
+/* ---- safety violations ---- */
 
-/* Highlights and lists the records that violate the safety rule, and moves the view to the most recent of them. */
+/* Highlights and lists the trace events that violate a safety rule, and moves the view to the time of the violation. */
 function showViolation(scene) {
   const {records, facts} = scene.run, {broken} = facts, {scale} = scene, story = new Set();
   for (let i = 0; i < records.count; i++) if (records.flags[i] & EVIDENCE) story.add(i);
@@ -81,7 +82,7 @@ function showViolation(scene) {
     const told = element('ol', undefined, {className: 'told'});
     fillExplanationList(told, broken.told);
     const words = story.size > 1 ? 'These contradict each other:' : 'The rule was broken here:';
-    $('why').append(element('p', words), makeRecordList(scene, story),
+    $('why').append(element('p', words), makeEventList(scene, story),
       element('h2', 'What led to it'), told);
   } else {
     $('why').append(element('p', facts.gist));
@@ -93,7 +94,7 @@ function showViolation(scene) {
   setCursor(scene, broken.at);
 }
 
-function campaignRecord(run, campaign) {
+function findCampaignEvent(run, campaign) {
   const {records, kinds} = run;
   for (let i = firstIndexWhere(records.at, at => at >= campaign.at); i < records.count; i++) {
     if (records.at[i] > campaign.at) break;
@@ -104,8 +105,8 @@ function campaignRecord(run, campaign) {
 
 /* ---- outages ---- */
 
-/* Returns the index of the longest outage. The startup counts only if there is no other. */
-function worstOutage({outages, end}) {
+/* Returns the index of the longest outage. The startup election is chosen only if the run has no other outage. */
+function longestOutageIndex({outages, end}) {
   const length = outage => (outage.end ?? end) - outage.at;
   return outages.reduce((best, outage, i) =>
     outages[best].startup || length(outage) > length(outages[best]) ? i : best, 0);
@@ -114,7 +115,7 @@ function worstOutage({outages, end}) {
 function showOutage(scene, i, glides) {
   const {facts} = scene.run, outage = facts.outages[i], end = outage.end ?? facts.end;
   const first = facts.campaigns.find(campaign => campaign.outage === i);
-  const silence = outage.session?.[1] ?? first?.heard ?? first?.at ?? outage.at; // Also show the silence before it.
+  const silence = outage.session?.[1] ?? first?.heard ?? first?.at ?? outage.at; // Start at the last heartbeat.
   const {scale} = scene, from = Math.min(outage.at, silence), span = scale.place(end) - scale.place(from);
   /* Leave room to show the next leader. */
   const after = outage.partitions ? Math.max(span / 8, 2 * scale.usual) : 2 * scale.usual;
@@ -132,7 +133,7 @@ function showInstant(scene, time, glides) {
   const {outages} = scene.run.facts, has = ({at, end}) => at <= time && time <= (end ?? Infinity);
   const outage = has(outages[scene.outage] ?? {}) ? -1 : outages.findIndex(has), place = scene.scale.place(time);
   if (outage >= 0) showOutage(scene, outage, glides);
-  else if (place < scene.view.from || place > scene.view.to) centre(scene, time, glides);
+  else if (place < scene.view.from || place > scene.view.to) centreViewOn(scene, time, glides);
   setCursor(scene, time);
 }
 
@@ -156,25 +157,25 @@ function fillTable(scene, body, items, rowOf) {
   body.parentElement.after(more);
 }
 
-function writeTables(scene) {
+function fillOutageAndCampaignTables(scene) {
   const {facts} = scene.run, name = node => node ? facts.nodes[node - 1].name : 'none';
-  fillTable(scene, $('outages'), facts.outages, outage => [outagePlace(facts, facts.outages.indexOf(outage)),
+  fillTable(scene, $('outages'), facts.outages, outage => [outageFragment(facts, facts.outages.indexOf(outage)),
     formatClock(outage.at),
     origin !== null && outage.end === null ? 'no end is logged' : formatDuration((outage.end ?? facts.end) - outage.at),
     outage.cause || (outage.startup ? 'start-up' : ''), outage.stall ? '' : name(outage.leader)]);
   fillTable(scene, $('campaigns'), facts.campaigns, campaign => {
     const {at, node, term, votes, needs, won, failure, prevote} = campaign;
-    return [`record=${campaignRecord(scene.run, campaign)}`, formatClock(at), name(node),
+    return [`record=${findCampaignEvent(scene.run, campaign)}`, formatClock(at), name(node),
       prevote ? `${term}, pre-vote` : term, `${votes.length} (${needs} needed)`,
       won ? 'won' : FAILURES[failure] ?? (failure || 'unfinished')];
   });
 }
 
-/* ---- places: "outage=2", "record=841", "at=2.1s" ---- */
+/* ---- navigation by URL fragments such as "outage=2", "record=841" or "at=2.1s" ---- */
 
-/* Returns the number of the first outage in links: 0 if it is the startup, otherwise 1. */
+/* Returns the N of the link "outage=N" to the first outage: 0 if that is the startup election, otherwise 1. */
 const firstOutageNumber = ({outages}) => outages[0]?.startup ? 0 : 1;
-const outagePlace = (facts, i) => `outage=${i + firstOutageNumber(facts)}`;
+const outageFragment = (facts, i) => `outage=${i + firstOutageNumber(facts)}`;
 
 /* Parses a duration such as "800ms" into microseconds. Returns null if the text is not a duration. */
 function parseDuration(text) {
@@ -193,25 +194,26 @@ function parseTime(text) {
   return parseDuration(text);
 }
 
-/* Shows a place such as "outage=2". Returns false if there is no such place. */
-function goTo(scene, place, glides) {
+/* Shows the outage, event or time that a URL fragment such as "outage=2" names. Returns false if it does not exist. */
+function showFragment(scene, place, glides) {
   const {facts, records} = scene.run, [what, value = ''] = place.split('='), number = Number(value);
   const time = what === 'at' ? parseTime(value) : null;
   pause(scene);
   if (what === 'outage' && value && facts.outages[number - firstOutageNumber(facts)]) showOutage(scene, number - firstOutageNumber(facts), glides);
-  else if (what === 'record' && value && number in records.at) selectRecord(scene, number);
+  else if (what === 'record' && value && number in records.at) selectEvent(scene, number);
   else if (time !== null) showInstant(scene, Math.min(time, facts.end), glides);
   else return false;
   return true;
 }
 
-/* Shows a place and puts it into the URL, so that the user can copy a link to it. */
+/* Jumps to a target such as "outage=2" and puts it into the URL, so that the user can copy a link to it. */
 function navigateTo(scene, place) {
-  if (goTo(scene, place)) setUrlFragment(place);
+  if (showFragment(scene, place)) setUrlFragment(place);
 }
 
-/* Jumps to the time in `text`, or else to the next record whose sentence contains all its words. */
-function searchRecords(scene, text) {
+/* If `text` is a time, jumps to that time. Otherwise jumps to the next event whose description matches every word of
+ * `text`. */
+function jumpToSearchMatch(scene, text) {
   const {records, facts} = scene.run, wanted = text.toLowerCase().split(/\s+/).filter(Boolean);
   if (parseTime(text) !== null) return navigateTo(scene, `at=${text.replace(/\s/g, '')}`);
   const fits = facts.sentences.map(sentence => {
@@ -234,7 +236,7 @@ function readColours(scene) {
   });
 }
 
-function layOut(scene, scale = devicePixelRatio || 1) {
+function resizeCanvases(scene, scale = devicePixelRatio || 1) {
   computeLayout(scene, scene.canvas.parentElement.clientWidth);
   for (const [canvas, height] of [[scene.canvas, scene.size.height], [scene.overview, 46]]) {
     canvas.width = Math.round(scene.size.width * scale);
@@ -256,17 +258,17 @@ function showTooltip(scene, hit, x, y) {
 
 function handleClick(scene, hit, x) {
   const {facts} = scene.run;
-  if (hit?.outage !== undefined) return navigateTo(scene, outagePlace(facts, hit.outage));
+  if (hit?.outage !== undefined) return navigateTo(scene, outageFragment(facts, hit.outage));
   if (hit?.node) return pickFaultTarget(scene, hit.node);
-  const record = hit?.campaign >= 0 ? campaignRecord(scene.run, facts.campaigns[hit.campaign]) : hit?.record;
+  const record = hit?.campaign >= 0 ? findCampaignEvent(scene.run, facts.campaigns[hit.campaign]) : hit?.record;
   if (record >= 0) return navigateTo(scene, `record=${record}`);
-  selectRecord(scene, -1);
-  return seek(scene, timeAt(scene, Math.max(x, scene.size.left)));
+  selectEvent(scene, -1);
+  return seek(scene, xToTime(scene, Math.max(x, scene.size.left)));
 }
 
-function writeTexts({facts}) {
+function showVerdictAndResults({facts}) {
   $('verdict').textContent = facts.verdict + (facts.joint ?? '').trimEnd();
-  $('verdict').className = facts.light ?? (facts.passed ? 'green' : 'red'); // An incident from logs has no `light`.
+  $('verdict').className = facts.light ?? (facts.passed ? 'green' : 'red'); // Real logs set no verdict colour.
   $('judged').textContent = facts.judged;
   $('notes').textContent = (facts.notes ?? []).map(note => `Note: ${note.text}`).join(' ');
   $('notes').hidden = !facts.notes?.length;
@@ -278,11 +280,11 @@ function writeTexts({facts}) {
   $('replay').textContent = facts.replay;
 }
 
-function listenToTools(scene) {
+function listenToToolbar(scene) {
   const {facts} = scene.run, last = facts.outages.length - 1;
   const does = {
-    before: () => navigateTo(scene, outagePlace(facts, Math.max(0, scene.outage - 1))),
-    after: () => navigateTo(scene, outagePlace(facts, Math.min(last, scene.outage + 1))),
+    before: () => navigateTo(scene, outageFragment(facts, Math.max(0, scene.outage - 1))),
+    after: () => navigateTo(scene, outageFragment(facts, Math.min(last, scene.outage + 1))),
     in: () => zoom(scene, .6),
     out: () => zoom(scene, 1.6),
     whole: () => showTimeRange(scene, 0, facts.end),
@@ -298,7 +300,7 @@ function listenToTools(scene) {
     redraw(scene);
   };
   $('find').onkeydown = event => {
-    if (event.key === 'Enter') searchRecords(scene, event.target.value);
+    if (event.key === 'Enter') jumpToSearchMatch(scene, event.target.value);
   };
   return does;
 }
@@ -307,7 +309,7 @@ function listenToKeys(scene, does, player) {
   const keys = {
     ArrowLeft: () => pan(scene, -.25), ArrowRight: () => pan(scene, .25), '+': does.in, '=': does.in,
     '-': does.out, 0: does.whole, p: does.before, n: does.after, '/': () => $('find').focus(),
-    Escape: () => scene.picked ? pickFaultTarget(scene) : selectRecord(scene, -1), ...player,
+    Escape: () => scene.picked ? pickFaultTarget(scene) : selectEvent(scene, -1), ...player,
   };
   addEventListener('keydown', event => {
     const {key, target} = event, act = keys[key], types = target.matches('[type=search], [type=text]') && key !== 'Escape';
@@ -320,11 +322,11 @@ function listenToKeys(scene, does, player) {
 
 function listenToDisplayChanges(scene) {
   const refresh = scale => {
-    layOut(scene, scale);
+    resizeCanvases(scene, scale);
     readColours(scene);
-    draw(scene);
+    drawScene(scene);
     drawOverview(scene);
-    placeCursor(scene);
+    positionCursorLine(scene);
   };
   new ResizeObserver(() => {
     if (scene.canvas.parentElement.clientWidth !== scene.size.width) refresh();
@@ -335,7 +337,7 @@ function listenToDisplayChanges(scene) {
 }
 
 async function main() {
-  const run = await unpack($('data').textContent), {records, kinds, facts} = run;
+  const run = await unpackRun($('data').textContent), {records, kinds, facts} = run;
   $('data').remove();
   if (!innerWidth) await new Promise(resolve => addEventListener('resize', resolve, {once: true})); // a new frame may have no size yet
   origin = facts.origin ?? null;
@@ -360,24 +362,24 @@ async function main() {
   };
   assignFaultRows(scene);
   readColours(scene);
-  layOut(scene);
-  writeTexts(run);
-  writeTables(scene);
+  resizeCanvases(scene);
+  showVerdictAndResults(run);
+  fillOutageAndCampaignTables(scene);
   makeCluster(scene, (from, to) => pickFaultTarget(scene, from, to));
   listenToWhatIf(scene);
   listenToSave(scene);
-  listenToKeys(scene, listenToTools(scene), listenToPlayer(scene));
+  listenToKeys(scene, listenToToolbar(scene), listenToPlayer(scene));
   listenToWheel(scene, canvas);
   listenToPointer(scene, canvas, {
     click: (hit, x) => handleClick(scene, hit, x), hover: (hit, x, y) => showTooltip(scene, hit, x, y),
   });
   listenToOverview(scene);
   listenToDisplayChanges(scene);
-  showOutage(scene, worstOutage(facts), false);
-  selectRecord(scene, -1);
-  if (!goTo(scene, location.hash.slice(1), false) && facts.broken) showViolation(scene);
-  addEventListener('hashchange', () => goTo(scene, location.hash.slice(1)));
-  draw(scene);
+  showOutage(scene, longestOutageIndex(facts), false);
+  selectEvent(scene, -1);
+  if (!showFragment(scene, location.hash.slice(1), false) && facts.broken) showViolation(scene);
+  addEventListener('hashchange', () => showFragment(scene, location.hash.slice(1)));
+  drawScene(scene);
   connectToHost(scene);
   document.documentElement.dataset.ready = Math.round(performance.now());
 }

@@ -2,7 +2,7 @@
 
 const PARTITION = 21;
 const partitionRows = scene => scene.run.facts.partitions?.rows ?? [];
-const rowTop = (scene, i) => scene.size.rowsTop + i * PARTITION;
+const partitionRowTop = (scene, i) => scene.size.rowsTop + i * PARTITION;
 
 function drawLeaderAndIsr(scene, row, y) {
   const {g, ink, run} = scene, {changes} = row, name = node => run.facts.nodes[node - 1].name;
@@ -10,7 +10,7 @@ function drawLeaderAndIsr(scene, row, y) {
   for (let k = Math.max(0, first); k < changes.length && changes[k][0] <= scene.to; k++) {
     const [from, leader, ...inSync] = changes[k];
     const over = row.without.find(([begin, end]) => begin <= from && (end ?? run.facts.end) > from);
-    const next = changes[k + 1]?.[0] ?? run.facts.end; // Leaderless periods are drawn over this.
+    const next = changes[k + 1]?.[0] ?? run.facts.end; // Leaderless periods are painted on top later.
     const at = visibleRange(scene, Math.min(next, over ? over[1] ?? run.facts.end : from), next);
     if (!at || at[1] - at[0] < .3) continue;
     const names = inSync.map(name).join(' '), who = leader ? `${name(leader)} leads` : 'no leader';
@@ -19,7 +19,7 @@ function drawLeaderAndIsr(scene, row, y) {
     g.fillRect(at[0], y, Math.max(1, at[1] - at[0] - 1), PARTITION - 4);
     g.fillStyle = ink[leader ? 'on-cut' : 'ink'];
     const lost = row.without.find(([begin]) => begin > from);
-    const text = firstFittingText(g, words, Math.min(at[1], lost ? xOf(scene, lost[0]) : at[1]) - at[0] - 10);
+    const text = firstFittingText(g, words, Math.min(at[1], lost ? timeToX(scene, lost[0]) : at[1]) - at[0] - 10);
     if (text) g.fillText(text, at[0] + 6, y + 12.5);
     scene.hits.push({box: [at[0], y, at[1], y + PARTITION - 4], weak: true,
       say: `${row.name}: ${words[0]}, from ${formatClock(from)}`});
@@ -50,7 +50,7 @@ function drawLeaderlessPeriods(scene, row, y) {
 }
 
 /* Draws the producers' longest wait for an acknowledgement as a bar at the bottom of the row. */
-function drawStall(scene, {name, stall}, y) {
+function drawProducerStall(scene, {name, stall}, y) {
   const at = stall && visibleRange(scene, ...stall);
   if (!at) return;
   scene.g.fillStyle = scene.ink.candidate;
@@ -64,13 +64,13 @@ function drawPartitions(scene) {
   g.font = PLAIN;
   g.textAlign = 'left';
   partitionRows(scene).forEach((row, i) => {
-    drawLeaderAndIsr(scene, row, rowTop(scene, i));
-    drawLeaderlessPeriods(scene, row, rowTop(scene, i));
-    drawStall(scene, row, rowTop(scene, i));
+    drawLeaderAndIsr(scene, row, partitionRowTop(scene, i));
+    drawLeaderlessPeriods(scene, row, partitionRowTop(scene, i));
+    drawProducerStall(scene, row, partitionRowTop(scene, i));
   });
 }
 
-/* Draws the row names. A long name is cut at the start, because its end has the partition number. */
+/* Draws each partition's name. A long name loses its beginning, so that the partition number stays visible. */
 function drawPartitionNames(scene) {
   const {g, ink, size} = scene;
   g.font = PLAIN;
@@ -78,13 +78,13 @@ function drawPartitionNames(scene) {
   partitionRows(scene).forEach(({name}, i) => {
     let shown = name;
     while (widthOf(g, shown) > size.left - 6) shown = `\u2026${shown.slice(2)}`;
-    g.fillText(shown, 2, rowTop(scene, i) + 12.5);
-    scene.hits.push({box: [0, rowTop(scene, i), size.left, rowTop(scene, i) + PARTITION], say: name});
+    g.fillText(shown, 2, partitionRowTop(scene, i) + 12.5);
+    scene.hits.push({box: [0, partitionRowTop(scene, i), size.left, partitionRowTop(scene, i) + PARTITION], say: name});
   });
 }
 
 /* Labels each broker's lane with the number of partitions that it leads. */
-function drawLeaderCounts(scene) {
+function drawLedPartitionCounts(scene) {
   const {g, run} = scene;
   g.font = PLAIN;
   run.facts.nodes.forEach(({leads}, n) => {

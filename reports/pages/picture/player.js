@@ -1,16 +1,16 @@
-/* Plays, pauses and steps the cursor; page.js calls listenToPlayer. Playback moves evenly along the compressed time
- * axis, so a message in flight takes about as long to play as a whole election timeout. */
+/* Plays, pauses and steps through the run; page.js calls listenToPlayer. Playback compresses idle time like the time
+ * axis does, so a message in flight takes about as long to play as a whole election timeout. */
 
 /* At speed 1, a typical message delay plays in DELAY_MS. With reduced motion, each event is shown for STILL_MS. */
 const DELAY_MS = 450, STILL_MS = 1000;
 
 const prefersReducedMotion = () => matchMedia('(prefers-reduced-motion: reduce)').matches;
 
-function placeCursor(scene) {
-  const x = xOf(scene, scene.cursor), {style} = $('cursor');
+function positionCursorLine(scene) {
+  const x = timeToX(scene, scene.cursor), {style} = $('cursor');
   style.display = x < scene.size.left || x > scene.size.width ? 'none' : '';
   style.transform = `translateX(${x}px)`;
-  reportView(scene);
+  postViewToHost(scene);
 }
 
 function showCurrentEvent({run, events, cursor}) {
@@ -23,8 +23,8 @@ function showCurrentEvent({run, events, cursor}) {
   setText($('clock'), formatClock(cursor));
 }
 
-/* Moves the cursor and updates all that depends on it. `blur` is the simulated time that one frame skips; if it exceeds
- * a typical message delay, messages are hidden because they would only flicker. */
+/* Moves the time cursor and shows the cluster's state at that time. `blur` is the simulated time between two animation
+ * frames. If `blur` exceeds a typical message delay, messages are hidden, because they would only flicker. */
 function setCursor(scene, time, blur = 0) {
   scene.cursor = Math.round(Math.max(0, Math.min(time, scene.run.facts.end)));
   const cluster = clusterAt(scene.run, scene.cursor);
@@ -32,7 +32,7 @@ function setCursor(scene, time, blur = 0) {
   pickFaultTarget(scene);
   showCluster(scene, cluster);
   showCurrentEvent(scene);
-  placeCursor(scene);
+  positionCursorLine(scene);
 }
 
 /* Scrolls the view by a page when the cursor leaves it. */
@@ -47,11 +47,11 @@ function putCursorInUrl(scene) {
 }
 
 /* Returns the time of the next event (`way` is 1) or the previous one (-1), or undefined if there is none. */
-function eventTime({events, cursor}, way) {
+function adjacentEventTime({events, cursor}, way) {
   return events[way > 0 ? firstIndexWhere(events, ([at]) => at > cursor) : firstIndexWhere(events, ([at]) => at >= cursor) - 1]?.[0];
 }
 
-function showPlaying(scene) {
+function updatePlayButton(scene) {
   $('play').textContent = scene.playing ? 'Pause' : 'Play';
   $('now').setAttribute('aria-live', scene.playing ? 'off' : 'polite');
 }
@@ -60,7 +60,7 @@ function pause(scene) {
   if (!scene.playing) return;
   cancelAnimationFrame(scene.playing);
   scene.playing = 0;
-  showPlaying(scene);
+  updatePlayButton(scene);
   setCursor(scene, scene.cursor);
   putCursorInUrl(scene);
 }
@@ -71,8 +71,8 @@ function seek(scene, time) {
   putCursorInUrl(scene);
 }
 
-function step(scene, way) {
-  seek(scene, eventTime(scene, way) ?? (way > 0 ? scene.run.facts.end : 0));
+function stepToEvent(scene, way) {
+  seek(scene, adjacentEventTime(scene, way) ?? (way > 0 ? scene.run.facts.end : 0));
   keepCursorInView(scene);
 }
 
@@ -89,14 +89,14 @@ function play(scene) {
       setCursor(scene, time, time - from);
     } else if (waited >= STILL_MS) {
       waited = 0;
-      setCursor(scene, time = eventTime(scene, 1) ?? facts.end);
+      setCursor(scene, time = adjacentEventTime(scene, 1) ?? facts.end);
     }
     keepCursorInView(scene);
     scene.playing = requestAnimationFrame(frame);
     if (time >= facts.end) pause(scene);
   };
   scene.playing = requestAnimationFrame(frame);
-  showPlaying(scene);
+  updatePlayButton(scene);
 }
 
 function changeSpeed(way) {
@@ -106,7 +106,8 @@ function changeSpeed(way) {
 
 /* Connects the player's buttons and the cursor's handle. Returns a map from keys to player actions. */
 function listenToPlayer(scene) {
-  const toggle = () => (scene.playing ? pause : play)(scene), back = () => step(scene, -1), forth = () => step(scene, 1);
+  const toggle = () => (scene.playing ? pause : play)(scene),
+    back = () => stepToEvent(scene, -1), forth = () => stepToEvent(scene, 1);
   $('play').onclick = toggle;
   $('back').onclick = back;
   $('forth').onclick = forth;
@@ -115,7 +116,7 @@ function listenToPlayer(scene) {
     if (!$('grip').hasPointerCapture(event.pointerId)) return;
     const x = event.clientX - scene.canvas.getBoundingClientRect().left;
     pause(scene);
-    setCursor(scene, timeAt(scene, Math.max(scene.size.left, Math.min(x, scene.size.width))));
+    setCursor(scene, xToTime(scene, Math.max(scene.size.left, Math.min(x, scene.size.width))));
   };
   $('grip').onpointerup = () => putCursorInUrl(scene);
   return {' ': toggle, k: toggle, ',': back, '.': forth, '<': () => changeSpeed(-1), '>': () => changeSpeed(1)};

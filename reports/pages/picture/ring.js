@@ -15,7 +15,7 @@ const pointBetween = ([x1, y1], [x2, y2], part) => [x1 + (x2 - x1) * part, y1 + 
 const truncateName = (name, most) => name.length > most ? `\u2026${name.slice(1 - most)}` : name;
 
 /* Returns each node's angle and the angle between neighbours. Nodes are grouped by zone, with a gap between zones. */
-function anglesOf(nodes) {
+function nodeAnglesOnRing(nodes) {
   const zones = [...new Set(nodes.map(({zone}) => zone))];
   const order = nodes.toSorted((a, b) => zones.indexOf(a.zone) - zones.indexOf(b.zone));
   const apart = 2 * Math.PI / (nodes.length + (zones.length > 1 ? zones.length * ZONE_GAP : 0));
@@ -57,9 +57,9 @@ function addNode(ring, {name, zone}, node, angle) {
   return {group, timer, term};
 }
 
-/* Builds the ring. A click on a node calls `pick(node)`, and a click on a link calls `pick(from, to)`. */
+/* Builds the ring diagram of the nodes. Clicking a node calls `pick(node)`; clicking a link calls `pick(from, to)`. */
 function makeRing(svg, {nodes}, pick) {
-  const {angles, apart} = anglesOf(nodes), radius = nodes.length > NAMED_MOST ? RING.unnamedRadius : RING.radius;
+  const {angles, apart} = nodeAnglesOnRing(nodes), radius = nodes.length > NAMED_MOST ? RING.unnamedRadius : RING.radius;
   const size = Math.min(21, apart * radius * .36);
   const ring = {svg, size, radius, places: [null, ...angles.map(angle => pointOnRing(angle, radius))]};
   addZones(ring, nodes, angles);
@@ -74,7 +74,8 @@ function makeRing(svg, {nodes}, pick) {
   return ring;
 }
 
-/* Returns the position of a message that has travelled `part` of its way, slightly to the right of the link. */
+/* Returns [x, y] of a message that has travelled the fraction `part` of its link. The point lies slightly to the right
+ * of the link, so that messages in opposite directions do not overlap. */
 function messagePosition(ring, from, to, part) {
   const a = ring.places[from], b = ring.places[to], length = Math.hypot(b[0] - a[0], b[1] - a[1]) || 1;
   const rim = Math.min(.5, ring.size / length), [x, y] = pointBetween(a, b, rim + part * (1 - 2 * rim));
@@ -89,7 +90,8 @@ function showMessages(ring, run, messages) {
   }));
 }
 
-/* Updates the ring to the given cluster state. A link cut in one direction is marked only on the sender's half. */
+/* Updates the ring diagram to the given cluster state. If a link is cut in one direction only, just the half of the
+ * line next to the sender is marked. */
 function showRing(ring, run, cluster) {
   cluster.nodes.forEach(({process, role, term, timer}, i) => {
     const parts = ring.nodes[i], left = timer ? (timer.due - cluster.time) / (timer.due - timer.since) : 0;
@@ -102,7 +104,7 @@ function showRing(ring, run, cluster) {
   showMessages(ring, run, cluster.messages);
 }
 
-/* Highlights the node `from`, or its link to `to` if that is given. Without either, it clears the highlight. */
+/* Highlights the link between `from` and `to`, or the node `from` if `to` is 0. Clears the highlight if both are 0. */
 function highlightInRing(ring, from, to) {
   const [x, y] = ring.places[from] ?? [], r = ring.size * 1.4;
   ring.picked.setAttribute('d', to ? `M${ring.places[from]} L${ring.places[to]}`

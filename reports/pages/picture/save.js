@@ -1,6 +1,7 @@
 /* Saves the visible part of the picture as an SVG or PNG file. */
 
-/* Implements the part of a canvas's 2D context that draw() uses, by adding elements to an SVG. */
+/* Stands in for a canvas's 2D context, so that drawScene produces SVG elements. It has only the methods that drawScene
+ * uses. */
 class SvgContext {
   globalAlpha = 1;
   lineWidth = 1;
@@ -14,23 +15,24 @@ class SvgContext {
     this.canvasContext = canvasContext;
   }
 
-  #filled() { return {fill: this.fillStyle, ...this.globalAlpha < 1 && {opacity: this.globalAlpha}}; }
+  #fillAttributes() { return {fill: this.fillStyle, ...this.globalAlpha < 1 && {opacity: this.globalAlpha}}; }
 
-  #stroked() {
-    return {...this.#filled(), fill: 'none', stroke: this.strokeStyle, 'stroke-width': this.lineWidth,
+  #strokeAttributes() {
+    return {...this.#fillAttributes(), fill: 'none', stroke: this.strokeStyle, 'stroke-width': this.lineWidth,
       'stroke-linejoin': this.lineJoin, ...this.#dashes.length && {'stroke-dasharray': this.#dashes}};
   }
 
-  /* Many drawing programs do not read colours of the form #rrggbbaa. */
-  #add(tag, attributes) {
+  /* Adds an SVG element. A fill of the form #rrggbbaa is split into colour and opacity, because many drawing programs
+   * cannot read that form. */
+  #addElement(tag, attributes) {
     const [, fill, alpha] = /^(#\w{6})(\w\w)$/.exec(attributes.fill) ?? [];
     return svgElement(tag, {...attributes, ...fill && {fill, 'fill-opacity': (parseInt(alpha, 16) / 255).toFixed(2)}}, this.svg);
   }
 
-  #text(words, x, y, paint) {
+  #addText(words, x, y, paint) {
     const [, weight = 400, size] = /^(?:(\d+) )?([\d.]+)px/.exec(this.font);
     const anchor = {left: 'start', center: 'middle', right: 'end'}[this.textAlign];
-    this.#add('text', {x, y, 'font-weight': weight, 'font-size': size, 'text-anchor': anchor, ...paint}).textContent = words;
+    this.#addElement('text', {x, y, 'font-weight': weight, 'font-size': size, 'text-anchor': anchor, ...paint}).textContent = words;
   }
 
   measureText(words) {
@@ -42,21 +44,25 @@ class SvgContext {
   beginPath() { this.#path = ''; }
   moveTo(x, y) { this.#path += `M${x},${y}`; }
   lineTo(x, y) { this.#path += `L${x},${y}`; }
-  /* The picture draws only full circles. */
+  /* Adds a full circle and ignores the angles, because the picture has no partial arcs. */
   arc(x, y, r) { this.#path += `M${x - r},${y}a${r},${r} 0 1 0 ${2 * r},0a${r},${r} 0 1 0 ${-2 * r},0`; }
-  fill() { if (this.#path) this.#add('path', {d: this.#path, ...this.#filled()}); }
-  stroke() { if (this.#path) this.#add('path', {d: this.#path, ...this.#stroked()}); }
-  fillRect(x, y, width, height) { if (width > 0) this.#add('rect', {x, y, width, height, ...this.#filled()}); }
-  strokeRect(x, y, width, height) { if (width > 0) this.#add('rect', {x, y, width, height, ...this.#stroked()}); }
-  fillText(words, x, y) { this.#text(words, x, y, this.#filled()); }
-  strokeText(words, x, y) { this.#text(words, x, y, this.#stroked()); }
+  fill() { if (this.#path) this.#addElement('path', {d: this.#path, ...this.#fillAttributes()}); }
+  stroke() { if (this.#path) this.#addElement('path', {d: this.#path, ...this.#strokeAttributes()}); }
+  fillRect(x, y, width, height) {
+    if (width > 0) this.#addElement('rect', {x, y, width, height, ...this.#fillAttributes()});
+  }
+  strokeRect(x, y, width, height) {
+    if (width > 0) this.#addElement('rect', {x, y, width, height, ...this.#strokeAttributes()});
+  }
+  fillText(words, x, y) { this.#addText(words, x, y, this.#fillAttributes()); }
+  strokeText(words, x, y) { this.#addText(words, x, y, this.#strokeAttributes()); }
 }
 
 function pictureAsSvg(scene, title) {
   const {width, height} = scene.size;
   const svg = svgElement('svg', {width, height, viewBox: `0 0 ${width} ${height}`, 'font-family': FONT});
   svgElement('title', {}, svg).textContent = title;
-  draw({...scene, g: new SvgContext(svg, scene.g)});
+  drawScene({...scene, g: new SvgContext(svg, scene.g)});
   return new Blob([new XMLSerializer().serializeToString(svg)], {type: 'image/svg+xml'});
 }
 
@@ -64,7 +70,7 @@ function pictureAsPng(scene) {
   const SCALE = 2, {width, height} = scene.size;
   const canvas = element('canvas', undefined, {width: width * SCALE, height: height * SCALE}), g = canvas.getContext('2d');
   g.scale(SCALE, SCALE);
-  draw({...scene, g});
+  drawScene({...scene, g});
   return new Promise(resolve => canvas.toBlob(resolve));
 }
 

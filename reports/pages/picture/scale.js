@@ -1,5 +1,5 @@
-/* Maps times to positions on the axis; page.js calls makeScale. Quiet time is compressed: a gap between two events is
- * drawn to scale up to a typical message delay, and grows logarithmically beyond that. */
+/* Maps times to positions on the axis; page.js calls makeScale. Idle time is compressed. A gap between two events is
+ * drawn to scale up to a typical message delay; beyond that, its width grows only logarithmically. */
 
 function interpolate(from, to, x) {
   const last = from.length - 1;
@@ -9,7 +9,7 @@ function interpolate(from, to, x) {
   return to[a] + (x - from[a]) * (to[b] - to[a]) / (from[b] - from[a]);
 }
 
-function drawnTimes(run, marks) {
+function timesOfDrawnEvents(run, marks) {
   const {facts, records, arrows} = run, times = [0, facts.end];
   for (const i of arrows.drawn) times.push(records.at[i], records.at[records.cause[i]]);
   for (const i of marks) times.push(records.at[i]);
@@ -27,10 +27,11 @@ function typicalMessageDelay(run) {
   return 1.5 * (delays[delays.length >> 1] || facts.end / 100) || 1;
 }
 
-/* Returns the conversions between times and axis positions. Its `gaps` lists the strongly compressed periods. */
+/* Returns an object that converts between times and axis positions. Its field `gaps` lists the idle periods that are
+ * strongly compressed. */
 function makeScale(run, marks) {
   const usual = typicalMessageDelay(run), times = [0], places = [0], gaps = [];
-  for (const time of drawnTimes(run, marks)) {
+  for (const time of timesOfDrawnEvents(run, marks)) {
     const last = times.length - 1, gap = time - times[last];
     if (gap <= 0) continue;
     if (gap > 4 * usual) gaps.push([times[last], time]);

@@ -1,16 +1,18 @@
-/* Implements the "What if?" panel, which offers faults for a node or link at the cursor and copies the command that
- * adds one. In the playground, it adds the fault to the scenario instead. */
+/* Implements the "What if?" panel, which offers faults to inject into a node or link at the cursor's time. Choosing a
+ * fault copies a raftsim command that reruns the scenario with it. In the playground, the fault is added to the
+ * scenario instead. */
 
 const shellQuote = text => `'${text.replaceAll("'", "'\\''")}'`;
 
-/* Returns when a new fault should begin. Actions run first within an instant, so if a record exists at `time`, the
- * fault begins 1 microsecond later and leaves that record unchanged. */
-function faultTime({records}, time) {
+/* Returns the start time for a fault added at `time`. If an event happens at exactly `time`, the fault starts 1
+ * microsecond later: faults run first within an instant, and would otherwise change that event. */
+function faultStartTime({records}, time) {
   return records.at[firstIndexWhere(records.at, at => at >= time)] === time ? time + 1 : time;
 }
 
-/* Builds a timeline item from the action's example, aimed at the picked node or link. A fault that would outlast the
- * run gets no end. A heal targets everything, because healing one node would not restore its links. */
+/* Builds the timeline entry that applies the offered action to the picked node or link. "for" is left out if the fault
+ * would outlast the run. A heal gets no target and so heals everything, because healing one node would not restore its
+ * links. */
 function buildFault({facts}, offer, {at, lasts, from, to, both}) {
   const name = node => facts.nodes[node - 1].name, fault = {at: formatExactTime(at), do: offer.name, ...offer.example};
   if (!offer.heals) Object.assign(fault, to ? {from: name(from), to: name(to), both} : {[offer.aim]: name(from)});
@@ -28,7 +30,7 @@ function applicableActions(scene, {from, to}) {
 
 function addFault(scene, offer) {
   const {run} = scene, {whatIf} = run.facts, length = $('lasts').value.trim(), lasts = parseDuration(length);
-  const at = faultTime(run, scene.cursor);
+  const at = faultStartTime(run, scene.cursor);
   $('command').textContent = '';
   if (length && !lasts) return setText($('copied'), 'Enter a duration such as 800ms or 5s, or leave it empty for a fault that never ends.');
   if (at > run.facts.end || at >= (whatIf.duration ?? Infinity)) return setText($('copied'), 'The run is over at this point. Move the cursor back.');
@@ -53,7 +55,8 @@ async function copyCommand(whatIf, offer, fault) {
   }
 }
 
-/* Opens the "What if?" panel for the node `from`, or for its link to `to`. Without either, it closes the panel. */
+/* Opens the "What if?" panel for the link between `from` and `to`, or for the node `from` if `to` is 0. Closes the
+ * panel if `from` is 0. */
 function pickFaultTarget(scene, from = 0, to = 0) {
   const {nodes, whatIf} = scene.run.facts;
   if (!whatIf || (!from && !scene.picked)) return;

@@ -1,5 +1,6 @@
-/* Formats times and builds the picture's labels. Most labels are lists of alternatives from longest to shortest, of
- * which the first that fits is drawn. The sentences about records come with the page's data. */
+/* Formats times and builds the picture's labels. Most label functions return several wordings, from longest to
+ * shortest, and the caller draws the first that fits. Descriptions of single events are not built here: raftsim embeds
+ * them in the page. */
 
 function formatDuration(us) {
   const [unit, name] = us >= 18e9 ? [3.6e9, 'h'] : us >= 999.5e6 ? [60e6, 'min'] : us >= 999.5e3 ? [1e6, 's'] : [1e3, 'ms'];
@@ -14,7 +15,7 @@ const formatExactTime = us => `${(us / 1e6).toFixed(6).replace(/\.?0+$/, '')}s`;
  * for a simulated run, whose times count from 0. */
 let origin = null;
 
-/* Kafka calls a term an epoch. */
+/* The word for a Raft term in labels. page.js sets it to "epoch" for Kafka. */
 let TERM = 'term';
 
 /* Formats a time as a UTC time of day, such as "02:13:25.402". */
@@ -26,13 +27,14 @@ function timeOfDay(us, decimals) {
 
 const formatClock = us => origin === null ? `${(us / 1e6).toFixed(4)} s` : timeOfDay(us, 3);
 
-/* Formats an axis label. A time of day with decimals omits the hour and the minute. */
+/* Formats a time for the axis: seconds for a simulated run, or the time of day for real logs. A time of day with
+ * decimals omits the hour and the minute. */
 function axisLabel(us, decimals) {
   if (origin === null) return `${(us / 1e6).toFixed(decimals)} s`;
   return decimals ? timeOfDay(us, decimals).slice(5) : timeOfDay(us, 0);
 }
 
-/* These phrases reword why a campaign failed so that they describe the candidate. */
+/* Maps raftsim's reasons for a failed campaign to the wording in the candidate's label. */
 const FAILURES = {'log older': 'its log lacks entries', 'priority lower': 'its priority is lower'};
 
 function campaignLabels({facts}, campaign) {
@@ -47,7 +49,7 @@ function campaignLabels({facts}, campaign) {
     ...wins ? [`wins ${TERM} ${term}`] : end ? [`${votes.length} of ${needs}${end}`] : [], count, ...wins ? ['wins'] : [], `${votes.length} of ${needs}`, `${votes.length}/${needs}`];
 }
 
-function bandLabels(run, look, term, campaign) {
+function stateBarLabels(run, look, term, campaign) {
   const controller = run.facts.partitions?.controller;
   switch (look) {
   case 'LEADER':
@@ -65,14 +67,14 @@ function bandLabels(run, look, term, campaign) {
   }
 }
 
-/* These phrases give the reason for refusing a vote, from the voter's point of view. */
+/* Maps raftsim's reasons for refusing a vote to the label of the reply, worded as the voter would say it. */
 const REFUSALS = {
   'log older': 'your log lacks entries', 'voted already': 'I voted already', 'knows a leader': 'I have a leader',
   'leader lease': 'my leader is alive', priority: 'your priority is lower', 'term older': 'your term is over',
 };
 
 /* Returns whether this delivered message made the receiver follow the sender. */
-function makesFollow({records, kinds}, arrival) {
+function madeReceiverFollow({records, kinds}, arrival) {
   for (let i = arrival + 1; i < records.count && records.cause[i] === arrival; i++)
     if (records.kind[i] === kinds.follows) return true;
   return false;
@@ -89,7 +91,7 @@ function messageLabels(run, arrival) {
   case messages.vote_reply:
   case messages.prevote_reply: return no ? [why ? `no: ${(REFUSALS[why] ?? why).replace('term', TERM)}` : 'no', 'no'] : ['yes'];
   case messages.timeout_now: return ['take over'];
-  case messages.append: return [makesFollow(run, arrival) ? 'I lead' : 'new entries'];
+  case messages.append: return [madeReceiverFollow(run, arrival) ? 'I lead' : 'new entries'];
   case messages.heartbeat: return ['I lead'];
   case messages.begin_epoch: return ['I lead'];
   case messages.end_epoch: return ['I resign'];
@@ -110,7 +112,7 @@ function outageName({outages, partitions}, i) {
 }
 
 function outageLabels(run, outage) {
-  if (origin !== null && outage.end === null) // A member whose log is missing may be the leader.
+  if (origin !== null && outage.end === null) // Claim no duration: a member whose log is missing may lead.
     return [`${outage.cause}; no leader is logged after it`, 'no leader is logged'];
   const long = (outage.partitions > 1 ? 'up to ' : '') + formatDuration((outage.end ?? run.facts.end) - outage.at);
   const {partitions} = outage, many = partitions > 1 ? `${partitions} partitions` : 'a partition';

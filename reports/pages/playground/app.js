@@ -5,7 +5,7 @@ import {Editor} from './editor.js';
 import {addToTimeline, removeKey, setKey, valueAt} from './edits.js';
 import {Engine} from './engine.js';
 import {PictureFrame} from './frame.js';
-import {readFragment, unpack, writeFragment} from './link.js';
+import {parseFragment, gunzipBase64, scenarioToFragment} from './link.js';
 import {fillPicker} from './picker.js';
 
 const PLOT_LIMIT_S = 20, TAB_LIMIT_S = 120, STATUS_REFUSED = 2;
@@ -20,22 +20,22 @@ const showMessage = message => { $('message').textContent = message; };
 class Playground {
   #tab = 'election';
   #sourceOf = {}; // This maps each tab to the scenario text whose result it shows.
-  #restart = true; // This is true if the next picture belongs to another scenario or seed.
-  #loadedAt = 0; // This is the step in the editor's history that loaded the scenario.
+  #restart = true; // If true, the next picture resets its cursor and zoom: the scenario or seed has changed.
+  #loadedAt = 0; // The editor's undo depth right after the current scenario was loaded.
   #plotTimer = 0;
   #fragment = '';
 
   constructor(module, catalogue) {
     this.catalogue = catalogue;
     this.engines = {plot: new Engine(module, WORKER_SOURCE), tab: new Engine(module, WORKER_SOURCE)};
-    this.editor = new Editor($('editor'), catalogue.schema, () => this.#changed());
+    this.editor = new Editor($('editor'), catalogue.schema, () => this.#onScenarioEdited());
     this.chart = new CurveChart();
     this.frame = new PictureFrame($('election'), {
       fault: message => this.#addFault(message),
       undo: () => this.#undo(),
       shown: () => {
         this.#restart = false;
-        this.#setResult('election', this.editor.text);
+        this.#markResultCurrent('election', this.editor.text);
       },
     });
     this.resetPicker = fillPicker(catalogue, text => this.#load(text));
@@ -52,7 +52,7 @@ class Playground {
   /* ---- changing the scenario ---- */
 
   async openLink() {
-    const {hash} = location, {version, scenarios} = this.catalogue, link = hash && await readFragment(hash);
+    const {hash} = location, {version, scenarios} = this.catalogue, link = hash && await parseFragment(hash);
     if (hash && hash === this.#fragment) return;
     this.resetPicker(link ? '' : 'split-vote');
     this.#load(link ? link.scenario : scenarios.find(({name}) => name === 'split-vote').text);
@@ -61,14 +61,14 @@ class Playground {
   }
 
   #load(text) {
-    this.#startAfresh();
+    this.#resetForNewScenario();
     this.editor.replace(text);
     this.#loadedAt = this.editor.steps;
     this.#openTab('election');
   }
 
-  /* Forgets the cursor and the sweeps, which belong to another scenario. */
-  #startAfresh() {
+  /* Discards the cursor position and the sweep results, because another scenario is being loaded. */
+  #resetForNewScenario() {
     this.#restart = true;
     this.#loadedAt = 0;
     delete this.#sourceOf.sweep;
@@ -88,7 +88,7 @@ class Playground {
     if (this.#sourceOf.sweep !== this.editor.text) return showMessage('This sweep is of an earlier edit. Run it again first.');
     this.#restart = true;
     this.editor.change(setKey(this.editor.text, 'seed', seed));
-    this.#setResult('sweep', this.editor.text); // a sweep does not use the scenario's own seed
+    this.#markResultCurrent('sweep', this.editor.text); // The sweep stays valid: it ignores the scenario's seed.
     this.#openTab('election');
     $('show-election').focus();
     return showMessage(`Set the scenario's seed to ${seed}.`);
@@ -100,33 +100,34 @@ class Playground {
     showMessage('Undid the last change.');
   }
 
-  #changed() {
+  #onScenarioEdited() {
     for (const engine of Object.values(this.engines)) engine.stop();
     this.frame.cancel();
     if (this.editor.steps < this.#loadedAt) {
       this.resetPicker('');
-      this.#startAfresh();
+      this.#resetForNewScenario();
     }
     showMessage('');
     $('undo').ariaDisabled = !this.editor.steps;
-    this.#markStale();
+    this.#markStaleResults();
     clearTimeout(this.#plotTimer);
-    this.#plotTimer = setTimeout(() => this.#plot()); // the editor is still applying the change
+    this.#plotTimer = setTimeout(() => this.#plot()); // Defer: the editor is still applying the change.
   }
 
   /* ---- running commands ---- */
 
-  /* Returns the command's result, or null after showing why there is none. */
+  /* Runs a raftsim command on the editor's scenario and returns the result. On failure, shows the error and returns
+   * null. */
   async #execute(kind, command, limitSeconds) {
     const show = progress => { $('progress').textContent = `${command.words[0]}: ${progress}`; };
     const running = this.engines[kind].run({...command, scenario: this.editor.text}, limitSeconds, show);
     show('running');
-    this.#markStale();
+    this.#markStaleResults();
     const {result, failure} = await running;
     const refused = result?.status === STATUS_REFUSED, empty = result && !(command.keep ? result.file : result.out);
     if (failure || (empty && !refused)) showMessage(failure ?? result.err.trim());
     if (refused || (result && kind === 'plot')) this.#showErrors(refused ? result.err : '');
-    this.#markStale();
+    this.#markStaleResults();
     return empty || refused ? null : result ?? null;
   }
 
@@ -134,7 +135,7 @@ class Playground {
     this.#updateLink();
     const result = await this.#execute('plot', {words: ['plot', '--out', '.'], keep: '.html'}, PLOT_LIMIT_S);
     if (result) this.frame.show(result.file, this.#restart);
-    this.#markStale();
+    this.#markStaleResults();
   }
 
   async #openTab(tab) {
@@ -145,13 +146,13 @@ class Playground {
       button.ariaPressed = open;
       $(button.getAttribute('aria-controls')).classList.toggle('closed', !open);
     }
-    this.#markStale();
+    this.#markStaleResults();
     if (tab === 'election' || this.#sourceOf[tab] === text) return;
     const result = await this.#execute('tab', {...TAB_COMMANDS[tab], columns: Math.min(100, columnsOf(output))}, TAB_LIMIT_S);
     if (!result) return;
     showOutput(output, result.err + result.out);
     if (tab === 'sweep') this.#showSweep(JSON.parse(result.file));
-    this.#setResult(tab, text);
+    this.#markResultCurrent(tab, text);
   }
 
   /* ---- showing results ---- */
@@ -169,13 +170,14 @@ class Playground {
       `${error.line ? ': ' : ''}${error.message}`)));
   }
 
-  #setResult(tab, text) {
+  #markResultCurrent(tab, text) {
     this.#sourceOf[tab] = text;
-    this.#markStale();
+    this.#markStaleResults();
   }
 
-  /* The result of an earlier edit is dimmed and labelled, so that its verdict is not taken for the current one. */
-  #markStale() {
+  /* Dims and labels results computed before the latest edit, so that an old verdict is not taken for the current
+   * one. */
+  #markStaleResults() {
     const {text} = this.editor, busy = Object.values(this.engines).some(engine => engine.busy);
     for (const panel of document.querySelectorAll('.panel')) panel.classList.toggle('stale', this.#sourceOf[panel.id] !== text);
     $('running').hidden = !busy;
@@ -185,7 +187,7 @@ class Playground {
   /* ---- sharing ---- */
 
   async #updateLink() {
-    const {text} = this.editor, fragment = await writeFragment(this.catalogue.version, text);
+    const {text} = this.editor, fragment = await scenarioToFragment(this.catalogue.version, text);
     if (text === this.editor.text && (location.hash || this.editor.steps)) history.replaceState(null, '', this.#fragment = fragment);
     return new URL(fragment, location).href;
   }
@@ -210,8 +212,8 @@ class Playground {
 
 async function main() {
   const [module, catalogue] = await Promise.all([
-    unpack($('wasm').textContent).then(async blob => WebAssembly.compile(await blob.arrayBuffer())),
-    unpack($('catalogue').textContent).then(async blob => JSON.parse(await blob.text()))]);
+    gunzipBase64($('wasm').textContent).then(async blob => WebAssembly.compile(await blob.arrayBuffer())),
+    gunzipBase64($('catalogue').textContent).then(async blob => JSON.parse(await blob.text()))]);
   await new Playground(module, catalogue).openLink();
 }
 main().catch(error => showMessage(`raftsim cannot start in this browser: ${error.message}`));

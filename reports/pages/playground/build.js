@@ -11,10 +11,10 @@ import {runCommand} from './command.js';
 const [program, wasmFolder, pagePath] = process.argv.slice(2);
 const top = fileURLToPath(new URL('../../..', import.meta.url));
 const read = path => readFileSync(path, 'utf8');
-const pack = bytes => gzipSync(bytes, {level: 9}).toString('base64');
+const gzipToBase64 = bytes => gzipSync(bytes, {level: 9}).toString('base64');
 const escapeHtml = text => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
 
-/* Returns the bundle's text, and the names of the npm packages in it. */
+/* Bundles `entry` with esbuild. Returns the minified text and the names of the npm packages that it includes. */
 function bundle(entry, define = {}) {
   const {outputFiles, metafile} = buildSync({entryPoints: [entry], bundle: true, minify: true, write: false, metafile: true,
     legalComments: 'none', mainFields: ['module', 'main'], define});
@@ -40,7 +40,8 @@ function licences(packages) {
   return [...owners].map(([text, names]) => `==== ${names.join(', ')} ====\n\n${text.trim()}\n`).join('\n');
 }
 
-/* Returns the Content Security Policy. Frames inherit it, so it must also allow the picture's script and style. */
+/* Returns the page's Content Security Policy. The iframe with the run's picture inherits it, so the policy also allows
+ * the hashes of the picture's script and style. */
 function contentPolicy(module, scenario, script, style) {
   const picture = runCommand(module, {words: ['plot', '--out', '.'], scenario, keep: '.html'}).file;
   const [, pictureStyle, pictureScript] = /style-src ('[^']+'); script-src ('[^']+')/.exec(picture);
@@ -60,8 +61,8 @@ const parts = {
   script: app.text,
   version: catalogue.version,
   licences: escapeHtml(licences([...worker.packages, ...app.packages])),
-  wasm: pack(wasm),
-  catalogue: pack(JSON.stringify(catalogue)),
+  wasm: gzipToBase64(wasm),
+  catalogue: gzipToBase64(JSON.stringify(catalogue)),
 };
 writeFileSync(`${pagePath}.part`, read('page.html').replace(/\{\{(\w+)\}\}/g, (_, name) => parts[name]));
 renameSync(`${pagePath}.part`, pagePath);

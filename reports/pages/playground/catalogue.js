@@ -1,24 +1,26 @@
-/* Collects the scenarios, presets and schema for the menus and the editor from the native raftsim. build.js calls
- * it. */
+/* Runs the native raftsim to collect the scenarios, presets and JSON schema that the playground's menus and editor
+ * need. build.js calls makeCatalogue. */
 import {spawnSync} from 'node:child_process';
 import {readFileSync} from 'node:fs';
 import {dirname} from 'node:path';
 import {ChangeSet, Text} from '@codemirror/state';
 import {removeAction, removeKey} from './edits.js';
 
-const apply = (text, changes) => ChangeSet.of(changes, text.length).apply(Text.of(text.split('\n'))).toString();
+const applyChanges = (text, changes) =>
+  ChangeSet.of(changes, text.length).apply(Text.of(text.split('\n'))).toString();
 
-/* Removes two parts of a starter scenario: "$schema", which is a path on this machine, and the "heal" action, which
- * only shortens the run and would also end the faults that a user adds. */
+/* Adapts a scenario from `raftsim new` to the playground. Removes "$schema", which is a path on this machine. Also
+ * removes the "heal" action, which only shortens the run and would end the faults that a user adds. */
 function adaptStarter(text) {
-  const portable = apply(text, removeKey(text, '$schema'));
-  return apply(portable, removeAction(portable, 'heal'));
+  const portable = applyChanges(text, removeKey(text, '$schema'));
+  return applyChanges(portable, removeAction(portable, 'heal'));
 }
 
 export function makeCatalogue(program, top) {
   const raftsim = (...words) => spawnSync(program, words, {cwd: top, encoding: 'utf8', maxBuffer: 1 << 26}).stdout;
   const runJson = (...words) => JSON.parse(raftsim(...words, '--format', 'json'));
-  /* `new` prints nothing for a fault that does not apply to the system. */
+  /* Lists a preset's faults with their scenarios. Faults for which `raftsim new` prints nothing do not apply to the
+   * preset, and are dropped. */
   const faultsOf = preset => runJson('test', '--preset', preset, '--runs', '1').rows
     .map(({keys, title}) => ({name: keys.fault, title, text: raftsim('new', '--preset', preset, '--fault', keys.fault)}))
     .filter(({text}) => text).map(fault => ({...fault, text: adaptStarter(fault.text)}));

@@ -3,7 +3,7 @@ import {ConsoleStdout, File, OpenFile, PreopenDirectory, WASI} from '@bjorn3/bro
 
 export const SCENARIO_FILE = 'scenario.json';
 
-/* The module imports SQLite and zlib's inflate, which no command of the page calls. */
+/* Stubs that throw, for the SQLite and zlib functions that the module imports. No playground command calls them. */
 const missingLibraries = new Proxy({}, {
   get: (_, name) => () => { throw new Error(`${name} is not available in a browser`); },
 });
@@ -17,13 +17,13 @@ class WritableFolder extends PreopenDirectory {
   }
 }
 
-function terminal(onText) {
+function makeTerminalStream(onText) {
   const decoder = new TextDecoder();
   return new ConsoleStdout(bytes => onText(decoder.decode(bytes, {stream: true})));
 }
 
-/* Returns the exit status, stdout, stderr, and the text of the written file whose name ends in `keep`.
- * Both streams are terminals, so raftsim colours its output and reports progress on stderr. */
+/* Runs raftsim and returns {status, out, err, file}. `file` is the text of the output file whose name ends in `keep`.
+ * stdout and stderr appear as terminals, so raftsim colours its output and reports progress on stderr. */
 export function runCommand(module, {words, scenario, keep, columns = 80}, onProgress = () => {}) {
   const folder = new WritableFolder('.', new Map([[SCENARIO_FILE, new File(new TextEncoder().encode(scenario))]]));
   const result = {out: '', err: ''};
@@ -34,7 +34,8 @@ export function runCommand(module, {words, scenario, keep, columns = 80}, onProg
       return '';
     });
   };
-  const streams = [new OpenFile(new File([])), terminal(text => { result.out += text; }), terminal(onError)];
+  const streams = [new OpenFile(new File([])),
+    makeTerminalStream(text => { result.out += text; }), makeTerminalStream(onError)];
   const wasi = new WASI(['raftsim', words[0], SCENARIO_FILE, ...words.slice(1)], [`COLUMNS=${columns}`],
     [...streams, folder], {debug: false});
   result.status = wasi.start(new WebAssembly.Instance(module, {wasi_snapshot_preview1: wasi.wasiImport, env: missingLibraries}));

@@ -1,4 +1,4 @@
-/* Draws the percentiles of `raftsim sweep --curves`, over those of the previous sweep. */
+/* Plots the percentile curve from `raftsim sweep --curves`, together with the previous sweep's curve for comparison. */
 import uPlot from 'uplot';
 import {$, element} from './dom.js';
 

@@ -8,7 +8,7 @@ export function element(tag, properties = {}, ...children) {
   return item;
 }
 
-/* Shows terminal output, with a class for each colour code. */
+/* Shows terminal output in `parent`, turning each ANSI colour code into a CSS class. */
 export function showOutput(parent, output) {
   const pieces = `\x1b[0m${output}`.split(/\x1b\[([\d;]*)m/), spans = [];
   for (let i = 1; i < pieces.length; i += 2)

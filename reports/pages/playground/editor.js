@@ -32,9 +32,9 @@ const theme = [
 ];
 
 /* Converts a snippet from VS Code's syntax ("$1"), which the language service uses, to CodeMirror's ("${1}"). */
-const toTemplate = text => text.replace(/\$(\d+)/g, '${$1}').replace(/\\([$\\])/g, '$1');
+const toCodeMirrorSnippet = text => text.replace(/\$(\d+)/g, '${$1}').replace(/\\([$\\])/g, '$1');
 
-function completeFrom(schema) {
+function makeSchemaCompleter(schema) {
   const service = getLanguageService({});
   service.configure({schemas: [{uri: 'raftsim:scenario', fileMatch: [SCENARIO_FILE], schema}]});
   return async context => {
@@ -47,14 +47,16 @@ function completeFrom(schema) {
     return {from, options: items.map(({label, filterText, textEdit, documentation}) => ({
       label: filterText ?? label,
       info: documentation?.value ?? documentation,
-      /* The range also covers the closing quote behind the cursor. */
-      apply: (view, option, start, to) => snippet(toTemplate(textEdit.newText))(view, option, start, Math.max(to, end)),
+      /* Replace up to `end`, so that the closing quote after the cursor is replaced too. */
+      apply: (view, option, start, to) =>
+        snippet(toCodeMirrorSnippet(textEdit.newText))(view, option, start, Math.max(to, end)),
     }))};
   };
 }
 
-/* Reads "scenario.json:LINE:COLUMN: message" lines. A message without a place points to the start. */
-function readErrors(doc, stderr) {
+/* Parses raftsim's "scenario.json:LINE:COLUMN: message" errors into CodeMirror diagnostics. An error without a line
+ * number is placed at the start of the text. */
+function parseErrors(doc, stderr) {
   return stderr.trim().split(/\n(?!\s)/).map(text => {
     const [, number, column, message] = /^[^:]*:(\d+):(\d+): ([^]*)/.exec(text) ?? [];
     if (!message) return {from: 0, to: 0, message: text, severity: 'error'};
@@ -66,12 +68,12 @@ function readErrors(doc, stderr) {
 }
 
 export class Editor {
-  /* `onChange()` is called after each edit. The shadow root lets CodeMirror add its styles
-   * without a <style> element, which the content policy would refuse. */
+  /* Creates the editor, which calls `onChange()` after each edit. It lives in a shadow root, where CodeMirror can add
+   * styles without a <style> element. The Content Security Policy would block such an element. */
   constructor(parent, schema, onChange) {
     const root = parent.attachShadow({mode: 'open'});
     this.view = new EditorView({root, parent: root, extensions: [
-      basicSetup, json(), jsonLanguage.data.of({autocomplete: completeFrom(schema)}), lintGutter(), theme,
+      basicSetup, json(), jsonLanguage.data.of({autocomplete: makeSchemaCompleter(schema)}), lintGutter(), theme,
       EditorView.lineWrapping, EditorView.contentAttributes.of({'aria-label': 'Scenario'}),
       EditorView.updateListener.of(({docChanged}) => docChanged && onChange()),
     ]});
@@ -82,13 +84,13 @@ export class Editor {
   get steps() { return undoDepth(this.view.state); }
   undo() { undo(this.view); }
 
-  /* Applies the changes as one step of the history, and scrolls to the first. */
+  /* Applies the changes as one undo step, and scrolls to the first change. */
   change(changes, annotations = isolateHistory.of('full')) {
     const {from} = changes[0], at = this.view.state.changes(changes).mapPos(from, from ? 1 : -1);
     this.view.dispatch({changes, annotations, selection: {anchor: at}, scrollIntoView: true});
   }
 
-  /* Replaces the whole text. Loading the very first text is not recorded as a step that can be undone. */
+  /* Replaces the whole text. The user can undo this, unless it is the initial load into an empty editor. */
   replace(text) {
     const {length} = this.view.state.doc;
     this.change([{from: 0, to: length, insert: text}], length || this.steps ? undefined : Transaction.addToHistory.of(false));
@@ -96,7 +98,7 @@ export class Editor {
 
   /* Marks raftsim's errors, or removes all marks if `stderr` is empty. Returns the errors. */
   markErrors(stderr) {
-    const errors = stderr ? readErrors(this.view.state.doc, stderr) : [];
+    const errors = stderr ? parseErrors(this.view.state.doc, stderr) : [];
     this.view.dispatch(setDiagnostics(this.view.state, errors));
     return errors;
   }

@@ -2,12 +2,13 @@
  * function returns changes in CodeMirror's form. */
 import {createScanner, findNodeAtLocation, parseTree, SyntaxKind} from 'jsonc-parser';
 
-const oneLine = value => JSON.stringify(value, null, 1).replace(/(?<=[[{])\n */g, '').replace(/\n *(?=[\]}])/g, '').replace(/\n */g, ' ');
+const toOneLineJson = value =>
+  JSON.stringify(value, null, 1).replace(/(?<=[[{])\n */g, '').replace(/\n *(?=[\]}])/g, '').replace(/\n */g, ' ');
 const endOf = node => node.offset + node.length;
 const indentOf = (text, node) => /^[ \t]*/.exec(text.slice(text.lastIndexOf('\n', node.offset) + 1))[0];
 
-/* Adds a member to an array or object, on a line of its own. */
-function append(text, container, member) {
+/* Returns the text change that appends a member to a JSON array or object, on a line of its own. */
+function appendMember(text, container, member) {
   const last = container.children.at(-1), indent = indentOf(text, container);
   if (!last) return {from: container.offset + 1, insert: `\n${indent}  ${member}\n${indent}`};
   return {from: endOf(last), insert: `,\n${indent}  ${member}`};
@@ -20,8 +21,9 @@ function commaAfter(text, from) {
   return scanner.scan() === SyntaxKind.CommaToken ? scanner.getTokenOffset() : -1;
 }
 
-/* Removes a member of an array or object, with the comma before it or else the one after it. */
-function remove(text, member) {
+/* Returns the text changes that remove a member from a JSON array or object. The comma before the member is removed
+ * too; for the first member, the comma after it. */
+function removeMember(text, member) {
   const siblings = member.parent.children, index = siblings.indexOf(member);
   const comma = commaAfter(text, endOf(siblings[Math.max(0, index - 1)]));
   const endsLine = /^,?\r?\n/.test(text.slice(endOf(member)));
@@ -33,23 +35,23 @@ export const valueAt = (text, key) => findNodeAtLocation(parseTree(text) ?? {}, 
 
 export function addToTimeline(text, item) {
   const root = parseTree(text), timeline = findNodeAtLocation(root, ['timeline']);
-  if (timeline?.type === 'array') return [append(text, timeline, oneLine(item))];
+  if (timeline?.type === 'array') return [appendMember(text, timeline, toOneLineJson(item))];
   return setKey(text, 'timeline', [item]);
 }
 
 export function setKey(text, key, value) {
   const root = parseTree(text), old = findNodeAtLocation(root, [key]);
-  return [old ? {from: old.offset, to: endOf(old), insert: oneLine(value)} : append(text, root, `"${key}": ${oneLine(value)}`)];
+  return [old ? {from: old.offset, to: endOf(old), insert: toOneLineJson(value)} : appendMember(text, root, `"${key}": ${toOneLineJson(value)}`)];
 }
 
-/* Returns no change if the key is absent. */
+/* Returns the text changes that remove a top-level key, or [] if the key is absent. */
 export function removeKey(text, key) {
   const value = findNodeAtLocation(parseTree(text), [key]);
-  return value ? remove(text, value.parent) : [];
+  return value ? removeMember(text, value.parent) : [];
 }
 
 export function removeAction(text, action) {
   const item = findNodeAtLocation(parseTree(text), ['timeline'])?.children
     ?.find(one => findNodeAtLocation(one, ['do'])?.value === action);
-  return item ? remove(text, item) : [];
+  return item ? removeMember(text, item) : [];
 }

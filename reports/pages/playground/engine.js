@@ -11,7 +11,8 @@ export class Engine {
 
   get busy() { return Boolean(this.#finish); }
 
-  /* Resolves to {result}, to {failure: sentence}, or to {} if another command replaces this one. */
+  /* Runs a command, stopping any that is still running. The promise resolves to {result} on success, to {failure:
+   * message} on failure, or to {} if a later command cancels this one. */
   run(command, limitSeconds, onProgress) {
     this.stop();
     this.#worker ??= new Worker(this.workerUrl);

@@ -1,5 +1,5 @@
-/* Shows the page that `raftsim plot` wrote in a sandboxed frame, under that page's own content policy. It exchanges
- * messages with ../picture/host.js inside the frame. */
+/* Shows the output of `raftsim plot` in a sandboxed iframe, where that page's own Content Security Policy applies. This
+ * class exchanges messages with ../picture/host.js, which runs inside the iframe. */
 import {element} from './dom.js';
 
 export class PictureFrame {
@@ -12,7 +12,7 @@ export class PictureFrame {
     this.parent = parent;
     addEventListener('message', ({source, data}) => {
       if (source && source === this.#loading?.contentWindow && data.ready) {
-        this.#swap(data.height);
+        this.#swapInLoadedFrame(data.height);
         on.shown();
       }
       if (!source || source !== this.#shown?.contentWindow) return;
@@ -23,8 +23,8 @@ export class PictureFrame {
     });
   }
 
-  /* The new frame loads out of sight, so that the picture does not flicker. With `restart`, it
-   * plays the worst outage. Otherwise it keeps the cursor and zoom of the old one. */
+  /* Loads `html` into a hidden iframe, which replaces the visible iframe when ready, to avoid flicker. With `restart`,
+   * the new picture plays the longest outage. Otherwise it keeps the previous cursor and zoom. */
   show(html, restart) {
     this.cancel();
     const name = `raftsim-playground:${JSON.stringify(restart || !this.#view ? {plays: true} : {view: this.#view})}`;
@@ -40,7 +40,7 @@ export class PictureFrame {
     this.#loading = null;
   }
 
-  #swap(height) {
+  #swapInLoadedFrame(height) {
     const hadFocus = document.activeElement === this.#shown;
     this.#shown?.remove();
     [this.#shown, this.#loading] = [this.#loading, null];

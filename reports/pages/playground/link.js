@@ -4,8 +4,8 @@ const SCENARIO_BYTES_MAX = 1 << 20;
 
 const toBase64 = bytes => btoa(Array.from(bytes, byte => String.fromCharCode(byte)).join(''));
 
-/* Unpacks base64 of gzip. It throws as soon as the result exceeds the limit. */
-export async function unpack(base64, limit = Infinity) {
+/* Decodes base64 and decompresses it with gzip. Throws as soon as the output exceeds `limit` bytes. */
+export async function gunzipBase64(base64, limit = Infinity) {
   const packed = atob(base64), bytes = new Uint8Array(packed.length), chunks = [];
   for (let i = 0; i < packed.length; i++) bytes[i] = packed.charCodeAt(i);
   /* Feed the decompressor small pieces, so that a link that expands a thousandfold is stopped early. */
@@ -23,17 +23,17 @@ export async function unpack(base64, limit = Infinity) {
   return new Blob(chunks);
 }
 
-export async function writeFragment(version, scenario) {
+export async function scenarioToFragment(version, scenario) {
   const packed = await new Response(new Blob([scenario]).stream().pipeThrough(new CompressionStream('gzip'))).arrayBuffer();
   const base64url = toBase64(new Uint8Array(packed)).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
   return `#version=${version}&scenario=${base64url}`;
 }
 
 /* Returns {version, scenario}, or null if the fragment is damaged or too large. */
-export async function readFragment(fragment) {
+export async function parseFragment(fragment) {
   const [, version, base64url] = /^#version=([\w.+-]{1,20})&scenario=([\w-]+)$/.exec(fragment) ?? [];
   try {
-    return {version, scenario: await (await unpack(base64url.replaceAll('-', '+').replaceAll('_', '/'), SCENARIO_BYTES_MAX)).text()};
+    return {version, scenario: await (await gunzipBase64(base64url.replaceAll('-', '+').replaceAll('_', '/'), SCENARIO_BYTES_MAX)).text()};
   } catch {
     return null;
   }

@@ -1,7 +1,8 @@
 /* Fills the menus that choose a shipped scenario, or a system and a fault. app.js calls fillPicker. */
 import {$, element} from './dom.js';
 
-/* `onPick` receives the scenario's text. Returns a function that sets the menus to a shipped scenario's name, or to none. */
+/* Fills the menus. When the user chooses an entry, `onPick` receives the scenario's text. Returns a function that
+ * resets the menus and selects the named shipped scenario, or nothing if the name is ''. */
 export function fillPicker({scenarios, systems}, onPick) {
   const faultsOf = () => systems.find(({name}) => name === $('system').value)?.faults ?? [];
   const fillFaults = () => {

@@ -1,8 +1,8 @@
 /* Makes the charts and tables of report pages interactive. The pages can also be read without this script. */
 'use strict';
 
-/* In the scatter plot of runs, the pointer or the arrow keys select a run. A click or Enter then opens its picture, or
- * copies the command that draws it. gnuplot has already drawn the dots. */
+/* Make each scatter plot of runs interactive; gnuplot has already drawn the dots. The pointer or the arrow keys select
+ * a run. A click or Enter opens that run's page or, if it has none, copies the command that plots the run. */
 for (const box of document.querySelectorAll('.scatter')) {
   const figure = box.querySelector('figure'), cursor = box.querySelector('.cursor');
   const status = box.querySelector('[role=status]'), command = box.querySelector('code');
@@ -10,7 +10,7 @@ for (const box of document.querySelectorAll('.scatter')) {
   const pages = new Map([...box.querySelectorAll('a')].map(link => [link.textContent.split(' ')[1], link]));
   const fractionOfRange = (value, [from, to]) => (value - from) / (to - from);
   const scale = log ? Math.log : value => value;
-  /* Seeds are strings: they may be too large for a number. The longest run comes first. */
+  /* Sort the runs from longest to shortest. Seeds stay strings, because they may be too large for a number. */
   const runs = rows.map(([seed, ms]) => ({seed, ms, x: fractionOfRange(Number(seed), x),
     y: fractionOfRange(scale(Math.max(ms, y[0])), y.map(scale))})).sort((a, b) => b.ms - a.ms);
   let chosen = 0;
@@ -24,8 +24,8 @@ for (const box of document.querySelectorAll('.scatter')) {
     return run => [left + margin + run.x * across, bottom - foot - run.y * up];
   }
 
-  /* Returns the index of the run nearest the pointer. Runs with a picture are favoured, so that dense dots do not hide
-   * them. */
+  /* Returns the index of the run nearest the pointer. A run that has its own page counts as 5 pixels nearer, so that it
+   * can be selected among dense dots. */
   function nearestRun({clientX, clientY}) {
     const place = runToPixels();
     let best = 0, least = Infinity;
@@ -49,7 +49,7 @@ for (const box of document.querySelectorAll('.scatter')) {
       (pages.has(run.seed) ? 'open its picture.' : 'copy this command.');
   }
 
-  async function openOrCopyRun() {
+  async function openRunOrCopyCommand() {
     const {seed} = runs[chosen];
     if (pages.has(seed)) return pages.get(seed).click();
     try {
@@ -64,7 +64,7 @@ for (const box of document.querySelectorAll('.scatter')) {
   figure.tabIndex = 0;
   for (const svg of figure.querySelectorAll('svg')) {
     svg.addEventListener('pointermove', event => selectRun(nearestRun(event)));
-    svg.addEventListener('click', event => { selectRun(nearestRun(event)); openOrCopyRun(); });
+    svg.addEventListener('click', event => { selectRun(nearestRun(event)); openRunOrCopyCommand(); });
   }
   figure.addEventListener('focus', () => selectRun(chosen));
   addEventListener('resize', () => cursor.hidden || selectRun(chosen));
@@ -74,14 +74,14 @@ for (const box of document.querySelectorAll('.scatter')) {
       Home: -runs.length, End: runs.length}[event.key];
     if (event.altKey || event.ctrlKey || event.metaKey) return;
     if (move) selectRun(chosen + move);
-    else if (event.key === 'Enter' || event.key === ' ') openOrCopyRun();
+    else if (event.key === 'Enter' || event.key === ' ') openRunOrCopyCommand();
     else return;
     event.preventDefault();
   });
 }
 
-/* On a curve, mark and label the point nearest the pointer. Each SVG's <metadata> gives the position of its plot area,
- * and that of the first SVG also lists the points (see sim/show/gnuplot/values.c). */
+/* On each line chart, mark and label the point nearest the pointer. Each SVG's <metadata> gives the position of its
+ * plot area. The first SVG's <metadata> also lists the points (see sim/show/gnuplot/values.c). */
 for (const figure of document.querySelectorAll('figure:not(.scatter *)')) {
   const metadataLines = svg => svg.querySelector('metadata')?.textContent.split('\n') ?? [];
   const points = metadataLines(figure.querySelector('svg')).slice(1).map(line => /^(\S+) (\S+) (.*)/.exec(line).slice(1));
@@ -117,7 +117,7 @@ for (const box of document.querySelectorAll('.results')) {
   const body = box.querySelector('tbody'), rows = [...body.rows], heads = [...box.querySelectorAll('thead th')];
   const words = new Intl.Collator('en', {numeric: true}), UNITS = {days: 86400e3, h: 3600e3, min: 60e3, s: 1000, ms: 1, us: 0.001, '%': 0.01};
 
-  /* Returns a cell's sort key: a number, a string, or null if the cell is empty. Verdicts sort by their colour
+  /* Returns a cell's sort key: a number, a string, or null if the cell is empty. Verdicts sort by severity, failures
    * first. */
   function sortKey(cell) {
     const text = cell.firstChild?.textContent ?? '', light = ['missed', 'warned', 'held'].indexOf(cell.className);
