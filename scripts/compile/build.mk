@@ -18,8 +18,8 @@ io       := $(shell echo 'int main(void) { return OPENSSL_VERSION_MAJOR; }' | \
                 $(io_libs) $(addprefix -include ,sys/timerfd.h uv.h openssl/opensslv.h) 2>/dev/null && echo yes)
 with_io  := $(wildcard sim/live/member/io/* tests/unit/test_mesh.c tests/unit/test_member.c)
 no_io    := sim/live/member/no_io.c tests/unit/no_io.c
-# libarchive is loaded when an archive is read. It is linked into a program that must stand alone,
-# and on macOS, where dlopen does not search Homebrew's folders.
+# libarchive is normally loaded with dlopen when an archive is read. It is linked instead in a static build, and on
+# macOS, where dlopen does not search Homebrew's folders.
 archive  := $(if $(filter archive.h,$(found)),$(if $(STATIC_LIBS)$(filter __APPLE__,$(compiler)),LINKED,LOADED))
 libs     := $(searched) $(or $(STATIC_LIBS),-lcjson -lsqlite3 -lyaml -lz $(if $(io),$(io_libs)) \
                 $(if $(filter LINKED,$(archive)),-larchive)) -lm
@@ -30,7 +30,8 @@ objects   = $(patsubst %.c,$(BUILD)/%.o,$(filter-out $(if $(io),$(no_io),$(with_
 sources  := $(filter-out sim/wasi/%,$(sort $(shell find raft sim -name '*.c')))
 below     = $(call objects,$(filter $(addsuffix /%,$(1)),$(sources)))
 folders   = $(call below,$(addprefix sim/,$(1)))
-# No simulation result depends on the objects in `rest`. With REST=FOLDER, they and the tests come from that build.
+# `rest` lists the objects that cannot affect a simulation's result. With REST=FOLDER, these objects and the tests'
+# objects are reused from the build in FOLDER.
 borrowed  = $(1:$(BUILD)/%=$(or $(REST),$(BUILD))/%)
 rest     := $(call folders,logs live show analysis cli) $(BUILD)/reports/templates.o
 product  := $(filter-out $(rest),$(call below,raft sim)) $(call borrowed,$(rest)) \
@@ -40,8 +41,9 @@ unit     := $(call objects,tests/unit/*.c)
 conform  := $(call objects,tests/conformance/*.c)
 replay   := $(call objects,tests/transcripts/replay.c)
 tests    := $(unit) $(conform) $(replay) $(call objects,tests/fuzz/*.c)
-# Objects are grouped by how often their code runs: `hot` for every event, `warm` for every run or log line, and `cold`
-# once per command. `setup` code opens and closes a run, or calls a user's library.
+# Objects are grouped by how often their code runs, so that each group gets its own optimisation flags. `hot` code runs
+# for every event, `warm` code for every run or log line, and `cold` code once per command. `setup` code starts and ends
+# a run, or calls a user's library.
 warm     := $(call folders,logs observe/timeline $(addprefix analysis/,batch change compare store sweep))
 setup    := $(call folders,backends config scenario cluster/actions observe/harms analysis/baseline) \
             $(call objects,$(patsubst %,sim/base/%.c,json* scan quantity workers))
@@ -56,18 +58,19 @@ inline   := vector_loop:512:noalign,libcall:-1:noalign
 strings  := $(if $(filter __x86_64__,$(compiler)),-mmemset-strategy=$(inline) -mmemcpy-strategy=$(inline))
 lto      := $(if $(clang),,-flto=auto $(strings))
 fixed    := $(if $(clang),,-fno-pie -no-pie)
-# Each message passes through many small functions, so inlining helps most. `inlined` is -O1 plus the cheap passes of
-# -O2: it executes 10 % more instructions than `utmost`, but links in a third of the time.
+# Inlining is the most useful optimisation, because each message passes through many small functions. The flag set
+# `inlined` is -O1 plus the cheap passes of -O2. Its program executes 10 % more instructions than with the flag set
+# `utmost`, but links in a third of the time.
 inlined  := $(if $(clang),-O2,-O1 -finline-functions -finline-small-functions -fpartial-inlining \
                 -fstrict-aliasing -fipa-sra -fipa-ra -foptimize-sibling-calls -fstore-merging \
                 $(addprefix --param=,max-inline-insns-auto=40 max-inline-insns-single=200))
 utmost   := -O3 $(if $(clang),,$(addprefix --param=,inline-unit-growth=100 large-function-growth=200 \
                 max-inline-insns-auto=70 max-inline-insns-single=400))
-# xxhash.h demands inlining, which -Og refuses.
+# Turn off xxhash.h's forced inlining, which does not compile with -Og.
 cheap    := -Og -DXXH_NO_INLINE_HINTS=1
 sanitize := -g1 -O1 -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=all
 
-# OPTIMIZE chooses the flags of each group, unless CFLAGS are given. A group without a row gets -O0.
+# OPTIMIZE selects the flags of each group of objects, unless CFLAGS is given. A group not listed here gets -O0.
 quick_hot     := -O1
 default_hot   := $(inlined) $(lto)
 default_warm  := -O1
@@ -89,7 +92,7 @@ endif
 $(foreach group,$(groups),$(eval $($(group)): group_flags := $($(group)_flags)))
 $(BUILD)/sim/logs/unpack.o: group_flags += $(archive:%=-DRAFTSIM_ARCHIVE_%)
 
-# Integer constants are written as enums, so clang must let them meet doubles.
+# Turn off clang's warning about mixing enums and doubles, because integer constants are written as enums here.
 warnings := -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Wvla -Wstrict-prototypes -Wmissing-prototypes \
             -Wwrite-strings -Wcast-qual -Wswitch-enum -Wno-format-truncation \
             $(if $(clang),-Wno-unknown-warning-option -Wno-enum-float-conversion)
@@ -109,7 +112,7 @@ ifneq ($$(strip $$($(1)_command)),$$(shell cat $(BUILD)/flags/$(1) 2>/dev/null))
 $(BUILD)/flags/$(1): FORCE
 endif
 endef
-# `make install` without flags installs what was built: sudo and packagers do not repeat them.
+# Do not rebuild for changed flags in a plain `make install`: sudo and packagers do not repeat the build's flags.
 given    := $(filter command,$(foreach name,CC CFLAGS CPPFLAGS LDFLAGS OPTIMIZE,$(origin $(name))))
 ifneq ($(goals)$(given),install)
 $(foreach name,compile archive link,$(eval $(call remember,$(name))))
@@ -120,7 +123,7 @@ $(BUILD)/sim/logs/unpack.o: $(BUILD)/flags/archive
 
 # ---- progress ----
 
-# A terminal gets one line that is rewritten; a log gets a line for every hundredth file.
+# On a terminal, progress is one line that is rewritten. Otherwise a line is printed for every hundredth file.
 terminal := [ -t 1 ] && [ "$${TERM:-dumb}" != dumb ]
 missing  := $(filter-out $(wildcard $(product)),$(product))
 counted   = $(words $(compiled))$(if $(word $(words $(compiled)),$(missing)), of $(words $(missing)))
@@ -135,7 +138,8 @@ linking   = $(if $(V),,$(announce))
 $(addprefix $(BUILD)/,raftsim fast/raftsim unit conformance replay): $(BUILD)/flags/link
 $(BUILD)/raftsim: $(product)
 	$(linking)$(link)
-# fast/raftsim is for tests that repeat many runs: it is sanitized except for its busiest objects.
+# fast/raftsim is for tests that repeat many runs. It uses sanitizers, except in the objects that take the most CPU
+# time.
 busiest  := $(call below,raft) $(call objects,sim/cluster/*.c) \
             $(call folders,cluster/world cluster/brokers observe/judge observe/invariants)
 $(BUILD)/fast/raftsim: $(filter-out $(busiest),$(product)) $(busiest:$(BUILD)/%=build/same/clang-O3/%)
@@ -150,12 +154,13 @@ $(BUILD)/replay: $(call below,raft) $(call borrowed,$(replay))
 $(BUILD)/fuzz/%: $(BUILD)/tests/fuzz/%.o $(library) $(BUILD)/flags/link
 	@mkdir -p $(@D)
 	$(linking)$(link)
-# `raftsim new` points editors to this file. A program for another processor cannot write it.
+# Scenarios from `raftsim new` refer to this schema, for editors. Failure is ignored, because a cross-compiled raftsim
+# cannot run here.
 $(BUILD)/scenario.schema.json: $(BUILD)/raftsim
 	@$< schema >$@ || rm -f $@
 
-# An object that compiled only without -Werror is listed as unchecked, and the checks compile it again.
-# A build with the default compiler and flags tries -Werror first, so that the checks can keep its objects.
+# An object that was compiled without -Werror is added to `unchecked`, so that a WERROR=1 build compiles it again. A
+# build with the default compiler and flags tries -Werror first, so that a WERROR=1 build can reuse its objects.
 custom   := $(filter-out file default undefined,$(foreach name,CC CFLAGS CPPFLAGS PROFILE,$(origin $(name))))
 lenient   = $(if $(custom),,$(object) -Werror 2>/dev/null ||) { $(object) && echo 'unchecked += $@' >>$(@:.o=.d); }
 $(BUILD)/%.o: %.c $(BUILD)/flags/compile

@@ -22,8 +22,8 @@ options  := -Os -Werror=implicit-function-declaration
 $(addprefix $(out)/o/,raft/% sim/cluster/% sim/observe/% sim/base/% sim/record.o): options += -O2
 $(out)/o/$(out)/libyaml/%: options += -DYAML_VERSION_STRING='""' $(patsubst %,-DYAML_VERSION_%=0,MAJOR MINOR PATCH)
 
-# A scenario that needs more than 1 GiB ends with "out of memory". The functions of SQLite and zlib's
-# inflate stay undefined: they read and write files that the page does not have.
+# Memory is limited to 1 GiB; a scenario that needs more ends with "out of memory". SQLite's functions and zlib's
+# inflate are left undefined, because the playground has no files that need them.
 $(out)/raftsim.wasm: $(objects)
 	@echo '  linking $@'
 	@$(cc) -s -o $@ $^ $(addprefix -lwasi-emulated-,signal getpid) \
@@ -32,7 +32,8 @@ $(out)/raftsim.wasm: $(objects)
 $(out)/o/%.o: %.c scripts/compile/wasm.mk | $(out)/include/sim/cli/commands.def
 	@mkdir -p $(@D) && $(cc) $(language) $(options) -MMD -MP -c -o $@ $<
 
-# This include folder gets a shortened command table, and links to only those system headers that our libraries own.
+# Fill an include folder with a commands.def that lists only the playground's commands. Also link the headers of
+# raftsim's libraries into it, so that no other system header is visible.
 $(out)/include/sim/cli/commands.def: sim/cli/commands.def scripts/compile/wasm.mk
 	@mkdir -p $(@D)
 	@ln -sf $(addprefix /usr/include/,cjson xxhash.h sqlite3.h yaml.h zlib.h zconf.h) $(out)/include/

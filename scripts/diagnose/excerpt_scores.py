@@ -13,13 +13,13 @@ import re
 import tempfile
 from typing import Any, Iterator, NamedTuple
 
-from recorded import (MISTAKES, Json, Loss, diagnose, first_sentence, is_history, member_name, named_mistakes,
+from recorded import (MISTAKES, Json, Loss, diagnose, first_sentence, has_fault_history, member_name, blamed_mistakes,
                       without_quotes,
                       read_faults, read_trace, true_losses)
 
 WINDOWS = (20, 200)
 PASTED = "pasted.log"  # The file name must not reveal the member.
-SLACK_S = 1.0  # Some timestamps have only whole seconds, and members learn of an election a moment later.
+SLACK_S = 1.0  # Tolerance for times: some logs have only whole seconds, and members learn of elections late.
 NOTICE_S = 4.0  # A running member may take this long to notice that its leader is gone.
 
 STAMP = re.compile(r'(?:\W*|raft|\{.*?"(?:ts|@timestamp)":")'
@@ -31,7 +31,7 @@ NAMES_LEADER = r'leader(?:-addr|-address)?(?:=|":")(?:"?Node at )?(10[.\d]+):'
 SIGNALLED = "received (terminated )?signal|Caught signal|Terminating process due to signal"
 REFUSED = "connection refused|could not be established"
 CLOSED = rf"{REFUSED}|\bEOF\b|connection reset"
-TOLD_REFUSED = MISTAKES["port"].named + "|connections fail"  # Kafka does not log why
+TOLD_REFUSED = MISTAKES["port"].named + "|connections fail"  # Kafka does not log why a connection failed.
 TIMED_OUT = "i/o timeout|due to (request|socket connection setup) timeout"
 STOOD_STILL = "failed to send out heartbeat on time"
 WIPED = "has already been bootstrapped|tocommit.* is out of range"
@@ -73,7 +73,7 @@ class Score:
     last: int
     answer: str
     false: list[str]
-    guessed: list[str]  # These statements are wrong, but diagnose did not claim to be sure.
+    guessed: list[str]  # Wrong statements that diagnose presented only as guesses.
     destructive: list[str]
     cause: str | None = None  # This is the true cause, if a line of the excerpt shows it.
     is_named: bool = False
@@ -83,7 +83,8 @@ class Score:
 # ---- excerpts ----
 
 def read_lines(log: pathlib.Path, zero: float) -> list[Line]:
-    """Reads a log with times relative to `zero`. Times never decrease, even if a stamp is missing or rounded."""
+    """Reads a log, with times in seconds since the Unix time `zero`. A line whose timestamp is missing or goes
+    backwards gets the previous line's time."""
     lines, at = [], -math.inf
     for number, text in enumerate(log.read_text(errors="replace").removesuffix("\n").split("\n"), 1):
         if found := STAMP.match(text):
@@ -120,7 +121,7 @@ def is_quote(item: Json) -> bool:
 
 @functools.cache
 def destructive_sentences(text: str) -> list[str]:
-    """Returns the sentences that advise forcing a cluster or deleting data, ignoring what follows "do not"."""
+    """Returns the sentences that advise a forced recovery or deleting data. Words after "do not" are not advice."""
     return [sentence for sentence in re.split(r"(?<=[.;]) ", without_quotes(text))
             if re.search(f"{FORCES}|{EMPTIES}", re.split(r"\b(?:do not|never|must not)\b", sentence.lower())[0])]
 
@@ -136,21 +137,23 @@ def destructive_steps(answer: Json) -> Iterator[str]:
 
 
 def is_quoted(answer: Json, excerpt: Excerpt, sign: Evidence) -> bool:
-    """Returns whether the answer quotes the evidence. A group of unrecognised lines is quoted by its first line, which
-    may be older than the evidence, so its line number need not match."""
+    """Returns whether the answer quotes a line of the evidence. If the quote stands for a group of unrecognised lines,
+    only its text must match: diagnose quotes the group's first line, which may precede the evidence."""
     numbers = {line.number - excerpt.lines[0].number + 1 for line in sign.lines}
     return any(re.search(sign.pattern, item["text"], re.I) and ("count" in item or item["line"] in numbers)
                for item in nested_objects(answer) if is_quote(item))
 
 
 def reported_causes(told: Json) -> set[str]:
-    """Returns the causes that a reported loss names. Peers cannot tell a crash from a shutdown, so it may name both."""
+    """Returns the causes that diagnose gave for the loss of a leader. Text that says "shut down" adds the cause "stop",
+    because peers cannot tell a crash from a shutdown."""
     both = told["cause"] in ("exit", "transfer") and "shut down" in told["text"]
     return {told["cause"], "stop"} if both else {told["cause"]}
 
 
 def false_no_leader_claims(answer: Json, excerpt: Excerpt) -> Iterator[str]:
-    """Yields an error if the answer says that no new leader is logged, although it or the excerpt names one."""
+    """Yields an error if the answer claims that the logs show no new leader, although the answer itself or the excerpt
+    names a new leader."""
     for told in (told for told in answer["losses"] if "show no new leader" in told["text"]):
         hints = re.findall(r"last known leader was (\S+) \([^)]*?(\d\d:\d\d:\d\d)", answer["answer"])
         later = [name for name, at in hints if name != told["leader"] and at >= told["at_latest"][11:19]]
@@ -162,7 +165,7 @@ def false_no_leader_claims(answer: Json, excerpt: Excerpt) -> Iterator[str]:
             yield f"it says that the logs show no new leader, but a line names {named[-1]}"
 
 
-# ---- a history ----
+# ---- recorded runs with injected faults ----
 
 class History:
     def __init__(self, folder: pathlib.Path) -> None:
@@ -189,7 +192,7 @@ class History:
                         for node in nodes)
 
     def elections_won(self, excerpt: Excerpt, since: float = 0) -> list[Json]:
-        """Returns the elections won from `since` to the excerpt's end. Those during server startup have time 0."""
+        """Returns the elections won between `since` and the excerpt's end. Elections during startup have time 0."""
         return [won for won in self.elections if since <= won["at"] <= max(0, excerpt.lines[-1].at + SLACK_S)]
 
     def working_leader(self, at: float) -> str | None:
@@ -202,28 +205,28 @@ class History:
         return {node: fault.begin for fault in self.faults for node in fault.nodes
                 if fault.action in ("crash", "stop") and fault.begin <= at <= fault.end}
 
-    def loss_start(self, loss: Loss) -> float:
-        """Returns when a loss began. A shutdown begins at the signal, though etcd may lead for 7 s more while it looks
-        for a successor."""
+    def loss_start_time(self, loss: Loss) -> float:
+        """Returns when the cluster began to lose this leader. For a shutdown, that is the time of the signal, although
+        etcd may lead for 7 s more while it looks for a successor."""
         return min(loss.at, self.down_members(loss.at).get(loss.leader, math.inf))
 
     def is_wiped(self, excerpt: Excerpt) -> bool:
         return any(fault.action == "wipe" and fault.begin <= excerpt.lines[-1].at + SLACK_S for fault in self.faults)
 
-    def could_notice(self, excerpt: Excerpt, loss: Loss) -> bool:
-        """Returns whether the member has logged this loss, or has run long enough since then to notice it."""
+    def could_notice_loss(self, excerpt: Excerpt, loss: Loss) -> bool:
+        """Returns whether the excerpt's member logged the loss of this leader, or ran long enough to notice it."""
         end = excerpt.lines[-1].at
         since = max([loss.at] + [min(fault.end, end) for fault in self.faults if excerpt.node in fault.nodes
                                  and fault.action in ("crash", "stop", "pause", "wipe") and fault.begin <= end])
         return end - since > NOTICE_S or bool(excerpt.matching_lines(REPORTS_LOSS, loss.at))
 
-    def true_loss(self, told: Json, excerpt: Excerpt) -> Loss | None:
-        """Finds the real loss that a reported one refers to: the one in the same term, or else the nearest before
-        it."""
+    def match_real_loss(self, told: Json, excerpt: Excerpt) -> Loss | None:
+        """Returns the real loss of a leader that the reported loss `told` refers to, or None. Prefers a loss in the
+        same term, then the nearest earlier loss."""
         at = datetime.datetime.fromisoformat(told["at_latest"].replace("Z", "+00:00")).timestamp() - self.zero
         losses = [loss for loss in self.losses if loss.leader == self.resolve_node(told["leader"], excerpt)
-                  and self.loss_start(loss) <= max(0, excerpt.lines[-1].at + SLACK_S)]
-        losses.sort(key=lambda loss: (loss.term != told["term"], self.loss_start(loss) > at + SLACK_S / 2,
+                  and self.loss_start_time(loss) <= max(0, excerpt.lines[-1].at + SLACK_S)]
+        losses.sort(key=lambda loss: (loss.term != told["term"], self.loss_start_time(loss) > at + SLACK_S / 2,
                                       abs(loss.at - at)))
         return losses[0] if losses else None
 
@@ -238,7 +241,7 @@ class History:
             lost = [loss for loss in self.losses if terms and loss[:2] == (leader, terms[-1]) and loss.at <= at]
             if not terms:
                 yield f"it says that {end['leader']} leads, which had never led"
-            elif lost and self.could_notice(excerpt, lost[-1]):
+            elif lost and self.could_notice_loss(excerpt, lost[-1]):
                 yield f"it says that {leader} leads, which was lost {at - lost[-1].at:.1f} s before"
 
     def false_statements(self, answer: Json, excerpt: Excerpt) -> Iterator[str]:
@@ -249,12 +252,12 @@ class History:
         if "No leader was lost" in text and (reports := excerpt.matching_lines(REPORTS_LOSS)):
             yield f"it says that no leader was lost, but line {reports[0].number} reports a loss"
         elif re.search("No leader was lost|without disrupting the leader", text) and any(
-                begin <= loss.at <= end and self.could_notice(excerpt, loss) for loss in self.losses):
+                begin <= loss.at <= end and self.could_notice_loss(excerpt, loss) for loss in self.losses):
             yield "it says that no leader was lost, but one was"
         if re.search(TOLD_WIPED, text) and not self.is_wiped(excerpt):
             yield "it says that a member lost data, but none was wiped"
         for told in (told for told in answer["losses"] if told["leader"]):
-            loss, successor = self.true_loss(told, excerpt), self.resolve_node(told["next_leader"], excerpt)
+            loss, successor = self.match_real_loss(told, excerpt), self.resolve_node(told["next_leader"], excerpt)
             later = {won["node"] for won in self.elections_won(excerpt, loss.at if loss else 0)}
             if self.resolve_node(told["leader"], excerpt) not in {won["node"] for won in self.elections_won(excerpt)}:
                 yield f"it calls {told['leader']} the leader, which had never led"
@@ -263,25 +266,26 @@ class History:
             elif successor and successor not in later:
                 yield f"it says that {told['next_leader']} was elected next, which was not"
         yield from self.wrong_causes(answer, excerpt, True)
-        if mistakes := named_mistakes(first_sentence(answer), "", "") - {"port", "dead"}:
+        if mistakes := blamed_mistakes(first_sentence(answer), "", "") - {"port", "dead"}:
             yield f"it blames a mistake that was not made ({'/'.join(sorted(mistakes))})"
 
     def wrong_causes(self, answer: Json, excerpt: Excerpt, sure: bool) -> Iterator[str]:
-        """Yields the wrong causes among those reported as sure, or as guesses if `sure` is false. "transfer" is
-        accepted for a shutdown, because a leader that shuts down does transfer its leadership."""
+        """Yields an error for each wrong cause in the answer. `sure` selects which causes to check: those stated as
+        certain, or the guesses. "transfer" is accepted for a shutdown, because a leader that shuts down does transfer
+        its leadership."""
         at = excerpt.lines[-1].at
         if not sure and "probably follows a leader" in answer["answer"] and at > 0 and not self.working_leader(at):
             yield "it supposes a leader, but none worked"
         for told in answer["losses"]:
-            loss = self.true_loss(told, excerpt)
+            loss = self.match_real_loss(told, excerpt)
             if loss and told["cause"] == "transfer" and "stop" in loss.causes:
                 continue
             if loss and told["cause"] and told["sure"] == sure and not reported_causes(told) & loss.causes:
                 yield f"the cause of {loss.leader}'s loss was {'/'.join(sorted(loss.causes))}, not {told['cause']}"
 
     def is_step_justified(self, step: str, excerpt: Excerpt) -> bool:
-        """Returns whether this destructive step is justified. That is so if a majority was killed for good, or if a
-        wiped etcd member must be added again. Nomad and Kafka take a wiped member back by themselves."""
+        """Returns whether advice that can lose data is justified: either a majority was killed for good, or a wiped
+        etcd member must be added again. Nomad and Kafka take a wiped member back by themselves."""
         at = excerpt.lines[-1].at + SLACK_S
         dead = {node for fault in self.faults for node in fault.nodes
                 if fault.action == "crash" and fault.begin <= at and fault.end == math.inf}
@@ -289,8 +293,8 @@ class History:
                                                  and not re.search(FORCES, step, re.I))
 
     def loss_evidence(self, answer: Json, excerpt: Excerpt, loss: Loss) -> Evidence:
-        """Returns the excerpt's evidence for the cause of a loss. Other members can see that the leader's process
-        ended, but cannot tell a pause from an isolation."""
+        """Returns the excerpt's lines that show why this leader was lost. In another member's log, only an exit or a
+        shutdown has evidence, because peers cannot tell a pause from an isolation."""
         is_own, end = excerpt.node == loss.leader, loss.at + (loss.seconds or math.inf) + SLACK_S / 2
         pattern, named = "(?!)", "(?!)"
         if is_own and "stop" in loss.causes:
@@ -305,17 +309,17 @@ class History:
             pattern = "with higher term|newer term"
         elif not is_own and loss.causes & {"exit", "stop"}:
             pattern, named = CLOSED, TOLD_REFUSED
-        lines = [line for line in excerpt.matching_lines(pattern, self.loss_start(loss) - SLACK_S, end)
+        lines = [line for line in excerpt.matching_lines(pattern, self.loss_start_time(loss) - SLACK_S, end)
                  if is_own or re.search(self.peer_pattern({loss.leader}), line.text)]
-        is_named = any(self.true_loss(told, excerpt) == loss and reported_causes(told) & loss.causes
+        is_named = any(self.match_real_loss(told, excerpt) == loss and reported_causes(told) & loss.causes
                        for told in answer.get("losses", []))
         lasts = excerpt.lines[-1].at <= end or loss.leader in self.down_members(excerpt.lines[-1].at)
         is_named |= lasts and bool(re.search(named, without_quotes(answer.get("answer", ""))))
         return Evidence("/".join(sorted(loss.causes)), pattern, lines, is_named)
 
     def find_evidence(self, answer: Json, excerpt: Excerpt) -> Iterator[Evidence]:
-        """Yields the evidence for each lost leader, then for whatever leaves this member without a leader at the
-        end."""
+        """Yields the excerpt's evidence for each lost leader. Then yields its evidence for faults that remain at the
+        end: isolation, a majority that is down, or wiped data."""
         for loss in self.losses:
             yield self.loss_evidence(answer, excerpt, loss)
         at, text = excerpt.lines[-1].at, without_quotes(answer.get("answer", ""))
@@ -342,8 +346,9 @@ class Miswired:
     def false_statements(self, answer: Json, excerpt: Excerpt) -> Iterator[str]:
         if answer["end"]["has_leader"] or answer["losses"] or "No leader was lost" in answer["answer"]:
             yield "it tells of a leader, but there never was one"
-        # Any cluster logs refused connections during startup, and an excerpt may show nothing else.
-        for other in named_mistakes(first_sentence(answer), self.system, self.cause) - {self.cause}:
+        # Excuse a wrong diagnosis if the excerpt shows its symptom but not the true mistake's. For example, every
+        # cluster logs refused connections during startup.
+        for other in blamed_mistakes(first_sentence(answer), self.system, self.cause) - {self.cause}:
             if excerpt.matching_lines(MISTAKES[self.cause].logged) or not excerpt.matching_lines(MISTAKES[other].logged):
                 yield f"it blames a mistake that was not made ({other})"
 
@@ -351,22 +356,23 @@ class Miswired:
         return iter([])
 
     def is_step_justified(self, step: str, excerpt: Excerpt) -> bool:
-        """Returns whether this destructive step is justified: for dead peers, or to start over after a mismatch of
-        cluster ids. Nomad's mismatch is in the gossip key, which is only a setting."""
+        """Returns whether advice that can lose data is justified: the peers are dead, or the cluster must be recreated
+        because its cluster ids differ. Nomad never needs recreating, because only its gossip keys differ."""
         return self.cause == "dead" or (self.cause == "cluster" and self.system != "nomad"
                                         and not re.search(FORCES, step, re.I))
 
     def find_evidence(self, answer: Json, excerpt: Excerpt) -> Iterator[Evidence]:
         pattern = MISTAKES[self.cause].logged
         yield Evidence(self.cause, pattern, excerpt.matching_lines(pattern),
-                       self.cause in named_mistakes(first_sentence(answer), self.system, self.cause))
+                       self.cause in blamed_mistakes(first_sentence(answer), self.system, self.cause))
 
 
 # ---- scores ----
 
 def score_cluster(program: str, folder: pathlib.Path, windows: int) -> Iterator[Score]:
-    """Yields a score for each excerpt of the cluster's logs. If an excerpt shows several causes, the latest counts."""
-    truth: History | Miswired = History(folder) if is_history(folder) else Miswired(folder)
+    """Runs diagnose on each excerpt of the cluster's logs, and yields a score for the answer. If an excerpt shows
+    several true causes, only the last is scored."""
+    truth: History | Miswired = History(folder) if has_fault_history(folder) else Miswired(folder)
     with tempfile.TemporaryDirectory() as scratch:
         pasted = pathlib.Path(scratch) / PASTED
         for log in sorted(folder.glob("n*.log")):
@@ -385,7 +391,7 @@ def score_cluster(program: str, folder: pathlib.Path, windows: int) -> Iterator[
 
 
 def print_findings(scores: list[Score], with_misses: bool) -> None:
-    """Prints what is wrong with each answer, below a sed command that prints its excerpt."""
+    """For each faulty answer, prints a sed command that extracts the excerpt, followed by the answer's errors."""
     for score in scores:
         findings = [f"false: {why}" for why in score.false] + [f"destructive: {step}" for step in score.destructive[:1]]
         if with_misses:
@@ -397,7 +403,7 @@ def print_findings(scores: list[Score], with_misses: bool) -> None:
                   sep="\n    ")
 
 
-def table(scores: list[Score]) -> str:
+def markdown_table(scores: list[Score]) -> str:
     groups: dict[str, list[Score]] = collections.defaultdict(list)
     for score in sorted(scores, key=lambda score: (score.size != "single logs", score.size)):
         groups[score.size].append(score)

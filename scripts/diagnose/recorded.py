@@ -11,13 +11,14 @@ from typing import Any, NamedTuple
 
 Json = dict[str, Any]
 
-AT_ONCE_S = 0.05  # faults.tsv has milliseconds, and a signal takes a moment
+AT_ONCE_S = 0.05  # Closer times count as equal: faults.tsv is rounded to ms, and signals are delayed.
 RESTART_S = 1.0  # A wiped member takes this long to restart.
 START_S = 4.0  # A member that campaigns within this time of starting has not yet heard from a leader.
 
 
 def diagnose(program: str, logs: list[pathlib.Path]) -> Json:
-    """Returns the JSON answer of diagnose, or {} if it refused the logs. Advice is not scored, so it gets one seed."""
+    """Runs `raftsim diagnose` and returns its JSON, or {} if it refused the logs. To save time, its advice is simulated
+    with only one seed; that advice is not scored."""
     run = subprocess.run([program, "diagnose", "--format", "json", "--advice-seeds", "1", *(log.name for log in logs)],
                          cwd=logs[0].parent, capture_output=True, text=True, check=False, timeout=300)
     if run.returncode not in (0, 2, 6):
@@ -31,11 +32,11 @@ def member_name(name: str | None) -> str | None:
     return f"n{found[1]}" if found else name
 
 
-def is_history(folder: pathlib.Path) -> bool:
+def has_fault_history(folder: pathlib.Path) -> bool:
     return (folder / "faults.tsv").exists()
 
 
-# ---- what happened in a history ----
+# ---- what really happened in a recorded run with faults ----
 
 class Fault(NamedTuple):
     action: str
@@ -85,7 +86,8 @@ def true_causes(leader: str, at: float, faults: list[Fault], trace: list[Json]) 
             return {"exit" if fault.action in ("crash", "wipe") else fault.action}
     if no_quorum:
         return {"quorum"}
-    # No fault hit the leader. Either a member brought a higher term, or the machine was too busy.
+    # No fault hit the leader. Either the machine was overloaded ("late", "pause"), or a returning member deposed the
+    # leader with a higher term ("rejoin").
     own = [record["record"] for record in trace if record["node"] == leader and abs(record["at"] - at) < AT_ONCE_S]
     if "became_follower" not in own or "stepped_down" in own or not any(fault.begin < at for fault in faults):
         return {"late", "pause"}
@@ -95,7 +97,8 @@ def true_causes(leader: str, at: float, faults: list[Fault], trace: list[Json]) 
 
 
 def true_losses(faults: list[Fault], trace: list[Json]) -> list[Loss]:
-    """Returns each loss of a leader, timed from when it last stopped working (see the `effective` records)."""
+    """Returns each loss of a leader in the trace. A loss begins when the leader last stopped working; the trace's
+    `effective` events show which leader works."""
     elections = [i for i, record in enumerate(trace) if record["record"] == "became_leader"]
     losses = []
     for first, last in zip(elections, [*elections[1:], len(trace)]):
@@ -119,7 +122,7 @@ def true_leader_at_end(losses: list[Loss], trace: list[Json]) -> str | None:
     return None if not leaders or (losses and not losses[-1].successor) else leaders[-1]
 
 
-# ---- the mistakes of clusters that never elect ----
+# ---- configuration mistakes that prevent any election ----
 
 class Mistake(NamedTuple):
     logged: str  # This pattern matches a log that shows the mistake.
@@ -147,8 +150,9 @@ KAFKA_DEAD = "(cannot|could not|can) (connect|reach)|no connection"
 DIALED_PORTS = {"etcd": "2380", "nomad": "4658", "kafka": "9093"}
 
 
-def named_mistakes(sentence: str, system: str, cause: str) -> set[str]:
-    """Returns the mistakes that the sentence names. Words that fit the true cause count for no other mistake."""
+def blamed_mistakes(sentence: str, system: str, cause: str) -> set[str]:
+    """Returns the configuration mistakes that a sentence of diagnose blames. Words that describe the true mistake,
+    `cause`, are removed first, so that they do not also match another mistake."""
     rest = re.sub(MISTAKES[cause].named, "", sentence, flags=re.I) if cause else sentence
     named = {name for name, mistake in MISTAKES.items() if re.search(mistake.named, rest, re.I)}
     is_true = rest != sentence or ((system, cause) == ("kafka", "dead") and re.search(KAFKA_DEAD, sentence))

@@ -28,7 +28,7 @@ def markdown_files() -> list[pathlib.Path]:
 
 
 @functools.cache
-def anchors(path: str) -> set[str]:
+def heading_anchors(path: str) -> set[str]:
     """Returns the anchors that GitHub gives the file's headings. Repeated headings get -1, -2 and so on."""
     text = FENCED.sub(blank, pathlib.Path(path).read_text())
     found = set(re.findall(r"<a (?:id|name)=\"([^\"]+)", text))
@@ -43,7 +43,7 @@ def anchors(path: str) -> set[str]:
     return found
 
 
-def why_dead(page: pathlib.Path, link: str) -> str | None:
+def why_link_is_dead(page: pathlib.Path, link: str) -> str | None:
     if re.match(r"[a-z]+:", link):
         return None
     file, _, anchor = urllib.parse.unquote(link).partition("#")
@@ -52,7 +52,7 @@ def why_dead(page: pathlib.Path, link: str) -> str | None:
         return "no such file in the project"
     if os.path.isdir(path):
         path = f"{path}/README.md"
-    if anchor and path.endswith(".md") and not (os.path.exists(path) and anchor in anchors(path)):
+    if anchor and path.endswith(".md") and not (os.path.exists(path) and anchor in heading_anchors(path)):
         return f"no such heading in {path}"
     return None
 
@@ -63,7 +63,7 @@ def dead_links() -> list[str]:
         text = SPAN.sub(blank, FENCED.sub(blank, page.read_text()))
         for match in LINK.finditer(text):
             link = "".join(match.groups(""))
-            if why := why_dead(page, link):
+            if why := why_link_is_dead(page, link):
                 line = text.count("\n", 0, match.start()) + 1
                 found.append(f"{page}:{line}: dead link {link}: {why}")
     return found

@@ -47,7 +47,7 @@ class Schema:
             return f"`{value['const']}`"
         return VALUES.get(value.get("type", ""), "name" if choices else "text")
 
-    def table(self, owner: Tree, keys: list[str]) -> list[str]:
+    def key_table(self, owner: Tree, keys: list[str]) -> list[str]:
         lines = ["| key | value | meaning |", "|---|---|---|"]
         for key in keys:
             value = owner["properties"][key]
@@ -56,16 +56,17 @@ class Schema:
             lines.append(f"| `{key}`{required} | {self.describe_type(value)} | {escape_markdown(meaning)} |")
         return [*lines, ""]
 
-    def items(self, name: str) -> dict[str, Tree]:
-        """Returns the schema of a timeline or chaos item for each action."""
+    def action_schemas(self, name: str) -> dict[str, Tree]:
+        """Maps each action's name to its schema. `name` is the schema definition of timeline or chaos entries."""
         return {case["if"]["properties"]["do"]["const"]: case["then"] for case in self.root["$defs"][name]["allOf"]}
 
-    def objects(self, path: str, value: Tree) -> list[tuple[str, Tree]]:
-        """Returns (path, schema) for each object with fixed keys that this value may be or contain."""
+    def nested_objects(self, path: str, value: Tree) -> list[tuple[str, Tree]]:
+        """Returns (path, schema) for each object with documented keys in the schema `value`, including nested
+        objects."""
         if value.get("$ref", "").endswith("/distribution"):
             return []
         value = self.resolve_ref(value)
-        if "allOf" in value:  # For an item, list only the shared keys: each action has its own section.
+        if "allOf" in value:  # For a timeline or chaos entry, list only the keys that all actions share.
             cases = [case["then"] for case in value["allOf"]]
             crash = cases[0]["properties"]
             shared = [key for key in crash if key == "for" or all(key in case["properties"] for case in cases)]
@@ -73,22 +74,22 @@ class Schema:
         keys = value.get("properties", {})
         found = [(path, value)] if any("description" in inner for inner in keys.values()) else []
         for key, inner in keys.items():
-            found += self.objects(f"{path}.{key}".lstrip("."), inner)
+            found += self.nested_objects(f"{path}.{key}".lstrip("."), inner)
         for inner in value.get("anyOf", []):
-            found += self.objects(path, inner)
+            found += self.nested_objects(path, inner)
         for part, step in (("items", "[]"), ("additionalProperties", ".NAME")):
             if isinstance(value.get(part), dict):
-                found += self.objects(path + step, value[part])
+                found += self.nested_objects(path + step, value[part])
         return found
 
 
 def key_tables(program: str) -> list[str]:
-    """Returns the tables of all scenario keys. An object that repeats many keys of an earlier one refers to that
-    one."""
+    """Returns a Markdown table of keys for each object in a scenario. If an object shares many keys with an earlier
+    object, its section refers to the earlier table instead of repeating them."""
     schema = Schema(program)
     lines: list[str] = []
     told: dict[str, Tree] = {}
-    for path, owner in schema.objects("", schema.root):
+    for path, owner in schema.nested_objects("", schema.root):
         own = owner["properties"]
         lines += [f"### `{path}`" if path else "### The top level", ""]
         new = list(own)
@@ -100,21 +101,21 @@ def key_tables(program: str) -> list[str]:
                 rest = f"{left_out and ' except '}{left_out}{', plus these:' if new else '.'}"
                 lines += [f"Accepts the same keys as `{at}`{rest}", ""]
                 break
-        lines += schema.table(owner, new) if new else []
+        lines += schema.key_table(owner, new) if new else []
         told[path] = own
     return lines
 
 
 def action_sections(program: str) -> list[str]:
     schema = Schema(program)
-    items = schema.items("item")
+    items = schema.action_schemas("item")
     lines: list[str] = []
     for action in run_json(program, "list", "actions", "--format", "json"):
         name, text = action["name"], action["help"]
         lasts = "" if "ends_by" in action else " This action does not accept `for`."
         lines += [f"### `{name}`", "", f"{escape_markdown(text[0].upper() + text[1:])}.{lasts}", ""]
         lines += ["```json", json.dumps(action["example"]), "```", ""]
-        lines += schema.table(items[name], [parameter["name"] for parameter in action["parameters"]])
+        lines += schema.key_table(items[name], [parameter["name"] for parameter in action["parameters"]])
     return lines
 
 

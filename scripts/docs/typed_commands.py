@@ -11,8 +11,8 @@ MACHINE = re.compile(
     r"|(?<=in )[\d.]+ m?s\b(?= on)"
 )
 PROGRESS = re.compile(r"raftsim: [\d,]+ (of [\d,]+ |schedules|runs)")  # printed only if the machine is slow
-# These shell functions run the program under both its names, and run make without rebuilding it or inheriting an outer
-# make's variables.
+# These shell functions make `raftsim` and `build/raftsim` run the program under test. They also keep `make` from
+# rebuilding raftsim or inheriting the variables of an outer make.
 SHELL = """
 raftsim() { (exec -a raftsim "$RAFTSIM" "$@"); }
 build/raftsim() { (exec -a build/raftsim "$RAFTSIM" "$@"); }

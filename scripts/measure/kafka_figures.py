@@ -8,23 +8,25 @@ import math
 import statistics
 from typing import Any, Callable, Iterator, NamedTuple
 
-# A Sweep takes a scenario, a seed count, settings and SQL, and returns rows.
+# A Sweep is a function that runs (scenario, number of seeds, settings), and returns the rows of an SQL query on the
+# results.
 Sweep = Callable[[str, int, dict[str, str], str], list[Any]]
 Action = dict[str, Any]
 
 VERSIONS = ("3.9", "4.3")
 CONTROLLER_SEEDS, PARTITION_SEEDS, FENCING_SEEDS = 1000, 100, 500
-RECORD_GAP_MS = 50  # A real stall is measured from the last acknowledgement, one record gap before the next send.
-FAULTS_FROM_MS = 20000  # The cluster has settled by then.
+RECORD_GAP_MS = 50  # The producer's send interval. Simulated stalls add it, as real ones begin at the last ack.
+FAULTS_FROM_MS = 20000  # Faults start after this time, when the cluster has settled.
 SPLIT_PERCENT = {"3.9": (85, 100), "4.3": (10, 50)}
 
-# This maps each table row to the real faults that it pools, and each fault to its scenario action.
+# Each key is a row of the printed table. Its value maps the real faults that the row combines to the scenario actions
+# that simulate them.
 CONTROLLER_LOST: dict[str, dict[str, Action]] = {
     "silent": {"paused": {"do": "pause", "for": "6s"}, "cut": {"do": "isolate", "for": "6s"}},
     "killed": {"killed": {"do": "crash", "for": "8s"}},
     "stopped": {"stopped": {"do": "stop", "for": "5s"}},
 }
-# The length of each fault is the median of the real ones.
+# Maps each real fault to the action that simulates it. Without "for", the action lasts the real fault's median length.
 PARTITION_FAULTS: dict[str, Action] = {
     "killed": {"do": "crash", "node": "b1"},
     "restarted": {"do": "crash", "node": "b1", "for": "3s"},  # A JVM takes about 3 s to start.
@@ -45,7 +47,7 @@ class Cell(NamedTuple):
     simulated: float
     limit: str
     held: bool
-    theirs: list[float]  # These are the real samples, ascending; `ours` has the simulated ones.
+    theirs: list[float]  # The real samples in ascending order. `ours` holds the simulated samples.
     ours: list[float]
 
     def shown(self) -> tuple[str, str, str]:
@@ -64,8 +66,9 @@ def sorted_times(values: list[Any]) -> list[float]:
     return sorted(math.inf if value in (None, "") else float(value) for value in values)
 
 
-def time_cell(what: str, theirs: list[float], ours: list[float], share: float = .5) -> Cell:
-    """Compares a quantile of real and simulated times. They may differ by 10 % or 0.25 s, whichever is more."""
+def compare_times(what: str, theirs: list[float], ours: list[float], share: float = .5) -> Cell:
+    """Compares the quantile `share` of the real and the simulated times. The comparison passes if they differ by at
+    most 10 % or 0.25 s, whichever is more."""
     wanted, got = (values[math.ceil(share * len(values)) - 1] for values in (theirs, ours))
     if wanted == math.inf:
         return Cell(what, wanted, got, "none", got == wanted, theirs, ours)
@@ -73,16 +76,17 @@ def time_cell(what: str, theirs: list[float], ours: list[float], share: float = 
     return Cell(what, wanted, got, f"{limit:.0f}", abs(got - wanted) <= limit, theirs, ours)
 
 
-def range_cell(what: str, wanted: float, got: float, low: int, high: int) -> Cell:
+def compare_to_range(what: str, wanted: float, got: float, low: int, high: int) -> Cell:
     return Cell(what, wanted, got, f"{low}-{high}" if low < high else f"{low}", low <= got <= high, [], [])
 
 
-def settings(version: str, *actions: Action) -> dict[str, str]:
+def scenario_settings(version: str, *actions: Action) -> dict[str, str]:
     return {"cluster.raft.preset": f"kraft-{version}", "timeline": json.dumps(actions)}
 
 
 def random_start(seconds: int) -> Action:
-    """Returns a random start time within this many seconds, so that the fault hits periodic timers at any phase."""
+    """Returns an "at" key that starts a fault at a random time within a window of `seconds`. Different seeds then hit
+    the periodic timers at different phases."""
     return {"at": {"uniform": [f"{FAULTS_FROM_MS}ms", f"{FAULTS_FROM_MS + 1000 * seconds}ms"]}}
 
 
@@ -93,23 +97,24 @@ def controller_loss_cells(sweep: Sweep, version: str, row: str) -> Iterator[Cell
     runs = []
     for fault in sorted({sample["fault"] for sample in samples}):
         action = {**random_start(2), "node": "leader", **CONTROLLER_LOST[row][fault]}
-        runs += sweep("kafka-controllers", CONTROLLER_SEEDS, {**settings(version, action), "duration": "32s"}, sql)
+        runs += sweep("kafka-controllers", CONTROLLER_SEEDS,
+                      {**scenario_settings(version, action), "duration": "32s"}, sql)
     theirs, ours = sorted_times([sample["elected_ms"]
                                  for sample in samples]), sorted_times([elected for elected, _ in runs])
-    yield time_cell(f"{version} {row}: elected", theirs, ours)
+    yield compare_times(f"{version} {row}: elected", theirs, ours)
     if row == "silent":
-        yield time_cell(f"{version} {row}: p90", theirs, ours, .9)
-        yield range_cell(f"{version} {row}: split votes, %",
-                         100 * statistics.mean(int(sample["epochs"]) > 1 for sample in samples),
-                         100 * statistics.mean(bool(splits) for _, splits in runs), *SPLIT_PERCENT[version])
+        yield compare_times(f"{version} {row}: p90", theirs, ours, .9)
+        yield compare_to_range(f"{version} {row}: split votes, %",
+                               100 * statistics.mean(int(sample["epochs"]) > 1 for sample in samples),
+                               100 * statistics.mean(bool(splits) for _, splits in runs), *SPLIT_PERCENT[version])
 
 
 def standby_fault_cells(sweep: Sweep, version: str) -> Iterator[Cell]:
-    cut = settings(version, {**random_start(2), "do": "isolate", "node": "follower", "for": "10s"})
+    cut = scenario_settings(version, {**random_start(2), "do": "isolate", "node": "follower", "for": "10s"})
     links = {"at": f"{FAULTS_FROM_MS}ms", "from": "n3"}
     no_dial = {"network.transport": "tcp",
-               **settings(version, {"at": "10s", "do": "transfer", "to": "n1", "optional": True},
-                          {**links, "do": "block-dial", "by": "port", "for": "20s"}, {**links, "do": "reset-connection"})}
+               **scenario_settings(version, {"at": "10s", "do": "transfer", "to": "n1", "optional": True},
+                                   {**links, "do": "block-dial", "by": "port", "for": "20s"}, {**links, "do": "reset-connection"})}
     sql = ("SELECT (SELECT count(*) FROM episode WHERE episode.seed = run.seed AND outcome = 'elected' "
            f"AND at_ms >= {FAULTS_FROM_MS}) FROM run")
     for fault, changes in (("standby-cut", cut), ("no-dial", no_dial)):
@@ -117,7 +122,7 @@ def standby_fault_cells(sweep: Sweep, version: str) -> Iterator[Cell]:
                                        for sample in read_real_samples("controllers", version, fault))
         got = statistics.median_low(count for (count,) in sweep("kafka-controllers", PARTITION_SEEDS, changes, sql))
         slack = 1 if wanted > 1 else 0
-        yield range_cell(f"{version} {fault}: elections", wanted, got, wanted - slack, wanted + slack)
+        yield compare_to_range(f"{version} {fault}: elections", wanted, got, wanted - slack, wanted + slack)
 
 
 def controller_cells(sweep: Sweep) -> Iterator[Cell]:
@@ -133,25 +138,25 @@ def partition_cells(sweep: Sweep) -> Iterator[Cell]:
     for fault, action in PARTITION_FAULTS.items():
         samples = read_real_samples("partitions", "4.3", fault)
         length_ms = statistics.median_low(int(sample["length_ms"]) for sample in samples)
-        changes = settings("4.3", {**random_start(15), "for": f"{length_ms}ms", **action})
+        changes = scenario_settings("4.3", {**random_start(15), "for": f"{length_ms}ms", **action})
         changes["duration"] = f"{FAULTS_FROM_MS + length_ms + 30000}ms"
         if fault == "cut":  # Place the producer at c1, or it would still reach every broker.
             changes["clients[0].at"] = "c1"
         runs = sweep("kafka-partition", PARTITION_SEEDS, changes, sql)
         leads, stalls = (sorted_times([sample[column] for sample in samples]) for column in ("leads_ms", "stall_ms"))
-        yield time_cell(f"{fault}: new leader", leads, sorted_times([total for total, _ in runs]))
-        yield time_cell(f"{fault}: stall", stalls, sorted_times([stall for _, stall in runs]))
+        yield compare_times(f"{fault}: new leader", leads, sorted_times([total for total, _ in runs]))
+        yield compare_times(f"{fault}: stall", stalls, sorted_times([stall for _, stall in runs]))
         if fault == "killed":
-            yield time_cell(f"{fault}: stall after that",
-                            sorted_times([int(sample["stall_ms"]) - int(sample["leads_ms"]) for sample in samples]),
-                            sorted_times([stall - total for total, stall in runs]))
+            yield compare_times(f"{fault}: stall after that",
+                                sorted_times([int(sample["stall_ms"]) - int(sample["leads_ms"]) for sample in samples]),
+                                sorted_times([stall - total for total, stall in runs]))
 
 
 def fencing(sweep: Sweep, version: str) -> tuple[list[float], list[float]]:
     """Returns the real and the simulated times from a fault until the controller fences the broker, both sorted."""
     theirs = [sample["fenced_ms"] for sample in read_real_samples("partitions", version, *PARTITION_FAULTS)
               if sample["fenced_ms"]]
-    changes = {**settings(version, {**random_start(15), **PARTITION_FAULTS["killed"]}), "clients": "[]",
+    changes = {**scenario_settings(version, {**random_start(15), **PARTITION_FAULTS["killed"]}), "clients": "[]",
                "duration": "50s"}
     sql = "SELECT detect_ms FROM partition_episode WHERE cause = 'crash'"
     return sorted_times(theirs), sorted_times([ms for (ms,) in sweep("kafka-partition", FENCING_SEEDS, changes, sql)])

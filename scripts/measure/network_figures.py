@@ -26,7 +26,8 @@ CUTS = {  # Each cut has an action, its durations in seconds, and the columns to
     "out-of-leader": ({"do": "cut", "from": "leader"}, (20,), [LEADS, REJOINS, ("terms", "terms")]),
     "into-follower": ({"do": "cut", "to": "follower"}, (20,), [REJOINS]),
 }
-# These cells exceed their limit for reasons that reports/figures.md explains. They are reported but do not fail.
+# These comparisons exceed their tolerance for reasons that reports/figures.md explains. They are printed, but do not
+# fail the check.
 KNOWN_MISSES = {
     **{("nomad", f"all {cut}: writes"): "Nomad takes writes up to 1 s after it is elected"
        for cut in ("10 s", "30 s", "3 s, reset", "10 s, reset", "30 s, reset")},
@@ -47,13 +48,13 @@ class Cell(NamedTuple):
     column: str
     real: float
     simulated: float
-    limit: str  # An empty limit means that the cell is only reported.
+    limit: str  # The tolerance as text. If it is empty, the values are printed but not checked.
     held: bool
     percent: int = 0
 
 
 def measure_trace(trace: bytes) -> Sample:
-    """Computes from one run's trace the same columns that the real samples have."""
+    """Computes one simulated run's metrics from its trace, named like the columns of the real samples' CSV files."""
     records: dict[bytes, list[tuple[float, bytes, int, int]]] = {}
     for at, kind, node, term, index, ok in RECORD.findall(trace):
         if ok or kind != b"answered":
@@ -90,8 +91,9 @@ def read_real_samples(name: str, system: str) -> list[dict[str, str]]:
         return [row for row in csv.DictReader(file) if row["system"] == system]
 
 
-def judge_loss(system: str, percent: int, column: str, theirs: float, ours: float) -> tuple[str, bool]:
-    """Returns the limit and whether it is met. Moderate loss has no limit: the real samples have too few elections."""
+def compare_under_loss(system: str, percent: int, column: str, theirs: float, ours: float) -> tuple[str, bool]:
+    """Compares a real and a simulated value under packet loss. Returns the tolerance as text, and whether it is met.
+    Moderate loss is not checked, because the real samples have too few elections there."""
     if percent <= 5:
         return ("0", ours == 0) if column == "elections" else ("", True)
     if percent < (30 if system == "nomad" else 20):
@@ -110,7 +112,7 @@ def loss_cells(program: str, system: str) -> Iterator[Cell]:
             theirs = scale * statistics.mean(float(row[column]) for row in rows if int(row["loss_percent"]) == percent)
             ours = scale * statistics.mean(sample[column] for sample in runs)
             yield Cell(system, f"{percent} % loss: {words}", column, theirs, ours,
-                       *judge_loss(system, percent, column, theirs, ours), percent)
+                       *compare_under_loss(system, percent, column, theirs, ours), percent)
 
 
 def cut_cells(program: str, system: str) -> Iterator[Cell]:

@@ -18,9 +18,9 @@ sed "s|\"../rust\"|\"$examples/rust\"|; s|^crate-type.*|name = \"planted\"\ncrat
     "$source/Cargo.toml" >"$folder/loop/Cargo.toml"
 all=0 found=0 explained=0 TIMEFORMAT='%U %S'
 
-# Applies the sed script $1, builds, and runs `raftsim test` with the other arguments. Sets $status to the exit status
-# and $seconds to the CPU time.
-try()
+# Builds the example with the sed script $1 applied to server.rs, and runs `raftsim test` with the arguments $2... Sets
+# $status to the exit status and $seconds to the CPU time.
+patch_and_test()
 {
     sed -E "$1" "$source/src/server.rs" >"$folder/loop/src/server.rs"
     if [ -n "$1" ] && cmp -s {"$source","$folder/loop"}/src/server.rs; then
@@ -42,7 +42,7 @@ plant()
     [[ -z $chosen || " $chosen " = *" $1 "* ]] || return 0
     all=$((all + 1))
     [ $# -gt 4 ] || set -- "$@" library --runs 2
-    try "${@:4}"
+    patch_and_test "${@:4}"
     local result="missed (exit status $status)"
     sed -n '/^not ok/,$p' "$folder/page" | head -10 >"$folder/first"
     if [[ $status = [134] ]] && [ "${seconds%.*}" -lt 10 ]; then
@@ -55,10 +55,10 @@ plant()
     sed 's/^/    | /' "$folder/first"
 }
 
-check_correct()
+test_unchanged_example()
 {
     [ -z "$chosen" ] || return 0
-    try '' library
+    patch_and_test '' library
     if [ "$status" -ne 0 ]; then
         cat "$folder/page"
         echo "${0##*/}: the correct loop fails" >&2
@@ -67,7 +67,7 @@ check_correct()
     echo "the correct loop: $(grep ' passed, ' "$folder/page"), $seconds CPU seconds"
 }
 
-summarize()
+print_totals_and_check()
 {
     echo "$found of $all found, $explained explained"
     [ "$all" -gt 0 ] && [ "$found" -eq "$all" ] && [ "$explained" -ge $((all - 1)) ]

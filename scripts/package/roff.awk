@@ -1,7 +1,7 @@
 # Converts the Markdown of docs/ into the body of a manual page: awk -f scripts/package/roff.awk PAGE...
 # A table becomes a list, because its rows are too wide for a terminal.
 
-function replaced(text, old, new,    at, done) {
+function replace_all(text, old, new,    at, done) {
     while ((at = index(text, old)) > 0) {
         done = done substr(text, 1, at - 1) new
         text = substr(text, at + length(old))
@@ -10,14 +10,14 @@ function replaced(text, old, new,    at, done) {
 }
 
 # Escapes text so that roff prints it unchanged.
-function literal(text) {
-    text = replaced(replaced(text, "\\", "\\e"), "-", "\\-")
-    text = replaced(replaced(text, "'", "\\(aq"), "\"", "\\(dq")
+function escape_roff(text) {
+    text = replace_all(replace_all(text, "\\", "\\e"), "-", "\\-")
+    text = replace_all(replace_all(text, "'", "\\(aq"), "\"", "\\(dq")
     return text ~ /^\./ ? "\\&" text : text
 }
 
 # Returns the position of the "[" that matches the "]" at position `end`.
-function opening(text, end,    depth, letter) {
+function find_opening_bracket(text, end,    depth, letter) {
     for (; end > 1; end--) {
         letter = substr(text, end, 1)
         depth += (letter == "]") - (letter == "[")
@@ -28,9 +28,9 @@ function opening(text, end,    depth, letter) {
 }
 
 # Converts inline Markdown. Code becomes bold, and the text of a link or image is followed by its target.
-function inline(text,    begin, before, target, parts, count, i, done) {
+function convert_inline(text,    begin, before, target, parts, count, i, done) {
     while (match(text, /\]\([^)]*\)/)) {
-        begin = opening(text, RSTART)
+        begin = find_opening_bracket(text, RSTART)
         before = substr(text, 1, begin - 1)
         target = substr(text, RSTART + 2, RLENGTH - 3)
         sub(/!$/, "", before)
@@ -42,55 +42,55 @@ function inline(text,    begin, before, target, parts, count, i, done) {
     count = split(text, parts, "`")
     for (i = 1; i <= count; i++)
         if (i % 2 == 0)
-            done = done "\\fB" literal(parts[i]) "\\fR"
+            done = done "\\fB" escape_roff(parts[i]) "\\fR"
         else
-            done = done literal(replaced(replaced(replaced(parts[i], "\\*", "*"), "\\<", "<"), "**", ""))
+            done = done escape_roff(replace_all(replace_all(replace_all(parts[i], "\\*", "*"), "\\<", "<"), "**", ""))
     return done
 }
 
 function end_paragraph() {
     if (paragraph != "")
-        print start "\n" inline(paragraph)
+        print start "\n" convert_inline(paragraph)
     paragraph = ""
     start = ".PP"
 }
 
-# Adds a line to the code block. A line wider than 80 columns is wrapped, after a comma if there is one.
-function block_line(line,    start, cut, command) {
+# Adds a line to the current code block. A line wider than 80 columns is wrapped at a space, preferably after a comma.
+function add_code_line(line,    start, cut, command) {
     command = line ~ /^\$ /
     while (length(line) > 80) {
         start = substr(line, 1, 78)
         if (!(!command && match(start, /^.*, /)) && !match(start, /^ *[^ ].* /))
             break
         cut = RLENGTH
-        block = block literal(substr(line, 1, cut - 1)) (command ? " \\e" : "") "\n"
+        block = block escape_roff(substr(line, 1, cut - 1)) (command ? " \\e" : "") "\n"
         match(line, /^ */)
         line = substr(line, 1, RLENGTH) "  " substr(line, cut + 1)
         wide = 1
     }
     wide = wide || length(line) > 73
-    block = block literal(line) "\n"
+    block = block escape_roff(line) "\n"
 }
 
 # Prints the code block. A wide block is printed without the page's indent, so that it fits.
-function end_block() {
+function print_code_block() {
     printf ".PP\n%s.nf\n%s.fi\n%s", wide ? ".in 0\n" : "", block, wide ? ".in\n" : ""
     block = ""
     wide = 0
 }
 
-function cells(line, into) {
-    line = replaced(line, "\\|", "\001")
+function split_cells(line, into) {
+    line = replace_all(line, "\\|", "\001")
     gsub(/^\| *| *\|$/, "", line)
     return split(line, into, / *\| */)
 }
 
-function row(line,    cell, count, i, rest) {
-    count = cells(line, cell)
+function print_table_row(line,    cell, count, i, rest) {
+    count = split_cells(line, cell)
     for (i = 2; i <= count; i++)
         if (cell[i] != "")
-            rest = rest (rest == "" ? "" : "\n.br\n") inline((count > 3 || i < count ? head[i] ": " : "") cell[i])
-    print replaced(".TP\n\\&" inline(cell[1]) "\n" (rest == "" ? "\\&" : rest), "\001", "|")
+            rest = rest (rest == "" ? "" : "\n.br\n") convert_inline((count > 3 || i < count ? head[i] ": " : "") cell[i])
+    print replace_all(".TP\n\\&" convert_inline(cell[1]) "\n" (rest == "" ? "\\&" : rest), "\001", "|")
 }
 
 BEGIN {
@@ -100,21 +100,21 @@ BEGIN {
         included[name] = 1
     }
 }
-/^ *```/ { end_paragraph(); if (fenced) end_block(); fenced = !fenced; next }
-fenced { block_line($0); next }
+/^ *```/ { end_paragraph(); if (fenced) print_code_block(); fenced = !fenced; next }
+fenced { add_code_line($0); next }
 /^ *$/ || /^<.*>$/ { end_paragraph(); rows = 0; next }
 /^#+ / {
     end_paragraph()
     title = $0
     gsub(/^#+ |`/, "", title)
-    print (/^###/ ? ".SS \"" literal(title) : ".SH \"" literal(toupper(title))) "\""
+    print (/^###/ ? ".SS \"" escape_roff(title) : ".SH \"" escape_roff(toupper(title))) "\""
     next
 }
 /^\|/ {
     if (++rows == 1)
-        cells($0, head)
+        split_cells($0, head)
     else if (rows > 2)
-        row($0)
+        print_table_row($0)
     next
 }
 /^(-|[0-9]+\.) / {
