@@ -9,23 +9,23 @@ mkdir -p action/scripts/ci scenarios deploy base/deploy
 cp "$top/action.yml" action
 cp "$top/scripts/ci/"{raftsim-check,build-key} action/scripts/ci
 # Writes an executable shell script. Arguments: file, script text.
-stand_in() { printf '#!/bin/sh\n%s\n' "$2" >"$1" && chmod +x "$1"; }
-stand_in action/scripts/setup 'echo setup ran'
+write_stub() { printf '#!/bin/sh\n%s\n' "$2" >"$1" && chmod +x "$1"; }
+write_stub action/scripts/setup 'echo setup ran'
 
 # Runs the raftsim steps of a GitHub workflow. Arguments: workflow file, event name.
-workflow()
+run_workflow()
 {
     RUNNER_TEMP=$PWD/temp GITHUB_OUTPUT=outputs GITHUB_ACTION_PATH=$PWD/action GITHUB_STEP_SUMMARY=step.md \
         python3 "$top/tests/cli/lib/workflow.py" "$@"
 }
 # Runs the action as on a push. Arguments: its inputs, as YAML "key: value" pairs.
-action()
+run_action()
 {
     printf -- '- uses: OWNER/raftsim@main\n  with: {%s}\n' "$1" >steps.yml
-    workflow steps.yml push
+    run_workflow steps.yml push
 }
 # Prints the Nth YAML block of docs/ci.md. Arguments: N.
-example() { awk -v n="$1" '/^```/ { inside = /yaml/ && ++seen == n } inside' "$top/docs/ci.md"; }
+guide_yaml_block() { awk -v n="$1" '/^```/ { inside = /yaml/ && ++seen == n } inside' "$top/docs/ci.md"; }
 
 plan mine '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
     "timeline": [{"at": "3s", "do": "crash", "node": "leader"}], "sweep": {"seeds": "1..40"}}'
@@ -34,7 +34,7 @@ plan scenarios/quorum-lost '{"duration": "9s", "cluster": {"nodes": 3},
 
 # ---- installing and caching ----
 
-expect "the action runs" 0 action "scenarios: mine.json"
+expect "the action runs" 0 run_action "scenarios: mine.json"
 holds "  setup first" said '^setup ran$'
 
 # Give the action a fake Makefile that adds a line to the file "builds" on every build.
@@ -43,37 +43,37 @@ touch action/{raft/raft.h,scripts/compile/build.mk,scripts/compile/embed,scripts
 printf 'build/raftsim:\n\techo >>../builds && mkdir -p build && cp %s $@\n' "$RAFTSIM" >action/Makefile
 # Runs the action as on a new machine that has only the cache, then checks the total number of builds.
 # Arguments: the expected number.
-builds()
+check_build_count()
 {
     rm -rf action/build
-    (unset RAFTSIM && action "scenarios: mine.json") && [ "$(wc -l <builds)" -eq "$1" ]
+    (unset RAFTSIM && run_action "scenarios: mine.json") && [ "$(wc -l <builds)" -eq "$1" ]
 }
-holds "the first run builds the program" builds 1
-holds "the next takes it from the cache" builds 1
+holds "the first run builds the program" check_build_count 1
+holds "the next takes it from the cache" check_build_count 1
 echo >>action/raft/raft.h
-holds "a change of the sources builds it again" builds 2
+holds "a change of the sources builds it again" check_build_count 2
 holds "  under a new key" test "$(sort -u outputs | wc -l)" -eq 3
 holds "  and replaces the cached program" test "$(find temp -type f | wc -l)" -eq 1
 echo broken | tee temp/raftsim-cache/* >/dev/null
-holds "a cached program that does not start is built again" builds 3
+holds "a cached program that does not start is built again" check_build_count 3
 holds "the example for GitLab keeps that folder" \
     test "$(grep -c '\.raftsim-cache' "$top/scripts/ci/gitlab.yml")" -eq 2
 
 # ---- strict ----
 
-expect "by default, a harm does not fail the step" 0 action ""
+expect "by default, a harm does not fail the step" 0 run_action ""
 holds "  but the summary names it" grep -q 'no working leader at the end' step.md
-expect "the example workflow fails on it" 1 workflow "$top/scripts/ci/github.yml" push
+expect "the example workflow fails on it" 1 run_workflow "$top/scripts/ci/github.yml" push
 holds "  under its name" grep -q 'type="no-leader"' junit/raftsim.xml
-expect "a value of strict that is no boolean is refused" 2 action "strict: yes"
+expect "a value of strict that is no boolean is refused" 2 run_action "strict: yes"
 holds "the example for GitLab is strict too" grep -q 'raftsim-check --strict' "$top/scripts/ci/gitlab.yml"
 
 # ---- tolerance without settings ----
 
 "$RAFTSIM" baseline save mine.json --seeds 1..200 >out
 sed -i 's/^{/{"network": {"latency": "30ms"}, /' mine.json
-expect "a scenario that is slower than its baseline fails" 1 action "scenarios: mine.json"
-expect "  and passes within the tolerance" 0 action "scenarios: mine.json, tolerance: 1000%"
+expect "a scenario that is slower than its baseline fails" 1 run_action "scenarios: mine.json"
+expect "  and passes within the tolerance" 0 run_action "scenarios: mine.json, tolerance: 1000%"
 
 # ---- deployed settings with a scenario ----
 
@@ -85,69 +85,71 @@ cat >example.yml <<'END'
 END
 echo 'election-timeout: 1000' >base/deploy/etcd.yaml
 echo 'election-timeout: 2000' >deploy/etcd.yaml
-expect "a pull request that makes elections slower fails" 1 workflow example.yml pull_request
+expect "a pull request that makes elections slower fails" 1 run_workflow example.yml pull_request
 holds "  as worse" said 'WORSE'
-expect "a push has no base, so the step is skipped and not green" 99 workflow example.yml push
-expect "strict does not get in the way of settings" 1 action \
+expect "a push has no base, so the step is skipped and not green" 99 run_workflow example.yml push
+expect "strict does not get in the way of settings" 1 run_action \
     "scenarios: mine.json, strict: true, settings: deploy/etcd.yaml, settings-before: base/deploy/etcd.yaml"
 
 # ---- the guide, as typed in an empty repository ----
 
 at_full_speed || exit 0
 mkdir repository && cd repository && ln -s ../action . || exit 1
-example 2 >../steps.yml
+guide_yaml_block 2 >../steps.yml
 raftsim() { "$RAFTSIM" "$@"; }
-gitlab() { RAFTSIM_SOURCE=action JUNIT=junit/raftsim.xml sh -c "$(sed -n '/^  script:/{n;s/^ *- //p}' "$top/scripts/ci/gitlab.yml")"; }
+# Runs the script of the shipped GitLab job.
+run_gitlab_job() { RAFTSIM_SOURCE=action JUNIT=junit/raftsim.xml sh -c "$(sed -n '/^  script:/{n;s/^ *- //p}' "$top/scripts/ci/gitlab.yml")"; }
 # Checks that the guide's steps, the GitHub workflow and the GitLab job all exit with one status.
 # Arguments: claim, exit status.
-pipelines()
+check_all_pipelines()
 {
-    expect "$1: the guide's steps" "$2" workflow ../steps.yml push
-    expect "  the complete workflow" "$2" workflow "$top/scripts/ci/github.yml" push
-    expect "  the job for GitLab" "$2" gitlab
+    expect "$1: the guide's steps" "$2" run_workflow ../steps.yml push
+    expect "  the complete workflow" "$2" run_workflow "$top/scripts/ci/github.yml" push
+    expect "  the job for GitLab" "$2" run_gitlab_job
 }
-pipelines "an empty repository fails" 2
+check_all_pipelines "an empty repository fails" 2
 expect "the guide's baseline example ends with a regression" 1 eval "$(sed -n '/^## Scenarios as/,/^### /s/^\$ //p' "$top/docs/ci.md")"
-pipelines "the files that it leaves pass" 0
+check_all_pipelines "the files that it leaves pass" 0
 sed -i 's/"preset": "etcd-3.6"/&, "election_ticks": 20/' scenarios/mine.json
-pipelines "a doubled timeout fails" 1
+check_all_pipelines "a doubled timeout fails" 1
 holds "  as worse" said 'WORSE THAN BASELINE'
 rm scenarios/mine.json
-pipelines "a deleted scenario fails" 2
+check_all_pipelines "a deleted scenario fails" 2
 echo '{"cluster": {"nodes": 3}}' >scenarios/other.json
-pipelines "it also fails if another scenario remains" 2
+check_all_pipelines "it also fails if another scenario remains" 2
 holds "  and the report names its baseline" grep -q 'scenarios/mine.baseline has no scenario' junit/raftsim.xml
 
 # ---- only a preset and a settings file, in a shallow clone ----
 
-commit() { git add . && git -c user.name=test -c user.email=test@example.org commit -q --allow-empty -m change && git rev-parse HEAD; }
+# Commits every file and prints the commit's hash.
+commit_all() { git add . && git -c user.name=test -c user.email=test@example.org commit -q --allow-empty -m change && git rev-parse HEAD; }
 git init -q ../origin && cd ../origin && mkdir deploy || exit 1
-empty=$(commit)
+empty=$(commit_all)
 echo 'election-timeout: 1000' >deploy/etcd.yaml
-base=$(commit)
+base=$(commit_all)
 echo 'election-timeout: 2000' >deploy/etcd.yaml
-commit >/dev/null
+commit_all >/dev/null
 git clone -q --depth 1 "file://$PWD" ../clone && cd ../clone && ln -s ../action . || exit 1
-example 1 >../steps.yml
-stand_in ../few-seeds "exec '$RAFTSIM' \"\$@\" --runs 20"
+guide_yaml_block 1 >../steps.yml
+write_stub ../few-seeds "exec '$RAFTSIM' \"\$@\" --runs 20"
 RAFTSIM=$PWD/../few-seeds
-BASE_SHA=$base expect "a pull request is compared with its base" 1 workflow ../steps.yml pull_request
+BASE_SHA=$base expect "a pull request is compared with its base" 1 run_workflow ../steps.yml pull_request
 holds "  and the summary names the change" grep -q '1000 ms → 2000 ms' step.md
-expect "a push tests the file" 0 workflow ../steps.yml push
+expect "a push tests the file" 0 run_workflow ../steps.yml push
 holds "  and writes JUnit XML" test -s junit/raftsim.xml
-BASE_SHA=$empty expect "a new file is tested" 0 workflow ../steps.yml pull_request
-BASE_SHA=missing expect "a base that cannot be fetched is an error" 2 workflow ../steps.yml pull_request
-expect "flags reach the test, and a tolerance does not" 1 action \
+BASE_SHA=$empty expect "a new file is tested" 0 run_workflow ../steps.yml pull_request
+BASE_SHA=missing expect "a base that cannot be fetched is an error" 2 run_workflow ../steps.yml pull_request
+expect "flags reach the test, and a tolerance does not" 1 run_action \
     "preset: etcd-3.6, settings: deploy/etcd.yaml, tolerance: 5%, flags: --nodes=2"
 export RAFTSIM_PRESET=etcd-3.6 RAFTSIM_SETTINGS=deploy/etcd.yaml
-expect "the job for GitLab tests the file" 0 gitlab
-RAFTSIM_BASE=$base expect "  and compares it in a merge request" 1 gitlab
+expect "the job for GitLab tests the file" 0 run_gitlab_job
+RAFTSIM_BASE=$base expect "  and compares it in a merge request" 1 run_gitlab_job
 
 git config user.name test && git config user.email test@example.org
 echo 'election-timeout: 1000' >deploy/fast.yaml && cp deploy/etcd.yaml deploy/slow.yaml
 echo 'election-timeout: 1' >deploy/repaired.yaml && ln -sf fast.yaml deploy/etcd.yaml
 git add deploy && git commit -qm links
 ln -sf slow.yaml deploy/etcd.yaml && cp deploy/fast.yaml deploy/repaired.yaml
-RAFTSIM_BASE=HEAD expect "a link that leads to another file than in the base is compared with that one" 1 gitlab
-RAFTSIM_BASE=HEAD RAFTSIM_SETTINGS=deploy/repaired.yaml expect "a change that repairs an invalid file passes" 0 gitlab
+RAFTSIM_BASE=HEAD expect "a link that leads to another file than in the base is compared with that one" 1 run_gitlab_job
+RAFTSIM_BASE=HEAD RAFTSIM_SETTINGS=deploy/repaired.yaml expect "a change that repairs an invalid file passes" 0 run_gitlab_job
 holds "  and is tested alone" said '^PASSED: etcd-3.6'

@@ -1,7 +1,8 @@
 # Tests that explain without -v shows the best fix with its evidence and warnings.
 . tests/cli/lib/claims.sh
 
-explained() { "$program" explain "$@" --seeds 2 --jobs 1 >"$folder/out"; }
+# Runs explain with two seeds, and saves its output in $folder/out.
+run_explain() { "$program" explain "$@" --seeds 2 --jobs 1 >"$folder/out"; }
 is_brief()
 {
     awk '/^WHAT WOULD/ { on = 1; next } !NF { on = 0 } on { lines++; print }
@@ -9,16 +10,16 @@ is_brief()
 }
 
 for scenario in majority-lost kraft-zone-lost i6-persist-after-send half-link-tcp; do
-    explained "$scenario"
+    run_explain "$scenario"
     holds "the advice for $scenario has at most 14 lines" is_brief
 done
 holds "the best fix has its evidence and its command" advised 1 "Turn pre-vote on" "goes from" "other seed" "--set"
 holds "other fixes are left out" lacks -E "Fix the network|did not help"
-explained half-link-tcp -v
+run_explain half-link-tcp -v
 tells "-v shows them" "Fix the network" "did not help"
-explained half-link-tcp --format json
+run_explain half-link-tcp --format json
 holds "and so does JSON" jq -e '[.advice_words[].what] | index("2") and index("no help")' "$folder/out"
-explained unclean-election
+run_explain unclean-election
 tells "the setting that would have kept the data is never hidden" "Turn unclean elections off"
-explained kraft-broker-crash
+run_explain kraft-broker-crash
 tells "nor are the limits of the model" "does not simulate rebalances"

@@ -2,7 +2,8 @@
 # cause.
 . tests/cli/lib/claims.sh
 
-trace() { "$program" run "$@" --format golden 2>"$folder/err" | head -n 1; }
+# Prints the line with a run's trace hash. Arguments: those of `run`.
+trace_hash() { "$program" run "$@" --format golden 2>"$folder/err" | head -n 1; }
 # Succeeds if two runs have the same trace hash. Arguments: those of the first `raftsim run`, "--", those of the second.
 same_run()
 {
@@ -10,10 +11,11 @@ same_run()
     while [ "$1" != -- ]; do one+=("$1") && shift; done
     shift
     local first second
-    first=$(trace "${one[@]}") second=$(trace "$@")
+    first=$(trace_hash "${one[@]}") second=$(trace_hash "$@")
     [ -n "$first" ] && [ "$first" = "$second" ]
 }
-not_run() { refused "$1" "$2" run "${@:3}"; }
+# Checks that `run` refuses its arguments. Arguments: claim, part of the error, arguments of `run`.
+check_run_refused() { refused "$1" "$2" run "${@:3}"; }
 
 plan=$folder/plan.json
 cat >"$plan" <<'END_PLAN'
@@ -33,17 +35,17 @@ expect "and by flags" 0 "$program" explain "$plan" --at "1500 ms"
 refused "a flag's missing unit is named both ways" '--at: missing unit: write "1500ms" or "1.5s"' \
     explain "$plan" --at 1500
 printf '{"cluster": {"nodes": 3}, "duration": "9s", "expect": {"term.last": "<= 5 %%"}}' >"$folder/share.json"
-not_run "percent of what is no fraction" 'term.last is not a fraction' "$folder/share.json"
+check_run_refused "percent of what is no fraction" 'term.last is not a fraction' "$folder/share.json"
 
 # Check the encodings in which editors and Windows save files.
 (printf '\xef\xbb\xbf' && sed 's/$/\r/' "$plan") >"$folder/windows.json"
 holds "a byte order mark and carriage returns change nothing" same_run "$plan" -- "$folder/windows.json"
 for encoding in UTF-16 UTF-16LE; do
     iconv -t "$encoding" "$plan" >"$folder/$encoding.json"
-    not_run "$encoding is named" "$encoding.json: this file is UTF-16; save it as UTF-8" "$folder/$encoding.json"
+    check_run_refused "$encoding is named" "$encoding.json: this file is UTF-16; save it as UTF-8" "$folder/$encoding.json"
 done
 (echo '```json' && cat "$plan" && echo '```') >"$folder/fence.json"
-not_run "a Markdown fence is named" "fence.json:1:1: invalid JSON: remove this Markdown code fence" "$folder/fence.json"
+check_run_refused "a Markdown fence is named" "fence.json:1:1: invalid JSON: remove this Markdown code fence" "$folder/fence.json"
 
 # The JSON schema must accept the same values as raftsim.
 if python3 -c 'from jsonschema import Draft202012Validator' 2>"$folder/err"; then
@@ -84,11 +86,12 @@ holds "a scenario is found by its name" same_run scenarios/split-vote.json -- sp
 holds "and by that of its folder and itself" same_run scenarios/incidents/i1-no-transport.json -- \
     incidents/i1-no-transport
 expect "by every command" 0 "$program" test split-vote --runs 2
-not_run "a misspelt name has the nearest" "did you mean scenarios/split-vote.json?" spilt-vote
-not_run "so has a misspelt file" "did you mean $folder/plan.json?" "$folder/paln.json"
+check_run_refused "a misspelt name has the nearest" "did you mean scenarios/split-vote.json?" spilt-vote
+check_run_refused "so has a misspelt file" "did you mean $folder/plan.json?" "$folder/paln.json"
 mkdir -p "$folder/usr/bin" "$folder/usr/share/raftsim" "$folder/elsewhere"
 cp "$program" "$folder/usr/bin/raftsim"
 cp -r scenarios "$folder/usr/share/raftsim/scenarios"
-installed() { (cd "$folder/elsewhere" && "$folder/usr/bin/raftsim" run split-vote --format golden); }
-expect "an installed program finds its own" 0 installed
-holds "which are the same" grep -qF "$(trace split-vote)" "$folder/out"
+# Runs a shipped scenario by name with the installed raftsim, from an unrelated folder.
+run_installed_copy() { (cd "$folder/elsewhere" && "$folder/usr/bin/raftsim" run split-vote --format golden); }
+expect "an installed program finds its own" 0 run_installed_copy
+holds "which are the same" grep -qF "$(trace_hash split-vote)" "$folder/out"

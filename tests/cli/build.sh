@@ -27,9 +27,10 @@ make CFLAGS=-O0 &>/dev/null
 expect "  unless the user chose the flags" 1 make --question WERROR=1 CFLAGS=-O0 build/raftsim
 
 echo 'int main(void) { return STATUS; }' >sim/main.c
-exits() { make "$@" && build/raftsim; }
-expect "a program is built with the flags given" 3 exits CPPFLAGS=-DSTATUS=3
-expect "  and again when they change" 4 exits "CPPFLAGS=-DSTATUS='(2 + 2)'"
+# Builds the program and runs it. Arguments: those of make.
+make_and_run() { make "$@" && build/raftsim; }
+expect "a program is built with the flags given" 3 make_and_run CPPFLAGS=-DSTATUS=3
+expect "  and again when they change" 4 make_and_run "CPPFLAGS=-DSTATUS='(2 + 2)'"
 expect "  but not when they stay" 0 make --question "CPPFLAGS=-DSTATUS='(2 + 2)'" build/raftsim
 for change in OPTIMIZE=full CC=clang LDFLAGS=-s; do
     expect "  $change counts as a change" 1 make --question "CPPFLAGS=-DSTATUS='(2 + 2)'" $change build/raftsim
@@ -74,7 +75,7 @@ expect "a clang that is called cc gets flags that it takes" 0 make CC=bin/cc BUI
 rm bin/cc
 
 # Runs a command as if some tools were not installed. Arguments: space-separated tools, command.
-without()
+run_without_tools()
 {
     rm -f bin/*
     for tool in $1; do
@@ -83,9 +84,9 @@ without()
     done
     PATH=$PWD/bin:$PATH "${@:2}"
 }
-expect "the build needs neither nproc nor basenc" 0 without "nproc basenc" make BUILD=bare
+expect "the build needs neither nproc nor basenc" 0 run_without_tools "nproc basenc" make BUILD=bare
 for tools in base64 "sha256sum shasum"; do
-    expect "without $tools the build stops" 2 without "$tools" make BUILD=unhashed
+    expect "without $tools the build stops" 2 run_without_tools "$tools" make BUILD=unhashed
     holds "  and says what to install" complained 'cannot hash the templates: install'
 done
 
@@ -93,6 +94,7 @@ mkdir -p sim/live/member/io
 echo 'int io(void); int main(void) { return io(); }' >sim/main.c
 echo 'int io(void); int io(void) { return 0; }' >sim/live/member/io/member.c
 echo 'int io(void); int io(void) { return 3; }' >sim/live/member/no_io.c
+# Builds the program in the folder "optional" and runs it. Arguments: those of make.
 build_and_run() { make BUILD=optional CFLAGS=-O0 "$@" && optional/raftsim; }
 expect "without libuv and OpenSSL the build takes no_io.c" 3 build_and_run io_libs=-lmissing
 if [ -e /usr/include/uv.h ] && [ -e /usr/include/openssl/ssl.h ]; then

@@ -1,4 +1,4 @@
-# Tests that the fast path for TCP connections ("calm routes") changes no result, and that simulated connections behave
+# Tests that the fast path for undisturbed TCP connections changes no result, and that simulated connections behave
 # like those of real servers.
 . tests/cli/lib/claims.sh
 
@@ -25,11 +25,11 @@ print("the mean is", mean)
 sys.exit(not float(least) <= mean <= float(most))' "$1" "$2" "$3"
 }
 
-# ---- flapping links: the bounds are the 99 % intervals of 20 and 35 real runs ----
+# ---- flapping links: the bounds are 99 % confidence intervals from 20 and 35 runs of real servers ----
 
 # Writes a scenario in which the leader's links go down and up repeatedly.
 # Arguments: name, preset, time down, time up, total time, client timeout.
-flapping()
+write_flapping_scenario()
 {
     plan "$1" '{"duration": "17s", "cluster": {"nodes": 3, "raft": {"preset": "'"$2"'"}},
         "network": {"transport": "tcp", "latency": {"uniform": ["500us", "2ms"]}}, "disk": {"fsync": "0s"},
@@ -37,10 +37,10 @@ flapping()
         "timeline": [{"at": {"uniform": ["4s", "4.5s"]}, "do": "flap", "from": "leader", "to": "others",
                       "both": true, "down": "'"$3"'", "up": "'"$4"'", "for": "'"$5"'"}]}'
 }
-flapping nomad nomad 300ms 700ms 7s 1s
+write_flapping_scenario nomad nomad 300ms 700ms 7s 1s
 holds "links that are down for 0.3 s each second sometimes depose Nomad's leader" \
     mean_within leaders.count 1.05 1.65 nomad
-flapping etcd etcd-3.6 700ms 700ms 9s 8s
+write_flapping_scenario etcd etcd-3.6 700ms 700ms 9s 8s
 holds "links that are down half of the time depose etcd's leader as often as a real one" \
     mean_within leaders.count 1.17 1.6 etcd
 

@@ -4,7 +4,7 @@
 
 # Checks that `baseline check` and `compare` exit with the same status, and keeps compare's output.
 # Arguments: claim, exit status, scenario name, seed count, flags.
-both()
+check_both_gates()
 {
     "$program" baseline save "$folder/$3.json" --runs "$4" >"$folder/out"
     expect "$1: baseline check" "$2" "$program" baseline check "$folder/$3.json" "${@:5}"
@@ -15,10 +15,10 @@ crash='{"at": "5s", "do": "crash", "node": "leader"}'
 plan crash "{\"duration\": \"12s\", $etcd, \"timeline\": [$crash]}"
 
 for seeds in 10 20 50 200; do
-    both "a timeout that is 20 % longer fails on $seeds seeds" 1 crash $seeds --set cluster.raft.tick=120ms
+    check_both_gates "a timeout that is 20 % longer fails on $seeds seeds" 1 crash $seeds --set cluster.raft.tick=120ms
 done
-both "an unchanged scenario passes on 3 seeds" 0 crash 3 --set cluster.raft.tick=100ms
-both "a failover that grows by a few ms passes" 0 crash 200 --set disk.fsync=2ms
+check_both_gates "an unchanged scenario passes on 3 seeds" 0 crash 3 --set cluster.raft.tick=100ms
+check_both_gates "a failover that grows by a few ms passes" 0 crash 200 --set disk.fsync=2ms
 tells "  with both values, and what is not judged" "WITHIN TOLERANCE: median failover goes from" \
     "too few runs to judge p99"
 "$program" baseline save "$folder/crash.json" --runs 5 >"$folder/out"
@@ -40,7 +40,7 @@ holds "  as better" said "^B IS BETTER: median client wait "
 plan snapshot '{"duration": "40s", "network": {"latency": "1ms"}, "clients": [{"propose": {"every": "200ms"}}],
     "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6", "snapshot": {"every": 5, "keep": 0, "restore": "200ms"}}},
     "timeline": [{"at": "5s", "do": "crash", "node": "follower", "for": "5s"}]}'
-both "a slower catch-up fails" 1 snapshot 20 --set cluster.raft.snapshot.restore=2s
+check_both_gates "a slower catch-up fails" 1 snapshot 20 --set cluster.raft.snapshot.restore=2s
 holds "  and is named" said "^B IS WORSE: median snapshot catch-up "
 
 expect "the CSV has the judged metrics" 0 "$program" compare "$folder/client.json" --runs 2 \
@@ -57,11 +57,11 @@ holds "  without a bound" said "^CANNOT TELL: no run has a value for"
 expect "so is one that only B has" 6 "$program" compare "$folder/crash.json" --runs 30 --strict \
     --metric 'failover[crash].detect_ms' --both 'timeline[0].node=follower' --set 'timeline[0].node=leader'
 
-both "a longer tick is not judged without an election" 6 snapshot 20 --set cluster.raft.tick=1s
+check_both_gates "a longer tick is not judged without an election" 6 snapshot 20 --set cluster.raft.tick=1s
 expect "a run that ends sooner is no gain" 0 "$program" compare "$folder/crash.json" --runs 30 --set duration=5.5s
 holds "  whatever its outages add up to" test "$(grep -c 'B IS BETTER' "$folder/out")" = 0
 cp scenarios/read-local.json "$folder"
-both "expected violations do not let longer times pass" 6 read-local 40 --set cluster.raft.election_ticks=15
+check_both_gates "expected violations do not let longer times pass" 6 read-local 40 --set cluster.raft.election_ticks=15
 expect "times that pay for safety" 1 "$program" compare "$folder/read-local.json" --runs 25 --strict \
     --metric client.wait_ms --set cluster.raft.election_ticks=30
 holds "  keep their own verdict" says_like "(median client.wait_ms|client.wait_ms p9[09]) rises"
@@ -77,14 +77,15 @@ holds "  but is named" says "(terms.begun@fault) is gone in all 50 runs"
 
 # ---- percentiles ----
 
-check() { "$program" sweep "$folder/crash.json" --set "sweep.expect={\"failover.total_ms.$1\": \"$2\"}" --runs "$3"; }
-expect "a p99 that holds in 367 runs is undecided" 6 check p99 "<= 9s" 367
+# Sweeps with a bound on the failover time. Arguments: statistic (such as p99), bound, run count.
+sweep_with_bound() { "$program" sweep "$folder/crash.json" --set "sweep.expect={\"failover.total_ms.$1\": \"$2\"}" --runs "$3"; }
+expect "a p99 that holds in 367 runs is undecided" 6 sweep_with_bound p99 "<= 9s" 367
 holds "  and says how many it needs" said "needs 368 runs"
-expect "in 368 it passes" 0 check p99 "<= 9s" 368
-expect "one that is missed fails in any sample" 1 check p99 "<= 100ms" 10
-expect "any percentile can be named" 6 check p9999 "<= 9s" 10
+expect "in 368 it passes" 0 sweep_with_bound p99 "<= 9s" 368
+expect "one that is missed fails in any sample" 1 sweep_with_bound p99 "<= 100ms" 10
+expect "any percentile can be named" 6 sweep_with_bound p9999 "<= 9s" 10
 holds "  and has its own need" said "needs 36,887 runs"
-expect "also a low one" 0 check p33 ">= 500ms" 20
+expect "also a low one" 0 sweep_with_bound p33 ">= 500ms" 20
 for name in p100 p0 p9999999; do
-    expect "$name is refused" 2 check $name "<= 9s" 10
+    expect "$name is refused" 2 sweep_with_bound $name "<= 9s" 10
 done

@@ -24,18 +24,19 @@ expect "a summary that cannot be written has its own status" 74 etcd_change one 
 # ---- what is not simulated ----
 
 plan mine '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}}'
-with_scenario() { "$program" compare mine.json --settings "$1.yaml" --settings "$2.yaml" --runs 4; }
-expect "a scenario's size does not hide a change of the members" 6 with_scenario three one
+# Compares two settings files on mine.json. Arguments: their names without ".yaml".
+compare_on_scenario() { "$program" compare mine.json --settings "$1.yaml" --settings "$2.yaml" --runs 4; }
+expect "a scenario's size does not hide a change of the members" 6 compare_on_scenario three one
 tells "  which is named" "NOT JUDGED" "initial-cluster"
 holds "  and is not the same" lacks "THE SAME"
-expect "irrelevant differences pass with a scenario too" 0 with_scenario three logs
+expect "irrelevant differences pass with a scenario too" 0 compare_on_scenario three logs
 expect "--nodes does not hide it either" 6 etcd_change three one --runs 1 --nodes 3
 kafka_file usual 3 2 3
 kafka_file fetches 3 2 3 replica.fetch.wait.max.ms=40000
 expect "a relevant setting that raftsim lacks does not pass" 6 kafka_change usual fetches --runs 1
 tells "  and is named" "NOT JUDGED" "replica.fetch.wait.max.ms"
 
-# ---- refusals ----
+# ---- invalid arguments ----
 
 both=(compare --preset etcd --settings three.yaml --settings one.yaml)
 refused "a preset needs two files" "--settings OLD --settings NEW" compare --preset etcd --settings one.yaml
@@ -69,7 +70,7 @@ expect "  fewer are not judged" 6 kafka_change more-copies few-copies --runs 1
 
 # Writes the Docker Compose file NAME.yaml for Kafka.
 # Arguments: name, then the extra environment variables of each broker.
-compose()
+write_compose_file()
 {
     local id=0 variables
     echo 'services:' >"$1.yaml"
@@ -78,8 +79,9 @@ compose()
         echo "  k$id: {image: kafka, environment: {KAFKA_PROCESS_ROLES: 'broker,controller', $variables}}" >>"$1.yaml"
     done
 }
-compose_change() { "$program" compare --preset kraft --settings "$1.yaml" --settings "$2.yaml" --runs 1; }
+# Compares two Docker Compose files for Kafka. Arguments: their names without ".yaml".
+compare_compose_files() { "$program" compare --preset kraft --settings "$1.yaml" --settings "$2.yaml" --runs 1; }
 wait='KAFKA_REPLICA_FETCH_WAIT_MAX_MS: 9000'
-compose on-one "$wait" 'A: b' 'A: b'
-compose on-all "$wait" "$wait" "$wait"
-expect "giving every broker a setting that one had is not judged" 6 compose_change on-one on-all
+write_compose_file on-one "$wait" 'A: b' 'A: b'
+write_compose_file on-all "$wait" "$wait" "$wait"
+expect "giving every broker a setting that one had is not judged" 6 compare_compose_files on-one on-all

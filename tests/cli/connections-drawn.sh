@@ -1,9 +1,10 @@
 # Tests TCP connections in the scenarios that explore, shrink, new and tune work with.
 . tests/cli/lib/claims.sh
 
-tcp_faults() { said block-dial && said new-address && said reset-connection; }
+# Succeeds if the last output names block-dial, new-address and reset-connection.
+mentions_tcp_faults() { said block-dial && said new-address && said reset-connection; }
 # Succeeds if a Python expression is true of a JSON file. Arguments: file, expression (the JSON is `it`).
-in_file()
+json_file_satisfies()
 {
     python3 -c "import json, sys; it = json.load(open(sys.argv[1])); sys.exit(None if $2 else str(it))" "$1"
 }
@@ -12,7 +13,7 @@ in_file()
 
 expect "a cluster over tcp holds under drawn faults" 0 \
     "$program" explore scenarios/leader-crash.json --set network.transport=tcp --seeds 1..60
-holds "among them those of connections" tcp_faults
+holds "among them those of connections" mentions_tcp_faults
 expect "so does one without connections" 0 "$program" explore scenarios/leader-crash.json --seeds 1..60
 holds "which meets none of these" lacks -E 'block-dial|new-address|reset-connection'
 expect "drawn clusters hold" 0 "$program" explore --swarm --seeds 1..200
@@ -29,34 +30,36 @@ plan thin '{"duration": "10s", "cluster": {"nodes": 5, "raft": {"preset": "etcd-
   "expect": {"leaders.count": "<= 1"}}'
 expect "a failure over tcp is shrunk" 0 "$program" shrink "$folder/thin.json" --out "$folder/min.json"
 holds "to fewer nodes and one fault" \
-    in_file "$folder/min.json" "it['cluster']['nodes'] <= 3 and len(it['timeline']) == 1"
+    json_file_satisfies "$folder/min.json" "it['cluster']['nodes'] <= 3 and len(it['timeline']) == 1"
 holds "and of the network only the transport stays" \
-    in_file "$folder/min.json" "it['network'] == {'transport': 'tcp'}"
+    json_file_satisfies "$folder/min.json" "it['network'] == {'transport': 'tcp'}"
 
 # ---- new ----
 
 "$program" new --preset paper >"$folder/paper.json"
-holds "the starter of the Raft paper has no connections" in_file "$folder/paper.json" "'transport' not in it['network']"
+holds "the starter of the Raft paper has no connections" json_file_satisfies "$folder/paper.json" "'transport' not in it['network']"
 "$program" new --preset etcd-3.4 --nodes 3 >"$folder/etcd.json"
-holds "that of a real system has" in_file "$folder/etcd.json" "it['network']['transport'] == 'tcp'"
-as_nomad() { "$program" run "$folder/etcd.json" --set cluster.raft.preset=nomad --format golden "$@" | grep trace; }
+holds "that of a real system has" json_file_satisfies "$folder/etcd.json" "it['network']['transport'] == 'tcp'"
+# Prints the trace hash of etcd.json when run with the nomad preset. Arguments: flags.
+trace_hash_as_nomad() { "$program" run "$folder/etcd.json" --set cluster.raft.preset=nomad --format golden "$@" | grep trace; }
 holds "another preset brings its own connections" \
-    [ "$(as_nomad)" = "$(as_nomad --set network.connections.like=hashicorp)" ]
-holds "in place of the first one's" [ "$(as_nomad)" != "$(as_nomad --set network.connections.like=etcd)" ]
+    [ "$(trace_hash_as_nomad)" = "$(trace_hash_as_nomad --set network.connections.like=hashicorp)" ]
+holds "in place of the first one's" [ "$(trace_hash_as_nomad)" != "$(trace_hash_as_nomad --set network.connections.like=etcd)" ]
 
 # ---- tune ----
 
-tune() { "$program" tune "$folder/etcd.json" --runs 5 --budget 10ms --set 'clients=[]' --set 'objectives={}' "$@"; }
-expect "some timeout suits a loss of 5 % of the messages" 0 tune --set network.loss=0.05 --set network.transport=messages
-expect "a loss of 5 % of the packets" 0 tune --set network.loss=0.05 --format json
-holds "needs a timeout of many seconds" in_file "$folder/out" "
+# Runs a short `tune` on etcd.json, without its clients and objectives. Arguments: flags.
+run_tune() { "$program" tune "$folder/etcd.json" --runs 5 --budget 10ms --set 'clients=[]' --set 'objectives={}' "$@"; }
+expect "some timeout suits a loss of 5 % of the messages" 0 run_tune --set network.loss=0.05 --set network.transport=messages
+expect "a loss of 5 % of the packets" 0 run_tune --set network.loss=0.05 --format json
+holds "needs a timeout of many seconds" json_file_satisfies "$folder/out" "
     all(c['flaw'] != 'none' for c in it['candidates'] if c['timeout_ms'] <= 2000)"
-expect "none suits one of 15 %" 1 tune --set network.loss=0.15 --format json
-holds "where the runs show unplanned elections, and no more than are calculated" in_file "$folder/out" "
+expect "none suits one of 15 %" 1 run_tune --set network.loss=0.15 --format json
+holds "where the runs show unplanned elections, and no more than are calculated" json_file_satisfies "$folder/out" "
     (lambda seen: seen and all(u['a_day'] <= u['calculated_a_day'] for u in seen))(
     [c['unplanned'] for c in it['candidates'] if c['unplanned']['a_day'] * c['unplanned']['days'] >= 5])"
 
-# ---- found by the swarm ----
+# ---- bugs that random scenarios have found ----
 
 plan fetched '{"duration": "30s", "network": {"transport": "tcp"}, "strict": true, "expect": {"liveness": "holds"},
  "cluster": {"nodes": 3, "raft": {"preset": "kraft-4.0", "snapshot": {"every": 2, "keep": 0, "interval": "0s"}}},

@@ -2,15 +2,17 @@
 . tests/cli/lib/claims.sh
 
 # Succeeds if the first ten lines of output match a pattern. Joins them first, because raftsim wraps sentences.
-first_lines() { head -n 10 "$folder/out" | tr -s ' \n' ' ' | grep -qE -- "$1"; }
-json() { python3 -c "import json, sys; it = json.load(open('$folder/out')); sys.exit(not ($1))"; }
-# Writes the scenario it.json. Arguments: preset, network keys, timeline items.
-scenario()
+first_lines_match() { head -n 10 "$folder/out" | tr -s ' \n' ' ' | grep -qE -- "$1"; }
+# Succeeds if a Python condition is true of the last JSON output, which is called `it`.
+json_satisfies() { python3 -c "import json, sys; it = json.load(open('$folder/out')); sys.exit(not ($1))"; }
+# Writes the scenario it.json. Arguments: preset, network keys, timeline entries.
+write_scenario()
 {
     plan it '{"duration": "14s", "cluster": {"nodes": 3, "raft": {"preset": "'"$1"'"}},
         "network": {'"$2"' "latency": "1ms"}, "timeline": ['"$3"']}'
 }
-ask() { "$program" "$1" "$folder/it.json" "${@:2}" >"$folder/out" 2>"$folder/err"; }
+# Runs a raftsim command on it.json and saves its output. Arguments: command, flags.
+run_on_scenario() { "$program" "$1" "$folder/it.json" "${@:2}" >"$folder/out" 2>"$folder/err"; }
 tcp='"transport": "tcp",'
 out_of_leader='{"at": "5s", "do": "cut", "from": "leader", "to": "others", "for": "3s"}'
 into_leader='{"at": "5s", "do": "cut", "from": "others", "to": "leader", "for": "3s"}'
@@ -18,7 +20,7 @@ into_leader='{"at": "5s", "do": "cut", "from": "others", "to": "leader", "for": 
 # ---- why messages waited ----
 
 "$program" new --preset etcd-3.4 --nodes 3 --fault partition >"$folder/it.json"
-ask explain -v --runs 1
+run_on_scenario explain -v --runs 1
 tells "a campaign is not explained by a request of an earlier term" \
     "never got the request. Messages from n3 to n1 had been held up since 6.461 s because a TCP packet was lost"
 
@@ -26,73 +28,73 @@ tells "a campaign is not explained by a request of an earlier term" \
 tells "a producer that asks a dead broker for the leader waits for a second timeout" \
     "At 50.100 s it asked e2 and got no reply, so it waited another 30 s (request.timeout.ms)."
 
-scenario etcd "$tcp" "$out_of_leader"
-ask explain -v
+write_scenario etcd "$tcp" "$out_of_leader"
+run_on_scenario explain -v
 holds "the first lines name the lost packet that held up the heartbeat" \
-    first_lines 'The heartbeat that n. sent to n. at 5\.0.. s was held up for 3\.[0-9]+ s because a TCP packet was lost 4 times'
+    first_lines_match 'The heartbeat that n. sent to n. at 5\.0.. s was held up for 3\.[0-9]+ s because a TCP packet was lost 4 times'
 holds "the explanation fits 80 columns" fits <(grep -vF "$folder" "$folder/out")
-ask explain --at 6s
+run_on_scenario explain --at 6s
 holds "--at says what is held up at that instant" says_like 'held up The heartbeat .* was held up for at least 9.. ms because a TCP packet was lost'
-ask explain --format json
+run_on_scenario explain --format json
 holds "JSON has the wait of a campaign as fields" \
-    json '[(c["held_up"]["why"], c["held_up"]["end"]) for c in it["episodes"][1]["campaigns"][:1]] == [("packet lost", "arrived")]'
-ask run --format perfetto
+    json_satisfies '[(c["held_up"]["why"], c["held_up"]["end"]) for c in it["episodes"][1]["campaigns"][:1]] == [("packet lost", "arrived")]'
+run_on_scenario run --format perfetto
 holds "Perfetto shows a wait as a slice" \
-    json 'any("heartbeat from" in e["name"] and e.get("dur", 0) > 3e6 for e in it["traceEvents"])'
+    json_satisfies 'any("heartbeat from" in e["name"] and e.get("dur", 0) > 3e6 for e in it["traceEvents"])'
 
-scenario etcd "$tcp" "$into_leader"
-ask explain -v
+write_scenario etcd "$tcp" "$into_leader"
+run_on_scenario explain -v
 holds "a one-way cut stops heartbeats by their acknowledgements" says_like 'The heartbeat that .* acknowledgements were lost'
 holds "the replies that the leader lacked are told" says_like 'held up The heartbeat reply that'
 
-scenario etcd "$tcp"' "bandwidth": "1Mbit/s",' '{"at": "5s", "do": "propose", "node": "leader", "size": "400kB"}'
-ask explain --at 8s
+write_scenario etcd "$tcp"' "bandwidth": "1Mbit/s",' '{"at": "5s", "do": "propose", "node": "leader", "size": "400kB"}'
+run_on_scenario explain --at 8s
 "$program" new --preset kubeadm --zones us,eu,ap --rtt 70ms,190ms,120ms --fault zone >"$folder/zone.json"
 "$program" explain "$folder/zone.json" --runs 1 >"$folder/zone.txt"
 holds "packets for a node without power are not blamed on the network alone" \
     grep -q 'TCP packet was lost [0-9]* times (n3 was down when it was sent)' <(tr -s ' \n' ' ' <"$folder/zone.txt")
 holds "a large command waits for bandwidth" says_like 'The append that .* because of limited bandwidth\.'
-ask run -v
+run_on_scenario run -v
 holds "run names the connections and the bandwidth" says_like 'tcp \(connections like etcd\), bandwidth 1 Mbit/s'
-ask run --format json
+run_on_scenario run --format json
 holds "so does its JSON" \
-    json 'it["network"] == {"transport": "tcp", "connections": "etcd", "least_bits_per_second": 1e6}'
+    json_satisfies 'it["network"] == {"transport": "tcp", "connections": "etcd", "least_bits_per_second": 1e6}'
 
-scenario kraft "$tcp" "$into_leader"
-ask explain -v
+write_scenario kraft "$tcp" "$into_leader"
+run_on_scenario explain -v
 holds "KRaft's follower waits for its own fetch" says_like 'The metadata fetch that n. sent to n. at .* The metadata fetch never arrived \(read timeout\)'
 
-scenario paper "$tcp"' "connections": {"like": "kafka"},' "$into_leader"
-ask explain -v
+write_scenario paper "$tcp"' "connections": {"like": "kafka"},' "$into_leader"
+run_on_scenario explain -v
 holds "a message that a cut loses in the end never arrived" says_like 'acknowledgements were lost\. The [a-z ]+ never arrived'
 
-scenario nomad "$tcp" '{"at": "4s", "do": "block-dial"}, {"at": "5s", "do": "reset-connection"}'
-ask explain --at 5.3s
+write_scenario nomad "$tcp" '{"at": "4s", "do": "block-dial"}, {"at": "5s", "do": "reset-connection"}'
+run_on_scenario explain --at 5.3s
 holds "--at does not call a leader working whose outage has begun" says_like 'summary n. is the leader, but has waited for answers'
 
-scenario etcd "$tcp" '{"at": "5s", "do": "crash", "node": "leader"}'
-ask explain -v
+write_scenario etcd "$tcp" '{"at": "5s", "do": "crash", "node": "leader"}'
+run_on_scenario explain -v
 holds "a crash is not blamed on connections" lacks -E 'waited|held up|dial|CONNECTIONS'
 
-# ---- dials ----
+# ---- connection attempts ----
 
 for pair in etcd:certificate nomad:firewall kraft:name paper:port; do
-    scenario "${pair%:*}" "$tcp" '{"at": "0s", "do": "block-dial", "by": "'"${pair#*:}"'"}'
-    ask explain -v
-    holds "$pair: the first lines say that nobody can dial" first_lines "No node could dial any other node because (a|the) ${pair#*:}"
+    write_scenario "${pair%:*}" "$tcp" '{"at": "0s", "do": "block-dial", "by": "'"${pair#*:}"'"}'
+    run_on_scenario explain -v
+    holds "$pair: the first lines say that nobody can dial" first_lines_match "No node could dial any other node because (a|the) ${pair#*:}"
 done
 holds "a vote that found no connection is not counted as granted" lacks 'granted'
-ask run -v
+run_on_scenario run -v
 holds "a fault of dials is shown as lasting" says_like 'block-dial all > all by port \(to the end\)'
 holds "plain connections are called generic" says_like 'generic connections, not based on a real system'
 
-scenario nomad "$tcp" '{"at": "5s", "do": "new-address", "node": "all", "for": "4s"}'
-ask explain -v
+write_scenario nomad "$tcp" '{"at": "5s", "do": "new-address", "node": "all", "for": "4s"}'
+run_on_scenario explain -v
 holds "dials to an old address are told" says_like 'the old address was still being used'
-holds "a new address is not called a crash" first_lines 'restarted with a new address'
+holds "a new address is not called a crash" first_lines_match 'restarted with a new address'
 
-scenario paper "$tcp" '{"at": "5s", "do": "reset-connection"}'
-ask explain -v
+write_scenario paper "$tcp" '{"at": "5s", "do": "reset-connection"}'
+run_on_scenario explain -v
 holds "a reset is told" says_like 'lost (a connection|connections) to .* \(connection reset\), starting at 5\.000 s'
 holds "and the back-off after it" says_like 'the next connection attempt was not yet due'
 
@@ -102,36 +104,36 @@ plan it '{"duration": "20s", "network": {"transport": "tcp"}, "elector": {"rules
     "clients": [{"produce": {"topic": "t", "every": "200ms", "acks": "all", "from": "5s"}}],
     "timeline": [{"at": "7s", "do": "block-dial", "from": "b1", "by": "certificate"},
                  {"at": "8s", "do": "reset-connection", "from": "b1"}]}'
-ask explain -v
+run_on_scenario explain -v
 holds "a fenced broker's heartbeat is told" says_like 'broker heartbeat that b1 sent to c1 was lost at [0-9.]* s\. b1 could not dial c1'
 holds "so is the fetch that records waited for" says_like 'The fetch that b1 sent to b2'
 
 # ---- scenarios without a transport ----
 
 caveat='Real clusters behave differently under'
-scenario etcd "" "$into_leader"
+write_scenario etcd "" "$into_leader"
 for command in run explain "sweep --seeds 1..2" "tune --seeds 1..2 --budget 1s" "compare --seeds 1..2 --set cluster.nodes=5"; do
     read -ra words <<<"$command"
-    ask "${words[@]}"
+    run_on_scenario "${words[@]}"
     holds "${words[0]} says that a one-way cut differs" says_like "$caveat a one-way cut. For realistic results, use --[a-z-]* network.transport=tcp"
 done
-ask report --runs 2 --out "$folder/report"
+run_on_scenario report --runs 2 --out "$folder/report"
 holds "so does the report" grep -qr --include='*.html' "$caveat a one-way cut" "$folder/report"
-# Runs a scenario and checks whether the output has the caveat.
-# Arguments: claim, says_like or lacks, preset, network keys, timeline items.
-judged()
+# Runs a scenario and checks whether the output has the caveat about its transport.
+# Arguments: claim, says_like or lacks, preset, network keys, timeline entries.
+check_caveat()
 {
-    scenario "${@:3}"
-    ask run
+    write_scenario "${@:3}"
+    run_on_scenario run
     holds "$1" "$2" "$caveat"
 }
-judged "a network that loses 11 % gets the line" says_like nomad '"loss": "11 %",' ''
-judged "one that loses 10 % does not" lacks nomad '"loss": "10 %",' ''
-judged "an action of heavy loss gets it" says_like kraft '' '{"at": "5s", "do": "loss", "probability": 0.3}'
-judged "a one-way partition gets it" says_like etcd '' '{"at": "5s", "do": "partition", "sides": [["n1"], ["n2", "n3"]], "one_way": true}'
-judged "a cut of both ways does not" lacks etcd '' '{"at": "5s", "do": "cut", "from": "n1", "both": true}'
-judged "nor does the paper's preset" lacks paper '' "$into_leader"
-judged "nor a scenario that chose messages" lacks etcd '"transport": "messages",' "$into_leader"
+check_caveat "a network that loses 11 % gets the line" says_like nomad '"loss": "11 %",' ''
+check_caveat "one that loses 10 % does not" lacks nomad '"loss": "10 %",' ''
+check_caveat "an action of heavy loss gets it" says_like kraft '' '{"at": "5s", "do": "loss", "probability": 0.3}'
+check_caveat "a one-way partition gets it" says_like etcd '' '{"at": "5s", "do": "partition", "sides": [["n1"], ["n2", "n3"]], "one_way": true}'
+check_caveat "a cut of both ways does not" lacks etcd '' '{"at": "5s", "do": "cut", "from": "n1", "both": true}'
+check_caveat "nor does the paper's preset" lacks paper '' "$into_leader"
+check_caveat "nor a scenario that chose messages" lacks etcd '"transport": "messages",' "$into_leader"
 
 # ---- list ----
 
@@ -142,7 +144,8 @@ holds "a preset without known connections says so" says_like 'a generic model, n
 "$program" list connections common >"$folder/out"
 holds "the channels of brokers are listed" says_like 'broker heartbeats: half of broker.session.timeout.ms'
 
-older() { "$program" run scenarios/figures/packet-loss.json --set "cluster.raft.preset=$1" "${@:2}" | grep -c like=etcd-no-timeout; }
-holds "a page warns of the versions of etcd that lack the read timeout" [ "$(older etcd-3.6)" = 1 ]
-holds "but not for etcd 3.4, which has it" [ "$(older etcd-3.4)" = 0 ]
-holds "nor if the scenario says how nodes connect" [ "$(older etcd-3.6 --set network.connections.like=etcd)" = 0 ]
+# Counts the output lines that warn about etcd versions without a read timeout. Arguments: preset, flags.
+count_timeout_warnings() { "$program" run scenarios/figures/packet-loss.json --set "cluster.raft.preset=$1" "${@:2}" | grep -c like=etcd-no-timeout; }
+holds "a page warns of the versions of etcd that lack the read timeout" [ "$(count_timeout_warnings etcd-3.6)" = 1 ]
+holds "but not for etcd 3.4, which has it" [ "$(count_timeout_warnings etcd-3.4)" = 0 ]
+holds "nor if the scenario says how nodes connect" [ "$(count_timeout_warnings etcd-3.6 --set network.connections.like=etcd)" = 0 ]

@@ -12,7 +12,7 @@ one=offsets.topic.replication.factor=1
 
 # Runs the scenario and checks a Python condition on `light`, `harms` and the metrics `m`.
 # Arguments: claim, condition, values for --set.
-run_has()
+check_run()
 {
     local change flags=()
     for change in "${@:3}"; do flags+=(--set "$change"); done
@@ -36,60 +36,60 @@ expect "a settings file is read" 0 "$program" run "$file" -v --settings "$folder
 tells "only min.insync.replicas applies to both topics" "orders (6 partitions, RF 3, min ISR 2)" \
     "__consumer_offsets (5 partitions, RF 2, min ISR 2)"
 
-run_has "the first join is no outage" 'light == "green" and m["consume.stall_ms"] < 100' timeline=null
-run_has "a late consumer has not waited for earlier records" 'light == "green" and m["client.wait_ms"] < 2000' \
+check_run "the first join is no outage" 'light == "green" and m["consume.stall_ms"] < 100' timeline=null
+check_run "a late consumer has not waited for earlier records" 'light == "green" and m["client.wait_ms"] < 2000' \
     timeline=null 'clients[1].consume.from=30s'
-run_has "a consumer that has left does not wait" 'light == "green" and m["consume.stall_ms"] < 100' \
+check_run "a consumer that has left does not wait" 'light == "green" and m["consume.stall_ms"] < 100' \
     timeline=null 'clients[1].consume.until=8s'
-run_has "records of two producers may be stored out of order" 'light == "green" and m["consume.stall_ms"] < 1000' \
+check_run "records of two producers may be stored out of order" 'light == "green" and m["consume.stall_ms"] < 1000' \
     timeline=null 'network.latency={"uniform": ["1ms", "40ms"]}' 'clients[0].produce.until=20s' \
     'clients[3]={"produce": {"topic": "orders", "every": "200ms", "until": "20s"}}'
-run_has "records that were never stored keep no consumer waiting" 'm["consume.stopped_groups"] == 0 and
+check_run "records that were never stored keep no consumer waiting" 'm["consume.stopped_groups"] == 0 and
     m["produce.stall_ms"] > 25000' 'clients[0].at=n1' 'timeline[0]={"at": "10s", "do": "drop", "kinds": ["produce"]}'
-run_has "an idle offsets partition with an unreachable follower is no outage" '"clients-unserved" not in harms' \
+check_run "an idle offsets partition with an unreachable follower is no outage" '"clients-unserved" not in harms' \
     duration=70s 'timeline[0]={"at": "10s", "do": "cut", "from": "n1", "to": "n2", "both": true}'
-run_has "a group that never reads is unserved" '"group g0 never" in harms["clients-unserved"]' \
+check_run "a group that never reads is unserved" '"group g0 never" in harms["clients-unserved"]' \
     timeline=null 'clients[1].consume.until=3s'
-run_has "three offsets replicas survive the crash, and add nothing to the partitions' figures" \
+check_run "three offsets replicas survive the crash, and add nothing to the partitions' figures" \
     'light == "green" and m["consume.stopped_groups"] == 0 and m["partition.leader_changes"] == 2 and
     m["consume.stalled_partitions"] == m["produce.stalled_partitions"] == 6'
-run_has "with one offsets replica, the dead coordinator's group stops reading the moved partitions" \
+check_run "with one offsets replica, the dead coordinator's group stops reading the moved partitions" \
     '"group g2 received nothing" in harms["clients-unserved"] and m["consume.stopped_groups"] == 1 and
     m["client.wait_ms"] == m["consume.stall_ms"] > 28000' "$one"
-run_has "a group that still reads without its coordinator is not green" \
+check_run "a group that still reads without its coordinator is not green" \
     '"group g2 could not commit" in harms["clients-unserved"]' "$one" 'topics[0].partitions=1'
-run_has "an only offsets replica that returns has not survived the crash" '"offsets topic" in harms["not-survived"]' \
+check_run "an only offsets replica that returns has not survived the crash" '"offsets topic" in harms["not-survived"]' \
     "$one" 'timeline[0].for=15s'
-run_has "an offsets partition that no listed group uses is explained" \
+check_run "an offsets partition that no listed group uses is explained" \
     '"groups outside this scenario" in harms["clients-unserved"]' "$one" 'clients[2]=null'
-run_has "the offsets topic leaves with the last consumer" 'light == "green"' 'topics[0].partitions=3' 'clients=[]'
-run_has "a fault that misses a consumer says how to place it" '"bypass the network" in harms["fault-not-fired"]' \
+check_run "the offsets topic leaves with the last consumer" 'light == "green"' 'topics[0].partitions=3' 'clients=[]'
+check_run "a fault that misses a consumer says how to place it" '"bypass the network" in harms["fault-not-fired"]' \
     'timeline[0]={"at": "10s", "do": "drop", "kinds": ["consume"]}'
 
 # Each fetch brings at most 1 MiB, and takes 800 ms.
 far=(network.bandwidth=1Gbit/s 'topics[0].partitions=1' 'clients[2].at=n3'
     'timeline[0]={"at": "10s", "do": "delay", "kinds": ["consume_reply"], "add": "800ms"}')
-run_has "a consumer that falls behind has a backlog" '"group g2 lagged" in harms["backlog"] and m["client.wait_ms"] > 10000' \
+check_run "a consumer that falls behind has a backlog" '"group g2 lagged" in harms["backlog"] and m["client.wait_ms"] > 10000' \
     "${far[@]}" 'clients[0].produce.size=500kB'
-run_has "a distant consumer that keeps up has none" 'light == "green"' "${far[@]}" 'clients[0].produce.size=100kB'
+check_run "a distant consumer that keeps up has none" 'light == "green"' "${far[@]}" 'clients[0].produce.size=100kB'
 
 silent=(duration=120s 'clients[2].at=n3' 'timeline[0]={"at": "10s", "do": "drop", "kinds": ["group"]}')
-run_has "a group that cannot reach its coordinator is unserved" \
+check_run "a group that cannot reach its coordinator is unserved" \
     '"group g2 could not commit" in harms["clients-unserved"]' "${silent[@]}"
-run_has "frequent waits for the coordinator are an outage" '"client-outage" in harms' duration=300s 'clients[2].at=n3' \
+check_run "frequent waits for the coordinator are an outage" '"client-outage" in harms' duration=300s 'clients[2].at=n3' \
     'timeline=[]' 'chaos=[{"every": "40s", "until": "250s", "do": "drop", "kinds": ["group"], "for": "30s"}]'
 for end in 'timeline[0].for=80s' 'clients[2].consume.until=90s'; do
-    run_has "that outage still counts after $end" '"group g2 could not commit" in harms["client-outage"]' "${silent[@]}" "$end"
+    check_run "that outage still counts after $end" '"group g2 could not commit" in harms["client-outage"]' "${silent[@]}" "$end"
 done
-run_has "a brief silence of the coordinator is no harm" 'light == "green"' "${silent[@]}" 'timeline[0].for=8s'
+check_run "a brief silence of the coordinator is no harm" 'light == "green"' "${silent[@]}" 'timeline[0].for=8s'
 
-run_has "a partition that stays unwritable keeps its consumers waiting" \
+check_run "a partition that stays unwritable keeps its consumers waiting" \
     'm["consume.stall_ms"] > 29000 and m["consume.stalled_partitions"] == 6' 'topics[0].min_insync_replicas=3' 'timeline[0].do=stop'
 
 for at in 25s 37s; do
-    run_has "a pause at $at is an ordinary failover, wherever the run ends" 'light == "green"' \
+    check_run "a pause at $at is an ordinary failover, wherever the run ends" 'light == "green"' \
         "timeline[0].at=$at" 'timeline[0].do=pause'
-    run_has "after a cut at $at, the extra time names the client that still waits" \
+    check_run "after a cut at $at, the extra time names the client that still waits" \
         '"received nothing" in harms["clients-unserved"]' "timeline[0].at=$at" 'timeline[0].do=isolate'
 done
 

@@ -3,7 +3,7 @@
 
 # Checks that a settings file is read correctly.
 # Arguments: claim, preset, text that `run -v` must print, contents of the file.
-reads()
+check_settings_read()
 {
     printf '%b' "$4" >"$folder/deployed"
     plan mine "{\"cluster\": {\"nodes\": 3, \"raft\": {\"preset\": \"$2\", \"settings\": \"deployed\"}},
@@ -13,51 +13,51 @@ reads()
     holds "  as $3" grep -qF "$3" "$folder/page"
 }
 # Checks that a settings file is refused. Arguments: claim, part of the error, preset, contents of the file.
-wrong()
+check_settings_refused()
 {
     printf '%b' "$4" >"$folder/deployed"
     plan mine "{\"cluster\": {\"nodes\": 3, \"raft\": {\"preset\": \"$3\", \"settings\": \"deployed\"}}}"
     refused "$1" "$2" run "$folder/mine.json"
 }
 
-reads "etcd's configuration file" etcd-3.5 "tick 250 ms, election 20-39 ticks" \
+check_settings_read "etcd's configuration file" etcd-3.5 "tick 250 ms, election 20-39 ticks" \
     '# election-timeout: 9999\nheartbeat-interval: 250 # ms\nelection-timeout: 5000\n'
 holds "the page names the line of each value" \
     grep -qF 'election-timeout = 5000 (line 3)' "$folder/page"
-reads "etcd's flags in a unit" etcd-3.5 "tick 200 ms, election 10-19 ticks" \
+check_settings_read "etcd's flags in a unit" etcd-3.5 "tick 200 ms, election 10-19 ticks" \
     '[Service]\nExecStart=/usr/bin/etcd --heartbeat-interval=200 \\\n  --election-timeout 2000\n'
-reads "etcd's variables in a pod" etcd-3.5 "tick 100 ms, election 30-59 ticks" \
+check_settings_read "etcd's variables in a pod" etcd-3.5 "tick 100 ms, election 30-59 ticks" \
     'env:\n- name: ETCD_ELECTION_TIMEOUT\n  value: "3000"\n'
-reads "a list of arguments" etcd-3.5 "tick 100 ms, election 30-59 ticks" \
+check_settings_read "a list of arguments" etcd-3.5 "tick 100 ms, election 30-59 ticks" \
     'command: ["etcd", "--election-timeout", "3000"]\n'
-reads "Consul's file" consul "election 1-2 s" 'performance {\n  raft_multiplier = 1\n}\n'
-reads "the same as JSON" consul "election 1-2 s" '{"performance": {"raft_multiplier": 1}}'
-reads "Kafka's properties" kraft-4.0 "fetch timeout 4 s" 'controller.quorum.fetch.timeout.ms=4000\n'
-reads "TiKV's file, in seconds" tikv "tick 2 s, election 10-19 ticks" \
+check_settings_read "Consul's file" consul "election 1-2 s" 'performance {\n  raft_multiplier = 1\n}\n'
+check_settings_read "the same as JSON" consul "election 1-2 s" '{"performance": {"raft_multiplier": 1}}'
+check_settings_read "Kafka's properties" kraft-4.0 "fetch timeout 4 s" 'controller.quorum.fetch.timeout.ms=4000\n'
+check_settings_read "TiKV's file, in seconds" tikv "tick 2 s, election 10-19 ticks" \
     '[raftstore]\nraft-base-tick-interval = "2s"\n'
 
-reads "k3s's arguments for etcd" k3s "tick 300 ms, election 20-39 ticks" \
+check_settings_read "k3s's arguments for etcd" k3s "tick 300 ms, election 20-39 ticks" \
     'etcd-arg:\n  - "heartbeat-interval=300"\n  - "election-timeout=6000"\n'
-reads "Keeper's XML" keeper "heartbeat 400 ms" \
+check_settings_read "Keeper's XML" keeper "heartbeat 400 ms" \
     '<!-- <heart_beat_interval_ms>1 -->\n<heart_beat_interval_ms>400</heart_beat_interval_ms>\n'
-reads "Ozone's XML" ozone-om "heartbeat 1.5 s" \
+check_settings_read "Ozone's XML" ozone-om "heartbeat 1.5 s" \
     '<name>ozone.om.ratis.minimum.timeout</name>\n    <value>3s</value>\n'
-reads "HCL with a comment of several lines" consul "election 1-2 s" \
+check_settings_read "HCL with a comment of several lines" consul "election 1-2 s" \
     '/* performance {\n  raft_multiplier = 7\n} */\nperformance {\n  raft_multiplier = 1\n}\n'
-reads "lines that end as on Windows" etcd-3.5 "tick 100 ms, election 30-59 ticks" \
+check_settings_read "lines that end as on Windows" etcd-3.5 "tick 100 ms, election 30-59 ticks" \
     'election-timeout: 3000\r\nmax-snapshots: 10\r\ninitial-cluster-state: new\r\n'
 holds "the page names what is not used" grep -qE 'not used: max-snapshots \(line 2\) +ELECTIONS' "$folder/page"
 
-wrong "a setting that stands there twice" "deployed:2: election-timeout is 2000 here, but 1000 on line 1" \
+check_settings_refused "a setting that stands there twice" "deployed:2: election-timeout is 2000 here, but 1000 on line 1" \
     etcd-3.5 'election-timeout: 1000\nelection-timeout: 2000\n'
-wrong "a value that is none" "deployed:1: invalid value for election-timeout" \
+check_settings_refused "a value that is none" "deployed:1: invalid value for election-timeout" \
     etcd-3.5 'election-timeout: ${TIMEOUT}\n'
-wrong "a value that the system refuses" "accepts whole numbers from 1 to 50000" \
+check_settings_refused "a value that the system refuses" "accepts whole numbers from 1 to 50000" \
     etcd-3.5 'election-timeout: 60000\n'
-wrong "a timeout too near to the heartbeat" "at least 5 heartbeat intervals" \
+check_settings_refused "a timeout too near to the heartbeat" "at least 5 heartbeat intervals" \
     etcd-3.5 'election-timeout: 1000\nheartbeat-interval: 500\n'
-wrong "a file of another system" "raftsim looks for raft_multiplier" consul 'election-timeout: 1000\n'
-wrong "a system without settings" "has no configurable settings" nats 'election-timeout: 1000\n'
+check_settings_refused "a file of another system" "raftsim looks for raft_multiplier" consul 'election-timeout: 1000\n'
+check_settings_refused "a system without settings" "has no configurable settings" nats 'election-timeout: 1000\n'
 plan mine '{"cluster": {"nodes": 3, "raft": {"settings": "deployed"}}}'
 refused "a file without a preset" '"settings" requires a "preset"' run "$folder/mine.json"
 
@@ -65,18 +65,18 @@ refused "a file without a preset" '"settings" requires a "preset"' run "$folder/
 printf 'heartbeat-interval: 100\nelection-timeout: 1000\n' >"$folder/old.yaml"
 printf 'heartbeat-interval: 100\nelection-timeout: 5000\n' >"$folder/new.yaml"
 # Compares two settings files and checks the exit status. Arguments: claim, exit status, old file, new file, flags.
-with()
+compare_files()
 {
     expect "$1" "$2" "$program" compare scenarios/leader-crash.json --runs 200 \
         --settings "$folder/$3" --settings "$folder/$4" "${@:5}"
 }
-with "a longer timeout fails the check" 1 old.yaml new.yaml --summary "$folder/comment.md" --out "$folder/drawn"
+compare_files "a longer timeout fails the check" 1 old.yaml new.yaml --summary "$folder/comment.md" --out "$folder/drawn"
 holds "in words" said '^B IS WORSE'
 holds "with a comment for the pull request" grep -qF '**B IS WORSE' "$folder/comment.md"
 holds "that names the run to look at" grep -q 'explain scenarios/leader-crash.json .*--seed' "$folder/comment.md"
 holds "and a chart" test -s "$folder/drawn/leader-crash-compared.svg"
-with "the reverse passes" 0 new.yaml old.yaml
-with "no change passes" 0 old.yaml old.yaml
+compare_files "the reverse passes" 0 new.yaml old.yaml
+compare_files "no change passes" 0 old.yaml old.yaml
 expect "three runs cannot pass a change" 6 "$program" compare scenarios/leader-crash.json --runs 3 \
     --settings "$folder/old.yaml" --settings "$folder/new.yaml"
 holds "  and the verdict says so" said '^TOO FEW RUNS'
@@ -97,34 +97,34 @@ holds "  as its times" said '"election_timeout": \["1s", "2s"\]'
 refused "a flag of another system" "unknown flag --raft-multiplier" new --preset etcd --raft-multiplier 1
 refused "a value that the system refuses" "accepts whole numbers from 1 to 10" new --preset consul --raft-multiplier 11
 
-reads "a switch without a value is on" etcd-3.4 "pre-vote = true (line 1)" 'ExecStart=etcd --pre-vote --data-dir /x\n'
-reads "  also at the end of a list" etcd-3.4 "pre-vote = true (line 2)" 'args:\n- --pre-vote\n'
+check_settings_read "a switch without a value is on" etcd-3.4 "pre-vote = true (line 1)" 'ExecStart=etcd --pre-vote --data-dir /x\n'
+check_settings_read "  also at the end of a list" etcd-3.4 "pre-vote = true (line 2)" 'args:\n- --pre-vote\n'
 
 # `compare --settings` must notice every change to a settings file.
 
 # Compares two versions of a settings file. Arguments: claim, exit status, scenario, old contents, new contents.
-gate()
+compare_contents()
 {
     printf '%b' "$4" >"$folder/old"
     printf '%b' "$5" >"$folder/new"
     expect "$1" "$2" "$program" compare -v "$3" --runs 30 --settings "$folder/old" --settings "$folder/new"
 }
 "$program" new --preset consul --raft-multiplier 1 | jq 'del(.objectives)' >"$folder/consul.json"
-gate "a file on the command line wins over the scenario's timers" 1 "$folder/consul.json" 'raft_multiplier = 1' 'raft_multiplier = 2'
-gate "  and over its switches" 0 scenarios/leader-crash-no-pre-vote.json 'pre-vote: true' 'pre-vote: true'
+compare_contents "a file on the command line wins over the scenario's timers" 1 "$folder/consul.json" 'raft_multiplier = 1' 'raft_multiplier = 2'
+compare_contents "  and over its switches" 0 scenarios/leader-crash-no-pre-vote.json 'pre-vote: true' 'pre-vote: true'
 holds "  also where the preset has the same" said 'pre-vote,'
-gate "a setting that is removed takes its default" 1 "$folder/consul.json" 'raft_multiplier = 1' 'server = true'
-gate "two files without a setting are refused" 2 "$folder/consul.json" 'server = true' 'server = true'
+compare_contents "a setting that is removed takes its default" 1 "$folder/consul.json" 'raft_multiplier = 1' 'server = true'
+compare_contents "two files without a setting are refused" 2 "$folder/consul.json" 'server = true' 'server = true'
 holds "  with the way to pass" complained 'add the comment "raftsim: defaults"'
-gate "  which is a comment in the file" 0 "$folder/consul.json" 'server = true' 'server = true # raftsim: defaults'
-gate "an empty file is no return to the defaults" 2 "$folder/consul.json" 'raft_multiplier = 9' ''
-gate "a longer timeout on the next line of a list is worse" 1 scenarios/leader-crash.json \
+compare_contents "  which is a comment in the file" 0 "$folder/consul.json" 'server = true' 'server = true # raftsim: defaults'
+compare_contents "an empty file is no return to the defaults" 2 "$folder/consul.json" 'raft_multiplier = 9' ''
+compare_contents "a longer timeout on the next line of a list is worse" 1 scenarios/leader-crash.json \
     'election-timeout: 1500' 'args:\n- --heartbeat-interval=100\n- --election-timeout\n- "3000"'
-gate "a longer session of Kafka's brokers is worse" 1 scenarios/kraft-broker-crash.json \
+compare_contents "a longer session of Kafka's brokers is worse" 1 scenarios/kraft-broker-crash.json \
     'broker.session.timeout.ms=9000' 'KAFKA_CFG_BROKER_SESSION_TIMEOUT_MS: "14000"'
 holds "  for the partitions" said '^partition.unavailable_ms'
-gate "so is an ISR that has to be complete" 1 scenarios/kraft-broker-crash.json 'min.insync.replicas=2' 'min.insync.replicas=3'
-gate "a value that Kafka refuses is refused" 2 scenarios/kraft-broker-crash.json 'min.insync.replicas=2' 'min.insync.replicas=two'
+compare_contents "so is an ISR that has to be complete" 1 scenarios/kraft-broker-crash.json 'min.insync.replicas=2' 'min.insync.replicas=3'
+compare_contents "a value that Kafka refuses is refused" 2 scenarios/kraft-broker-crash.json 'min.insync.replicas=2' 'min.insync.replicas=two'
 plan mine '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5", "settings": "new.yaml", "election_ticks": 10}}}'
 "$program" run "$folder/mine.json" | tr -s '\n ' ' ' >"$folder/out"
 holds "an option that wins over the scenario's own file is named" said 'overridden by the scenario: election_ticks'
@@ -132,21 +132,22 @@ cp scenarios/kraft-broker-crash.json "$folder/kafka.json"
 "$program" baseline save "$folder/kafka.json" --runs 40 >"$folder/out"
 expect "a baseline sees the outages of partitions too" 1 "$program" baseline check "$folder/kafka.json" --set elector.timeout=14s
 plan grain '{"duration": "5s", "cluster": {"nodes": 3, "raft": {"preset": "consul", "timeout_grain": "500ms"}}}'
-trace() { "$program" run "$folder/grain.json" --format golden "$@" | head -n 1; }
+# Prints the line with the trace hash of grain.json. Arguments: flags.
+trace_hash() { "$program" run "$folder/grain.json" --format golden "$@" | head -n 1; }
 holds "a system's timers keep the scenario's timeout_grain" \
-    test "$(trace --set raft_multiplier=1)" != "$(trace --set cluster.raft.timeout_grain=null --set raft_multiplier=1)"
+    test "$(trace_hash --set raft_multiplier=1)" != "$(trace_hash --set cluster.raft.timeout_grain=null --set raft_multiplier=1)"
 
 resource='apiVersion: v1\nkind: Cluster\nspec:\n  etcdClusters:\n  - name: main\n'
-reads "a field of kOps has a unit, and a name of its own" etcd-3.5 "tick 200 ms, election 20-39 ticks" \
+check_settings_read "a field of kOps has a unit, and a name of its own" etcd-3.5 "tick 200 ms, election 20-39 ticks" \
     "$resource    heartbeatInterval: 200ms\n    leaderElectionTimeout: 4s\n"
-wrong "an argument that a resource passes on as text takes no unit" "does not accept a unit" etcd-3.5 \
+check_settings_refused "an argument that a resource passes on as text takes no unit" "does not accept a unit" etcd-3.5 \
     "$resource    extraArgs: {election-timeout: 4s}\n"
 for tool in cruiseControlConfig kafkaConnect mirror_maker schema-registry; do
-    reads "a setting under $tool is not Kafka's" kraft-4.0 "belongs to $tool" \
+    check_settings_read "a setting under $tool is not Kafka's" kraft-4.0 "belongs to $tool" \
         "readOnlyConfig: |\n  controller.quorum.fetch.timeout.ms=4000\n$tool:\n  config:\n    controller.quorum.fetch.timeout.ms: 7000\n"
 done
 for own in amq_streams_broker connect-kafka; do
-    reads "a setting under $own is Kafka's" kraft-4.0 "fetch timeout 4 s" "$own:\n  controller.quorum.fetch.timeout.ms: 4000\n"
+    check_settings_read "a setting under $own is Kafka's" kraft-4.0 "fetch timeout 4 s" "$own:\n  controller.quorum.fetch.timeout.ms: 4000\n"
 done
 python3 -c 'print("text: &a " + "x" * 500000 + "\nargs: [" + "*a," * 50000 + "]")' >"$folder/aliases.yaml"
 (ulimit -t 5 && refused "a list of many aliases to a long text is refused before it is read" "too many aliases" \

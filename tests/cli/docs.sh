@@ -9,40 +9,40 @@ ln -s "$PWD"/{Makefile,raft,sim} "$tree"
 printf '# The `--set` flag, again\n## Twice\n## Twice\n```\n# Fenced\n```\n' >"$tree/docs/a.md"
 : >"$tree/reports/out/made.html"
 # Writes the arguments as the lines of the README, then runs the documentation check on it.
-docs()
+check_readme()
 {
     printf '%s\n' "$@" >"$tree/README.md"
     "$tree/scripts/docs/readme" "$program" compare README.md
 }
 
-expect "live links and commands that run pass" 0 docs \
+expect "live links and commands that run pass" 0 check_readme \
     '[a](docs/a.md#the---set-flag-again) [b](docs/a.md#twice-1) [c](https://example.org) `[d](gone)`' \
     '```' '$ make setup sim SCENARIO=split-vote.json SEED=2' \
     'split-vote: 5 nodes, preset paper, seed 2, 4 s' '...' '```' '`raftsim run`' '```json' '{}' '```'
 tells "  and a goal of make that was not run is named" "skipped: README.md: make setup ("
 
-expect "dead links fail" 1 docs '[a](docs/b.md)' '[b](docs/a.md#fenced)' '<img src="no.png">' \
+expect "dead links fail" 1 check_readme '[a](docs/b.md)' '[b](docs/a.md#fenced)' '<img src="no.png">' \
     '[c](reports/out/made.html)' '[d](#nowhere)'
 tells "  each with its line" "README.md:1: dead link docs/b.md" "README.md:2: dead link docs/a.md#fenced" \
     "README.md:3: dead link no.png" "README.md:4: dead link" "README.md:5: dead link #nowhere"
 
-expect "commands that are not run fail" 1 docs '```sh' 'raftsim list' '```' '`git pull`' '' '    make sim'
+expect "commands that are not run fail" 1 check_readme '```sh' 'raftsim list' '```' '`git pull`' '' '    make sim'
 tells "  in a block, in prose or indented" "README.md:1: not run" "README.md:4: not run" "README.md:6: not run"
 
-expect "a refused command fails, even if its output is left out" 1 docs \
+expect "a refused command fails, even if its output is left out" 1 check_readme \
     '```' '$ raftsim run gone.json' '...' '```' '`raftsim fly`, `raftsim run --fast`, `make tea`'
 tells "  also in prose" 'gone.json` exits with 2' 'fly --help` exits with 2' '--fast` exits with 2' "no goal tea"
 
 seq $((28000 - $(wc -w <"$tree/docs/a.md"))) | tee "$tree/docs/reference.md" >"$tree/docs/long.md"
-expect "28,000 words pass, not counting the reference" 0 docs ''
+expect "28,000 words pass, not counting the reference" 0 check_readme ''
 echo more >>"$tree/docs/long.md"
-expect "one more word fails" 1 docs ''
+expect "one more word fails" 1 check_readme ''
 tells "  with the count" "docs/ has 28,001 words"
 rm "$tree"/docs/{long,reference}.md
 
 touch "$tree"/docs/{1..21}.md
 echo '[a](gone.md)' >"$tree/docs/1.md"
-expect "a page more than the limit fails" 1 docs ''
+expect "a page more than the limit fails" 1 check_readme ''
 tells "  and so does a dead link in a page that was not named" "docs/ has 22 pages" "docs/1.md:1: dead link"
 
 holds "the changelog's latest release is this program's version" \

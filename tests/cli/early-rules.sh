@@ -3,7 +3,7 @@
 . tests/cli/lib/libraries.sh
 
 # Checks that a modified library breaks no rule. Arguments: what the library does, sed script that modifies it.
-passes()
+check_variant_passes()
 {
     library other "$2"
     expect "a library may $1" 0 "$program" sweep tests/mutants/storm.json --runs 6 --backend "$folder/libother.so" \
@@ -17,8 +17,8 @@ expect "  and the failure is explained" 0 "$program" explain tests/mutants/storm
 finds "a node starts without its vote" vote-never-back 's/^    node->state.vote = start->vote;//'
 finds "a follower stores its term again, without the vote" vote-never-back \
     's/^    node->state.leader = leader;/& if (leader) node->host->save(node->sim, term, 0);/'
-passes "leave the vote out of its state" 's/^    \*state = .*/& state->vote = 0;/'
-passes "store its leader as its vote" \
+check_variant_passes "leave the vote out of its state" 's/^    \*state = .*/& state->vote = 0;/'
+check_variant_passes "store its leader as its vote" \
     's/^    node->state.leader = leader;/& if (!node->state.vote) save(node, term, leader);/'
 
 finds "a candidate claims its own term for its log" vote-up-to-date \
@@ -33,7 +33,7 @@ finds "a leader stays one in a higher term" higher-term-adopted \
 
 finds "a late append cuts the entries after it" cut-only-at-conflict \
     's/^    if \(same < message->entry_count\)$/    if (before + same >= node->state.commit)/'
-passes "write entries again that it has" \
+check_variant_passes "write entries again that it has" \
     's/^    if \(same < message->entry_count\)$/    if (before >= node->state.commit \&\& before + same == node->last \&\& same < message->entry_count) same = 0;\n&/'
 
 finds "a follower commits before it has checked the previous entry" commit-only-matched \

@@ -3,58 +3,63 @@
 
 # Use a short path to raftsim, so that the suggested commands are as short as a user would see them.
 ln -s "$(realpath "$program")" "$folder/raftsim"
-explain() { (cd "$folder" && COLUMNS=80 ./raftsim explain --runs 1 --jobs 1 "$@" >out 2>err); }
-starter() { "$program" new --preset "$1" --fault "$2" >"$folder/s.json" && explain s.json; }
-on_a_screen() { cat "$folder/out" && fits "$folder/out" && [ "$(wc -l <"$folder/out")" -le 40 ] && says "Add -v"; }
-once() { [ "$(tr -s ' \n' ' ' <"$folder/out" | grep -oF -- "$1" | wc -l)" -eq 1 ]; }
+# Runs explain in $folder at a width of 80 columns, and saves its output.
+run_explain() { (cd "$folder" && COLUMNS=80 ./raftsim explain --runs 1 --jobs 1 "$@" >out 2>err); }
+# Explains the starter scenario that `new` writes. Arguments: preset, fault.
+explain_starter() { "$program" new --preset "$1" --fault "$2" >"$folder/s.json" && run_explain s.json; }
+# Succeeds if the last output fits 40 lines of 80 columns and suggests -v.
+fits_screen() { cat "$folder/out" && fits "$folder/out" && [ "$(wc -l <"$folder/out")" -le 40 ] && says "Add -v"; }
+# Succeeds if a phrase occurs exactly once in the last output.
+says_once() { [ "$(tr -s ' \n' ' ' <"$folder/out" | grep -oF -- "$1" | wc -l)" -eq 1 ]; }
 
 for preset in etcd-3.6 kraft-4.3; do
     for fault in crash partition loss slow-disk zone rolling-restart; do
-        starter $preset $fault
-        holds "$preset, $fault: the page fits a screen" on_a_screen
+        explain_starter $preset $fault
+        holds "$preset, $fault: the page fits a screen" fits_screen
     done
 done
 
-starter kraft-4.3 crash
-holds "a fault is named once, in words" once "the crash of b1"
+explain_starter kraft-4.3 crash
+holds "a fault is named once, in words" says_once "the crash of b1"
 holds "the timeline runs from the last heartbeat to the new leader" \
     says_like "11.220 s .* last heartbeat from b1. 20.540 s c2 fenced b1.* 20.572 s b2 took over"
 tells "the suggested instant is in the partition's outage" "--at 16539ms"
 
 sed -n '/^<!-- file mine.json/,/^```$/{/^[{ }]/p; /^```$/q}' docs/tutorial.md >"$folder/mine.json"
-explain mine.json --seed 6
-holds "the tutorial's worst seed fits a screen" on_a_screen
+run_explain mine.json --seed 6
+holds "the tutorial's worst seed fits a screen" fits_screen
 holds "its table has the split vote and the winner" says_like "CAMPAIGNS .* the vote was split .* term 3 3 of 5 won"
 tells "the caveat is kept" "like=etcd-no-timeout"
 holds "connections are left out" lacks CONNECTIONS
-explain mine.json --seed 6 -v
+run_explain mine.json --seed 6 -v
 tells "-v has them, the table and the voters" CONNECTIONS "node round votes result" "won with 3 of 5 ("
 
-explain "$PWD/scenarios/incidents/i6-persist-after-send.json"
+run_explain "$PWD/scenarios/incidents/i6-persist-after-send.json"
 tells "a broken rule keeps its evidence" "SAFETY BROKEN" "<- broken here"
 
 plan gone '{"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
  "timeline": [{"at": "5s", "do": "destroy", "node": "followers"}]}'
-steps() { explain gone.json "$@" && sed -n '/^HOW TO GET/,/^$/p' "$folder/out"; }
-holds "the recovery steps and their warnings are the same as with -v" [ "$(steps -v)" = "$(steps)" ]
+# Prints the recovery steps that explain gives for gone.json. Arguments: flags.
+recovery_steps() { run_explain gone.json "$@" && sed -n '/^HOW TO GET/,/^$/p' "$folder/out"; }
+holds "the recovery steps and their warnings are the same as with -v" [ "$(recovery_steps -v)" = "$(recovery_steps)" ]
 tells "and include the dangerous one" "--force-new-cluster"
 
-# Runs explain on a three-node etcd cluster over TCP. Arguments: timeline items.
-after()
+# Runs explain on a three-node etcd cluster over TCP. Arguments: timeline entries.
+explain_timeline()
 {
     plan s '{"duration": "24s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},
         "network": {"transport": "tcp"}, "timeline": ['"$1"']}'
-    explain s.json
+    run_explain s.json
 }
-after '{"at": "4s", "do": "crash", "node": "leader", "for": "4s"}, {"at": "23.7s", "do": "crash", "node": "leader"}'
+explain_timeline '{"at": "4s", "do": "crash", "node": "leader", "for": "4s"}, {"at": "23.7s", "do": "crash", "node": "leader"}'
 tells "a short outage that the run cuts off is shown" "NO LEADER AT THE END" 'Increase "duration"'
-after '{"at": "4s", "do": "isolate", "node": "follower"}'
+explain_timeline '{"at": "4s", "do": "isolate", "node": "follower"}'
 tells "a follower's failed campaigns are shown instead of the first election" "FAILED CAMPAIGNS"
-after '{"at": "4s", "do": "block-dial", "from": "n2", "both": true, "by": "certificate"}, {"at": "5s", "do": "restart", "node": "n2"}'
+explain_timeline '{"at": "4s", "do": "block-dial", "from": "n2", "both": true, "by": "certificate"}, {"at": "5s", "do": "restart", "node": "n2"}'
 tells "the reason for failed connections is named" "the certificate was rejected"
-after '{"at": "4s", "do": "partition", "sides": [["n1", "n2"], ["n3"]], "one_way": true}, {"at": "4s", "do": "crash", "node": "n1"}'
+explain_timeline '{"at": "4s", "do": "partition", "sides": [["n1", "n2"], ["n3"]], "one_way": true}, {"at": "4s", "do": "crash", "node": "n1"}'
 tells "a one-way partition has its direction" "from n1 and n2 to n3"
-explain "$PWD/scenarios/kraft-data-disk-hangs.json"
+run_explain "$PWD/scenarios/kraft-data-disk-hangs.json"
 tells "a broker with a hung disk must be stopped" "until b1 is stopped"
 
 # ---- the summary is about the outage in the headline ----
@@ -62,37 +67,37 @@ tells "a broker with a hung disk must be stopped" "until b1 is stopped"
 etcd='"cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}, "network": {"latency": "2ms"}'
 plan fatal '{"duration": "30s", '"$etcd"', "timeline": [{"at": "5s", "do": "crash", "node": "leader", "for": "3s"},
  {"at": "29.5s", "do": "crash", "node": ["n1", "n2", "n3"]}]}'
-explain fatal.json
+run_explain fatal.json
 tells "an outage that never ends comes before a longer one" "The last outage began at 29.500 s" "--at 29750ms"
 holds "  and a longer run is not offered as the fix" lacks 'Increase "duration"'
-explain fatal.json --set duration=400s --set 'timeline[0]={"at": "5s", "do": "crash", "node": "all", "for": "300s"}' \
+run_explain fatal.json --set duration=400s --set 'timeline[0]={"at": "5s", "do": "crash", "node": "all", "for": "300s"}' \
     --set 'timeline[1].at=395s'
 tells "  however long that one was" "The last outage began at 395.000 s"
 plan slow-start '{"duration": "60s", '"$etcd"', "timeline": [{"at": "40s", "do": "crash", "node": "leader", "for": "3s"},
  {"at": "0s", "do": "partition", "sides": [["n1"], ["n2"], ["n3"]], "for": "20s"}]}'
-explain slow-start.json
+run_explain slow-start.json
 tells "a long startup comes before a normal failover" "The election at startup took 20.3 s" \
     "no two voters could reach each other" "later lost its leader once, for 1.37 s"
 
 # Runs explain on a Kafka cluster in which b1 crashes and a second fault follows.
-# Arguments: the second fault's timeline item.
-after_broker_crash()
+# Arguments: the second fault's timeline entry.
+explain_after_broker_crash()
 {
     plan kafka '{"duration": "60s", "network": {"latency": "2ms"}, "elector": {"rules": "kraft"},
      "cluster": {"nodes": ["b1", "b2", "b3", "c1", "c2", "c3"], "brokers": ["b1", "b2", "b3"], "raft": {"preset": "kraft-4.0"}},
      "topics": [{"name": "orders", "partitions": 1, "min_insync_replicas": 2}],
      "clients": [{"produce": {"topic": "orders", "every": "100ms", "acks": "all", "from": "5s"}}],
      "timeline": [{"at": "10s", "do": "crash", "node": "b1", "for": "12s"}, '"$1"']}'
-    explain kafka.json
+    run_explain kafka.json
 }
-after_broker_crash '{"at": "45s", "do": "disk-stall", "node": "b3", "for": "7s"}'
+explain_after_broker_crash '{"at": "45s", "do": "disk-stall", "node": "b3", "for": "7s"}'
 tells "a second, shorter stall of a partition is reported" "orders/0 stalled from 45.000 s to 52.004 s"
-after_broker_crash '{"at": "54s", "do": "stop", "node": ["b1", "b3"]}'
+explain_after_broker_crash '{"at": "54s", "do": "stop", "node": ["b1", "b3"]}'
 tells "a stall that never ends comes before a longer failover" "only b2 was in the ISR" "--at 57250ms"
 tells "  and its fix is not measured by that failover" "the run no longer ends in an outage"
 
-explain "$PWD/scenarios/kraft-broker-crash.json" --max-events 30000
+run_explain "$PWD/scenarios/kraft-broker-crash.json" --max-events 30000
 holds "a run that was cut off is not called too long" lacks -E "too long|Raise --runs"
 
-explain "$PWD/scenarios/random-members-partitions.json"
+run_explain "$PWD/scenarios/random-members-partitions.json"
 tells "a passing outage at the end does not displace the longest" "The longest outage began" "NO LEADER AT THE END"

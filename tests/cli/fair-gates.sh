@@ -3,22 +3,23 @@
 . tests/cli/lib/claims.sh
 
 # Checks a jq condition on the last output. Arguments: claim, condition.
-fact() { holds "$1" jq -e "$2" "$folder/out"; }
-saved() { plan "$1" "$2" && "$program" baseline save "$folder/$1.json" --runs 24 >/dev/null 2>&1; }
+check_json() { holds "$1" jq -e "$2" "$folder/out"; }
+# Writes a scenario and saves its baseline. Arguments: name, JSON.
+write_with_baseline() { plan "$1" "$2" && "$program" baseline save "$folder/$1.json" --runs 24 >/dev/null 2>&1; }
 # Checks that `test` and `compare --strict` exit with the same status, and keeps compare's output.
 # Arguments: claim, exit status, scenario name, flags.
-gates()
+check_both_gates()
 {
     expect "$1" "$2" "$program" test "$folder/$3.json" --runs 24 "${@:4}"
     expect "  and compare agrees" "$2" "$program" compare "$folder/$3.json" --strict --runs 24 "${@:4}"
 }
 
-saved rejoin '{"duration": "16s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.4"}},
+write_with_baseline rejoin '{"duration": "16s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.4"}},
  "clients": [{"propose": {"every": "200ms"}}],
  "timeline": [{"at": "4s", "do": "isolate", "node": "follower", "for": "4s"}],
  "expect": {"failover.total_ms.max": "<= 15s", "terms.begun": [">= 2", "<= 50"]},
  "sweep": {"expect": {"terms.begun.p50": ">= 2"}}}'
-gates "a fix passes although the checks describe its symptom" 0 rejoin --set pre-vote=true
+check_both_gates "a fix passes although the checks describe its symptom" 0 rejoin --set pre-vote=true
 tells "  and the symptom is reported as gone" "B IS BETTER" "is gone in all 24 runs"
 expect "  but run still fails these checks" 1 "$program" run "$folder/rejoin.json" --set pre-vote=true
 expect "  and test fails a check that the change adds" 1 "$program" test "$folder/rejoin.json" --runs 24 \
@@ -34,14 +35,14 @@ tells "  and the headline names both" "MIXED: all 12 runs under A lost" "but med
 etcd='"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},
  "disk": {"fsync": "2ms"}, "clients": [{"propose": {"every": "200ms"}}]'
 crash='"timeline": [{"at": {"uniform": ["8s", "9s"]}, "do": "crash", "node": "leader"}]'
-saved chatty "{$etcd, $crash}"
+write_with_baseline chatty "{$etcd, $crash}"
 sent=$("$program" run "$folder/chatty.json" --format json | jq '.metrics["messages.sent"] * 0.75 | floor')
 slower=(--set election-timeout=1500 --set heartbeat-interval=300)
-gates "a slower failover is stopped" 1 chatty "${slower[@]}"
-gates "  also within objectives that were already met" 1 chatty "${slower[@]}" --objective 'client.wait_ms<=20s'
-gates "  but not if it meets a missed objective" 0 chatty "${slower[@]}" --objective "messages.sent<=$sent"
+check_both_gates "a slower failover is stopped" 1 chatty "${slower[@]}"
+check_both_gates "  also within objectives that were already met" 1 chatty "${slower[@]}" --objective 'client.wait_ms<=20s'
+check_both_gates "  but not if it meets a missed objective" 0 chatty "${slower[@]}" --objective "messages.sent<=$sent"
 tells "  and the headline names gain and cost" "B IS BETTER: the objective messages.sent" "However, "
-gates "  unless it misses another" 1 chatty "${slower[@]}" --objective "messages.sent<=$sent" \
+check_both_gates "  unless it misses another" 1 chatty "${slower[@]}" --objective "messages.sent<=$sent" \
     --objective 'client.wait_ms<=2s'
 plan demanding "{$etcd, $crash, \"objectives\": {\"client.wait_ms\": \"<= 1s\"}}"
 expect "a file without objectives inherits A's" 1 "$program" compare "$folder/demanding.json" \
@@ -49,62 +50,62 @@ expect "a file without objectives inherits A's" 1 "$program" compare "$folder/de
 expect "  also beside an objective from a flag" 1 "$program" compare "$folder/demanding.json" \
     --with "$folder/chatty.json" --strict --runs 3 --objective 'terms.begun<=99'
 
-saved handover "{$etcd, \"timeline\": [{\"at\": \"8s\", \"do\": \"transfer\", \"to\": \"follower\"}]}"
-gates "a handover may take a few milliseconds longer" 0 handover --set disk.fsync=3ms
-gates "  but not a tenth of a second" 1 handover --set disk.fsync=40ms
+write_with_baseline handover "{$etcd, \"timeline\": [{\"at\": \"8s\", \"do\": \"transfer\", \"to\": \"follower\"}]}"
+check_both_gates "a handover may take a few milliseconds longer" 0 handover --set disk.fsync=3ms
+check_both_gates "  but not a tenth of a second" 1 handover --set disk.fsync=40ms
 
-saved broker '{"duration": "22s", "network": {"transport": "tcp"},
+write_with_baseline broker '{"duration": "22s", "network": {"transport": "tcp"},
  "cluster": {"nodes": ["b1", "b2", "b3", "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-4.3"}},
  "topics": [{"name": "t", "partitions": 3, "replication_factor": 3, "min_insync_replicas": 2}],
  "clients": [{"produce": {"topic": "t", "every": "250ms", "from": "6s"}}],
  "timeline": [{"at": "8s", "do": "crash", "node": "b1"}]}'
-gates "more partitions are no regression" 0 broker --set 'topics[0].partitions=6'
-gates "acks=0 is worse, although the producer never waits" 1 broker --set acks=0
+check_both_gates "more partitions are no regression" 0 broker --set 'topics[0].partitions=6'
+check_both_gates "acks=0 is worse, although the producer never waits" 1 broker --set acks=0
 tells "  and the headline says why" "B IS WORSE: acknowledgements are weaker"
 holds "  and no time is called better" lacks better
-gates "acks=1 is worse" 1 broker --set acks=1
-gates "acks=all with one replica in sync is worse" 1 broker --set replication.factor=2 --set min.insync.replicas=1
-gates "dropped records are worse" 1 broker --set request.timeout.ms=2000 --set 'clients[0].produce.give_up=3s'
+check_both_gates "acks=1 is worse" 1 broker --set acks=1
+check_both_gates "acks=all with one replica in sync is worse" 1 broker --set replication.factor=2 --set min.insync.replicas=1
+check_both_gates "dropped records are worse" 1 broker --set request.timeout.ms=2000 --set 'clients[0].produce.give_up=3s'
 expect "stronger acknowledgements pass" 0 "$program" compare "$folder/broker.json" --strict --runs 24 \
     --both acks=1 --set acks=all --format json
-fact "  and are better" '.verdict == "better"'
+check_json "  and are better" '.verdict == "better"'
 expect "a lighter load is still another experiment" 2 "$program" baseline check "$folder/broker.json" \
     --set 'clients[0].produce.every=1s'
 
 # Writes a modified copy of a scenario and saves its baseline. Arguments: new name, original's name, jq filter.
-variant() { saved "$1" "$(jq "$3" "$folder/$2.json")"; }
-variant pair broker '.duration = "40s" | .timeline[0].do = "isolate" | .clients[0].produce.timeout = "2s" |
+save_variant() { write_with_baseline "$1" "$(jq "$3" "$folder/$2.json")"; }
+save_variant pair broker '.duration = "40s" | .timeline[0].do = "isolate" | .clients[0].produce.timeout = "2s" |
     .clients += [.clients[0] | .produce.acks = 0]'
 first='clients[0].produce' second='clients[1].produce'
-gates "fixing one of two producers passes" 0 pair --set "$second.acks=all"
-gates "  but does not hide the other's longer wait" 6 pair --set "$second.acks=all" --set "$first.timeout=25s"
-variant cut-short pair '.duration = "22s"'
-gates "  even if the run ends during that wait" 6 cut-short --set "$second.acks=all" --set "$first.timeout=25s"
-variant calm broker '.duration = "10s" | del(.timeline)'
-variant calm-pair pair '.duration = "10s" | del(.timeline)'
-gates "one producer's stronger acks do not hide another's weaker ones" 1 calm-pair --set acks=1
-variant unequal calm-pair '.clients[1].produce.every = "400ms"'
+check_both_gates "fixing one of two producers passes" 0 pair --set "$second.acks=all"
+check_both_gates "  but does not hide the other's longer wait" 6 pair --set "$second.acks=all" --set "$first.timeout=25s"
+save_variant cut-short pair '.duration = "22s"'
+check_both_gates "  even if the run ends during that wait" 6 cut-short --set "$second.acks=all" --set "$first.timeout=25s"
+save_variant calm broker '.duration = "10s" | del(.timeline)'
+save_variant calm-pair pair '.duration = "10s" | del(.timeline)'
+check_both_gates "one producer's stronger acks do not hide another's weaker ones" 1 calm-pair --set acks=1
+save_variant unequal calm-pair '.clients[1].produce.every = "400ms"'
 jq '.clients |= reverse' "$folder/unequal.json" >"$folder/reordered.json"
 expect "reordering the producers passes" 0 "$program" compare "$folder/unequal.json" --strict --runs 24 \
     --with "$folder/reordered.json"
-gates "  but swapping their acks does not" 1 unequal --set "$first.acks=0" --set "$second.acks=all"
-gates "  even if their rates change too" 1 unequal --set "$first.acks=0" --set "$second.acks=all" \
+check_both_gates "  but swapping their acks does not" 1 unequal --set "$first.acks=0" --set "$second.acks=all"
+check_both_gates "  even if their rates change too" 1 unequal --set "$first.acks=0" --set "$second.acks=all" \
     --set "$first.every=99ms" --set "$second.every=199ms"
-variant hasty calm '.clients[0].produce.acks = 1 | .topics[0].min_insync_replicas = 1'
-gates "a single replica is worse, also with acks=1" 1 hasty --set replication.factor=1
-gates "  and acks=all does not make up for it" 1 hasty --set replication.factor=1 --set acks=all
+save_variant hasty calm '.clients[0].produce.acks = 1 | .topics[0].min_insync_replicas = 1'
+check_both_gates "a single replica is worse, also with acks=1" 1 hasty --set replication.factor=1
+check_both_gates "  and acks=all does not make up for it" 1 hasty --set replication.factor=1 --set acks=all
 expect "spreading the records over many partitions passes" 0 "$program" compare "$folder/broker.json" \
     --strict --runs 24 --set 'topics[0].partitions=30' --format json
-fact "  but is no gain" '.verdict == "same"'
+check_json "  but is no gain" '.verdict == "same"'
 
-gates "a short give_up does not pass without a failover" 6 calm --set "$first.give_up=1s"
+check_both_gates "a short give_up does not pass without a failover" 6 calm --set "$first.give_up=1s"
 tells "  and the output names it" "exercised $first.give_up"
-gates "  but passes if it outlasts the scenario's failover" 0 broker --set "$first.give_up=15s"
-gates "a generous give_up and another timeout need no failover" 0 calm --set "$first.give_up=60s" \
+check_both_gates "  but passes if it outlasts the scenario's failover" 0 broker --set "$first.give_up=15s"
+check_both_gates "a generous give_up and another timeout need no failover" 0 calm --set "$first.give_up=60s" \
     --set request.timeout.ms=10000
 
-variant failing chatty '.expect = {"terms.begun": ">= 9"}'
-variant failing-sweep chatty '.sweep.expect = {"terms.begun.p50": ">= 9"}'
+save_variant failing chatty '.expect = {"terms.begun": ">= 9"}'
+save_variant failing-sweep chatty '.sweep.expect = {"terms.begun.p50": ">= 9"}'
 for name in failing failing-sweep; do
     holds "$name has a baseline" test -s "$folder/$name.baseline"
     expect "  and a change does not excuse the check that it already failed" 1 "$program" test \

@@ -8,24 +8,25 @@ plan unsafe '{"duration": "3s", "cluster": {"nodes": 3, "raft": {"persist_after_
 
 # ---- output files ----
 
-write() { "$program" run small.json --format golden --out "$@"; }
+# Runs small.json and writes its golden output to a file. Arguments: file, flags.
+write_golden_to() { "$program" run small.json --format golden --out "$@"; }
 mkdir links
 echo old >real && chmod 600 real
 ln -s ../real links/first && ln -s links/first second
-expect "output is written through symbolic links" 0 write second
+expect "output is written through symbolic links" 0 write_golden_to second
 holds "into the file at their end" cmp wanted real
 holds "and the links stay" test -L second -a -L links/first
 holds "as do the file's permissions" test "$(stat -c %a real)" = 600
 ln -s later dangling
-write dangling
+write_golden_to dangling
 holds "a link to no file yet makes that file" cmp wanted later
 ln -s loop loop
-expect "a loop of links exits 74" 74 write loop
+expect "a loop of links exits 74" 74 write_golden_to loop
 ln -s /dev/fd/1 to-stdout
-expect "a link to the standard output prints" 0 write to-stdout
+expect "a link to the standard output prints" 0 write_golden_to to-stdout
 holds "also where that is a file" cmp wanted out
 echo first >appended
-write /dev/fd/7 7>>appended
+write_golden_to /dev/fd/7 7>>appended
 holds "an open descriptor is appended to" test "$(cat appended)" = "$(echo first && cat wanted)"
 "$program" compare small.json --set seed=2 --runs 2 --summary to-stdout >both
 holds "a page and a summary on one output keep their order" sh -c 'head -n 1 both | grep -q "^TOO FEW RUNS\|^THE SAME" && grep -q "^## raftsim" both'
@@ -63,10 +64,10 @@ rm disk.txt
 expect "a store needs the file no more" 0 "$program" merge fast.db
 expect "nor does a scenario that was shrunk into another folder" 0 "$program" run links/least.json
 
-# ---- stores and other programs ----
+# ---- results files that other programs have open ----
 
 # Runs Python statements in which `db` is a connection to fast.db. Arguments: the statements.
-sql()
+run_on_database()
 {
     python3 -c "
 import os, sqlite3, sys, time
@@ -74,39 +75,39 @@ db = sqlite3.connect('fast.db', isolation_level=None)
 $1"
 }
 # Holds a read transaction on fast.db in the background until the file "done" exists.
-reading()
+hold_read_transaction()
 {
     rm -f held && mkfifo held
-    sql "db.execute('BEGIN'); db.execute('SELECT * FROM run').fetchall(); open('held', 'w').close()
+    run_on_database "db.execute('BEGIN'); db.execute('SELECT * FROM run').fetchall(); open('held', 'w').close()
 while not os.path.exists('done'): time.sleep(0.05)" &
     cat held
 }
-reading
+hold_read_transaction
 expect "a store is reported while another program reads it" 0 env PATH=/none "$program" report fast.db --out read
 (sleep 0.5 && touch "done") &
 printf '1ms\n3ms\n' >disk.txt
 expect "a sweep waits until that program is done" 0 "$program" sweep measured.json --runs 6 --store fast.db
 wait
-sql "db.execute('PRAGMA cache_size = 1'); db.execute('BEGIN'); db.execute('DELETE FROM run')
+run_on_database "db.execute('PRAGMA cache_size = 1'); db.execute('BEGIN'); db.execute('DELETE FROM run')
 db.execute('CREATE TABLE filler AS SELECT zeroblob(500000)'); os._exit(0)"
 holds "a program that dies within a transaction leaves a journal" test -s fast.db-journal
 expect "which a merge rolls back" 0 "$program" merge fast.db
 holds "so that all runs are there" said "^6 runs"
 cp fast.db good.db
-sql "db.execute('UPDATE run SET safe = 0 WHERE seed < 3')"
+run_on_database "db.execute('UPDATE run SET safe = 0 WHERE seed < 3')"
 PATH=/none "$program" report good.db --with fast.db --out beside >/dev/null 2>&1
 holds "runs that a report is compared with show their broken safety" grep -q 'fast: SAFETY BROKEN in 2 runs' beside/index.html
-sql "db.execute('PRAGMA user_version = 2')"
+run_on_database "db.execute('PRAGMA user_version = 2')"
 refused "a store of a later schema is not merged" "has schema version 2" merge good.db fast.db
 cp good.db fast.db
-sql "db.execute(\"UPDATE sweep SET raftsim = '0.1.0'\"); db.execute(\"UPDATE run SET verdict = 'safety'\")"
+run_on_database "db.execute(\"UPDATE sweep SET raftsim = '0.1.0'\"); db.execute(\"UPDATE run SET verdict = 'safety'\")"
 refused "a report adds no runs to those of another version" "made by another version" report measured.json --runs 7 --store fast.db --out page
 PATH=/none "$program" report measured.json --runs 6 --out page >/dev/null 2>&1
 sqlite3 page/runs.db "UPDATE sweep SET raftsim = '0.1.0'; UPDATE run SET verdict = 'safety'"
-rm page/.raftsim-files # which that version did not write
+rm page/.raftsim-files # Version 0.1.0 did not write this manifest.
 expect "and replaces them in its own folder" 0 env PATH=/none "$program" report measured.json --runs 6 --out page
 
-# ---- names that mean something else to SQLite ----
+# ---- file names that have a special meaning in SQLite ----
 
 for name in file:x.db :memory: "file:it's.db?mode=ro"; do
     expect "a store can be called $name" 0 "$program" sweep small.json --runs 3 --store "$name"

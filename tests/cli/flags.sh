@@ -3,7 +3,7 @@
 
 crash=scenarios/leader-crash.json
 # Succeeds if the help of every command lists the flag. Arguments: flag, commands.
-all_have()
+commands_have_flag()
 {
     local command
     for command in "${@:2}"; do
@@ -11,14 +11,14 @@ all_have()
     done
 }
 for flag in --set --settings --backend --elector --max-events; do
-    holds "every command that simulates a scenario has $flag" all_have "$flag" \
+    holds "every command that simulates a scenario has $flag" commands_have_flag "$flag" \
         run explain plot sweep report compare tune test baseline explore shrink
 done
 for flag in --runs --seeds --jobs; do
-    holds "every command that runs many seeds has $flag" all_have "$flag" \
+    holds "every command that runs many seeds has $flag" commands_have_flag "$flag" \
         explain sweep report compare tune test baseline explore
 done
-holds "every command that prints a summary has -v" all_have -v run sweep merge compare tune explain diagnose test
+holds "every command that prints a summary has -v" commands_have_flag -v run sweep merge compare tune explain diagnose test
 refused "live always prints everything, so it has no -v" "unknown flag -v, which works with run" live -v leader-crash
 
 refused "a flag of other commands names them" "--matrix, which works with report and compare" \

@@ -5,22 +5,23 @@ cd "$folder" || exit 1
 plan a '{"duration": "6s", "cluster": {"nodes": 3}, "timeline": [{"at": "2s", "do": "crash", "node": "leader"}]}'
 plan bad '{"duration": "3s", "cluster": {"nodes": 3}, "expect": {"leaders.count": "== 0"}}'
 
-contents() { (cd "$1" && find . -type f ! -path './.raftsim-stage/*' ! -name .raftsim-names -exec cksum {} + | sort -k 3); }
+# Prints the checksums of a folder's files, except .raftsim-stage and .raftsim-names.
+file_checksums() { (cd "$1" && find . -type f ! -path './.raftsim-stage/*' ! -name .raftsim-names -exec cksum {} + | sort -k 3); }
 # Prints the checksums of a folder's files, except the manifest and runs.db, which is updated in place.
-outputs() { contents "$1" | grep -v -e /runs.db -e /.raftsim-files; }
-no_charts() { PATH=/none "$program" "$@"; }
+output_checksums() { file_checksums "$1" | grep -v -e /runs.db -e /.raftsim-files; }
+run_without_gnuplot() { PATH=/none "$program" "$@"; }
 # Creates a folder with a fake gnuplot. Arguments: folder, the shell commands that the fake runs.
-gnuplot_that()
+make_fake_gnuplot()
 {
     mkdir "$1" && printf '#!/bin/sh\n%s\n' "$2" >"$1/gnuplot" && chmod +x "$1/gnuplot"
 }
 half="echo '<svg><g>half a picture' >\"\${2%.gp}.svg\""
-gnuplot_that fails "$half; exit 127"
-gnuplot_that truncates "$half"
-gnuplot_that interrupts "$half; kill -INT \$PPID"
-gnuplot_that kills "$half; kill -KILL \$PPID"
+make_fake_gnuplot fails "$half; exit 127"
+make_fake_gnuplot truncates "$half"
+make_fake_gnuplot interrupts "$half; kill -INT \$PPID"
+make_fake_gnuplot kills "$half; kill -KILL \$PPID"
 
-# ---- every command, every name ----
+# ---- no command may overwrite a user's file, whatever its name ----
 
 # Puts a user's file in place of each output file in turn, and succeeds if raftsim always refuses to overwrite it.
 # Arguments: folder with earlier output, raftsim's arguments.
@@ -39,33 +40,34 @@ refuses_each_name()
 }
 # Succeeds if a failing gnuplot leaves the output folder "o" unchanged.
 # Arguments: exit status, folder with the fake gnuplot, raftsim's arguments.
-stays_whole()
+leaves_folder_unchanged()
 {
     PATH=$PWD/$2 "$program" "${@:3}" --out o
-    [ $? -eq "$1" ] && diff before <(outputs o) && { [ "$2" = kills ] || [ ! -e o/.raftsim-stage ]; }
+    [ $? -eq "$1" ] && diff before <(output_checksums o) && { [ "$2" = kills ] || [ ! -e o/.raftsim-stage ]; }
 }
-without_space() { (ulimit -f 4 && "$program" "$@" --out o >/dev/null); }
+# Runs raftsim with a tiny file size limit, so that writing to the folder "o" fails.
+run_with_file_size_limit() { (ulimit -f 4 && "$program" "$@" --out o >/dev/null); }
 
 while read -r status line; do
     read -ra words <<<"$line"
     rm -rf o unlisted
     expect "$line writes its folder" "$status" env LC_ALL=C "$program" "${words[@]}" --out o
     holds "  without a warning from gnuplot in the C locale" test "$(grep -c 'line [0-9]*: warning' err)" = 0
-    outputs o >before
+    output_checksums o >before
     cp -r o unlisted && rm unlisted/.raftsim-files
     holds "  a file of the user's under any of its names is refused before the runs" refuses_each_name o "${words[@]}"
     holds "  also without a manifest, as in the folders of 0.5.0" refuses_each_name unlisted "${words[@]}"
-    expect "  whose own files are replaced" "$status" no_charts "${words[@]}" --out unlisted
+    expect "  whose own files are replaced" "$status" run_without_gnuplot "${words[@]}" --out unlisted
     holds "  or deleted if they are not written again" test -z "$(find unlisted -name '*.png' -o -name '*.pdf' -o -name '*.svg')"
-    expect "  a write that fails is reported" $((status ? status : 74)) without_space "${words[@]}"
-    holds "  and changes no file" diff before <(outputs o)
+    expect "  a write that fails is reported" $((status ? status : 74)) run_with_file_size_limit "${words[@]}"
+    holds "  and changes no file" diff before <(output_checksums o)
     # Skip the gnuplot checks for `test`, which draws no charts.
     [ "${words[0]}" != test ] || continue
-    holds "  nor does a gnuplot that fails" stays_whole 74 fails "${words[@]}"
-    holds "  or writes half a picture" stays_whole 74 truncates "${words[@]}"
-    holds "  or SIGINT" stays_whole 130 interrupts "${words[@]}"
-    holds "  or SIGKILL" stays_whole 137 kills "${words[@]}"
-    no_charts "${words[@]}" --out o &>/dev/null
+    holds "  nor does a gnuplot that fails" leaves_folder_unchanged 74 fails "${words[@]}"
+    holds "  or writes half a picture" leaves_folder_unchanged 74 truncates "${words[@]}"
+    holds "  or SIGINT" leaves_folder_unchanged 130 interrupts "${words[@]}"
+    holds "  or SIGKILL" leaves_folder_unchanged 137 kills "${words[@]}"
+    run_without_gnuplot "${words[@]}" --out o &>/dev/null
     holds "  whose leftovers the next command removes" test $? = "$status" -a ! -e o/.raftsim-stage
 done <<'COMMANDS'
 0 plot a.json
@@ -81,18 +83,18 @@ COMMANDS
 
 report=(report a.json --runs 3)
 mkdir paper && for name in tail.pdf recovery.png notes.txt; do echo mine >paper/$name; done
-expect "a report is written next to other files" 0 no_charts "${report[@]}" --out paper
+expect "a report is written next to other files" 0 run_without_gnuplot "${report[@]}" --out paper
 holds "  and keeps those with the names of former charts" test "$(cat paper/{tail.pdf,recovery.png,notes.txt} | grep -c mine)" = 3
 echo 'set title "mine"' >>paper/runs.gp
 refused "an edited script is kept" "runs.gp, which was changed after" "${report[@]}" --out paper
 mkdir copied && cp paper/runs.{gp,dat} copied
 refused "  also if it was copied to another folder" "copied/runs.gp" "${report[@]}" --out copied
 rm copied/* && cp paper/terms.gp copied/tail.gp
-no_charts "${report[@]}" --out copied &>/dev/null
+run_without_gnuplot "${report[@]}" --out copied &>/dev/null
 holds "a copy under the name of a former chart is kept" test -s copied/index.html -a -s copied/tail.gp
 sed -i 1d copied/*.gp && rm copied/.raftsim-files
 sed -i 's/^name = "terms"/name = "tail"/; 1s/.*/# gnuplot, called with this file in this folder, draws what is in the data beside it./' copied/tail.gp
-expect "scripts of earlier versions, which have no checksum, are replaced" 0 no_charts "${report[@]}" --out copied
+expect "scripts of earlier versions, which have no checksum, are replaced" 0 run_without_gnuplot "${report[@]}" --out copied
 holds "  or deleted" test ! -e copied/tail.gp
 rm paper/runs.gp && ln -s notes.txt paper/runs.gp
 refused "a symbolic link is kept" "paper/runs.gp" "${report[@]}" --out paper
@@ -100,7 +102,7 @@ mkdir flat && echo mine >flat/runs
 refused "and a file with the name of a subfolder" "flat/runs" "${report[@]}" --out flat
 holds "  nothing is written then" test "$(ls -A flat)" = runs
 
-no_charts plot a.json --out late &>/dev/null
+run_without_gnuplot plot a.json --out late &>/dev/null
 (cd late && gnuplot a-seed1.gp && gnuplot -e "do for [kind in 'svg png pdf'] {
     eval 'set terminal '.kind.(kind eq 'svg' ? '' : 'cairo'); set output 'sine.'.kind; plot sin(x) }")
 for kind in svg png; do
@@ -109,13 +111,13 @@ for kind in svg png; do
     mv saved late/a-seed1.$kind
 done
 chmod 600 late/a-seed1.html
-expect "pictures that were drawn later from raftsim's script are" 0 no_charts plot a.json --out late
+expect "pictures that were drawn later from raftsim's script are" 0 run_without_gnuplot plot a.json --out late
 holds "a replaced file keeps its permissions" test "$(stat -c %a late/a-seed1.html)" = 600
 echo "my own file" >late/.raftsim-names
-no_charts plot a.json --out late &>/dev/null
+run_without_gnuplot plot a.json --out late &>/dev/null
 holds "nothing is appended to a file that is not raftsim's list of names" test "$(<late/.raftsim-names)" = "my own file"
 
-gnuplot_that races "echo mine >'$PWD/race/a-seed1.html'"
+make_fake_gnuplot races "echo mine >'$PWD/race/a-seed1.html'"
 expect "a file that appears while raftsim works stops the output" 74 env PATH="$PWD/races" "$program" plot a.json --out race
 holds "  and is kept" test "$(cat race/*)" = mine
 
@@ -124,20 +126,20 @@ plan measured '{"duration": "3s", "cluster": {"nodes": 3}, "network": {"rtt": {"
 refused "a file that the scenario reads is kept" "results.csv, which this command also uses" test measured.json --out .
 refused "two outputs cannot share a name" "also uses" test a.json --out both --summary both/index.html
 
-# ---- a report's store ----
+# ---- a report's results file (runs.db) ----
 
 mkdir swept && "$program" sweep a.json --runs 3 --set network.loss=2% --store swept/runs.db >/dev/null
-contents swept >before
+file_checksums swept >before
 refused "a sweep's store is not replaced" "another command stored" "${report[@]}" --out swept
-holds "  or changed" diff before <(contents swept)
-expect "  but is used for the same scenario" 0 no_charts "${report[@]}" --set network.loss=2% --out swept
+holds "  or changed" diff before <(file_checksums swept)
+expect "  but is used for the same scenario" 0 run_without_gnuplot "${report[@]}" --set network.loss=2% --out swept
 refused "  and is still the user's afterwards" "another command stored" "${report[@]}" --out swept
 PATH=$PWD/kills "$program" "${report[@]}" --out cached
-expect "a report replaces a store that a killed report left" 0 no_charts "${report[@]}" --set network.loss=2% --out cached
+expect "a report replaces a store that a killed report left" 0 run_without_gnuplot "${report[@]}" --set network.loss=2% --out cached
 rm cached/.raftsim-files
-expect "  and one that an unlisted page describes" 0 no_charts "${report[@]}" --out cached
-no_charts "${report[@]}" --set network.loss=3% --out cached &>/dev/null
-no_charts "${report[@]}" --out cached &>/dev/null
+expect "  and one that an unlisted page describes" 0 run_without_gnuplot "${report[@]}" --out cached
+run_without_gnuplot "${report[@]}" --set network.loss=3% --out cached &>/dev/null
+run_without_gnuplot "${report[@]}" --out cached &>/dev/null
 holds "  it keeps those two, but none that is certainly its own" test "$(echo cached/runs-*.db)" = "cached/runs-1.db cached/runs-2.db"
 refused "it does not replace a store that it compares with" "also uses" "${report[@]}" --set network.loss=2% --with cached/runs.db --out cached
 "$program" sweep a.json --runs 9 --store cached/runs.db >/dev/null
@@ -150,13 +152,14 @@ refused "a file with the name of its journal is kept" "runs.db-journal" "${repor
 # ---- scenarios that raftsim writes ----
 
 plan unsafe '{"duration": "3s", "cluster": {"nodes": 3, "raft": {"persist_after_send": true}}, "disk": {"fsync": "5ms"}}'
-explore() { "$program" explore unsafe.json --runs 1 --out found >/dev/null; }
-explore
-explore
+# Explores unsafe.json and writes the failing scenario to the folder "found".
+explore_unsafe() { "$program" explore unsafe.json --runs 1 --out found >/dev/null; }
+explore_unsafe
+explore_unsafe
 found=(found/*)
 holds "explore replaces what it found before" test "${#found[@]}" = 1 -a -s "${found[0]}"
 echo mine >"${found[0]}"
-explore
+explore_unsafe
 holds "  and numbers a finding whose name is taken" test "$(<"${found[0]}")" = mine -a -s "${found[0]%.json}-2.json"
 "$program" test --schedule 3 &>/dev/null
 expect "test replaces the schedule that it saved" 0 "$program" test --schedule 3 --set cluster.backend=kraft
@@ -165,13 +168,13 @@ refused "  unless it was edited" "swarm-3.json, which was changed" test --schedu
 
 # ---- several commands, and nothing to draw ----
 
-for seed in 1 2 3 4 5 6; do no_charts plot a.json --seed $seed --out shared &>/dev/null & done
-for nodes in 4 5 6; do no_charts "${report[@]}" --matrix cluster.nodes=3,$nodes --out shared &>/dev/null & done
+for seed in 1 2 3 4 5 6; do run_without_gnuplot plot a.json --seed $seed --out shared &>/dev/null & done
+for nodes in 4 5 6; do run_without_gnuplot "${report[@]}" --matrix cluster.nodes=3,$nodes --out shared &>/dev/null & done
 wait
 holds "parallel commands list all their files" diff <(cd shared && printf '%s\n' * | sort) <(sed 1d shared/.raftsim-files | cut -c 18- | sort)
 holds "  and lose none" test "$(find shared -name '*.html' | wc -l)" = 7
 nodes=$(tail -n 1 shared/results.csv | cut -d , -f 1)
-no_charts "${report[@]}" --matrix "cluster.nodes=3,$nodes" --out alone &>/dev/null
+run_without_gnuplot "${report[@]}" --matrix "cluster.nodes=3,$nodes" --out alone &>/dev/null
 holds "  the files of a page come from one command" diff -r -x '.*' -x '*-seed*' alone shared
 expect "a comparison without a failover to draw still succeeds" 0 \
     "$program" compare a.json --both cluster.nodes=2 --set network.loss=1% --runs 3 --out none

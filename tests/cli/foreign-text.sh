@@ -25,8 +25,9 @@ for file in sys.argv[1:]:
         sys.exit(f"{file}: {text[max(0, found.start() - 40):][:80]!r}" if found else file)
 END
 python3 write.py
-is_text() { python3 is_text.py "$@"; }
-shows_text() { "$program" "$@" >out 2>err; is_text out err; }
+is_plain_text() { python3 is_text.py "$@"; }
+# Runs raftsim and succeeds if both its stdout and its stderr are plain text.
+prints_plain_text() { "$program" "$@" >out 2>err; is_plain_text out err; }
 
 odd=$'e\033[31m \'vil\u202e.json'
 for words in run explain sweep test plot "test --junit j.xml --summary s.md" "report --out page" \
@@ -36,24 +37,25 @@ for words in run explain sweep test plot "test --junit j.xml --summary s.md" "re
     "compare --seeds 1..4 --set cluster.raft.pre_vote=true" "tune --seeds 1..20 --budget 20ms --out drawn"; do
     # shellcheck disable=SC2086
     set -- $words
-    holds "$words: control characters are escaped" shows_text "$1" "$odd" "${@:2}"
+    holds "$words: control characters are escaped" prints_plain_text "$1" "$odd" "${@:2}"
 done
-holds "baseline: control characters are escaped" shows_text baseline save "$odd"
-holds "an error: control characters are escaped" shows_text run $'no\033[2J\nsuch'
-holds "a command: control characters are escaped" shows_text $'no\033[2J\nsuch'
+holds "baseline: control characters are escaped" prints_plain_text baseline save "$odd"
+holds "an error: control characters are escaped" prints_plain_text run $'no\033[2J\nsuch'
+holds "a command: control characters are escaped" prints_plain_text $'no\033[2J\nsuch'
 holds "JUnit, Markdown, pages and scripts have none either" \
-    is_text j.xml s.md page/index.html page/*.gp page/*.svg drawn/*.gp drawn/*.svg reports/out/*.gp
+    is_plain_text j.xml s.md page/index.html page/*.gp page/*.svg drawn/*.gp drawn/*.svg reports/out/*.gp
 
 "$program" run "$odd" -v >out
 # Runs the "again" command that raftsim printed, and succeeds if it replays seed 1.
-again() {
+replay_command_works() {
     sed -n '/^again/,/^why/p' out | sed '$d; s/^again//' >again.sh
     bash again.sh | grep -q 'seed 1 '
 }
-holds "a command that was printed runs the same file" again
+holds "a command that was printed runs the same file" replay_command_works
 "$program" run "$odd" --format json >out
-same_name() { python3 -c "import json; assert json.load(open('out'))['scenario'] == json.load(open('evil.json'))['name']"; }
-holds "a program reads the name as it was written" same_name
+# Succeeds if the last JSON output has exactly the scenario name of evil.json.
+json_keeps_name() { python3 -c "import json; assert json.load(open('out'))['scenario'] == json.load(open('evil.json'))['name']"; }
+holds "a program reads the name as it was written" json_keeps_name
 
 rm -rf reports
 for name in dots slashes dash; do

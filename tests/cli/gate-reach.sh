@@ -3,21 +3,21 @@
 . tests/cli/lib/claims.sh
 
 # Runs `baseline check` on etcd.json. Arguments: claim, exit status, flags.
-check() { expect "$1" "$2" "$program" baseline check "$folder/etcd.json" "${@:3}"; }
+check_baseline() { expect "$1" "$2" "$program" baseline check "$folder/etcd.json" "${@:3}"; }
 client='{"propose": {"every": "200ms"}}'
 plan etcd '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},
  "clients": ['"$client"'], "sweep": {"seeds": "1..100"},
  "timeline": [{"at": {"uniform": ["3s", "4s"]}, "do": "crash", "node": "leader"}]}'
 expect "a baseline is saved" 0 "$program" baseline save "$folder/etcd.json"
 
-check "a higher rate passes" 0 --set 'clients[0].propose.every=150ms'
-check "an added client passes" 0 --set "clients=[$client, $client]"
-check "  but does not hide a regression" 1 --set "clients=[$client, $client]" --set election-timeout=1500
+check_baseline "a higher rate passes" 0 --set 'clients[0].propose.every=150ms'
+check_baseline "an added client passes" 0 --set "clients=[$client, $client]"
+check_baseline "  but does not hide a regression" 1 --set "clients=[$client, $client]" --set election-timeout=1500
 for less in every=1s from=7s until=2s; do
-    check "a client with $less tests less, and needs a new baseline" 2 --set "clients[0].propose.$less"
+    check_baseline "a client with $less tests less, and needs a new baseline" 2 --set "clients[0].propose.$less"
 done
 
-check "added seeds can prove a regression" 1 --set heartbeat-interval=50
+check_baseline "added seeds can prove a regression" 1 --set heartbeat-interval=50
 
 plan etcd "$(jq '.sweep.seeds = "1..5"' "$folder/etcd.json")"
 expect "a small baseline is saved" 0 "$program" baseline save "$folder/etcd.json"
@@ -25,19 +25,19 @@ close=(--set disk.fsync=2ms)
 expect "a close case is undecided on the seeds that the user chose" 6 "$program" test "$folder/etcd.json" \
     "${close[@]}" --runs 5
 expect "  and passes when test may add seeds" 0 "$program" test "$folder/etcd.json" "${close[@]}"
-check "  as does baseline check" 0 "${close[@]}" --format json
+check_baseline "  as does baseline check" 0 "${close[@]}" --format json
 holds "  which reports the added seeds" jq -e '.checks[0].pairs > 5' "$folder/out"
 expect "  and compare agrees" 0 "$program" compare "$folder/etcd.json" --strict "${close[@]}"
 tells "  and says that it added seeds" "Seeds were added"
 
 # Writes a modified copy of etcd.json and saves its baseline. Arguments: name, jq filter.
-variant()
+save_variant()
 {
     plan "$1" "$(jq "$2" "$folder/etcd.json")"
     expect "$1 has a baseline" 0 "$program" baseline save "$folder/$1.json"
 }
-variant objective '.objectives.failover_ms = "<= 1722ms"'
-variant checked '.expect["failover.total_ms"] = "<= 1700ms"'
+save_variant objective '.objectives.failover_ms = "<= 1722ms"'
+save_variant checked '.expect["failover.total_ms"] = "<= 1700ms"'
 expect "an objective that added seeds miss fails baseline check" 1 "$program" baseline check \
     "$folder/objective.json" "${close[@]}"
 tells "  which says that it added seeds" "an objective is missed" "Added "
@@ -46,7 +46,7 @@ tells "  which says so too" "objective missed" "Added "
 expect "a check that added seeds fail is reported" 1 "$program" test "$folder/checked.json" "${close[@]}"
 tells "  by its name" "expectation missed" "failover.total_ms"
 
-variant sparse '.clients[0].propose.every = "1s" | .sweep.seeds = "1..40"'
+save_variant sparse '.clients[0].propose.every = "1s" | .sweep.seeds = "1..40"'
 denser=("$program" baseline check "$folder/sparse.json" --set 'clients[0].propose.every=100ms')
 expect "denser requests that see the same outage pass" 0 "${denser[@]}"
 expect "  but do not hide a longer one" 1 "${denser[@]}" --set election-timeout=1500
@@ -63,7 +63,7 @@ expect "a rate of needless elections near the limit is undecided" 6 "$program" b
     "$folder/lossy.json" --set network.loss=0.05%
 tells "  for that reason" "needless elections may exceed"
 
-variant narrow '.clients[0].propose = {"every": "1s", "size": "150kB"} | .network.bandwidth = "10Mbit/s" |
+save_variant narrow '.clients[0].propose = {"every": "1s", "size": "150kB"} | .network.bandwidth = "10Mbit/s" |
     .sweep.seeds = "1..20" | del(.timeline)'
 expect "a load that the links cannot carry fails" 1 "$program" baseline check "$folder/narrow.json" \
     --set 'clients[0].propose.every=100ms'

@@ -3,15 +3,15 @@
 . tests/cli/lib/claims.sh
 echo '# raftsim: defaults' >"$folder/defaults"
 
-# Runs compare as a gate, with default settings files on both sides.
+# Runs compare as a gate, with default settings files for both A and B.
 # Arguments: claim, exit status, scenario name, flags.
-gate()
+check_gate()
 {
     expect "$1" "$2" "$program" compare "$folder/$3.json" --settings "$folder/defaults" \
         --settings "$folder/defaults" "${@:4}"
 }
 # Asserts a Python condition on the last JSON output, which is called `page`.
-json()
+assert_json()
 {
     python3 -c "
 import json
@@ -34,11 +34,11 @@ proposer='"clients": [{"propose": {"every": "200ms"}}]'
 # With this schedule, a fault fires in about 5 % of the seeds.
 rarely='"every": {"exponential": "20s"}, "from": "5s", "until": "6s"'
 
-# ---- each harm, in 5 % of 400 seeds ----
+# ---- each harm must be found when it occurs in only 5 % of 400 seeds ----
 
-# Writes the scenario for a harm, and sets `change` to a --set value that causes this harm and no worse one.
+# Writes a scenario for testing one harm. Sets `change` to a --set value that causes this harm and no worse one.
 # Arguments: harm name.
-case_of()
+write_case_for_harm()
 {
     local body
     case $1 in
@@ -123,7 +123,7 @@ case_of()
 for harm in $("$program" list harms | awk '/^  [a-z]/ { print $1 }'); do
     # Skip wrong-model, which affects either all seeds or none. meant.sh tests it.
     [ "$harm" != wrong-model ] || continue
-    if ! case_of "$harm"; then
+    if ! write_case_for_harm "$harm"; then
         echo "not ok the harm $harm has a case in this file"
         continue
     fi
@@ -132,20 +132,20 @@ for harm in $("$program" list harms | awk '/^  [a-z]/ { print $1 }'); do
     found="(first := %s['harms'][0])['name'] == '$harm' and first['verdict'] == 'worse'
         and first['a_runs'] == 0 and 12 <= first['b_runs'] <= 30"
     found=${found//$'\n'/}
-    gate "$harm in 5 % of the seeds fails compare" $status "$harm" --set "$change" --format json
-    holds "  as the gravest harm" json "${found/\%s/page}"
+    check_gate "$harm in 5 % of the seeds fails compare" $status "$harm" --set "$change" --format json
+    holds "  as the gravest harm" assert_json "${found/\%s/page}"
     "$program" baseline save "$file" >"$folder/out"
     expect "  and baseline check" $status "$program" baseline check "$file" --set "$change" --format json
-    holds "  as the gravest harm too" json "${found/\%s/page[\"checks\"][0]}"
+    holds "  as the gravest harm too" assert_json "${found/\%s/page[\"checks\"][0]}"
     seed=$(python3 -c "import json; print(json.load(open('$folder/out'))['checks'][0]['harms'][0]['seed'])")
     expect "  and a strict test of that seed" $status "$program" test "$file" --quick --set strict=true \
         --set "$change" --set "seed=$seed"
 done
 
-# ---- few runs, and both sides ----
+# ---- harms in only a few runs, or in both A and B ----
 
 lose=(--set 'topics[0].flush_each_record=false')
-gate "records lost in a few runs, and never under A, are undecided" 6 data-lost "${lose[@]}" --runs 80 -v
+check_gate "records lost in a few runs, and never under A, are undecided" 6 data-lost "${lose[@]}" --runs 80 -v
 holds "  and the page opens with that" opens_with "^CANNOT TELL: [a-z0-9 ]* runs* lost acknowledged data"
 holds "  and calls nothing the same" lacks "THE SAME"
 "$program" baseline save "$folder/data-lost.json" --runs 80 >"$folder/out"
@@ -153,7 +153,7 @@ expect "  also for a baseline" 6 "$program" baseline check "$folder/data-lost.js
 
 plan power "{\"duration\": \"14s\", $kafka, $producer, \"sweep\": {\"seeds\": \"1..20\"}, \"expect\": {\"produce.lost\": \"== 0\"},
     \"timeline\": [{\"at\": \"5s\", \"do\": \"crash\", \"node\": [\"n1\", \"n2\", \"n3\"], \"power\": true, \"for\": \"1s\"}]}"
-gate "a harm that the scenario expects is compared too" 1 power "${lose[@]}" --both expected_harms=data-lost \
+check_gate "a harm that the scenario expects is compared too" 1 power "${lose[@]}" --both expected_harms=data-lost \
     --metric term.last --summary "$folder/comment.md"
 holds "  whatever the metric, and comes first" opens_with "^B IS WORSE: [a-z0-9 ]* runs* lost acknowledged data (expected)"
 holds "  also in the summary" opens_with "B IS WORSE: [a-z0-9 ]* runs* lost acknowledged data" "$folder/comment.md"
@@ -162,11 +162,11 @@ holds "  within 80 columns" fits
 never='{"when": {"record": "became_leader", "count": 9}, "do": "crash", "node": "leader"}'
 plan untested "{\"duration\": \"14s\", $kafka, $producer, \"sweep\": {\"seeds\": \"1..20\"}, \"timeline\": [$never], \"chaos\":
     [{\"every\": \"5s\", \"until\": \"6s\", \"do\": \"crash\", \"node\": [\"n1\", \"n2\", \"n3\"], \"power\": true, \"for\": \"1s\"}]}"
-gate "whole runs of A that are undecided do not excuse lost records" 1 untested "${lose[@]}" --set 'timeline=[]'
-gate "runs of A that stop early cannot" 6 power --both max_events=200 --set max_events=1000000 --both "${lose[1]}" --both 'expect={}'
+check_gate "whole runs of A that are undecided do not excuse lost records" 1 untested "${lose[@]}" --set 'timeline=[]'
+check_gate "runs of A that stop early cannot" 6 power --both max_events=200 --set max_events=1000000 --both "${lose[1]}" --both 'expect={}'
 holds "  and the page says why" opens_with "^CANNOT TELL: [a-z0-9 ]* runs* lost acknowledged data"
 tells "  in these words" "A's runs stopped too early for a comparison"
-gate "a harm of both sides passes" 0 power --both "${lose[1]}"
+check_gate "a harm of both sides passes" 0 power --both "${lose[1]}"
 holds "  but is named" opens_with "^BOTH SIDES HAVE HARM: [a-z0-9 ]* runs* lost acknowledged data"
 expect "a matrix names the setting with the harm" 0 "$program" compare "$folder/power.json" \
     --matrix 'topics[0].flush_each_record=true,false'
@@ -178,7 +178,7 @@ holds "  which names the harm that stays" said "^ok, with a warning  power  iden
 
 plan calm "{\"duration\": \"12s\", $etcd, \"sweep\": {\"seeds\": \"1..30\"}, \"clients\": [{\"propose\":
     {\"every\": \"100ms\", \"one_at_a_time\": true}}], \"timeline\": [{\"at\": \"5s\", \"do\": \"transfer\", \"to\": \"follower\"}]}"
-gate "a missed expectation alone is worse" 1 calm --both 'expect={"command.acked": ">= 60"}' \
+check_gate "a missed expectation alone is worse" 1 calm --both 'expect={"command.acked": ">= 60"}' \
     --set network.latency=40ms --tolerance 90%
 holds "  and is named" opens_with "^B IS WORSE: [a-z0-9 ]* runs failed a check (command.acked)"
 
@@ -186,13 +186,13 @@ expect "a cure of the failure that a scenario expects" 0 "$program" compare scen
     --set cluster.raft.check_quorum=true
 holds "  is better, though it misses those expectations" opens_with "^B IS BETTER: [0-9]* of 100 runs went a long time without a leader"
 
-# ---- limits that follow each side's timeouts ----
+# ---- outage limits that differ because A and B have different timeouts ----
 
 plan down "{\"duration\": \"30s\", $etcd, \"sweep\": {\"seeds\": \"1..30\"},
     \"timeline\": [{\"at\": \"12s\", \"do\": \"crash\", \"node\": \"all\", \"for\": \"2s\"}]}"
-gate "a shorter timeout, by whose limit a shorter outage is long, is not worse" 0 down --set cluster.raft.tick=20ms -v
+check_gate "a shorter timeout, by whose limit a shorter outage is long, is not worse" 0 down --set cluster.raft.tick=20ms -v
 holds "  though the harm is named" said "long time without a leader  *0  *30"
-gate "a longer timeout does not hide a longer outage" 1 down --both 'timeline[0].for=6s' \
+check_gate "a longer timeout does not hide a longer outage" 1 down --both 'timeline[0].for=6s' \
     --set cluster.raft.tick=400ms --metric leaders.count
 holds "  whatever the metric" opens_with "^B IS WORSE: no run went a long time without a leader"
 plan stall "{\"duration\": \"30s\", $etcd, \"expect\": {\"outage.count\": \"== 0\"},
@@ -201,9 +201,9 @@ plan stall "{\"duration\": \"30s\", $etcd, \"expect\": {\"outage.count\": \"== 0
 alone=$?
 expect "a side is judged as run judges it, not by the yardstick" 0 "$program" compare "$folder/stall.json" \
     --runs 20 --set cluster.raft.tick=500ms --format json
-holds "  so it misses nothing that it holds alone" json "$alone == 0 and not any(m['b_runs'] for m in page['missed'])"
+holds "  so it misses nothing that it holds alone" assert_json "$alone == 0 and not any(m['b_runs'] for m in page['missed'])"
 
-# ---- which way is worse ----
+# ---- whether a higher or a lower value of a metric is worse ----
 
 expect "fewer acknowledged commands" 0 "$program" compare "$folder/calm.json" --set network.latency=40ms --metric command.acked
 holds "  are worse" opens_with "^B IS WORSE"
@@ -215,20 +215,20 @@ holds "  only differ" opens_with "^B DIFFERS"
 plan broker "{\"duration\": \"12s\", $kafka, $producer, \"sweep\": {\"seeds\": \"1..20\"},
     \"timeline\": [{\"at\": \"5s\", \"do\": \"crash\", \"node\": \"partition-leader:t/0\"}]}"
 fetch='cluster.raft.election_timeout=["10min", "10min"]'
-gate "a fetch timeout is not judged where no controller fails" 6 broker --set "$fetch"
+check_gate "a fetch timeout is not judged where no controller fails" 6 broker --set "$fetch"
 holds "  and the page opens with that" opens_with "^NOT JUDGED: no run exercised cluster.raft.election_timeout"
 tells "  and names the fault" "the scenario needs a crash of the leader"
-gate "nor is a setting beside one that is exercised" 6 broker --set elector.timeout=1500ms \
+check_gate "nor is a setting beside one that is exercised" 6 broker --set elector.timeout=1500ms \
     --set 'topics[0].unclean_leader_election=true' --format json
-holds "  which alone is named" json "[one['setting'] for one in page['not_judged']] == ['topics[0].unclean_leader_election']"
-gate "another spelling is no change" 0 broker --set elector.timeout=2000ms --set 'topics[0].unclean_leader_election=false'
+holds "  which alone is named" assert_json "[one['setting'] for one in page['not_judged']] == ['topics[0].unclean_leader_election']"
+check_gate "another spelling is no change" 0 broker --set elector.timeout=2000ms --set 'topics[0].unclean_leader_election=false'
 holds "  but the same" opens_with "^THE SAME"
 expect "without --settings compare is no gate" 0 "$program" compare "$folder/broker.json" --set "$fetch"
 "$program" baseline save "$folder/broker.json" >"$folder/out"
 expect "a baseline does not judge it either" 6 "$program" baseline check "$folder/broker.json" --set "$fetch"
 tells "  and says why" "no run exercised cluster.raft.election_timeout"
 
-# ---- what a baseline refuses, and what it lacks ----
+# ---- changes that a baseline refuses, and data missing from a baseline ----
 
 for change in 'timeline=[]' 'clients=[]' duration=13s 'chaos=[{"every": "9s", "do": "pause", "node": "n1", "for": "1ms"}]'; do
     refused "--set cannot change the ${change%%=*} of a baseline" "saved with a different \"${change%%=*}\"" \
@@ -256,7 +256,7 @@ plan jam "{\"duration\": \"20s\", $etcd, \"timeline\": [{\"at\": \"5s\", \"do\":
     {\"at\": \"6s\", \"do\": \"crash\", \"node\": \"leader\"}]}"
 expect "tune takes a scenario in which short timeouts elect nobody" 0 "$program" tune "$folder/jam.json" \
     --runs 100 --budget 100ms --format json
-holds "  and does not recommend those" json "any(c['flaw'] == 'harm' for c in page['candidates']) and \
+holds "  and does not recommend those" assert_json "any(c['flaw'] == 'harm' for c in page['candidates']) and \
     [c['timeout_ms'] >= 300 and not c['adds_harms'] for c in page['candidates'] if c['recommended']] == [True]"
 expect "tune takes a scenario that loses its quorum" 0 "$program" tune "$folder/calm.json" --runs 100 --budget 100ms \
     --set 'timeline=[{"at": "5s", "do": "crash", "node": ["n1", "n2"]}]'

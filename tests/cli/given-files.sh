@@ -13,8 +13,10 @@ crash='{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}
     "timeline": [{"at": "3s", "do": "crash", "node": "leader"}]}'
 echo "$crash" | tee "$shipped"/{crash,library/one,incidents/two}.json >usr/tests/three.json
 cd project || exit 1
-json() { jq -e "$1" "$folder/out"; }
-step() { RAFTSIM=$program JUNIT=ci/junit.xml "$check" "$@"; }
+# Succeeds if a jq condition is true of the last output.
+json_satisfies() { jq -e "$1" "$folder/out"; }
+# Runs the CI script, which writes its results to ci/junit.xml.
+run_ci_step() { RAFTSIM=$program JUNIT=ci/junit.xml "$check" "$@"; }
 
 # ---- missing paths ----
 
@@ -25,12 +27,13 @@ done
 refused "nor does baseline save" "no such file" baseline save crash.json
 refused "nor baseline check" "no such file" baseline check scenarios/
 for path in scenarios/ incidents crash; do
-    expect "the CI step fails on a missing $path" 2 step --jobs 1 --strict "$path"
+    expect "the CI step fails on a missing $path" 2 run_ci_step --jobs 1 --strict "$path"
 done
 echo 'election-timeout: 1000' >etcd.yaml
-compared() { RAFTSIM_SETTINGS=etcd.yaml RAFTSIM_SETTINGS_BEFORE=etcd.yaml step --runs 4 "$1"; }
-expect "  also when it compares settings" 2 compared crash.json
-expect "  which it can do with a shipped scenario" 0 compared crash
+# Runs the CI script with etcd.yaml as both the old and the new settings. Arguments: scenario path.
+run_ci_comparison() { RAFTSIM_SETTINGS=etcd.yaml RAFTSIM_SETTINGS_BEFORE=etcd.yaml run_ci_step --runs 4 "$1"; }
+expect "  also when it compares settings" 2 run_ci_comparison crash.json
+expect "  which it can do with a shipped scenario" 0 run_ci_comparison crash
 
 # ---- shipped scenarios ----
 
@@ -60,7 +63,7 @@ echo 'another tool' >gate/secrets.baseline
 for name in renamed.json crash.scenario.yaml crash.json.off crash; do
     echo "$crash" >"gate/deep/$name"
     expect "--strict fails if crash.json became $name" 2 "$program" test --strict gate --format json --junit j.xml --summary s.md
-    holds "  on its baseline alone" json '.failed == 1 and .rows[0].file == "gate/deep/crash.baseline" and (.rows[0].replay | length) == 0'
+    holds "  on its baseline alone" json_satisfies '.failed == 1 and .rows[0].file == "gate/deep/crash.baseline" and (.rows[0].replay | length) == 0'
     rm "gate/deep/$name"
 done
 holds "  which JUnit and the summary show" test "$(grep -l 'crash.baseline has no scenario' j.xml s.md | wc -l)" -eq 2
@@ -103,7 +106,7 @@ ln -sf nowhere new.json
 expect "so is a broken link" 2 "$program" test .
 cd ..
 
-# ---- what is written ----
+# ---- output files ----
 
 refused "a pipe has no place for a baseline" "a pipe" baseline save <(echo "$crash")
 mkdir save && echo "$crash" | tee save/a.json >save/b.json
@@ -114,14 +117,14 @@ ln -sf no/folder save/b.baseline
 expect "it finds out that it cannot write" 74 "$program" baseline save save --runs 2
 holds "  before the first scenario runs" test ! -e save/a.baseline
 
-expect "the CI step does not take a missing library/ for the shipped one" 2 step library
+expect "the CI step does not take a missing library/ for the shipped one" 2 run_ci_step library
 echo '{"duration": "3s", "cluster": {"nodes": 3}}' >calm.json
-expect "the CI step passes" 0 step calm.json
-expect "  and after a wrong path" 2 step nosuch/
+expect "the CI step passes" 0 run_ci_step calm.json
+expect "  and after a wrong path" 2 run_ci_step nosuch/
 holds "  no passing report is left" test ! -e ci/junit.xml -a ! -e ci/junit.md -a ! -e ci/junit-page/index.html
 for file in ci/junit.xml ci/junit.md; do
     echo mine >$file
-    expect "it refuses to replace the user's $file" 2 step calm.json
+    expect "it refuses to replace the user's $file" 2 run_ci_step calm.json
     holds "  which stays" grep -qx mine $file
     rm $file
 done

@@ -3,7 +3,7 @@
 
 # Runs the installed raftsim outside the source tree and checks its exit status.
 # Arguments: claim, exit status, raftsim's arguments.
-outside()
+check_installed()
 {
     local name=$1 status=$2
     shift 2
@@ -14,17 +14,17 @@ outside()
 works()
 {
     mkdir -p "$folder/elsewhere"
-    outside "$1 finds a scenario by its name" 0 run split-vote
+    check_installed "$1 finds a scenario by its name" 0 run split-vote
     holds "  and prints its elections" said '^ELECTION 2'
-    outside "  writes a starter" 0 new
+    check_installed "  writes a starter" 0 new
     holds "  which names the installed schema" said '"file://.*/root/share/raftsim/scenario.schema.json"'
-    outside "  sweeps a scenario" 0 sweep leader-crash --runs 400
-    outside "  tests it" 0 test "$folder/root/share/raftsim/scenarios/split-vote.json" --runs 10
-    outside "  and says what is wrong with a name" 2 run split-votes
+    check_installed "  sweeps a scenario" 0 sweep leader-crash --runs 400
+    check_installed "  tests it" 0 test "$folder/root/share/raftsim/scenarios/split-vote.json" --runs 10
+    check_installed "  and says what is wrong with a name" 2 run split-votes
     holds "  its header builds a Raft library" "${CC:-cc}" -shared -fPIC -I"$folder/root/include" \
         -o "$folder/elsewhere/libminimal.so" "$folder/root/share/raftsim/examples/own-raft/minimal.c"
-    outside "  which it runs" 0 run leader-crash --backend ./libminimal.so
-    outside "  and tests on the installed scenarios" 0 test --quick --backend ./libminimal.so -v
+    check_installed "  which it runs" 0 run leader-crash --backend ./libminimal.so
+    check_installed "  and tests on the installed scenarios" 0 test --quick --backend ./libminimal.so -v
     holds "  which are those for libraries" said '^ok .* storm-of-cuts'
     holds "  the manual is that of the program" grep -q 'RAFTSIM SWEEP' <(zcat -f "$folder"/root/share/man/man1/raftsim.1*)
     zcat -f "$folder"/root/share/man/man5/raftsim-scenario.5* >"$folder/out"
@@ -34,11 +34,11 @@ works()
     holds "  the docs are there, with all that they link to" diff -r docs "$folder/root/share/doc/raftsim/docs"
     holds "  and have no dead link or image" env -C "$folder/root/share/doc/raftsim" PYTHONPATH="$PWD/scripts/docs" \
         python3 -B -c 'import links, sys; sys.exit("\n".join(links.dead_links()) or 0)'
-    holds "  bash completes commands" completes bash "swe" sweep
+    holds "  bash completes commands" completion_offers bash "swe" sweep
 }
 # Succeeds if tab completion offers exactly the expected words.
 # Arguments: shell, text typed after "raftsim", expected words.
-completes()
+completion_offers()
 {
     local share=$folder/root/share offered
     cd "$folder/elsewhere" || return
@@ -53,11 +53,11 @@ completes()
     echo "offered: $offered"
     [ "$offered" = "$3" ]
 }
-contents() { (cd "$folder/root" && find . | sort); }
+list_installed_files() { (cd "$folder/root" && find . | sort); }
 
 mkdir -p "$folder/root/bin" "$folder/root/share/man/man1" "$folder/root/include"
 touch "$folder/root/bin/other"
-contents >"$folder/before"
+list_installed_files >"$folder/before"
 # Call the scripts behind make's targets directly, because `make` would rebuild raftsim with other flags.
 expect "make install" 0 scripts/package/install "$RAFTSIM" "$folder/root"
 works "the program"
@@ -65,13 +65,13 @@ works "the program"
 touch "$folder/elsewhere/mine.json"
 for shell in bash fish; do
     command -v "$shell" >/dev/null || { echo "skipped: the completions of $shell, which is not installed"; continue; }
-    holds "$shell completes scenarios" completes "$shell" "run cold" cold-start
-    holds "  and files" completes "$shell" "sweep --runs 5 mine" mine.json
-    holds "  subcommands" completes "$shell" "baseline sa" save
-    holds "  and scenarios after them" completes "$shell" "baseline save cold" cold-start
-    holds "  presets" completes "$shell" "new --preset rk" rke2
-    holds "  formats" completes "$shell" "run --format per" perfetto
-    holds "  tables and their rows" completes "$shell" "list actions parti" partition
+    holds "$shell completes scenarios" completion_offers "$shell" "run cold" cold-start
+    holds "  and files" completion_offers "$shell" "sweep --runs 5 mine" mine.json
+    holds "  subcommands" completion_offers "$shell" "baseline sa" save
+    holds "  and scenarios after them" completion_offers "$shell" "baseline save cold" cold-start
+    holds "  presets" completion_offers "$shell" "new --preset rk" rke2
+    holds "  formats" completion_offers "$shell" "run --format per" perfetto
+    holds "  tables and their rows" completion_offers "$shell" "list actions parti" partition
 done
 if command -v groff >/dev/null; then
     holds "the manual pages have no error" test -z "$(cat "$folder"/root/share/man/man?/raftsim* | groff -k -man -Tutf8 -z -wmac 2>&1)"
@@ -84,12 +84,13 @@ echo "{}" >"$folder/root/share/raftsim/scenarios/mine.json"
 expect "make uninstall, with a ~ that the shell has left in PREFIX" 0 env HOME="$folder" make -s uninstall PREFIX=\~/root
 holds "keeps a file that a user added" rm "$folder/root/share/raftsim/scenarios/mine.json"
 rmdir "$folder/root/share/raftsim/scenarios" "$folder/root/share/raftsim"
-holds "and leaves all else as it was before the installation" diff "$folder/before" <(contents)
+holds "and leaves all else as it was before the installation" diff "$folder/before" <(list_installed_files)
 expect "it does nothing a second time" 0 scripts/package/uninstall "$folder/root"
 
 if busybox=$(command -v busybox); then
     mkdir "$folder/busybox"
     for tool in $("$busybox" --list); do ln -s "$busybox" "$folder/busybox/$tool"; done
+    # Runs a script with BusyBox's shell, and with only $folder/busybox in PATH.
     with_busybox() { PATH=$folder/busybox "$busybox" sh "$@"; }
     prefix="$folder/my \"new\" programs"
     scripts/package/install "$RAFTSIM" "$folder/usual"

@@ -7,8 +7,10 @@ plan a '{"name": "short term outage", "description": "a term of ours", "duration
   "clients": [{"produce": {"topic": "terms", "every": "500ms"}}],
   "timeline": [{"at": "10s", "do": "crash", "node": "leader"}]}'
 sed 's/term/germ/g' "$folder/a.json" >"$folder/b.json"
-epochs() { "$program" "${@:2}" "$folder/$1.json" | grep -oi epoch | wc -l; }
-keeps_names() { [ "$(epochs a "$@")" -eq "$(epochs b "$@")" ] && [ "$(epochs a "$@")" -gt 0 ]; }
+# Counts the word "epoch" in a command's output. Arguments: scenario name, raftsim's arguments.
+count_word_epoch() { "$program" "${@:2}" "$folder/$1.json" | grep -oi epoch | wc -l; }
+# Succeeds if a command prints "epoch" equally often, and at least once, for a.json and b.json.
+keeps_names() { [ "$(count_word_epoch a "$@")" -eq "$(count_word_epoch b "$@")" ] && [ "$(count_word_epoch a "$@")" -gt 0 ]; }
 
 holds "run keeps the names" keeps_names run -v
 holds "explain keeps them" keeps_names explain -v

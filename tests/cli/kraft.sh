@@ -2,20 +2,21 @@
 . tests/cli/lib/claims.sh
 
 split=scenarios/kraft-split-vote.json
-ask() { "$program" "$1" "$split" -v "${@:2}" >"$folder/out" 2>"$folder/err"; }
+# Runs a raftsim command with -v on $split and saves its output. Arguments: command, flags.
+run_on_scenario() { "$program" "$1" "$split" -v "${@:2}" >"$folder/out" 2>"$folder/err"; }
 
-ask explain
+run_on_scenario explain
 holds "explain says why the votes split" says_like 'The fetch timeout is not random.* [Ee]ach voted for itself'
 holds "explain names the epoch" says_like 'was elected in epoch 3'
 holds "explain speaks of neither terms nor heartbeats" lacks -E '\<(terms?|heartbeats?)\>'
 holds "explain advises nothing that KRaft lacks" lacks -E 'check_quorum|async_storage'
 
-ask run --set 'cluster.raft.election_timeout=["4s", "4s"]'
+run_on_scenario run --set 'cluster.raft.election_timeout=["4s", "4s"]'
 holds "check quorum follows the fetch timeout" says_like 'fetch timeout 4 s, election 1-2 s, quorum timeout 6 s'
 holds "another fetch timeout keeps KRaft's quorum" lacks 'standard Raft core'
 
 while read -r setting lacked; do
-    ask run --set "$setting"
+    run_on_scenario run --set "$setting"
     holds "$setting keeps the ordinary core, and the page says why" \
         says_like "This scenario runs on the standard Raft core because KRaft has no $lacked"
 done <<'END'
@@ -29,13 +30,14 @@ END
 refused "the backend kraft is not replaced silently" 'the kraft backend has no "sticky"' \
     run "$split" --set cluster.backend=kraft --set cluster.raft.sticky=true
 
-passes() { "$program" run -v "$@" >"$folder/out" 2>"$folder/err"; }
+# Succeeds if `run -v` exits with 0, and saves its output. Arguments: those of `run`.
+run_passes() { "$program" run -v "$@" >"$folder/out" 2>"$folder/err"; }
 holds "a resigned leader whose timeout ends as a pre-vote arrives breaks no rule" \
-    passes scenarios/random-kraft-4.0.json --seed 18197
+    run_passes scenarios/random-kraft-4.0.json --seed 18197
 
-passes scenarios/kraft-rolling-restart.json --set cluster.startup=0s
+run_passes scenarios/kraft-rolling-restart.json --set cluster.startup=0s
 holds "a rolling restart of brokers that start in no time has a caveat" says_like 'Brokers start instantly'
-passes scenarios/kraft-rolling-restart.json
+run_passes scenarios/kraft-rolling-restart.json
 holds "with the preset's time to start it has none" lacks 'Brokers start instantly'
 
 "$program" new --preset kraft --fault partition >"$folder/cut.json"
@@ -43,12 +45,13 @@ expect "a broker is cut off for over a minute" 0 "$program" run -v "$folder/cut.
 holds "  convergence does not wait for it" said '^Convergence  partitions: 8\.[0-9]* s$'
 
 "$program" new --preset kraft --brokers 6 --zones 3 --fault zone >"$folder/zone.json"
-trace_with() { "$program" run -v "$folder/zone.json" --set "$@" | grep -o 'trace [0-9a-f]\{16\}'; }
+# Prints the trace hash of zone.json with one setting changed. Arguments: value for --set, flags.
+trace_hash_with() { "$program" run -v "$folder/zone.json" --set "$@" | grep -o 'trace [0-9a-f]\{16\}'; }
 holds "--set request.timeout.ms applies to producers and consumers" test \
-    "$(trace_with request.timeout.ms=5000 || echo none)" = \
-    "$(trace_with 'clients[0].produce.timeout=5s' --set 'clients[1].consume.timeout=5s')"
+    "$(trace_hash_with request.timeout.ms=5000 || echo none)" = \
+    "$(trace_hash_with 'clients[0].produce.timeout=5s' --set 'clients[1].consume.timeout=5s')"
 while read -r name path; do
-    holds "--set $name is --set $path" test "$(trace_with "$name" || echo none)" = "$(trace_with "$path")"
+    holds "--set $name is --set $path" test "$(trace_hash_with "$name" || echo none)" = "$(trace_hash_with "$path")"
 done <<'END'
 acks=1 clients[0].produce.acks=1
 replication.factor=4 topics[0].replication_factor=4

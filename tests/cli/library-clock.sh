@@ -3,18 +3,20 @@
 . tests/cli/lib/libraries.sh
 
 plan etcd '{"duration": "6s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}}'
-trace() { "$program" run "$folder/etcd.json" "$@" | grep -o 'trace [0-9a-f]*'; }
+# Prints the trace hash of etcd.json. Arguments: flags.
+trace_hash() { "$program" run "$folder/etcd.json" "$@" | grep -o 'trace [0-9a-f]*'; }
 library minimal ''
 minimal=(--backend "$folder/libminimal.so")
 off=(--set cluster.raft.skip_first_ticks=false)
 
-holds "the etcd preset skips ticks for the built-in core" test "$(trace)" != "$(trace "${off[@]}")"
-holds "  but not for a library" test "$(trace "${minimal[@]}")" = "$(trace "${minimal[@]}" "${off[@]}")"
-holds "  unless the scenario asks for it" test "$(trace "${minimal[@]}")" != \
-    "$(trace "${minimal[@]}" --set cluster.raft.skip_first_ticks=true)"
-restart() { trace "${minimal[@]}" --set "timeline=[{\"at\": \"3s\", \"do\": \"restart\", \"node\": \"all\", \"set\": {$1}}]"; }
-holds "nor does a preset that a restart sets" test "$(restart '"preset": "etcd-3.5"')" = \
-    "$(restart '"preset": "etcd-3.5", "skip_first_ticks": false')"
+holds "the etcd preset skips ticks for the built-in core" test "$(trace_hash)" != "$(trace_hash "${off[@]}")"
+holds "  but not for a library" test "$(trace_hash "${minimal[@]}")" = "$(trace_hash "${minimal[@]}" "${off[@]}")"
+holds "  unless the scenario asks for it" test "$(trace_hash "${minimal[@]}")" != \
+    "$(trace_hash "${minimal[@]}" --set cluster.raft.skip_first_ticks=true)"
+# Prints the trace hash of a run in which all nodes restart with new options. Arguments: the options as JSON keys.
+trace_hash_after_restart() { trace_hash "${minimal[@]}" --set "timeline=[{\"at\": \"3s\", \"do\": \"restart\", \"node\": \"all\", \"set\": {$1}}]"; }
+holds "nor does a preset that a restart sets" test "$(trace_hash_after_restart '"preset": "etcd-3.5"')" = \
+    "$(trace_hash_after_restart '"preset": "etcd-3.5", "skip_first_ticks": false')"
 
 library hasty 's/node->now_ns \+ wait_ns/node->now_ns + wait_ns \/ 5/'
 expect "a library with shorter timeouts of its own passes" 0 "$program" run "$folder/etcd.json" --backend "$folder/libhasty.so"
@@ -23,12 +25,12 @@ holds "  with a note" says_like 'Note: n[123] campaigned [0-9.]+ ms after it sta
 holds "  also in JSON" jq -e '.notes | any(.name == "early-campaign")' "$folder/out"
 
 # Checks that a run of the minimal library gets no note about an early campaign. Arguments: claim, flags.
-unnoted()
+check_no_early_note()
 {
     "$program" run "$folder/etcd.json" "${minimal[@]}" "${@:2}" >"$folder/out"
     holds "$1" lacks election_min
 }
-unnoted "a library that follows the settings gets no note"
-unnoted "nor does one whose ticks are skipped on request" --set cluster.raft.skip_first_ticks=true
-unnoted "nor one that is told to campaign" --set 'timeline=[{"at": "400ms", "do": "campaign", "node": "n1"}]'
-unnoted "nor one whose clock is fast" --set 'timeline=[{"at": "0s", "do": "clock-drift", "node": "all", "ppm": 900000, "for": "5s"}]'
+check_no_early_note "a library that follows the settings gets no note"
+check_no_early_note "nor does one whose ticks are skipped on request" --set cluster.raft.skip_first_ticks=true
+check_no_early_note "nor one that is told to campaign" --set 'timeline=[{"at": "400ms", "do": "campaign", "node": "n1"}]'
+check_no_early_note "nor one whose clock is fast" --set 'timeline=[{"at": "0s", "do": "clock-drift", "node": "all", "ppm": 900000, "for": "5s"}]'

@@ -4,14 +4,15 @@
 # Turn off leak detection, because a node that crashed is never freed.
 export ASAN_OPTIONS=${ASAN_OPTIONS-}:detect_leaks=0
 
-in_step() { printf 's/^    node->now_ns = input->now_ns;/& %s/' "$1"; }
+# Prints a sed script that makes the library run some C code in every step. Arguments: the code.
+in_step_edit() { printf 's/^    node->now_ns = input->now_ns;/& %s/' "$1"; }
 library minimal ''
 plan quiet '{"duration": "1s", "cluster": {"nodes": 3}}'
 
 # ---- a failed assertion ----
 
 library asserts "s/^#include <stdlib.h>/#include <assert.h>\\n&/
-$(in_step 'assert(node->state.term != 17);')"
+$(in_step_edit 'assert(node->state.term != 17);')"
 asserts=$folder/libasserts.so
 expect "test blames a crash on the library" 3 "$program" test storm-of-cuts --runs 30 --backend "$asserts"
 tells "  by name, with the assertion" 'LIBRARY FAILED' 'asserts.c:' 'node->state.term != 17'
@@ -34,46 +35,47 @@ tells "  and calls the crash a failure" 'the run no longer ends with a failure i
 holds "  not a violation" lacks -iE 'safety|rule was broken'
 expect "no baseline is saved of it" 3 "$program" baseline save "$folder/churn.json" --runs 30 --backend "$asserts"
 holds "  and the message blames the library" complained 'not saved: your code failed'
-library at-once "$(in_step 'abort();')"
+library at-once "$(in_step_edit 'abort();')"
 expect "a crash is explained" 0 "$program" explain "$folder/quiet.json" --backend "$folder/libat-once.so"
 tells "  as one of the library" 'LIBRARY FAILED at'
 plan late '{"duration": "2s", "cluster": {"nodes": 3}, "network": {"latency": "1ms"},
  "timeline": [{"at": "1999ms", "do": "crash", "node": "leader"}]}'
-library later "$(in_step 'if (node->state.term > 1) _exit(0);')"
+library later "$(in_step_edit 'if (node->state.term > 1) _exit(0);')"
 expect "one after the end of a test is no fault of raftsim" 6 "$program" test "$folder/late.json" --backend \
     "$folder/liblater.so"
 
-library outsider "$(in_step 'if (input->kind == RAFTSIM_CHANGE \&\& !node->members.part[node->start.id]) abort();')"
+library outsider "$(in_step_edit 'if (input->kind == RAFTSIM_CHANGE \&\& !node->members.part[node->start.id]) abort();')"
 expect "a crash of a node that is asked for a change before it is a member is found" 3 \
     "$program" test members-join-quietly --quick --backend "$folder/liboutsider.so"
 
-# ---- failures that are alike ----
+# ---- similar failures are grouped ----
 
-ways() { test "$(grep -c '^    rule library-failed' "$folder/out")" = "$1"; }
+# Succeeds if the last output lists exactly N separate library-failed failures. Arguments: N.
+has_failure_groups() { test "$(grep -c '^    rule library-failed' "$folder/out")" = "$1"; }
 # Tests a library that calls fail() with a formatted message. Arguments: sprintf's format and arguments, as C code.
-gives_up()
+test_with_fail_message()
 {
     library gives-up "s/^#include <stdlib.h>/#include <stdio.h>\\n&/
-$(in_step "unsigned long long now = input->now_ns; char why[400]; \\
+$(in_step_edit "unsigned long long now = input->now_ns; char why[400]; \\
 if (node->state.term > 1 \\&\\& now % 7 == 0) { sprintf(why, $1); node->host->fail(node->sim, why); }")"
     "$program" test storm-of-cuts --runs 20 --backend "$folder/libgives-up.so" >"$folder/out"
 }
-gives_up '"log.c:7: %llu at 0x%llx", now % 1000, now'
-holds "one assertion is one failure, whatever its numbers and the input" ways 1
-gives_up '"log.c:7: %llu %200s", now >> now % 32, "is cut off"'
-holds "  and if the verdict cuts it off" ways 1
-gives_up '"\/a%090d\/src\/log.c:%llu: no", 0, now % 2'
-holds "the same words in two lines are two failures" ways 2
-gives_up '"file log.c, line %llu: no", now % 2'
-holds "  also if the line is named in words" ways 2
-gives_up '"panic:src\/%s\/mod.rs:10", now % 2 ? "log" : "vote"'
-holds "  or in files of one name in two folders" ways 2
-gives_up '"node %llx9 has no log", now * 2654435761'
-holds "an id in hex is a number" ways 1
-gives_up '"bad commit.index:%llu", now'
-holds "a field with its value is no line of a file" ways 1
-gives_up '"panic when %s", now % 2 ? "applying" : "truncating"'
-holds "a library's own \"when\" tells its failures apart" ways 2
+test_with_fail_message '"log.c:7: %llu at 0x%llx", now % 1000, now'
+holds "one assertion is one failure, whatever its numbers and the input" has_failure_groups 1
+test_with_fail_message '"log.c:7: %llu %200s", now >> now % 32, "is cut off"'
+holds "  and if the verdict cuts it off" has_failure_groups 1
+test_with_fail_message '"\/a%090d\/src\/log.c:%llu: no", 0, now % 2'
+holds "the same words in two lines are two failures" has_failure_groups 2
+test_with_fail_message '"file log.c, line %llu: no", now % 2'
+holds "  also if the line is named in words" has_failure_groups 2
+test_with_fail_message '"panic:src\/%s\/mod.rs:10", now % 2 ? "log" : "vote"'
+holds "  or in files of one name in two folders" has_failure_groups 2
+test_with_fail_message '"node %llx9 has no log", now * 2654435761'
+holds "an id in hex is a number" has_failure_groups 1
+test_with_fail_message '"bad commit.index:%llu", now'
+holds "a field with its value is no line of a file" has_failure_groups 1
+test_with_fail_message '"panic when %s", now % 2 ? "applying" : "truncating"'
+holds "a library's own \"when\" tells its failures apart" has_failure_groups 2
 
 # ---- a campaign that begins later than its request ----
 
@@ -87,7 +89,7 @@ expect "a library may campaign a step after a transfer" 0 "$program" explain -v 
 tells "  which is named as the cause, but not of the next campaign" 'was transferring leadership to it' \
     'reached its election timeout'
 
-# ---- time stands still ----
+# ---- endless messages at one instant of simulated time ----
 
 library echoes 's/^    answer_reads\(node\);$/& send_append(node, node->start.id % 3 + 1);/;/^static int take_read/,/^}/s/send_append.*//'
 expect "messages without end are a failure of the library" 3 "$program" run "$folder/quiet.json" \
@@ -98,7 +100,7 @@ expect "so is a timer without end" 3 "$program" run "$folder/quiet.json" --set c
     --backend "$folder/librestless.so"
 tells "  which is not" 'does it wake itself at once?'
 
-# ---- a limit of events ----
+# ---- the limit on the number of events ----
 
 expect "a run that is cut off before its window is undecided" 6 "$program" run storm-of-cuts --max-events 300
 tells "  and names the limit" 'the limit of 300 events was reached'
@@ -113,7 +115,7 @@ expect "so does a window that has ended" 1 "$program" run storm-of-cuts --max-ev
 
 waits="s/^    uint64_t now_ns, heard_leader_ns;/& int writes;/
 s/^ *node->host->(save|append|restore)\\(.*/& node->writes = 1;/
-$(in_step 'if (node->writes \&\& input->kind != RAFTSIM_STORED) node->host->fail(node->sim, "busy"); node->writes = 0;')"
+$(in_step_edit 'if (node->writes \&\& input->kind != RAFTSIM_STORED) node->host->fail(node->sim, "busy"); node->writes = 0;')"
 needs='s/^    \.crash = crash,/& .needs = 1 << RAFTSIM_WAIT_FOR_DISK,/'
 library busy "$waits"
 expect "a node gets inputs while it writes" 3 "$program" run storm-of-cuts --backend "$folder/libbusy.so"
@@ -131,11 +133,12 @@ chmod +x "$folder/waits.py"
 expect "a program may wait for its disk too" 0 "$program" run -v "$folder/quiet.json" --backend "$folder/waits.py"
 tells "  and the page says so" 'that waits for its disk'
 
-trace() { "$program" run storm-of-cuts --backend "$folder/lib$1.so" | grep -o 'trace [0-9a-f]*'; }
+# Prints the trace hash of the scenario storm-of-cuts. Arguments: library name.
+trace_hash() { "$program" run storm-of-cuts --backend "$folder/lib$1.so" | grep -o 'trace [0-9a-f]*'; }
 for version in 2 3; do
     library "v$version" "s/= RAFTSIM_NODE_VERSION/= $version/
 $needs"
-    holds "a library of header $version runs as before" test "$(trace "v$version")" = "$(trace minimal)"
+    holds "a library of header $version runs as before" test "$(trace_hash "v$version")" = "$(trace_hash minimal)"
 done
 
 # ---- ignored options ----

@@ -2,14 +2,15 @@
 # and a wrong one must break the matching rule.
 . tests/cli/lib/libraries.sh
 
-in_state() { printf 's/^    \\*state = .*/&\\n    struct node *node = (struct node *)self;\\n    %s/' "$1"; }
+# Prints a sed script that makes the library run some C code after it fills in its state. Arguments: the code.
+in_state_edit() { printf 's/^    \\*state = .*/&\\n    struct node *node = (struct node *)self;\\n    %s/' "$1"; }
 library minimal ''
 
 # ---- commits ----
 
 # This library reports entries as committed only once they are on its own disk, even after a snapshot from the leader.
 library late "s/^    uint64_t now_ns, heard_leader_ns;/&\\n    uint64_t handed;/
-$(in_state 'uint64_t to = state->commit < node->stored ? state->commit : node->stored;\
+$(in_state_edit 'uint64_t to = state->commit < node->stored ? state->commit : node->stored;\
     state->commit = state->applied = node->handed = to > node->handed ? to : node->handed;')
 s/^    uint64_t index = node->state.applied < node->stored .*/    uint64_t index = node->handed;/"
 plan slow-disk '{"duration": "2s", "cluster": {"nodes": 3}, "disk": {"fsync": "2ms"},
@@ -38,7 +39,7 @@ s/!has_quorum\\(node, node->match, index\\)/at(node, index)->kind != RAFTSIM_MEM
 
 library parts "$applied
 s/^    uint64_t now_ns, heard_leader_ns;/&\\n    uint64_t handed;/
-$(in_state 'state->commit = state->applied = node->handed = node->changed_at > node->handed ? node->changed_at : state->commit;')"
+$(in_state_edit 'state->commit = state->applied = node->handed = node->changed_at > node->handed ? node->changed_at : state->commit;')"
 sed 's/{"at": "500ms"/{"at": "490ms", "do": "cut", "from": "n1", "to": "n2", "for": "30ms"},\
  {"at": "510ms", "do": "propose", "node": "n1"}, &/' "$folder/grows.json" >"$folder/both.json"
 expect "  and so are entries that were committed with it, and are handed out later" 0 "$program" run \
@@ -106,7 +107,7 @@ refused "and what describes the snapshots of raftsim for any" 'supports only "ev
 
 # Writes NAME.py, a Raft program that prints each "start" call to stderr. It saves commit index 1 together with its log
 # entries, and later index 2 without any write. Arguments: name, additional keys for its answer to "hello".
-starter()
+write_start_logger()
 {
     cat >"$folder/$1.py" <<PYTHON
 #!/usr/bin/env python3
@@ -125,13 +126,13 @@ for line in sys.stdin:
 PYTHON
     chmod +x "$folder/$1.py"
 }
-starter taker '"takes": ["snapshot", "append_limits", "step_down_on_removal"]'
+write_start_logger taker '"takes": ["snapshot", "append_limits", "step_down_on_removal"]'
 "$program" run "$folder/compacts.json" --backend "$folder/taker.py" \
     --set 'timeline=[{"at": "500ms", "do": "restart", "node": "n1"}]' >"$folder/out" 2>"$folder/err"
 holds "a program gets the settings that it takes" complained \
     '"max_entries":5,"max_inflight":9,"snapshot_every":7,"snapshot_keep":3,"step_down_on_removal":'
 holds "  and the commit index of its last write" complained '"commit":1,'
-starter old ''
+write_start_logger old ''
 "$program" run "$folder/quiet.json" --set cluster.raft.preset=etcd-3.5 --backend "$folder/old.py" >"$folder/out" 2>"$folder/err"
 holds "one that takes none gets no new key" complained '"check_quorum":true,"random"'
 
@@ -152,6 +153,6 @@ expect "  unless the library needs tcp" 0 "$program" run -v "$folder/disorder.js
 holds "  which the page says" says 'tcp (required by the library'
 refused "  and which a scenario cannot turn off" 'the Raft library minimal needs "tcp"' run "$folder/disorder.json" \
     --backend "$folder/libordered.so" --set network.transport=messages
-starter connected '"needs": ["tcp"]'
+write_start_logger connected '"needs": ["tcp"]'
 "$program" run -v "$folder/quiet.json" --backend "$folder/connected.py" >"$folder/out" 2>"$folder/err"
 holds "a program may need it too" says 'tcp (required by the library'

@@ -3,22 +3,23 @@
 . tests/cli/lib/libraries.sh
 program=$(realpath "$program")
 
-# Runs the swarm on a library. Arguments: library name, run count, flags.
-swarm() { "$program" test swarm --backend "$folder/lib$1.so" --runs "${@:2}"; }
-inside() { (cd "$folder" && "$@"); }
+# Tests a library on random scenarios (`test swarm`). Arguments: library name, run count, flags.
+run_swarm() { "$program" test swarm --backend "$folder/lib$1.so" --runs "${@:2}"; }
+# Runs a command in the test's temporary folder.
+in_temp_folder() { (cd "$folder" && "$@"); }
 # Prints the first suggested command with the given label, such as "why", from $folder/page.
-command_of() { sed -z 's/\\\n *//g' "$folder/page" | sed -n "s/^    $1  *//p" | head -n 1; }
+suggested_command() { sed -z 's/\\\n *//g' "$folder/page" | sed -n "s/^    $1  *//p" | head -n 1; }
 # Prints a test's output without the parts that vary between runs: timings, and the time-limited shrinking.
-failures() { sed '/^SHRUNK/,/^EOF$/d' "$1" | grep -v ' workers\?, \|^[0-9,]* runs in '; }
+stable_output() { sed '/^SHRUNK/,/^EOF$/d' "$1" | grep -v ' workers\?, \|^[0-9,]* runs in '; }
 
 limits='s/^    size_t size = sizeof\(struct body\) \+ count/    if (node->start.max_entries \&\& count > node->start.max_entries)\n        count = node->start.max_entries;\n&/
 s/1 << RAFTSIM_SNAPSHOTS/& | 1 << RAFTSIM_APPEND_LIMITS/'
 library limited "$limits"
-expect "a sound library passes the swarm" 0 swarm limited 100
-expect "  also with a change that fits only some clusters" 0 swarm limited 10 --set cluster.nodes=3 --strict
+expect "a sound library passes the swarm" 0 run_swarm limited 100
+expect "  also with a change that fits only some clusters" 0 run_swarm limited 10 --set cluster.nodes=3 --strict
 expect "  and with timeouts that are shorter than the drawn ones" 0 \
-    swarm limited 30 --set cluster.raft.tick=10ms
-expect "  and with a slow disk" 0 swarm limited 30 --set disk.fsync=50ms
+    run_swarm limited 30 --set cluster.raft.tick=10ms
+expect "  and with a slow disk" 0 run_swarm limited 30 --set disk.fsync=50ms
 saved_schedule "a spare node may believe an addition that was never committed" uncommitted-addition \
     '.["members.changed"] == 0 and .["leaders.disrupted"] > 5' --backend "$folder/liblimited.so"
 expect "a program is swarmed too" 0 "$program" test swarm --backend $example/minimal.py --runs 2 --set cluster.nodes=2
@@ -26,17 +27,17 @@ saved_schedule "  and leads as the only voter" only-voter \
     '.["leaders.count"] == 2 and .["messages.vote.sent"] == 0' --backend $example/minimal.py
 mkdir -p "$folder/own/scenarios/library"
 cp scenarios/library/storm-of-cuts.json "$folder/own/scenarios/library"
-# With this extra scenario in the folder, `test` does not add the swarm.
+# With this extra scenario in the folder, `test` adds no random scenarios.
 ln -s "$PWD/scenarios/cold-start.json" "$folder/own/scenarios/library"
-# Succeeds if `test` runs the storm scenario on the expected number of seeds.
+# Succeeds if `test` runs the storm (repeated faults) scenario on the expected number of seeds.
 # Arguments: seed count, scenario folder, flags.
-own_runs()
+storm_runs_on_seeds()
 {
     env -C "$folder/own" "$program" test "${@:2}" -v --backend "$folder/liblimited.so" | grep -q "storm.* $1 seeds"
 }
-holds "test library runs 50 seeds of a scenario" own_runs 50 library
-holds "  or all that --set gives" own_runs 60 library --set sweep.seeds=1..60
-holds "a folder that is named by its path keeps its seeds" own_runs 200 scenarios/library
+holds "test library runs 50 seeds of a scenario" storm_runs_on_seeds 50 library
+holds "  or all that --set gives" storm_runs_on_seeds 60 library --set sweep.seeds=1..60
+holds "a folder that is named by its path keeps its seeds" storm_runs_on_seeds 200 scenarios/library
 library cautious 's/^    uint64_t now_ns, heard_leader_ns;/&\n    uint64_t heard_ns[NODES_MAX + 1];/
 s/^    if \(!message->reject\) \{/    node->heard_ns[message->peer] = node->now_ns;\n&/
 s/^    if \(!has_voter\(&next\)\)/    for (uint32_t id = 1; id <= NODES_MAX; id++)\
@@ -48,34 +49,34 @@ saved_schedule "  or accept it" join-with-voter-down '.["members.changed"] == 1'
 
 library alone 's/^    node->last = node->stored = node->base \+ start->entry_count;/    node->last = node->stored = node->base + (start->voter_count == 1 ? 0 : start->entry_count);/
 s/i < start->entry_count/i < node->last - node->base/'
-expect "a bug of clusters with one voter is found" 3 swarm alone 60 --jobs 1
+expect "a bug of clusters with one voter is found" 3 run_swarm alone 60 --jobs 1
 cp "$folder/out" "$folder/page"
-holds "  within 80 columns" fits <(failures "$folder/page" | grep -v "$folder\|$program")
-swarm alone 60 --jobs 2 >"$folder/out"
-holds "  alike by any number of workers" diff <(failures "$folder/page") <(failures "$folder/out")
-expect "  the command that explains it works before any other" 0 inside sh -c "$(command_of why)"
+holds "  within 80 columns" fits <(stable_output "$folder/page" | grep -v "$folder\|$program")
+run_swarm alone 60 --jobs 2 >"$folder/out"
+holds "  alike by any number of workers" diff <(stable_output "$folder/page") <(stable_output "$folder/out")
+expect "  the command that explains it works before any other" 0 in_temp_folder sh -c "$(suggested_command why)"
 rm "$folder"/swarm-*.json
-expect "  so does the one that shrinks it" 0 inside sh -c "$(command_of shrink) --budget 1s --jobs 1"
-expect "  its command replays it" 3 inside sh -c "$(command_of again)"
+expect "  so does the one that shrinks it" 0 in_temp_folder sh -c "$(suggested_command shrink) --budget 1s --jobs 1"
+expect "  its command replays it" 3 in_temp_folder sh -c "$(suggested_command again)"
 holds "  to the same instant" said "$(grep -m 1 '^    rule ' "$folder/page")"
 
 library deaf 's/return take_read\(/return node->state.term > 1 || take_read(/'
-expect "a library that drops reads after its first term is found" 1 swarm deaf 30
+expect "a library that drops reads after its first term is found" 1 run_swarm deaf 30
 holds "  by the reads that follow a storm" said 'read.count@calm'
 
 for jobs in 1 3; do
     "$program" test swarm --backend "$folder/libdeaf.so" --jobs $jobs >"$folder/by$jobs"
 done
 holds "a swarm that keeps failing ends early" grep -q ' 100 of [0-9][0-9][0-9] seeds' "$folder/by1"
-holds "  at the same seed for any number of workers" diff <(failures "$folder/by1") <(failures "$folder/by3")
+holds "  at the same seed for any number of workers" diff <(stable_output "$folder/by1") <(stable_output "$folder/by3")
 holds "  and names three schedules of a failure" grep -qE '^    seeds  [0-9]+, [0-9]+, [0-9]+ and [0-9]+ more$' "$folder/by1"
 
 library settled 's/if \(node->changed_at > node->state.commit \|\| node->members.joint/& || node->state.term > 1/'
-expect "so is one that takes no member any more" 1 swarm settled 100
+expect "so is one that takes no member any more" 1 run_swarm settled 100
 holds "  by the node that should join" said 'members.changed@after'
 
 library early '/^static int take_change/,/^}/s/at\(node, node->state.commit\)->term != node->state.term/0/'
-expect "so is a leader that changes the voters before it has committed in its term" 3 swarm early 30
+expect "so is a leader that changes the voters before it has committed in its term" 3 run_swarm early 30
 holds "  as soon as it does" said 'changed the voters at index'
 
 library joint 's/^    change_members\(&next, &entry\);/    if (input->change_count == 1) {\n        entry.data.changes[1] = entry.data.changes[0];\n        entry.size *= 2;\n    }\n&/'
@@ -121,13 +122,14 @@ holds "  by its time" said 'read.latency_ms@calm'
 # This edit compacts the log after every step. The "waiting" variant below then sends nothing to a new member until
 # there is a new entry.
 compacts='s/^    show_progress\(node\);/    take_snapshot(node);\n&/'
-joins() { "$program" test members-join-quietly --runs 3 --backend "$folder/lib$1.so"; }
+# Tests a library on the scenario members-join-quietly. Arguments: library name.
+test_joining_members() { "$program" test members-join-quietly --runs 3 --backend "$folder/lib$1.so"; }
 library compacts "$compacts"
-expect "a leader may compact its whole log" 0 joins compacts
+expect "a leader may compact its whole log" 0 test_joining_members compacts
 for part in VOTER LEARNER; do
     library waiting "$compacts
 s/^    if \(before < node->base\) \{\$/    if (node->base == node->last \&\& !node->match[peer] \&\& peer > 3 \&\& node->members.part[peer] == $part)\n        return;\n&/"
-    expect "  but must then send a snapshot to a new ${part,,} without a further write" 1 joins waiting
+    expect "  but must then send a snapshot to a new ${part,,} without a further write" 1 test_joining_members waiting
     holds "    or it lags" said 'followers.lag_ms'
 done
-expect "a library may refuse these members" 0 joins cautious
+expect "a library may refuse these members" 0 test_joining_members cautious

@@ -9,9 +9,10 @@ library()
     sed -E "$2" $example/minimal.c >"$folder/$1.c"
     "${CC:-cc}" -shared -fPIC -I$example -o "$folder/lib$1.so" "$folder/$1.c"
 }
-field() { jq -e "$1" "$folder/out"; }
+# Succeeds if a jq condition is true of the last output.
+json_satisfies() { jq -e "$1" "$folder/out"; }
 
-# ---- skipping ----
+# ---- skipped scenarios ----
 
 expect "the built-in core passes the tests for libraries" 0 "$program" test library --quick
 library plain 's/1 << RAFTSIM_(READ|SNAPSHOTS)/0/'
@@ -34,7 +35,7 @@ refused "skipping all is no success" "every scenario would be skipped" test "$fo
 plan some/typo '{"duraton": "1s"}'
 expect "a mistake in a folder is still an error" 2 "$program" test "$folder/some" --backend "$plain"
 
-# ---- later rules ----
+# ---- rules that break after the first violation ----
 
 library hasty 's/!has_quorum\(node, node->match, index\)/0/'
 hasty=$folder/libhasty.so
@@ -53,7 +54,7 @@ done
 counted=".later_rules[] | select(.rule == \"leader-completeness\") | .runs == $losses"
 expect "a sweep goes on after the first rule" 3 "$program" sweep storm-of-cuts --runs 6 --backend "$hasty" \
     --store "$folder/runs.db" --format json
-holds "  and counts the runs in which a later one broke" field "$counted"
+holds "  and counts the runs in which a later one broke" json_satisfies "$counted"
 expect "its store is read again" 3 "$program" sweep storm-of-cuts --runs 6 --backend "$hasty" --store "$folder/runs.db"
 holds "  with the same count" said "$losses runs\? also broke leader-completeness"
 
@@ -66,7 +67,7 @@ plan cut-short '{"duration": "1.1s", "cluster": {"nodes": 3}, "clients": [{"prop
     "timeline": [{"at": "1s", "do": "isolate", "node": "leader"}]}'
 expect "a run that goes on is not rehearsed for a simulated hour" 0 \
     bash -c 'ulimit -t 5 && exec "$@"' - "$program" run "$folder/cut-short.json" --backend "$plain" --format json
-holds "  although it does go on" field '.ran_on_ms > 0'
+holds "  although it does go on" json_satisfies '.ran_on_ms > 0'
 refused "a rule that the run does not reach is refused" "continue_after=until-loss" shrink "$folder/harmless.json" \
     --backend "$hasty" --rule leader-completeness --out "$folder/none.json"
 refused "so is one that does not exist" 'did you mean "log-matching"' shrink storm-of-cuts --rule log-maching \
@@ -75,20 +76,20 @@ refused "so is one that does not exist" 'did you mean "log-matching"' shrink sto
 # ---- catching up ----
 
 # Runs a scenario with a check on followers.lag_ms. Arguments: claim, timeline items, bounds, exit status (default: 0).
-lag()
+check_follower_lag()
 {
     plan lag '{"duration": "5s", "cluster": {"nodes": 3, "raft": {"flavor": "etcd"}},
         "clients": [{"propose": {"every": "100ms"}}],
         "timeline": ['"$2"'], "expect": {"followers.lag_ms": '"$3"'}}'
     expect "$1" "${4:-0}" "$program" run "$folder/lag.json"
 }
-lag "a follower that returns catches up at once" '{"at": "1s", "do": "crash", "node": "follower", "for": "2s"}' \
+check_follower_lag "a follower that returns catches up at once" '{"at": "1s", "do": "crash", "node": "follower", "for": "2s"}' \
     '["> 0ms", "< 300ms"]'
-lag "one that is down does not count" '{"at": "1s", "do": "crash", "node": "follower"}' '"< 100ms"'
-lag "nor does one that is cut off" '{"at": "1s", "do": "isolate", "node": "follower"}' '"< 100ms"'
+check_follower_lag "one that is down does not count" '{"at": "1s", "do": "crash", "node": "follower"}' '"< 100ms"'
+check_follower_lag "nor does one that is cut off" '{"at": "1s", "do": "isolate", "node": "follower"}' '"< 100ms"'
 starved='{"at": "1s", "do": "drop", "kinds": ["append"], "to": "follower"}'
-lag "one that gets only heartbeats lags to the end" "$starved" '"> 3800ms"'
+check_follower_lag "one that gets only heartbeats lags to the end" "$starved" '"> 3800ms"'
 tells "  for all 4 s" "has been lagging for 4 s"
-lag "  and beyond it, so no upper bound holds" "$starved" '"<= 4s"' 1
-lag "without a leader there is no value" '{"at": "1s", "do": "crash", "node": "follower"},
+check_follower_lag "  and beyond it, so no upper bound holds" "$starved" '"<= 4s"' 1
+check_follower_lag "without a leader there is no value" '{"at": "1s", "do": "crash", "node": "follower"},
     {"at": "2s", "do": "crash", "node": "leader"}' '"== null"'

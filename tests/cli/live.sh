@@ -3,44 +3,46 @@
 . tests/cli/lib/claims.sh
 . tests/cli/lib/live.sh
 
-json() { python3 -c "import json; r = json.load(open('$folder/out')); assert $1, r"; }
-words() { tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; }
+# Asserts a Python condition on the last JSON output, which is called `r`.
+assert_json() { python3 -c "import json; r = json.load(open('$folder/out')); assert $1, r"; }
+# Succeeds if the last output contains a phrase, ignoring line breaks.
+has_phrase() { tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; }
 etcd=(--set cluster.raft.preset=etcd-3.6 --server)
 
-# ---- refusals, before anything starts ----
+# ---- scenarios that are refused before any process starts ----
 
 fake_etcd idle 'exec sleep 600'
 # Checks that live refuses a scenario. Arguments: claim, part of the error, scenario keys, flags.
-impossible()
+check_live_refuses()
 {
     scenario impossible "$3"
     refused "$1" "$2" live "$folder/impossible.json" "${@:4}"
 }
 refused "a limit on events, which real processes would ignore" "only the simulated runs" \
     live leader-crash --max-events 20
-impossible "an action that cannot be done is refused with its line" \
+check_live_refuses "an action that cannot be done is refused with its line" \
     'impossible.json:3:27: $.timeline[0].do: live cannot do "disk-full"' \
     '"timeline": [{"at": "1s", "do": "disk-full", "node": "n1", "for": "1s"}]'
-impossible "so is one of chaos" '$.chaos[0].do: live cannot do "duplicate"' \
+check_live_refuses "so is one of chaos" '$.chaos[0].do: live cannot do "duplicate"' \
     '"timeline": [{"at": "1s", "do": "heal"}], "chaos": [{"every": "1s", "do": "duplicate", "for": "1s"}]'
-impossible "a demotion is refused" 'live cannot demote a voter' \
+check_live_refuses "a demotion is refused" 'live cannot demote a voter' \
     '"timeline": [{"at": "1s", "do": "replace-node", "node": "n1", "demote": true}]' "${etcd[@]}" "etcd=$folder/idle"
-impossible "so is a change that goes to another node than the leader" 'live sends membership changes only to the leader' \
+check_live_refuses "so is a change that goes to another node than the leader" 'live sends membership changes only to the leader' \
     '"timeline": [{"at": "1s", "do": "add-node", "node": "n1", "ask": "n2"}]' "${etcd[@]}" "etcd=$folder/idle"
-impossible "a loss of single kinds of message is refused" '$.timeline[0].kinds: a real link' \
+check_live_refuses "a loss of single kinds of message is refused" '$.timeline[0].kinds: a real link' \
     '"timeline": [{"at": "1s", "do": "loss", "probability": 0.5, "kinds": ["vote"]}]'
-impossible "reads are refused" '$.clients[0].read: live clients only write' '"clients": [{"read": {"every": "1s"}}]'
-impossible "topics need Kafka" "builtin has no topics" '"topics": [{"name": "t", "partitions": 1}]'
-impossible "a server cannot be told to campaign" 'cannot do "campaign" to etcd' \
+check_live_refuses "reads are refused" '$.clients[0].read: live clients only write' '"clients": [{"read": {"every": "1s"}}]'
+check_live_refuses "topics need Kafka" "builtin has no topics" '"topics": [{"name": "t", "partitions": 1}]'
+check_live_refuses "a server cannot be told to campaign" 'cannot do "campaign" to etcd' \
     '"timeline": [{"at": "1s", "do": "campaign", "node": "n1"}]' "${etcd[@]}" "etcd=$folder/idle"
-impossible "a preset of another system is refused at its line" 'impossible.json:1:54: $.cluster.raft.preset' \
+check_live_refuses "a preset of another system is refused at its line" 'impossible.json:1:54: $.cluster.raft.preset' \
     '"seed": 1' --server "etcd=$folder/idle"
-impossible "options that a server comes back with are checked too" '$.timeline[0].set.check_quorum' \
+check_live_refuses "options that a server comes back with are checked too" '$.timeline[0].set.check_quorum' \
     '"timeline": [{"at": "1s", "do": "restart", "node": "n1", "set": {"check_quorum": false}}]' \
     "${etcd[@]}" "etcd=$folder/idle"
-impossible "a record that a server does not log cannot be waited for" 'does not log every "durable"' \
+check_live_refuses "a record that a server does not log cannot be waited for" 'does not log every "durable"' \
     '"until": {"record": "durable"}' "${etcd[@]}" "etcd=$folder/idle"
-impossible "etcd cannot begin with learners" 'a new cluster has only voters' '"seed": 1' \
+check_live_refuses "etcd cannot begin with learners" 'a new cluster has only voters' '"seed": 1' \
     --set cluster.voters=2 --set cluster.learners=1 "${etcd[@]}" "etcd=$folder/idle"
 refused "an unknown server gets the nearest name" "etcd" live leader-crash --server etdc
 refused "a chart needs several runs" "--out needs --runs" live leader-crash --out "$folder/chart"
@@ -51,20 +53,20 @@ vote_ms()
     "$program" run "$folder/ahead.json" --set duration=2s --set network.latency=1ms --format json "$@" >"$folder/out"
 }
 vote_ms
-holds "in the simulation, a request and its vote each wait for a dial" json "r['episodes'][1]['vote_ms'] == 6"
+holds "in the simulation, a request and its vote each wait for a dial" assert_json "r['episodes'][1]['vote_ms'] == 6"
 vote_ms --set network.connections.dial_ahead=true
-holds "unless nodes dial ahead, as live ones do" json "r['episodes'][1]['vote_ms'] == 2"
+holds "unless nodes dial ahead, as live ones do" assert_json "r['episodes'][1]['vote_ms'] == 2"
 vote_ms --set network.connections.dial_ahead=true --set 'timeline[1]={"at": "500ms", "do": "restart", "node": "follower"}'
-holds "also after a restart" json "r['episodes'][1]['vote_ms'] == 2"
+holds "also after a restart" assert_json "r['episodes'][1]['vote_ms'] == 2"
 
 # Writes a scenario with election timeouts so long that followers campaign only when the timeline says so, even on a
 # slow machine. Candidates still retry. Arguments: name, additional JSON keys.
-scripted()
+write_scripted_scenario()
 {
     plan "$1" '{"duration": "60s", "network": {"transport": "tcp"}, "cluster": {"nodes": 3, "raft": {"preset": "paper",
 "election_timeout": ["1h", "2h"], "candidate_timeout": ["2s", "3s"]}}, '"$2}"
 }
-scripted calm '"timeline": [{"at": "1ms", "do": "campaign", "node": "n1"}], "until": {"record": "serving"}'
+write_scripted_scenario calm '"timeline": [{"at": "1ms", "do": "campaign", "node": "n1"}], "until": {"record": "serving"}'
 if ! "$program" live "$folder/calm.json" --runs 1 --out "$folder/chart" \
     >"$folder/out" 2>"$folder/err" && grep -qE 'namespace|libuv|kernel' "$folder/err"; then
     echo "skipped: live runs: $(cat "$folder/err")"
@@ -73,9 +75,9 @@ fi
 
 # ---- the built-in core ----
 
-holds "runs with only a cold start say that it is not timed" words "The cold start is not compared"
+holds "runs with only a cold start say that it is not timed" has_phrase "The cold start is not compared"
 
-scripted failover '"timeline": [{"at": "1ms", "do": "campaign", "node": "n1"},
+write_scripted_scenario failover '"timeline": [{"at": "1ms", "do": "campaign", "node": "n1"},
 {"when": {"record": "applied", "node": "n2"}, "do": "crash", "node": "leader"},
 {"when": {"record": "crashed"}, "do": "campaign", "node": "n2"}],
 "until": {"record": "serving", "count": 3}, "expect": {"safety": "holds", "leaders.count": ">= 2"}'
@@ -93,24 +95,24 @@ expect "real nodes elect a leader, and another when it is killed" 0 \
 holds "a second run at the same time does so too" wait $beside
 holds "its page fits 80 columns" fits "$folder/beside"
 holds "and says how many rules were checked" grep -q "(19 of 20 rules)" "$folder/beside"
-holds "the JSON is that of run" json "r['schema'] == 'raftsim-run/1' and r['episodes'][1]['cause'] == 'crash'"
-holds "what only a simulation has is null" json "r['trace_hash'] is None and r['metrics']['events'] is None"
-holds "messages are counted" json "r['metrics']['messages.vote.delivered'] >= 2"
-holds "the rule that was not checked is named" json "r['live']['rules_not_checked'] == ['prevote-harmless']"
-holds "all harms were checked" json "r['live']['harms_not_checked'] == []"
+holds "the JSON is that of run" assert_json "r['schema'] == 'raftsim-run/1' and r['episodes'][1]['cause'] == 'crash'"
+holds "what only a simulation has is null" assert_json "r['trace_hash'] is None and r['metrics']['events'] is None"
+holds "messages are counted" assert_json "r['metrics']['messages.vote.delivered'] >= 2"
+holds "the rule that was not checked is named" assert_json "r['live']['rules_not_checked'] == ['prevote-harmless']"
+holds "all harms were checked" assert_json "r['live']['harms_not_checked'] == []"
 holds "the faults are kept as they happened" grep -qP '\tbegin\tcrash\tn[123]\t' "$folder/kept/faults.tsv"
 holds "and each node's log" [ "$(cat "$folder"/kept/n[123].log | grep -c 'becomes leader')" -ge 2 ]
 
 # Nodes must not dial before all are listening, or a failed dial would count as one of the six disconnections.
-scripted refusals '"timeline": [{"at": "0s", "do": "block-dial", "from": "n1", "by": "certificate"},
+write_scripted_scenario refusals '"timeline": [{"at": "0s", "do": "block-dial", "from": "n1", "by": "certificate"},
 {"at": "0s", "do": "block-dial", "from": "n2", "by": "cluster-id"},
 {"at": "0s", "do": "block-dial", "from": "n3", "by": "version"}, {"at": "1ms", "do": "campaign", "node": "all"}],
 "until": {"record": "disconnected", "count": 6}, "expect": {"leaders.count": "== 0"}'
 expect "nodes that are set up wrongly elect nobody" 0 "$program" live "$folder/refusals.json" \
     --set network.connections.dial_ahead=false
-holds "a wrong certificate is named" words "refused a connection from n1: bad certificate"
-holds "a wrong cluster id is named" words "refused a connection from n2: another cluster id"
-holds "a wrong version is named" words "refused a connection from n3: another protocol version"
+holds "a wrong certificate is named" has_phrase "refused a connection from n1: bad certificate"
+holds "a wrong cluster id is named" has_phrase "refused a connection from n2: another cluster id"
+holds "a wrong version is named" has_phrase "refused a connection from n3: another protocol version"
 
 # Here the nodes' own timers start elections. On a slow machine, a leader may be deposed before its fault begins.
 scenario faults '"clients": [{"propose": {"every": "10ms"}}], "timeline": [
@@ -123,18 +125,18 @@ scenario faults '"clients": [{"propose": {"every": "10ms"}}], "timeline": [
 "until": {"record": "serving", "count": 9}'
 expect "a cut, a pause, SIGTERM and a kill of all break no rule" 0 "$program" live "$folder/faults.json" \
     --format json --set 'cluster.raft.election_timeout=["400ms", "600ms"]'
-holds "each of them costs an election" json "r['metrics']['leaders.count'] >= 4"
+holds "each of them costs an election" assert_json "r['metrics']['leaders.count'] >= 4"
 
 # Followers refuse commands, so n1 acknowledges each one that it applies.
-scripted timed '"clients": [{"propose": {"every": "10ms"}, "timeout": "60s"}], "timeline": [
+write_scripted_scenario timed '"clients": [{"propose": {"every": "10ms"}, "timeout": "60s"}], "timeline": [
 {"at": "1ms", "do": "stop", "node": "n1", "for": "1ms"},
 {"when": {"record": "started", "count": 4}, "after": "10ms", "do": "campaign", "node": "n1"}],
 "until": {"record": "applied", "node": "n1", "count": 3}'
 expect "a node that was stopped can lead" 0 "$program" live "$folder/timed.json" --format json \
     --set cluster.raft.followers=refuse
-holds "and acknowledges commands" json "r['metrics']['command.acked'] > 0"
+holds "and acknowledges commands" assert_json "r['metrics']['command.acked'] > 0"
 holds "steps, starts and the stop are timed" \
-    json "all(r['live']['times'][key]['count'] > 0 for key in ('step', 'startup', 'shutdown'))"
+    assert_json "all(r['live']['times'][key]['count'] > 0 for key in ('step', 'startup', 'shutdown'))"
 mapfile -t measured < <(python3 -c "import json
 for one in json.load(open('$folder/out'))['live']['times']['set']: print('--set=' + one)")
 expect "the simulation takes those times as flags" 0 "$program" run leader-crash "${measured[@]}" --set 'expect={}'
@@ -146,11 +148,11 @@ while sleep 0.1; do find "$folder/disk" -name raft.wal -delete 2>/dev/null; done
 thief=$!
 expect "a node that loses what it synced breaks safety" 3 "$program" live "$folder/forgets.json" --data "$folder/disk"
 kill $thief
-holds "the page says what its file lacks" words "its file has term 0"
+holds "the page says what its file lacks" has_phrase "its file has term 0"
 
 expect "too few runs give no verdict" 6 "$program" live "$folder/failover.json" --runs 2 --out "$folder/chart"
 holds "their page fits 80 columns" fits
-holds "it has the time of a start as a flag" words "--set cluster.warm_start=true"
+holds "it has the time of a start as a flag" has_phrase "--set cluster.warm_start=true"
 holds "both curves are in one chart" grep -q "simulated.*built-in core" <(tr -d '\n' <"$folder/chart/failover-live-builtin.svg")
 holds "it counts the runs on both sides" says ": 2 real runs of the built-in core over TCP and TLS, compared with 1,000"
 
@@ -160,18 +162,18 @@ holds "it counts the runs on both sides" says ": 2 real runs of the built-in cor
 scenario leaderless '"clients": [{"propose": {"every": "50ms"}}]'
 leaderless=(live "$folder/leaderless.json" --set duration=500ms --set 'cluster.raft.election_timeout=["1h", "2h"]')
 expect "--strict fails a real run that has a harm" 1 "$program" "${leaderless[@]}" --strict --format json
-holds "the gravest comes first" json "[h['name'] for h in r['harms']] == ['no-leader', 'clients-unserved']"
-holds "the run does not go on after its duration" json "'ran_on_ms' not in r"
+holds "the gravest comes first" assert_json "[h['name'] for h in r['harms']] == ['no-leader', 'clients-unserved']"
+holds "the run does not go on after its duration" assert_json "'ran_on_ms' not in r"
 expect "an expected harm passes" 0 "$program" "${leaderless[@]}" --strict --set expected_harms=no-leader
-holds "in amber" words "PASS, with expected harm: there was no working leader"
+holds "in amber" has_phrase "PASS, with expected harm: there was no working leader"
 expect "--strict fails several runs too" 1 "$program" "${leaderless[@]}" --strict --runs 2 --format json
 holds "and counts those that have the harm" \
-    json "r['light'] == 'red' and r['harms'][0]['name'] == 'no-leader' and r['harms'][0]['runs'] == 2"
+    assert_json "r['light'] == 'red' and r['harms'][0]['name'] == 'no-leader' and r['harms'][0]['runs'] == 2"
 expect "real and simulated runs may agree in having no leader" 0 "$program" "${leaderless[@]}" --runs 20 \
     --set 'clients=[]' --set duration=50ms --out "$folder/chart"
-holds "but that is not green" words "AGREES, but all 20 runs ended without a working leader"
+holds "but that is not green" has_phrase "AGREES, but all 20 runs ended without a working leader"
 
-# ---- a server ----
+# ---- a fake etcd server ----
 
 fake_etcd broken '' 'echo "no space left"; exit 3'
 scenario brief '"until": {"record": "became_leader", "count": 2}'
@@ -190,38 +192,39 @@ scenario elects '"timeline": [{"at": "1ms", "do": "restart", "node": "n1"}], "un
 "$program" live "$folder/elects.json" --format json "${etcd[@]}" "etcd=$folder/retries" --keep "$folder/retried" \
     >"$folder/out" 2>"$folder/err"
 last_round="$(times_ms "$folder/retried" became_leader)[0] - $(times_ms "$folder/retried" campaign)[1]"
-holds "a round of votes that failed is not part of a step" json "r['live']['times']['step']['p50_ms'] <= $last_round"
+holds "a round of votes that failed is not part of a step" assert_json "r['live']['times']['step']['p50_ms'] <= $last_round"
 
 # shellcheck disable=SC2016
 fake_etcd exits 'restarted || exec sleep 600; log "a-long-word-$(printf %0200d 0)"; exit 1'
 scenario returns '"timeline": [{"at": "1ms", "do": "restart", "node": "n2"}], "until": {"record": "crashed", "count": 2}'
 expect "a server that exits later does not end the run" 0 \
     "$program" live "$folder/returns.json" "${etcd[@]}" "etcd=$folder/exits"
-holds "the page tells of it" words "n2 exited with status 1"
+holds "the page tells of it" has_phrase "n2 exited with status 1"
 holds "and wraps its last line" eval 'grep -A6 PROCESSES "$folder/out" | fits -'
 
 scenario unseen '"until": {"record": "started", "count": 3}, "expect": {"messages.sent": "== 0"}'
 expect "an expectation that cannot be checked does not pass" 6 \
     "$program" live "$folder/unseen.json" "${etcd[@]}" "etcd=$folder/idle" --format json
-holds "it is neither held nor missed" json "r['expectations'][0]['held'] is None"
-holds "its metric is null" json "r['metrics']['messages.sent'] is None"
-holds "the harms that a server can hide are named" json "r['live']['harms_not_checked'] == ['data-lost', 'followers-behind']"
+holds "it is neither held nor missed" assert_json "r['expectations'][0]['held'] is None"
+holds "its metric is null" assert_json "r['metrics']['messages.sent'] is None"
+holds "the harms that a server can hide are named" assert_json "r['live']['harms_not_checked'] == ['data-lost', 'followers-behind']"
 expect "an expectation about one of them does not pass" 6 \
     "$program" live "$folder/unseen.json" "${etcd[@]}" "etcd=$folder/idle" --set 'expect={"data.lost": "== 0"}'
-holds "and the page says why" words "cannot fully check for these harms: acknowledged data lost"
+holds "and the page says why" has_phrase "cannot fully check for these harms: acknowledged data lost"
 expect "several runs of a server" 6 "$program" live "$folder/unseen.json" "${etcd[@]}" "etcd=$folder/idle" \
     --runs 2 --format json
-holds "name them too" json "r['harms_not_checked'] == ['data-lost', 'followers-behind']"
+holds "name them too" assert_json "r['harms_not_checked'] == ['data-lost', 'followers-behind']"
 
-# ---- nothing is left ----
+# ---- no process survives the run ----
 
 # shellcheck disable=SC2016
 fake_etcd stays 'touch "$0.$id"; while sleep 1; do :; done'
 scenario long '"seed": 1'
-gone() { ! pgrep -f "$folder/(stays|long)" >/dev/null; }
+# Succeeds if no process of the fake server "stays" or of the scenario "long" is running.
+no_process_is_left() { ! pgrep -f "$folder/(stays|long)" >/dev/null; }
 # Sends a signal to a live run, and succeeds if it exits as expected and leaves no process.
 # Arguments: signal, exit status, flags.
-ends_by()
+exits_cleanly_on_signal()
 {
     rm -f "$folder"/stays.*
     python3 -c 'import os, signal, sys; signal.signal(signal.SIGINT, signal.SIG_DFL); os.execv(sys.argv[1], sys.argv[1:])' \
@@ -230,10 +233,10 @@ ends_by()
     until [ -e "$folder/stays.3" ] || ! kill -0 $!; do sleep 0.05; done
     kill "-$1" $!
     wait $!
-    [ $? -eq "$2" ] && wait_until gone
+    [ $? -eq "$2" ] && wait_until no_process_is_left
 }
-holds "Ctrl-C leaves no process" ends_by INT 130
-holds "nor does SIGKILL" ends_by KILL 137
+holds "Ctrl-C leaves no process" exits_cleanly_on_signal INT 130
+holds "nor does SIGKILL" exits_cleanly_on_signal KILL 137
 if at_full_speed; then
     python3 -c 'import os, signal, sys; signal.signal(signal.SIGINT, signal.SIG_DFL); os.execv(sys.argv[1], sys.argv[1:])' \
         "$program" live "$folder/failover.json" --runs 200 --jobs 1 --keep "$folder/many" --format json \
@@ -242,6 +245,6 @@ if at_full_speed; then
     kill -INT $!
     wait $!
     holds "Ctrl-C during several runs has its own status" [ $? -eq 130 ]
-    holds "and keeps the runs so far" json "1 <= r['runs']['real'] < 200"
-    holds "nor SIGKILL during several runs" ends_by KILL 137 --runs 2
+    holds "and keeps the runs so far" assert_json "1 <= r['runs']['real'] < 200"
+    holds "nor SIGKILL during several runs" exits_cleanly_on_signal KILL 137 --runs 2
 fi

@@ -6,43 +6,44 @@ for archive in tests/logs/*.tar.xz; do tar -C "$folder" -xf "$archive"; done
 python3 tests/cli/lib/log_forms.py "$(realpath "$program")" "$folder/form" "${FORMS:-2}" "$folder"/history/* ||
     echo "not ok real logs are put into other forms"
 
-line() { printf '2026-12-17 20:24:%s I | %s\n' "$1" "$2"; }
+# Prints a log line in etcd's format. Arguments: seconds, text.
+etcd_line() { printf '2026-12-17 20:24:%s I | %s\n' "$1" "$2"; }
 mkdir -p "$folder"/bundle/{east,west}
 {
-    line 01.000 "a1 became leader at term 2"
-    line 08.600 "sync duration of 1.7s, expected less than 1s"
+    etcd_line 01.000 "a1 became leader at term 2"
+    etcd_line 08.600 "sync duration of 1.7s, expected less than 1s"
 } >"$folder/bundle/east/etcd.log"
 {
-    line 01.100 "raft.node: b2 elected leader a1 at term 2"
-    line 08.000 "b2 became candidate at term 3"
-    line 08.100 "b2 became leader at term 3"
+    etcd_line 01.100 "raft.node: b2 elected leader a1 at term 2"
+    etcd_line 08.000 "b2 became candidate at term 3"
+    etcd_line 08.100 "b2 became leader at term 3"
 } >"$folder/bundle/west/etcd.log"
 : >"$folder/bundle/empty.log"
-line 00.000 "java.net.UnknownHostException: x" >"$folder/bundle/app.log"
+etcd_line 00.000 "java.net.UnknownHostException: x" >"$folder/bundle/app.log"
 gzip -c "$folder/bundle/west/etcd.log" | head -c 60 >"$folder/bundle/cut.gz"
 ln -s . "$folder/bundle/loop"
-diagnose() { "$program" diagnose -v --advice-seeds 1 "$@"; }
+run_diagnose() { "$program" diagnose -v --advice-seeds 1 "$@"; }
 printf '\0\5\26\7\0\2\0\0Mac OS X' >"$folder/bundle/east/._etcd.log"
-expect "a folder is read" 0 diagnose "$folder/bundle"
+expect "a folder is read" 0 run_diagnose "$folder/bundle"
 holds "files of one name are called after their folders" says "east, the leader at the time, was blocked by its disk"
 holds "an empty file is skipped and named" says "empty.log: this file is empty"
 holds "so is a file that is cut off" says "cut.gz: damaged or truncated gzip file"
 holds "and the log of another program" says "app.log: no line was recognised"
 holds "a link to a folder is not followed" says "loop: a link to a folder"
 holds "the attributes that macOS keeps beside a file are left out" lacks "._etcd.log"
-expect "with JSON, skipped files are named too" 0 diagnose "$folder/bundle" --format json
+expect "with JSON, skipped files are named too" 0 run_diagnose "$folder/bundle" --format json
 holds "on standard error" complained "empty.log"
 refused "files that are all of no use are refused" "none of the 2 files is usable" diagnose "$folder"/bundle/{empty.log,cut.gz}
 
 sort "$folder"/bundle/{east,west}/etcd.log >"$folder/mixed.log"
-line 08.700 "a1 became follower at term 3" >>"$folder/mixed.log"
-expect "a slow disk of an unknown member explains nothing" 6 diagnose "$folder/mixed.log"
+etcd_line 08.700 "a1 became follower at term 3" >>"$folder/mixed.log"
+expect "a slow disk of an unknown member explains nothing" 6 run_diagnose "$folder/mixed.log"
 holds "and its line is counted" says "1 line could not be attributed to a member"
 
 mkdir "$folder/long"
 cp "$folder/bundle/east/etcd.log" "$folder/long/etcd-paris-production.log"
 cp "$folder/bundle/west/etcd.log" "$folder/long/etcd-tokyo-production.log"
-diagnose "$folder/long" >"$folder/out"
+run_diagnose "$folder/long" >"$folder/out"
 holds "long names that are alike stay different in tables" says " ~cd-pari~ "
 
 head -c 16M /dev/zero | gzip >"$folder/zeros.gz"

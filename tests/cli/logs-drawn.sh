@@ -1,7 +1,8 @@
 # Tests that diagnose's per-member timelines (lanes), in HTML and in the terminal, agree with its text.
 . tests/cli/lib/claims.sh
 
-agree() { python3 tests/cli/lib/lanes.py "$program" "$folder/page.html"; }
+# Succeeds if diagnose's timelines agree with its JSON. Each input line has the arguments of one diagnosis.
+lanes_match_json() { python3 tests/cli/lib/lanes.py "$program" "$folder/page.html"; }
 
 for archive in tests/logs/*.tar.xz; do
     tar -xf "$archive" -C "$folder"
@@ -10,34 +11,34 @@ for cluster in "$folder"/{history,miswired}/*/; do
     echo "$cluster"n*.log >>"$folder/whole"
     echo "$cluster"n1.log >>"$folder/single"
 done
-holds "the page of each real cluster ends as its JSON does, and no lost leader leads on" agree <"$folder/whole"
+holds "the page of each real cluster ends as its JSON does, and no lost leader leads on" lanes_match_json <"$folder/whole"
 if at_full_speed; then
-    holds "so does the page of a single log" agree <"$folder/single"
+    holds "so does the page of a single log" lanes_match_json <"$folder/single"
 fi
 
 ids=(- 1111111111111111 2222222222222222 3333333333333333)
 # Appends a line in etcd's format to a member's log. Arguments: member number, seconds, text.
-logged()
+append_log_line()
 {
     printf '2026-12-17 09:00:%s I | %s\n' "$2" "$3" >>"$folder/m$1.log"
 }
 for n in 1 2 3; do
-    logged $n 00.000000 "embed: name = m$n"
-    logged $n 00.100000 "raft: newRaft ${ids[n]} [peers: [], term: 1, commit: 0, applied: 0, lastindex: 3, lastterm: 1]"
-    logged $n 00.200000 "raft: ${ids[n]} switched to configuration voters=(1229782938247303441 2459565876494606882 3689348814741910323)"
+    append_log_line $n 00.000000 "embed: name = m$n"
+    append_log_line $n 00.100000 "raft: newRaft ${ids[n]} [peers: [], term: 1, commit: 0, applied: 0, lastindex: 3, lastterm: 1]"
+    append_log_line $n 00.200000 "raft: ${ids[n]} switched to configuration voters=(1229782938247303441 2459565876494606882 3689348814741910323)"
 done
-logged 1 01.100000 "raft: ${ids[1]} became candidate at term 2"
-logged 1 01.105000 "raft: ${ids[1]} became leader at term 2"
+append_log_line 1 01.100000 "raft: ${ids[1]} became candidate at term 2"
+append_log_line 1 01.105000 "raft: ${ids[1]} became leader at term 2"
 for n in 2 3; do
-    logged $n 01.110000 "raft: raft.node: ${ids[n]} elected leader ${ids[1]} at term 2"
+    append_log_line $n 01.110000 "raft: raft.node: ${ids[n]} elected leader ${ids[1]} at term 2"
 done
 for n in 2 1; do
-    logged 3 1$((2 - n)).000000 "rafthttp: failed to read ${ids[n]} on stream Message (unexpected EOF)"
+    append_log_line 3 1$((2 - n)).000000 "rafthttp: failed to read ${ids[n]} on stream Message (unexpected EOF)"
 done
 for second in 12 14 16; do
-    logged 3 $second.500000 "raft: ${ids[3]} became pre-candidate at term 2"
+    append_log_line 3 $second.500000 "raft: ${ids[3]} became pre-candidate at term 2"
 done
-holds "members that were killed and never started again are drawn so, with any of the logs and at any --until" agree <<EOF
+holds "members that were killed and never started again are drawn so, with any of the logs and at any --until" lanes_match_json <<EOF
 $(echo "$folder"/m[123].log)
 $(echo "$folder"/m[13].log)
 $(echo "$folder"/m[23].log)

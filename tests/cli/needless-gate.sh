@@ -34,27 +34,27 @@ expect "so do more heartbeats, with which a leader survives a usual pause" 0 "${
 
 # Compares a shorter election timeout on a scenario with a crash and then a second fault.
 # Arguments: the second fault's keys.
-fault()
+compare_with_second_fault()
 {
     "${gate[@]}" --both disk.fsync=2ms --set election-timeout=500 --both 'timeline=[
         {"at": "3s", "do": "crash", "node": "leader", "for": "4s"}, {"at": "12s", '"$1"'}]' >"$folder/out"
 }
-fault '"do": "disk-slow", "node": "all", "fsync": "700ms", "for": "1s"'
+compare_with_second_fault '"do": "disk-slow", "node": "all", "fsync": "700ms", "for": "1s"'
 tells "a passing slowdown vetoes a timeout that it outlasts" '"disk-slow" fault delayed heartbeats by'
-fault '"do": "pause", "node": "follower"}, {"at": "12700ms", "do": "heal"'
+compare_with_second_fault '"do": "pause", "node": "follower"}, {"at": "12700ms", "do": "heal"'
 tells "so does a pause that a heal ends" '"pause" fault delayed heartbeats by'
-fault '"do": "pause", "node": "follower", "for": "100ms"'
+compare_with_second_fault '"do": "pause", "node": "follower", "for": "100ms"'
 holds "a brief pause does not" said "^B IS BETTER"
 
 # Estimates needless elections when the leader is isolated once per hour. Arguments: how long each isolation lasts.
-cuts()
+estimate_with_hourly_cuts()
 {
     "$program" tune "$file" --needless --budget 50ms --set disk.fsync=2ms \
         --set 'chaos=[{"every": "1h", "do": "isolate", "node": "leader", "for": "'"$1"'"}]'
 }
-expect "recurring short cuts are counted" 1 cuts 3s
+expect "recurring short cuts are counted" 1 estimate_with_hourly_cuts 3s
 holds "  at about 720 elections per month" says_like "causes [6-8][0-9]0 needless"
-expect "an election after a long cut is needed" 0 cuts 5m
+expect "an election after a long cut is needed" 0 estimate_with_hourly_cuts 5m
 tells "  and tune says what it left out" "not counting the scenario's \"isolate\" fault"
 
 "$program" new --preset kraft-4.3 --nodes 3 >"$folder/kraft.json"

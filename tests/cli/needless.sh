@@ -5,9 +5,10 @@
 plan etcd '{"duration": "1h", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
   "network": {"transport": "tcp", "latency": {"uniform": ["1ms", "2ms"]}}, "disk": {"fsync": "1ms"}}'
 etcd=$folder/etcd.json
-measure() { expect "$1" "$2" "$program" tune "$etcd" --needless --format json "${@:3}"; }
+# Estimates needless elections with `tune`, and checks its exit status. Arguments: claim, exit status, flags.
+estimate_needless() { expect "$1" "$2" "$program" tune "$etcd" --needless --format json "${@:3}"; }
 # Succeeds if a Python condition is true. Its variables are the fields of "needless" in the last JSON output.
-rate()
+estimate_satisfies()
 {
     python3 -c "
 import json, sys
@@ -16,45 +17,47 @@ globals().update(page['needless'])
 sys.exit(not ($1))"
 }
 # Prints the leader changes per month, as counted in ordinary one-hour runs. Arguments: flags of sweep.
-counted()
+count_leader_changes()
 {
     "$program" sweep "$etcd" --format csv "$@" 2>/dev/null | python3 -c "
 import csv, sys
 rows = list(csv.DictReader(sys.stdin))
 print(sum(float(row['leaders.count']) - 1 for row in rows) / len(rows) * 720)"
 }
-pauses() { echo "chaos=[{\"every\": {\"exponential\": \"$1\"}, \"do\": \"pause\", \"node\": \"random\", \"for\": $2}]"; }
+# Prints a --set value that pauses random nodes. Arguments: mean interval, pause length as JSON.
+random_pauses_setting() { echo "chaos=[{\"every\": {\"exponential\": \"$1\"}, \"do\": \"pause\", \"node\": \"random\", \"for\": $2}]"; }
 
-measure "short delays" 0
-holds "cause none, and need no tilted run" rate "method == 'bound' and high < 0.001 and tilted_runs == 0"
+estimate_needless "short delays" 0
+holds "cause none, and need no tilted run" estimate_satisfies "method == 'bound' and high < 0.001 and tilted_runs == 0"
 
 # A 5 s pause of the leader causes an election, and one pause in three hits the leader: 30 / 3 = 10 per month.
-measure "a long pause once a day" 1 --set "$(pauses 24h '"5s"')"
-holds "costs ten leaders per month" rate "method == 'sampled' and low < 10 < high < 20 and 'pause' in cause"
-measure "if only one pause in a million is that long" 0 \
-    --set "$(pauses 24h '{"mixture": [[999999, "10ms"], [1, "5s"]]}')"
-holds "it costs a millionth" rate "low < 1e-5 < high < 1e-4"
+estimate_needless "a long pause once a day" 1 --set "$(random_pauses_setting 24h '"5s"')"
+holds "costs ten leaders per month" estimate_satisfies "method == 'sampled' and low < 10 < high < 20 and 'pause' in cause"
+estimate_needless "if only one pause in a million is that long" 0 \
+    --set "$(random_pauses_setting 24h '{"mixture": [[999999, "10ms"], [1, "5s"]]}')"
+holds "it costs a millionth" estimate_satisfies "low < 1e-5 < high < 1e-4"
 cp "$folder/out" "$folder/two"
-measure "on one worker" 0 --jobs 1 --set "$(pauses 24h '{"mixture": [[999999, "10ms"], [1, "5s"]]}')"
+estimate_needless "on one worker" 0 --jobs 1 --set "$(random_pauses_setting 24h '{"mixture": [[999999, "10ms"], [1, "5s"]]}')"
 holds "the estimate is the same" cmp "$folder/two" "$folder/out"
 
 # The leader syncs once per write, ten times per second.
-syncs() { echo "disk.fsync={\"mixture\": [[$1, \"1ms\"], [1, \"5s\"]]}"; }
-measure "one sync in 100 million takes 5 s" 0 --set "$(syncs 100000000)"
-holds "and a disk without a client is given one" rate "low < 0.26 < high and cause == 'slow syncs'"
-measure "at five times the writes" 1 --set "$(syncs 100000000)" --set 'clients=[{"propose": {"every": "20ms"}}]'
-holds "the rate is five times as high" rate "low < 1.3 < high"
-measure "at one write in 20 s" 0 --set "$(syncs 1000000)" --set 'clients=[{"propose": {"every": "20s"}}]'
-holds "short runs still see the writes" rate "low < 0.13 < high"
+# Prints a --set value under which one disk sync takes 5 s for every N that take 1 ms. Arguments: N.
+slow_syncs_setting() { echo "disk.fsync={\"mixture\": [[$1, \"1ms\"], [1, \"5s\"]]}"; }
+estimate_needless "one sync in 100 million takes 5 s" 0 --set "$(slow_syncs_setting 100000000)"
+holds "and a disk without a client is given one" estimate_satisfies "low < 0.26 < high and cause == 'slow syncs'"
+estimate_needless "at five times the writes" 1 --set "$(slow_syncs_setting 100000000)" --set 'clients=[{"propose": {"every": "20ms"}}]'
+holds "the rate is five times as high" estimate_satisfies "low < 1.3 < high"
+estimate_needless "at one write in 20 s" 0 --set "$(slow_syncs_setting 1000000)" --set 'clients=[{"propose": {"every": "20s"}}]'
+holds "short runs still see the writes" estimate_satisfies "low < 0.13 < high"
 
 if at_full_speed; then
     tail=(--set 'network.latency={"mixture": [[500, "2ms"], [1, {"uniform": ["500ms", "4s"]}]]}')
-    measure "with pre-vote, where two links must stall at once" 1 "${tail[@]}"
-    holds "the estimate agrees with plain runs" rate "low * 0.85 < $(counted "${tail[@]}" --runs 16) < high * 1.15"
+    estimate_needless "with pre-vote, where two links must stall at once" 1 "${tail[@]}"
+    holds "the estimate agrees with plain runs" estimate_satisfies "low * 0.85 < $(count_leader_changes "${tail[@]}" --runs 16) < high * 1.15"
     for loss in 0.06 0.12; do
         lossy=(--set "network.loss=$loss" --set cluster.raft.preset=etcd-3.4)
-        measure "a loss of $loss over TCP" 1 "${lossy[@]}"
-        holds "causes no more than its bound" rate "0 < $(counted "${lossy[@]}" --runs 4) < high"
+        estimate_needless "a loss of $loss over TCP" 1 "${lossy[@]}"
+        holds "causes no more than its bound" estimate_satisfies "0 < $(count_leader_changes "${lossy[@]}" --runs 4) < high"
     done
     holds "a clearly worse disk, link or host never gets a shorter timeout" \
         python3 -B tests/drawn/worse_delays.py "$program" "$folder/drawn" 1 8
@@ -62,13 +65,13 @@ fi
 expect "rare losses" 1 "$program" tune "$etcd" --needless --set network.loss=0.02 --set cluster.raft.preset=etcd-3.4
 tells "have a bound, which is called one" "at most" "an upper bound calculated from packet loss"
 
-measure "frequent pauses that are just too short" 1 --set 'chaos=[{"every": "10s", "do": "pause", "node": "random", "for": "700ms"}]'
-holds "leave the rate unknown, not zero" rate "method == 'unknown' and per_month is None and why_unknown"
+estimate_needless "frequent pauses that are just too short" 1 --set 'chaos=[{"every": "10s", "do": "pause", "node": "random", "for": "700ms"}]'
+holds "leave the rate unknown, not zero" estimate_satisfies "method == 'unknown' and per_month is None and why_unknown"
 expect "syncs of 10 s during snapshots" 1 "$program" tune "$etcd" --needless \
     --set 'cluster.raft.snapshot={"every": 100000, "make": "20s", "delays_syncs": "10s"}'
 tells "are never called safe" "CANNOT TELL" "a sync during a snapshot"
 
-expect "an election is replayed" 1 "$program" tune "$etcd" --needless --set "$(syncs 1000000)"
+expect "an election is replayed" 1 "$program" tune "$etcd" --needless --set "$(slow_syncs_setting 1000000)"
 tells "with the delay that caused it" "ABOVE THE LIMIT" "these delays caused an election: 5 s at" "(slow syncs)"
 holds "in the table of elections" said "^  2  "
 holds "within 80 columns" fits
@@ -78,20 +81,20 @@ printf '1ms\n2ms\n3ms\n' >"$folder/few.txt"
 expect "three samples" 0 "$program" tune "$etcd" --needless --set "network.latency={\"empirical\": \"$folder/few.txt\"}"
 tells "are too few" "has 3 samples, too few to estimate a monthly rate"
 
-# ---- what short runs do not have is never called safe ----
+# ---- risks that short runs cannot show must not be reported as safe ----
 
-measure "delays that are harmless alone, but overlap" 1 \
+estimate_needless "delays that are harmless alone, but overlap" 1 \
     --set 'chaos=[{"every": {"exponential": "10m"}, "do": "delay", "add": "150ms", "for": "2m"}]'
-measure "the same delays, which never overlap" 0 --set 'chaos=[{"every": "10m", "do": "delay", "add": "150ms", "for": "2m"}]'
-measure "long losses that are harmless alone" 1 \
+estimate_needless "the same delays, which never overlap" 0 --set 'chaos=[{"every": "10m", "do": "delay", "add": "150ms", "for": "2m"}]'
+estimate_needless "long losses that are harmless alone" 1 \
     --set 'chaos=[{"every": {"exponential": "24h"}, "do": "loss", "probability": 0.3, "for": "1h"}]'
-measure "a long delay of very few messages" 1 \
+estimate_needless "a long delay of very few messages" 1 \
     --set 'chaos=[{"every": "1h", "do": "delay", "add": "5s", "probability": 0.000002, "for": "30m"}]'
-measure "a large command every hour, on a slow link" 1 --set network.bandwidth=100Mbit/s \
+estimate_needless "a large command every hour, on a slow link" 1 --set network.bandwidth=100Mbit/s \
     --set 'clients=[{"propose": {"every": "1h", "size": "50MB"}}]'
-measure "losses, where only the first node has long timeouts" 1 --set 'network={"latency": "1ms", "loss": 0.005}' \
+estimate_needless "losses, where only the first node has long timeouts" 1 --set 'network={"latency": "1ms", "loss": 0.005}' \
     --set cluster.raft.preset=paper --set 'cluster.overrides={"n1": {"election_timeout": ["2s", "4s"]}}'
-measure "syncs above a histogram's last bucket" 1 \
+estimate_needless "syncs above a histogram's last bucket" 1 \
     --set 'disk.fsync={"histogram": {"2ms": 900000, "128ms": 999000, "+Inf": 1000000}}'
 expect "placeholder delays" 1 "$program" tune "$etcd" --needless --set invented_delays=true
 tells "give no verdict" "CANNOT TELL: the delays were not measured" "invented"

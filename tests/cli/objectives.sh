@@ -26,7 +26,7 @@ sys.exit(not ($1))"
 }
 # Runs raftsim, then checks its exit status and a condition on its JSON (see is_true).
 # Arguments: claim, exit status, condition, raftsim's arguments.
-answers()
+check_status_and_json()
 {
     expect "$1" "$2" "$program" "${@:4}" --format json
     holds "  $3" is_true "$3"
@@ -42,8 +42,8 @@ plan early '{"until": "failover", '"$cluster"', "timeline": [{"at": "4s", "do": 
   "objectives": {"availability": ">= 0.9"}}'
 refused "a file cannot stop before its objective is measured" "early.json:2:" run "$folder/early.json"
 
-answers "a sweep meets an objective" 0 "answer == 'met' and 900 < value < limit == 5000" sweep "$crash" --runs 40
-answers "longer timeouts miss it" 1 "answer == 'missed' and value > 5000" \
+check_status_and_json "a sweep meets an objective" 0 "answer == 'met' and 900 < value < limit == 5000" sweep "$crash" --runs 40
+check_status_and_json "longer timeouts miss it" 1 "answer == 'missed' and value > 5000" \
     sweep "$crash" --runs 40 "${slow[@]}" --store "$folder/slow.db"
 cp "$folder/out" "$folder/swept"
 same="page['objectives'] == json.load(open('$folder/swept'))['objectives']"
@@ -58,44 +58,44 @@ expect "and so does report" 1 "$program" report "$folder/slow.db" --out "$folder
 holds "  on its page" grep -q 'objective client.wait_ms.p90 was missed' "$folder/report/index.html"
 holds "  and in a chart" grep -q 'p90 <= 5s: missed' "$folder/report/objectives.gp"
 
-answers "too few runs leave a percentile undecided" 6 "runs_needed == 36" sweep "$crash" --runs 5
+check_status_and_json "too few runs leave a percentile undecided" 6 "runs_needed == 36" sweep "$crash" --runs 5
 holds "  which is announced" complained "needs at least 36 runs"
-answers "the default is enough" 0 "page['runs'] == 4000" sweep "$calm" --set cluster.nodes=1 --objective 'term.last.p999<=9'
-answers "one run within a percentile is green" 0 "page['light'] == 'green'" run "$crash"
-answers "one run outside it is amber" 0 "beyond_limit and page['light'] == 'amber'" run "$crash" "${slow[@]}"
-answers "also in a quick test" 0 "page['light'] == 'amber'" test "$crash" --quick "${slow[@]}"
-answers "one run can miss a maximum" 1 "answer == 'missed' and '--objective' in page['replay']" \
+check_status_and_json "the default is enough" 0 "page['runs'] == 4000" sweep "$calm" --set cluster.nodes=1 --objective 'term.last.p999<=9'
+check_status_and_json "one run within a percentile is green" 0 "page['light'] == 'green'" run "$crash"
+check_status_and_json "one run outside it is amber" 0 "beyond_limit and page['light'] == 'amber'" run "$crash" "${slow[@]}"
+check_status_and_json "also in a quick test" 0 "page['light'] == 'amber'" test "$crash" --quick "${slow[@]}"
+check_status_and_json "one run can miss a maximum" 1 "answer == 'missed' and '--objective' in page['replay']" \
     run "$crash" --objective 'client.wait_ms.max <= 100ms'
 expect "also in a quick test" 1 "$program" test "$crash" --quick --objective 'client.wait_ms<=100ms'
 holds "  which fits the terminal" fits
-answers "the flag replaces the file's limit" 0 "len(page['objectives']) == 1 and limit == 30000" \
+check_status_and_json "the flag replaces the file's limit" 0 "len(page['objectives']) == 1 and limit == 30000" \
     run "$crash" --objective 'client.wait_ms.p90<=30s'
-answers "but not that of another flag" 1 "len(page['objectives']) == 2" \
+check_status_and_json "but not that of another flag" 1 "len(page['objectives']) == 2" \
     run "$calm" --objective 'term.last>=50' --objective 'term.last<=60'
-answers "a lower limit applies to the lowest value" 0 "value == page['metrics']['availability']['min']" \
+check_status_and_json "a lower limit applies to the lowest value" 0 "value == page['metrics']['availability']['min']" \
     sweep "$calm" --runs 9 --objective 'availability>=1%'
 
 for metric in failover_ms 'failover[crash].total_ms.p99'; do
-    answers "no failover meets $metric" 0 "answer == 'met' and value is None" sweep "$calm" --runs 3 --objective "$metric<=5s"
+    check_status_and_json "no failover meets $metric" 0 "answer == 'met' and value is None" sweep "$calm" --runs 3 --objective "$metric<=5s"
 done
 for metric in failover_ms failover.total_ms.p99 failover.outage_ms.mean client.wait_ms; do
-    answers "an endless outage misses $metric" 1 "answer == 'missed'" sweep "$down" --runs 2 --objective "$metric<=90s"
+    check_status_and_json "an endless outage misses $metric" 1 "answer == 'missed'" sweep "$down" --runs 2 --objective "$metric<=90s"
 done
 for limit in 'client.wait_ms<=5s' 'partition.total_ms<=5s' 'read.stale==0'; do
-    answers "$limit is not met without anything to measure" 6 "answer == 'undecided'" run "$calm" --objective "$limit"
+    check_status_and_json "$limit is not met without anything to measure" 6 "answer == 'undecided'" run "$calm" --objective "$limit"
 done
-answers "a cluster that never has a leader misses a limit on failover" 1 "answer == 'missed'" \
+check_status_and_json "a cluster that never has a leader misses a limit on failover" 1 "answer == 'missed'" \
     run "$down" --set 'timeline[0].at=1ms' --objective 'failover_ms<=5s'
-answers "a window that no run reaches is not met" 6 "answer == 'undecided'" \
+check_status_and_json "a window that no run reaches is not met" 6 "answer == 'undecided'" \
     run "$crash" --set 'until={"record": "serving"}' --set 'windows.late=["50s", "60s"]' --objective 'failover_ms@late<=5s'
-answers "a wait that until interrupts is measured to its end" 0 "value == 10506" \
+check_status_and_json "a wait that until interrupts is measured to its end" 0 "value == 10506" \
     run "$crash" "${slow[@]}" --set 'until={"record": "serving", "count": 3}' --objective 'client.wait_ms<=50s'
-answers "a run that was cut off meets nothing" 6 "answer == 'undecided'" \
+check_status_and_json "a run that was cut off meets nothing" 6 "answer == 'undecided'" \
     run "$calm" --max-events 20 --objective 'failover_ms<=5s'
-answers "--until-failover leaves a wait open" 0 "answer == 'undecided' and page['light'] == 'amber'" \
+check_status_and_json "--until-failover leaves a wait open" 0 "answer == 'undecided' and page['light'] == 'amber'" \
     sweep "$crash" --runs 40 --until-failover
-answers "a sweep estimates needless elections" 0 "answer == 'met'" sweep "$calm" --runs 2 --objective 'needless_per_month<=1'
-answers "and so does test" 1 "answer == 'missed'" test "$calm" --runs 2 --objective 'needless_per_month<=1' \
+check_status_and_json "a sweep estimates needless elections" 0 "answer == 'met'" sweep "$calm" --runs 2 --objective 'needless_per_month<=1'
+check_status_and_json "and so does test" 1 "answer == 'missed'" test "$calm" --runs 2 --objective 'needless_per_month<=1' \
     --set 'chaos=[{"every": {"exponential": "60s"}, "do": "pause", "node": "random", "for": "5s"}]'
 
 expect "a check on a failover that did not happen fails" 1 "$program" run "$calm" --set 'expect.failover_ms=<= 5s'

@@ -2,18 +2,19 @@
 # disk.
 . tests/cli/lib/claims.sh
 
-explained() { "$program" explain -v "$@" --seeds 3 --jobs 1 >"$folder/out"; }
+# Runs `explain -v` with three seeds, and saves its output in $folder/out.
+run_explain() { "$program" explain -v "$@" --seeds 3 --jobs 1 >"$folder/out"; }
 # Runs a scenario and checks a Python condition on its metrics `m` and its `harms`.
 # Arguments: claim, condition, arguments of `run`.
-measured()
+check_run()
 {
     "$program" run "${@:3}" --format json >"$folder/out"
     holds "$1" python3 -c "import json; page = json.load(open('$folder/out')); m = page['metrics']
 harms = [harm['name'] for harm in page['harms']]
 assert $2, (harms, {key: m.get(key) for key in ('apply.stall_ms', 'client.outage_ms', 'data.lost', 'leaders.count')})"
 }
-# Writes incident.json: three etcd nodes, n1 as first leader, and a write every 100 ms. Arguments: timeline items.
-incident()
+# Writes incident.json: three etcd nodes, n1 as first leader, and a write every 100 ms. Arguments: timeline entries.
+write_incident()
 {
     plan incident '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
  "network": {"transport": "tcp", "latency": "1ms"}, "clients": [{"propose": {"every": "100ms"}}],
@@ -24,42 +25,42 @@ file=$folder/incident.json
 
 # ---- lost machines ----
 
-explained scenarios/machines-destroyed.json
+run_explain scenarios/machines-destroyed.json
 tells "two of three machines are lost: only a forced cluster is left" "n1 and n2 lost their disks" \
     "Too few voters still have their data" "--force-new-cluster"
 holds "  no lost machine is to be started" eval 'lacks " again. A quorum" && lacks -E "[Ss]tart or replace"'
 holds "  the first should have been replaced" advised 1 "Replace a lost machine" '"remove-node"' '"add-node"'
-incident '{"at": "10s", "do": "destroy", "node": "n2"}, {"at": "10s", "do": "crash", "node": "n3"}'
-explained "$file"
+write_incident '{"at": "10s", "do": "destroy", "node": "n2"}, {"at": "10s", "do": "crash", "node": "n3"}'
+run_explain "$file"
 tells "a machine that only crashed is started, not the lost one" "n2 lost its disk. Do not start it" "Start n3 again"
-incident '{"at": "10s", "do": "wipe", "node": ["n2", "n3"]}'
-explained "$file"
+write_incident '{"at": "10s", "do": "wipe", "node": ["n2", "n3"]}'
+run_explain "$file"
 holds "nor are wiped members that panicked" eval 'says "n2 and n3 lost their disks" && lacks " again. A quorum"'
-incident '{"at": "10s", "do": "destroy", "node": "n1"}'
-measured "one lost machine of three costs a failover and no data" "harms == [] and m['leaders.count'] == 2" "$file"
-incident '{"at": "5050ms", "do": "isolate", "node": "n3"}, {"at": "10050ms", "do": "destroy", "node": ["n1", "n2"]}'
-measured "the 50 writes that the survivor missed are lost" \
+write_incident '{"at": "10s", "do": "destroy", "node": "n1"}'
+check_run "one lost machine of three costs a failover and no data" "harms == [] and m['leaders.count'] == 2" "$file"
+write_incident '{"at": "5050ms", "do": "isolate", "node": "n3"}, {"at": "10050ms", "do": "destroy", "node": ["n1", "n2"]}'
+check_run "the 50 writes that the survivor missed are lost" \
     "harms[0] == 'data-lost' and m['data.lost'] == 50" "$file"
-explained "$file"
+run_explain "$file"
 tells "  and explain says where they were" "50 acknowledged writes were stored only on disks that were lost" \
     "n1 and n2 lost their disks, and no other node has that data"
-measured "  also if empty machines come at the end" "m['data.lost'] == 50" "$file" --set 'timeline[2].for=19900ms'
-measured "  a crash as long loses none" "m['data.lost'] == 0" "$file" --set 'timeline[2].for=19900ms' --set 'timeline[2].do=crash'
-incident '{"at": "10s", "do": "destroy", "node": "all"}'
-explained "$file"
+check_run "  also if empty machines come at the end" "m['data.lost'] == 50" "$file" --set 'timeline[2].for=19900ms'
+check_run "  a crash as long loses none" "m['data.lost'] == 0" "$file" --set 'timeline[2].for=19900ms' --set 'timeline[2].do=crash'
+write_incident '{"at": "10s", "do": "destroy", "node": "all"}'
+run_explain "$file"
 holds "without any disk only the backup is left" eval 'says "Restore the latest snapshot" && lacks "--force-new-cluster"'
 plan brokers '{"duration": "45s", "cluster": {"nodes": ["b1", "b2", "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-3.9"}},
  "topics": [{"name": "t", "partitions": 1, "replication_factor": 2, "min_insync_replicas": 1}], "elector": {"rules": "kraft"},
  "clients": [{"produce": {"topic": "t", "every": "200ms"}}],
  "timeline": [{"at": "5s", "do": "crash", "node": "b2"}, {"at": "25s", "do": "destroy", "node": "b1"}]}'
-explained "$folder/brokers.json"
+run_explain "$folder/brokers.json"
 holds "the last replica in sync is not started once it is lost" \
     eval 'says "The records on b1 were lost with the disk" "Then start b2, which was not in sync" && lacks "first start b1"'
 
 # ---- state machines that stall ----
 
-incident '{"at": "10s", "do": "apply-stall", "node": "all", "for": "5s"}'
-measured "while no node applies, no write is answered and no election begins" \
+write_incident '{"at": "10s", "do": "apply-stall", "node": "all", "for": "5s"}'
+check_run "while no node applies, no write is answered and no election begins" \
     "harms == ['apply-stalled'] and m['apply.stall_ms'] == 5000 and 4900 < m['client.outage_ms'] < 5100 and m['term.last'] == 1" "$file"
 expect "  a strict run fails" 1 "$program" run "$file" --strict
 expect "  and a sweep" 1 "$program" sweep "$file" --runs 5 --strict
@@ -67,15 +68,15 @@ expect "  which shrink keeps" 0 "$program" shrink "$file" --strict --out "$folde
 holds "  with the stall" grep -q apply-stall "$folder/small.json"
 "$program" run "$file" --set 'clients=[{"read": {"every": "100ms"}, "timeout": "9s"}]' >"$folder/out"
 tells "reads wait too, although nothing is written" "clients waited up to 5 s"
-incident '{"at": "10s", "do": "apply-stall", "node": "n2", "for": "5s"}'
-measured "a follower that no client asks stalls without harm" "harms == [] and m['apply.stall_ms'] == 0" "$file"
-measured "  but not if a client asks each node in turn" "harms == ['apply-stalled'] and m['apply.stall_ms'] > 4600" \
+write_incident '{"at": "10s", "do": "apply-stall", "node": "n2", "for": "5s"}'
+check_run "a follower that no client asks stalls without harm" "harms == [] and m['apply.stall_ms'] == 0" "$file"
+check_run "  but not if a client asks each node in turn" "harms == ['apply-stalled'] and m['apply.stall_ms'] > 4600" \
     "$file" --set 'clients[0].propose.ask=any'
-measured "a leader's stall is a harm without any client" "harms == ['apply-stalled']" "$file" \
+check_run "a leader's stall is a harm without any client" "harms == ['apply-stalled']" "$file" \
     --set 'timeline[1].node=n1' --set clients=null
-measured "  unless it is short" "harms == [] and m['apply.stall_ms'] == 900" "$file" \
+check_run "  unless it is short" "harms == [] and m['apply.stall_ms'] == 900" "$file" \
     --set 'timeline[1].node=n1' --set 'timeline[1].for=900ms'
-explained scenarios/leader-defragments.json
+run_explain scenarios/leader-defragments.json
 tells "explain names the stall" "the state machine of n3 stalled for 20 s" "Cause: the state machine stall on n3" \
     "From 10.000 s to 30.000 s, n3 applied no entries"
 holds "  and advises to move the leadership first" advised 1 "Transfer leadership before maintenance" "etcdctl move-leader"
@@ -84,28 +85,28 @@ refused "live cannot stall a state machine" 'live cannot do "apply-stall"' live 
 
 # ---- which harm comes first ----
 
-incident '{"at": "3s", "do": "apply-stall", "node": "n1", "for": "2s"},
+write_incident '{"at": "3s", "do": "apply-stall", "node": "n1", "for": "2s"},
  {"at": "16s", "do": "crash", "node": ["n1", "n2"], "for": "7s"}'
 # Succeeds if the first pattern appears before the second in the last output.
-first() { says_like "$1.*$2"; }
-measured "an outage of 7 s comes before a stall of 2 s" "harms == ['long-outage', 'apply-stalled', 'not-survived']" "$file"
-measured "  but after one of 12 s" "harms == ['apply-stalled', 'long-outage', 'not-survived']" "$file" --set 'timeline[1].for=12s'
-measured "  or five of 2 s" "harms == ['apply-stalled', 'long-outage', 'not-survived']" "$file" --set 'timeline[1].for=10ms' \
+says_in_order() { says_like "$1.*$2"; }
+check_run "an outage of 7 s comes before a stall of 2 s" "harms == ['long-outage', 'apply-stalled', 'not-survived']" "$file"
+check_run "  but after one of 12 s" "harms == ['apply-stalled', 'long-outage', 'not-survived']" "$file" --set 'timeline[1].for=12s'
+check_run "  or five of 2 s" "harms == ['apply-stalled', 'long-outage', 'not-survived']" "$file" --set 'timeline[1].for=10ms' \
     --set "timeline=[$(printf '{"at": "%ss", "do": "apply-stall", "node": "all", "for": "2s"}, ' 1 4 7 10 13)
            {\"at\": \"16s\", \"do\": \"crash\", \"node\": \"all\", \"for\": \"7s\"}]"
-measured "  and before a follower that has lagged for 3 s" "harms == ['long-outage', 'followers-behind', 'not-survived']" "$file" \
+check_run "  and before a follower that has lagged for 3 s" "harms == ['long-outage', 'followers-behind', 'not-survived']" "$file" \
     --set 'timeline[1]={"at": "27s", "do": "apply-stall", "node": "follower"}'
-explained "$file"
+run_explain "$file"
 holds "explain has the outage in its headline, and the stall later" \
-    first "^incident, seed 1: there was no working leader for" "Also, the state machine of n1 stalled"
+    says_in_order "^incident, seed 1: there was no working leader for" "Also, the state machine of n1 stalled"
 "$program" sweep "$file" --runs 3 --jobs 1 --store "$folder/both.db" >"$folder/out"
-holds "a sweep names the outage first" first "PASS, but all 3 runs went a long time without a leader" "had a stalled state machine"
+holds "a sweep names the outage first" says_in_order "PASS, but all 3 runs went a long time without a leader" "had a stalled state machine"
 "$program" merge "$folder/both.db" >"$folder/out"
-holds "  and so does its store" first "PASS, but all 3 runs went a long time without a leader" "had a stalled state machine"
+holds "  and so does its store" says_in_order "PASS, but all 3 runs went a long time without a leader" "had a stalled state machine"
 "$program" compare "$file" --runs 3 --jobs 1 --set network.latency=2ms >"$folder/out"
-holds "  and compare" first "runs with harm A B long time without a leader" "state machine stalled"
+holds "  and compare" says_in_order "runs with harm A B long time without a leader" "state machine stalled"
 "$program" test "$file" --jobs 1 >"$folder/out"
-holds "  and test" first "no working leader for" "the state machine of n1 stalled"
+holds "  and test" says_in_order "no working leader for" "the state machine of n1 stalled"
 "$program" shrink "$file" --out "$folder/first.json" --jobs 1 >"$folder/out"
 tells "  and shrink keeps the outage" "HARM long-outage"
 
@@ -130,15 +131,15 @@ tells "  but no leader can be elected, and the run says why" "PASS, but" "no wor
 # ---- snapshots that load the log's disk ----
 
 snapshots=scenarios/snapshot-loads-disk.json
-measured "on its own disk the log costs no leader" "m['leaders.count'] == 1" $snapshots \
+check_run "on its own disk the log costs no leader" "m['leaders.count'] == 1" $snapshots \
     --set cluster.raft.snapshot.delays_syncs=0s --set expect=null
-measured "a sync is delayed at most until the snapshot is made" "m['leaders.count'] == 1 and 400 < m['client.outage_ms'] < 520" \
+check_run "a sync is delayed at most until the snapshot is made" "m['leaders.count'] == 1 and 400 < m['client.outage_ms'] < 520" \
     $snapshots --set cluster.raft.snapshot.make=500ms --set expect=null
-explained $snapshots
+run_explain $snapshots
 tells "explain blames the snapshots" "Cause: a combination of snapshots that delay log syncs"
 holds "  and advises another disk" advised 1 "Give the Raft log its own disk"
-incident '{"at": "2s", "do": "crash", "node": "n3", "for": "8s"}, {"at": "11s", "do": "crash", "node": "n2"}'
+write_incident '{"at": "2s", "do": "crash", "node": "n3", "for": "8s"}, {"at": "11s", "do": "crash", "node": "n2"}'
 restores=(--set 'cluster.raft.snapshot={"every": 20, "keep": 0, "restore": "5s"}')
-measured "a follower that restores a snapshot keeps the quorum" "m['client.outage_ms'] < 200" "$file" "${restores[@]}"
-measured "  but delays commits if that loads its disk" "m['client.outage_ms'] > 600" "$file" "${restores[@]}" \
+check_run "a follower that restores a snapshot keeps the quorum" "m['client.outage_ms'] < 200" "$file" "${restores[@]}"
+check_run "  but delays commits if that loads its disk" "m['client.outage_ms'] > 600" "$file" "${restores[@]}" \
     --set cluster.raft.snapshot.delays_syncs=700ms

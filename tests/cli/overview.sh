@@ -3,17 +3,17 @@
 
 mkdir "$folder/suite"
 # Writes a scenario with a leader crash into the suite folder. Arguments: name, additional JSON keys.
-scenario()
+write_scenario()
 {
     plan "suite/$1" '{"name": "'"$1"'", "duration": "12s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},
         "timeline": [{"at": "5s", "do": "crash", "node": "leader"}], '"$2"'}'
 }
-scenario good '"sweep": {"seeds": "1..50"}'
-scenario limit '"sweep": {"seeds": "1..50", "expect": {"failover.total_ms.max": "<= 1s"}}'
-scenario slower '"disk": {"fsync": "1ms"}'
+write_scenario good '"sweep": {"seeds": "1..50"}'
+write_scenario limit '"sweep": {"seeds": "1..50", "expect": {"failover.total_ms.max": "<= 1s"}}'
+write_scenario slower '"disk": {"fsync": "1ms"}'
 "$program" baseline save "$folder"/suite/{good,slower}.json --runs 30 >"$folder/out"
-scenario slower '"disk": {"fsync": "100ms"}'
-scenario '=<b>' '"seed": 2'
+write_scenario slower '"disk": {"fsync": "100ms"}'
+write_scenario '=<b>' '"seed": 2'
 plan suite/wrong '{"nodes": 3}'
 
 expect "a suite as JSON has its exit status" 2 "$program" test "$folder/suite" --format json --out "$folder/page" \
@@ -23,7 +23,7 @@ holds "  and equals the file beside the page" cmp "$folder/out" "$folder/page/re
 "$program" sweep "$folder/suite/limit.json" --format csv >"$folder/sweep.csv"
 # Checks a Python condition on results.json, which is `page`; `rows` has its rows by scenario.
 # Arguments: claim, condition.
-claim()
+check_results()
 {
     holds "$1" python3 -c "
 import csv, json, os
@@ -31,15 +31,15 @@ page = json.load(open('$folder/page/results.json'))
 rows = {os.path.basename(row['file'])[:-5]: row for row in page['rows']}
 assert $2, page"
 }
-claim "failures come first" "list(rows)[:3] == ['wrong', 'limit', 'slower'] and (page['failed'], page['light']) == (3, 'red')"
-claim "each row has its change against the baseline" \
+check_results "failures come first" "list(rows)[:3] == ['wrong', 'limit', 'slower'] and (page['failed'], page['light']) == (3, 'red')"
+check_results "each row has its change against the baseline" \
     "[rows[name]['change'] for name in ('slower', 'good', 'limit')] == ['worse', 'identical', None] and 'rises from' in rows['slower']['details']"
-claim "its figures are those of a sweep" \
+check_results "its figures are those of a sweep" \
     "all(rows['limit']['failover'][key] == json.load(open('$folder/sweep.json'))['results']['failover']['causes'][0][key] for key in ('p50_ms', 'p50_interval'))"
-claim "a failure links to its worst seed" "rows['limit']['picture'].endswith('-seed%s.html' % max(csv.DictReader(open('$folder/sweep.csv')),
+check_results "a failure links to its worst seed" "rows['limit']['picture'].endswith('-seed%s.html' % max(csv.DictReader(open('$folder/sweep.csv')),
     key=lambda run: float(run['failover.total_ms.max']))['seed'])"
-claim "  whose picture is there" "all(os.path.exists('$folder/page/' + rows[name]['picture']) for name in ('limit', 'slower'))"
-claim "  and what passed has none" "rows['good']['picture'] is None"
+check_results "  whose picture is there" "all(os.path.exists('$folder/page/' + rows[name]['picture']) for name in ('limit', 'slower'))"
+check_results "  and what passed has none" "rows['good']['picture'] is None"
 holds "a name stays text on the page" test "$(grep -c '=<b>' "$folder/page/index.html")" = 0
 holds "the page names no other host" test "$(grep -c 'https\?://' "$folder/page/index.html")" = 0
 holds "Markdown has the same rows" grep -q '^| slower | worse than baseline | worse | ' "$folder/summary.md"

@@ -9,16 +9,16 @@ if at_full_speed; then
 fi
 # Checks that a planted bug leaves a partition without a leader. Arguments: bug name, the rule to accept so that the run
 # continues, scenario name, text expected in the first ten lines.
-stuck()
+check_stays_leaderless()
 {
     expect "the mistake $1 also leaves a partition without a leader" 4 "$program" test \
         "scenarios/elector/elector-$3.json" --runs 4 --elector "$(with_mistake "$1")" --accept "$2"
     head -n 10 "$folder/out" >"$folder/head" && mv "$folder/head" "$folder/out"
     tells "  and the first lines point to it" "$4"
 }
-stuck empty-isr isr-as-requested last-replica-returns "the ISR was emptied"
-stuck no-return elect-on-time last-replica-returns "was not elected"
-stuck no-sessions fence-on-time controller-and-broker-down "the controller did not fence"
+check_stays_leaderless empty-isr isr-as-requested last-replica-returns "the ISR was emptied"
+check_stays_leaderless no-return elect-on-time last-replica-returns "was not elected"
+check_stays_leaderless no-sessions fence-on-time controller-and-broker-down "the controller did not fence"
 
 expect "a run is the same twice" 0 "$program" run -v $down --elector $example --verify
 tells "and names the elector" "elector example (build " "--elector $example"
@@ -50,7 +50,7 @@ refused "heartbeats that no session survives are refused" "shorter than the time
 
 # Checks that a misbehaving elector is reported.
 # Arguments: claim, shell command that handles the call "role", expected text, answer to other calls (optional).
-fails()
+check_elector_fails()
 {
     printf '#!/bin/sh\nwhile read -r line; do case $line in\n*hello*) echo %s;;\n*role*) %s;;\n*) echo %s;;\nesac; done\n' \
         "'{\"elector\": 1, \"name\": \"bad\"}'" "$2" "'${4:-{\}}'" >"$folder/bad.sh"
@@ -58,14 +58,14 @@ fails()
     expect "$1" 3 "$program" run $down --elector "$folder/bad.sh"
     tells "  as the elector's failure" "ELECTOR FAILED" "$3"
 }
-fails "an exit is reported" "exit 1" 'ended without an answer (in the call "role")'
-fails "a line that is not JSON is reported" "echo starting" 'printed the stray line "starting"'
-fails "a misspelled key is reported" "echo '{\"propse\": []}'" 'did you mean "propose"'
-fails "a leader that is no replica is reported" \
+check_elector_fails "an exit is reported" "exit 1" 'ended without an answer (in the call "role")'
+check_elector_fails "a line that is not JSON is reported" "echo starting" 'printed the stray line "starting"'
+check_elector_fails "a misspelled key is reported" "echo '{\"propse\": []}'" 'did you mean "propose"'
+check_elector_fails "a leader that is no replica is reported" \
     "echo '{\"propose\": [{\"do\": \"change\", \"changes\": [{\"partition\": 0, \"partition_epoch\": 0, \"leader\": 5, \"isr\": []}]}]}'" \
     "of which it is no replica"
-fails "its own lines are shown" "echo '{\"log\": [\"first\", \"second\"], \"wake\": -1}'" "second"
-fails "a timer that stops the clock is reported" "echo '{}'" 'use now + delay' '{"wake": 5}'
+check_elector_fails "its own lines are shown" "echo '{\"log\": [\"first\", \"second\"], \"wake\": -1}'" "second"
+check_elector_fails "a timer that stops the clock is reported" "echo '{}'" 'use now + delay' '{"wake": 5}'
 for liveness in heartbeat stream produce; do
     LIVENESS=$liveness "$program" sweep scenarios/elector/elector-broker-stops.json --runs 6 \
         --elector tests/cli/lib/wild_elector.py --set continue_after=until-loss >"$folder/out" 2>&1
@@ -79,7 +79,7 @@ sed 's/, "takes": \["elect"\]//' $example >"$folder/plain.py" && chmod +x "$fold
 refused "an operator's request needs an elector that takes it" 'does not support "elect"' run $down --elector "$folder/plain.py" \
     --set 'timeline=[{"at": "9s", "do": "elect", "topic": "orders"}]'
 
-# ---- stores and baselines ----
+# ---- results files and baselines ----
 
 cp $example "$folder/mine.py" && cp $down "$folder/down.json"
 mine=(--elector "$folder/mine.py")

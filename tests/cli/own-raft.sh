@@ -1,15 +1,16 @@
 # Tests running a user's own Raft, as a library or a program given with --backend, and what happens when it misbehaves.
 . tests/cli/lib/libraries.sh
 
-hash_of() { grep -o 'trace [0-9a-f]\+' "$folder/out"; }
+# Prints the trace hash in the last output.
+last_trace_hash() { grep -o 'trace [0-9a-f]\+' "$folder/out"; }
 
 library minimal ''
 mine=$folder/libminimal.so
 expect "a library runs a scenario" 0 "$program" run -v scenarios/leader-crash.json --backend "$mine"
 holds "the page names its build" says 'library minimal (build'
-hash=$(hash_of)
+hash=$(last_trace_hash)
 expect "the same seed gives the same run" 0 "$program" run scenarios/leader-crash.json --backend "$mine" --verify
-holds "  of the same hash" test "$(hash_of)" = "$hash"
+holds "  of the same hash" test "$(last_trace_hash)" = "$hash"
 for name in libmine.dylib libmine.so.1 libmine.solo.so; do
     cp "$mine" "$folder/$name"
     expect "a file named $name is loaded as a library" 0 "$program" run scenarios/leader-crash.json --backend "$folder/$name"
@@ -42,8 +43,8 @@ done
 expect "it keeps its last voter" 0 "$program" run scenarios/random-members-paper.json --seed 252 --backend "$mine"
 
 # Prints a sed script that makes the library run some C code when it handles a vote request. Arguments: the code.
-on_vote() { printf 's/^    uint64_t log_term = .*/&\\n    %s/' "$1"; }
-library endless "$(on_vote 'for (volatile int i = 1; i;) { }')"
+on_vote_edit() { printf 's/^    uint64_t log_term = .*/&\\n    %s/' "$1"; }
+library endless "$(on_vote_edit 'for (volatile int i = 1; i;) { }')"
 # Turn off leak detection, because raftsim does not free a library that has failed.
 given_up=${ASAN_OPTIONS:+$ASAN_OPTIONS:}detect_leaks=0
 ASAN_OPTIONS=$given_up nice -n 19 "$program" run scenarios/leader-crash.json --backend "$folder/libendless.so" \
@@ -51,7 +52,7 @@ ASAN_OPTIONS=$given_up nice -n 19 "$program" run scenarios/leader-crash.json --b
 # That run spins until the 30 s limit for a call, at low priority. Its result is checked at the end of this file.
 endless=$!
 
-# ---- planted bugs: each is found by the rule that names it ----
+# ---- each planted bug must break the matching safety rule ----
 
 finds "a vote is not saved" durable-before-claimed 's/^    node->host->save\(.*//'
 finds "a node votes twice" one-vote-per-term 's/free_to_vote = .*/free_to_vote = 1;/'
@@ -88,11 +89,11 @@ holds "  to its end, if nothing else breaks" says 'no other rule was broken'
 refused "a rule that does not exist is refused" 'did you mean "read-never-stale"' run scenarios/read-local.json --set \
     continue_after=read-never-stal
 
-# ---- what a library may not do ends the run, not raftsim ----
+# ---- a misbehaving library fails the run, but must not crash raftsim ----
 
 # Checks that a misbehaving library is reported as LIBRARY FAILED.
 # Arguments: what it does, expected message, sed script that plants the bug.
-fails()
+check_library_fails()
 {
     library wrong "$3"
     expect "a library that $1 is a verdict" 3 env "ASAN_OPTIONS=$given_up" "$program" run \
@@ -100,20 +101,20 @@ fails()
     holds "  which says so" said "$2"
     holds "  under its own name" said 'LIBRARY FAILED'
 }
-fails "crashes" 'crashed (Segmentation fault) when it received prevote' "$(on_vote '*(volatile int *)16 = 1;')"
+check_library_fails "crashes" 'crashed (Segmentation fault) when it received prevote' "$(on_vote_edit '*(volatile int *)16 = 1;')"
 expect "  and a scenario may expect that" 0 env "ASAN_OPTIONS=$given_up" "$program" run scenarios/leader-crash.json \
     --backend "$folder/libwrong.so" --set 'expect={"safety": "broken:library-failed"}'
 holds "  and then says so" says 'PASS, with expected harm: the library failed'
-fails "exits" 'called exit() when it received prevote' "$(on_vote 'exit(0);')"
-fails "ends the process" 'called _exit() when it received prevote' "$(on_vote '_exit(0);')"
-fails "kills the process" 'was killed (Killed) when it received prevote' "$(on_vote 'kill(getpid(), 9);')"
-fails "aborts" 'crashed (Aborted) when it received prevote' "$(on_vote 'abort();')"
-fails "forks" 'called fork() when it received prevote' "$(on_vote 'fork();')"
-fails "closes what is not its own" 'closed file descriptor 1 when it received prevote' "$(on_vote 'close(1);')"
-fails "changes the directory" 'changed the current directory when it' "$(on_vote 'chdir("\/");')"
-fails "changes the locale" 'changed the locale when it received prevote' "$(on_vote 'setlocale(6, "C.UTF-8");')"
-fails "handles signals" 'handler of a signal (Terminated) when it' "$(on_vote 'signal(15, (void *)1);')"
-library wrong "$(on_vote 'if (node->state.term > 1) _exit(0);')"
+check_library_fails "exits" 'called exit() when it received prevote' "$(on_vote_edit 'exit(0);')"
+check_library_fails "ends the process" 'called _exit() when it received prevote' "$(on_vote_edit '_exit(0);')"
+check_library_fails "kills the process" 'was killed (Killed) when it received prevote' "$(on_vote_edit 'kill(getpid(), 9);')"
+check_library_fails "aborts" 'crashed (Aborted) when it received prevote' "$(on_vote_edit 'abort();')"
+check_library_fails "forks" 'called fork() when it received prevote' "$(on_vote_edit 'fork();')"
+check_library_fails "closes what is not its own" 'closed file descriptor 1 when it received prevote' "$(on_vote_edit 'close(1);')"
+check_library_fails "changes the directory" 'changed the current directory when it' "$(on_vote_edit 'chdir("\/");')"
+check_library_fails "changes the locale" 'changed the locale when it received prevote' "$(on_vote_edit 'setlocale(6, "C.UTF-8");')"
+check_library_fails "handles signals" 'handler of a signal (Terminated) when it' "$(on_vote_edit 'signal(15, (void *)1);')"
+library wrong "$(on_vote_edit 'if (node->state.term > 1) _exit(0);')"
 expect "so is each run of a sweep in which it does so" 3 "$program" sweep scenarios/leader-crash.json --runs 20 \
     --backend "$folder/libwrong.so" --format json
 holds "  whoever ran it" said '"runs":.*20'
@@ -126,10 +127,10 @@ expect "  and so are the runs of a sweep" 6 env "ASAN_OPTIONS=$given_up" "$progr
 library wrong 's/^static void reset_timer/__attribute__((constructor)) static void begin(void) { _exit(0); }\n&/'
 refused "a library that ends the process when it is loaded is refused" 'called _exit() while it was being loaded' run \
     scenarios/leader-crash.json --backend "$folder/libwrong.so"
-fails "sends to nobody" 'to node 77' 's/\.kind = kind, \.peer = id/.kind = kind, .peer = 77/'
-fails "commits beyond its log" 'committed index' 's/^    \*state = .*/&\n    state->commit += 1000;/'
+check_library_fails "sends to nobody" 'to node 77' 's/\.kind = kind, \.peer = id/.kind = kind, .peer = 77/'
+check_library_fails "commits beyond its log" 'committed index' 's/^    \*state = .*/&\n    state->commit += 1000;/'
 
-# ---- only the command line loads files ----
+# ---- only the command line, never a scenario, may give the path of a library ----
 
 plan named "{\"duration\": \"5s\", \"cluster\": {\"nodes\": 3, \"backend\": \"$mine\"}}"
 refused "a scenario cannot load a library" "cannot load a library; pass --backend" run "$folder/named.json"
@@ -168,7 +169,7 @@ expect "a library behind the JSON lines does all that it can" 0 "$program" run "
     "$folder/bridge.py"
 
 # Writes a Raft program in Python. Arguments: file name, code that handles each `call` other than "hello".
-child()
+write_python_raft()
 {
     cat >"$folder/$1" <<PYTHON
 #!/usr/bin/env python3
@@ -185,37 +186,37 @@ PYTHON
 declare -A waiting # This maps each background run's name to its process id.
 # Starts a background run with a program that never answers, which takes until the 30 s limit.
 # Arguments: name, Python code that handles a call.
-in_vain()
+start_hanging_run()
 {
-    child "$1.py" "$2"
+    write_python_raft "$1.py" "$2"
     ASAN_OPTIONS=$given_up "$program" run scenarios/leader-crash.json --backend "$folder/$1.py" >"$folder/$1" 2>&1 &
     waiting[$1]=$!
 }
-in_vain late 'signal.signal(signal.SIGTERM, signal.SIG_IGN); time.sleep(1000)'
-in_vain deaf 'os.close(0); os.fork(); os.fork(); time.sleep(1000)'
+start_hanging_run late 'signal.signal(signal.SIGTERM, signal.SIG_IGN); time.sleep(1000)'
+start_hanging_run deaf 'os.close(0); os.fork(); os.fork(); time.sleep(1000)'
 # Checks that a misbehaving program fails the run.
 # Arguments: what it does, expected message, Python code that handles a call.
-program_fails()
+check_program_fails()
 {
-    child wrong.py "$3"
+    write_python_raft wrong.py "$3"
     expect "a program that $1 is a verdict" 3 "$program" run scenarios/leader-crash.json --backend "$folder/wrong.py"
     holds "  which says so" said "$2"
 }
-program_fails "ends" 'ended without an answer' 'sys.exit()'
-program_fails "answers no JSON" 'stray line "hello"' 'print("hello", flush=True)'
-program_fails "misspells a key" 'did you mean "wake"' "print('{\"wakes\": 5}', flush=True)"
-program_fails "writes two lines" 'more than one line' "os.write(1, b'{}\\n{}\\n')"
-program_fails "writes without end" 'more than 64 MB' "
+check_program_fails "ends" 'ended without an answer' 'sys.exit()'
+check_program_fails "answers no JSON" 'stray line "hello"' 'print("hello", flush=True)'
+check_program_fails "misspells a key" 'did you mean "wake"' "print('{\"wakes\": 5}', flush=True)"
+check_program_fails "writes two lines" 'more than one line' "os.write(1, b'{}\\n{}\\n')"
+check_program_fails "writes without end" 'more than 64 MB' "
     while True: os.write(1, b'x' * 60000)"
-program_fails "leaves processes behind" 'ended without an answer' "signal.signal(signal.SIGTERM, signal.SIG_IGN)
+check_program_fails "leaves processes behind" 'ended without an answer' "signal.signal(signal.SIGTERM, signal.SIG_IGN)
     subprocess.Popen(['sleep', '98765.$$'], start_new_session=True, stdout=subprocess.DEVNULL); sys.exit()"
 holds "no process is left" sh -c "! pgrep -f '^sleep 98765.$$\$'"
 
-program_fails "lies about who it is" 'sent a message (vote) to node 1, which is itself' "
+check_program_fails "lies about who it is" 'sent a message (vote) to node 1, which is itself' "
     print('{\"send\": [{\"to\": %d, \"kind\": \"vote\"}]}' % call['id'], flush=True)"
-program_fails "votes for nobody it could know" 'saved a vote for node 77' "print('{\"save\": [1, 77]}', flush=True)"
-program_fails "says a thing twice" 'answered with "wake" twice' "print('{\"wake\": 5, \"wake\": 6}', flush=True)"
-program_fails "ends a string nowhere" 'its answer:1:12: not JSON' "print('{\"role\": \"x', flush=True)"
+check_program_fails "votes for nobody it could know" 'saved a vote for node 77' "print('{\"save\": [1, 77]}', flush=True)"
+check_program_fails "says a thing twice" 'answered with "wake" twice' "print('{\"wake\": 5, \"wake\": 6}', flush=True)"
+check_program_fails "ends a string nowhere" 'its answer:1:12: not JSON' "print('{\"role\": \"x', flush=True)"
 
 expect "what fails over a program is shrunk" 0 "$program" shrink scenarios/leader-crash.json --budget 1s \
     --backend $example/minimal.py --set 'expect={"leaders.count": ">= 9"}' --out "$folder/small.json"
@@ -225,7 +226,7 @@ sed 's/"name": "minimal.py"}/"name": "minimal.py", "one_node": True}/' $example/
 echo 'assert len(nodes) < 2' >>"$folder/alone.py" # This line runs when the program's input closes.
 chmod +x "$folder/alone.py"
 expect "a program may want a process for each node" 0 "$program" run scenarios/leader-crash.json --backend "$folder/alone.py"
-holds "  whose run is the same" test "$(hash_of)" = "$("$program" run scenarios/leader-crash.json \
+holds "  whose run is the same" test "$(last_trace_hash)" = "$("$program" run scenarios/leader-crash.json \
     --backend $example/minimal.py | grep -o 'trace [0-9a-f]\+')"
 holds "  and whose nodes are alone" test ! -s "$folder/err"
 

@@ -2,8 +2,8 @@
 . tests/cli/lib/claims.sh
 
 # Checks a Python condition on the page just written. The condition can use `page` (the HTML), `facts` (its embedded
-# JSON), `records` (the size of its records in bytes) and `arrows` (pairs of sentences: a record and its second cause).
-facts()
+# JSON), `records` (the size of its records in bytes) and `arrows` (sentence pairs: a trace event, its second cause).
+page_satisfies()
 {
     python3 - "$folder/pictures" "$1" <<'END'
 import base64, json, pathlib, re, sys, zlib
@@ -21,49 +21,49 @@ if not eval(f"({sys.argv[2]})"):
 END
 }
 # Plots a scenario into an empty $folder/pictures. Arguments: scenario, flags.
-draw()
+plot_scenario()
 {
     rm -rf "$folder/pictures"
     "$program" plot "$@" --out "$folder/pictures"
 }
 
-expect "a run is written as a page" 0 draw scenarios/split-vote.json
+expect "a run is written as a page" 0 plot_scenario scenarios/split-vote.json
 holds "which is named first" said '^[^ ]*/pictures/split-vote-seed1.html$'
-holds "the page says what the candidates got and needed" facts "[(c['node'], c['term'], c['votes'], c['needs'], c['failure'])
+holds "the page says what the candidates got and needed" page_satisfies "[(c['node'], c['term'], c['votes'], c['needs'], c['failure'])
     for c in facts['campaigns'] if c['failure']] == [(2, 2, [2, 4], 3, 'split vote'), (3, 2, [3, 5], 3, 'split vote')]"
-holds "what the outage was spent on" facts "[part[0] for part in facts['outages'][1]['parts']]
+holds "what the outage was spent on" page_satisfies "[part[0] for part in facts['outages'][1]['parts']]
     == ['until a node campaigns', 'voting', 'first entry']"
-holds "and every record that it draws" facts "facts['count'] > 500 and records > 11 * facts['count']"
-holds "it offers faults of nodes and links, but none that needs connections or topics" facts "
+holds "and every record that it draws" page_satisfies "facts['count'] > 500 and records > 11 * facts['count']"
+holds "it offers faults of nodes and links, but none that needs connections or topics" page_satisfies "
     {'crash', 'loss', 'transfer'} == {'crash', 'loss', 'transfer', 'block-dial', 'heartbeat-stop'}
     & {offer['name'] for offer in facts['whatIf']['offers']}"
-holds "a lost message has a sentence" facts "'the vote request from n2 to n1 is lost (receiver down)' in said"
-holds "a browser is allowed its own script and style, and nothing else" facts "re.search(
+holds "a lost message has a sentence" page_satisfies "'the vote request from n2 to n1 is lost (receiver down)' in said"
+holds "a browser is allowed its own script and style, and nothing else" page_satisfies "re.search(
     r\"default-src 'none'; style-src 'sha256-[\w+/]{43}='; script-src 'sha256-[\w+/]{43}='\", page)"
-holds "by their hashes" facts "all(
+holds "by their hashes" page_satisfies "all(
     base64.b64encode(__import__('hashlib').sha256(part.encode()).digest()).decode() in page.split('<style>')[0]
     for part in (re.search('<style>(.*?)</style>', page, re.S).group(1), re.findall('<script>(.*?)</script>', page, re.S)[-1]))"
 
-expect "a run with a fault added" 0 draw scenarios/split-vote.json --set name=split-vote-what-if \
+expect "a run with a fault added" 0 plot_scenario scenarios/split-vote.json --set name=split-vote-what-if \
     --set 'timeline[2]={"at": "3s", "do": "pause", "node": "n3"}'
-holds "gives the next such run another name" facts "facts['whatIf']['command'].endswith('name=split-vote-what-if-2')"
+holds "gives the next such run another name" page_satisfies "facts['whatIf']['command'].endswith('name=split-vote-what-if-2')"
 
-expect "a run with partitions" 0 draw scenarios/kraft-broker-crash.json
-holds "says which had no leader when the broker crashed" facts "facts['outages'][1]['cause'].startswith('orders/1, orders/4: ')"
-holds "who led each of them, and which replicas were in sync" facts "[change[1:] for change in
+expect "a run with partitions" 0 plot_scenario scenarios/kraft-broker-crash.json
+holds "says which had no leader when the broker crashed" page_satisfies "facts['outages'][1]['cause'].startswith('orders/1, orders/4: ')"
+holds "who led each of them, and which replicas were in sync" page_satisfies "[change[1:] for change in
     facts['partitions']['rows'][1]['changes']][:3] == [[2, 2, 3, 1], [3, 3, 1], [3, 2, 3, 1]]"
-holds "which were in trouble" facts "any('orders/1 is assigned to the leader n2, which is down' in words for at, words in facts['troubled'])"
-holds "and how many each broker led" facts "[count for at, count in facts['nodes'][1]['leads']] == [2, 0]"
+holds "which were in trouble" page_satisfies "any('orders/1 is assigned to the leader n2, which is down' in words for at, words in facts['troubled'])"
+holds "and how many each broker led" page_satisfies "[count for at, count in facts['nodes'][1]['leads']] == [2, 0]"
 
-expect "the same run" 0 draw scenarios/split-vote.json
+expect "the same run" 0 plot_scenario scenarios/split-vote.json
 cp "$folder/pictures/split-vote-seed1.html" "$folder/first.html"
-expect "the same run" 0 draw scenarios/split-vote.json
+expect "the same run" 0 plot_scenario scenarios/split-vote.json
 holds "gives the same page" cmp "$folder/first.html" "$folder/pictures/split-vote-seed1.html"
 
 plan hostile '{"name": "</title><script>alert(1)</script>", "description": "</script><img src=x onerror=alert(1)>",
  "cluster": {"nodes": ["n1", "n2", "n3"]}, "duration": "2s", "expect": {}}'
-expect "names of any kind are drawn" 0 draw "$folder/hostile.json"
-holds "as text" facts "page.count('<script') == 2 and '<img' not in page and page.count('</title>') == 1"
+expect "names of any kind are drawn" 0 plot_scenario "$folder/hostile.json"
+holds "as text" page_satisfies "page.count('<script') == 2 and '<img' not in page and page.count('</title>') == 1"
 
 expect "the terminal's picture" 0 "$program" run scenarios/split-vote.json
 holds "says in the voters' lanes whom they vote for" said '^  n4  *\.*votes for n2\.*votes for n3\.*$'
@@ -73,10 +73,10 @@ holds "says why" said '^  n2  *\.*refuses n1: log older\.*C*L*$'
 plan healed '{"duration": "8s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}, "network": {"latency": "1ms"},
   "timeline": [{"at": "100ms", "do": "campaign", "node": "n1"},
     {"at": "2s", "do": "cut", "from": "n1", "to": "all"}, {"at": "6s", "do": "heal"}]}'
-draw "$folder/healed.json" >/dev/null
+plot_scenario "$folder/healed.json" >/dev/null
 holds "a lost message leads back to its cut, although a heal ended that later" \
-    facts "any('lost' in effect and 'link failure' in cause for effect, cause in arrows)"
+    page_satisfies "any('lost' in effect and 'link failure' in cause for effect, cause in arrows)"
 
-expect "a run with harms is written as a page" 0 draw i10-election-churn
-holds "whose header is amber, with the most serious harm first" facts "facts['light'] == 'amber' and
+expect "a run with harms is written as a page" 0 plot_scenario i10-election-churn
+holds "whose header is amber, with the most serious harm first" page_satisfies "facts['light'] == 'amber' and
     facts['joint'].startswith(', with expected harm') and facts['judged'].startswith(facts['harms'][0]['text'])"

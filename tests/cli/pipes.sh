@@ -40,10 +40,11 @@ expect "a study reads two pipes for each of its rows" 0 \
     "$program" report <(cat crash.json) --settings <(cat etcd.yaml) --matrix cluster.nodes=3,5 --runs 2 --out study
 
 mkfifo named
-feed() { timeout 100 cp "$1" named & }
-feed crash.json
+# Copies a file into the named pipe, in the background.
+feed_named_pipe() { timeout 100 cp "$1" named & }
+feed_named_pipe crash.json
 expect "a named pipe is opened only once" 0 timeout 100 "$program" compare named --set cluster.nodes=5 --runs 2
-feed etcd.yaml
+feed_named_pipe etcd.yaml
 "$program" sweep crash.json --settings named --runs 2 --store runs.db >/dev/null
 expect "the report of a store does not wait for the pipe that its sweep read" 0 \
     timeout 100 "$program" report runs.db --out page

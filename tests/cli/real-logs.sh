@@ -32,12 +32,12 @@ for history in "${histories[@]}"; do
 done
 
 # Succeeds if the scores have no finding of one kind, and otherwise prints those findings. Arguments: kind.
-has_none()
+has_no_finding()
 {
     grep -q '^| \*\*all excerpts' "$folder/scores" && ! grep -B1 "^    $1: " "$folder/scores"
 }
-holds "no single log and no window gets a false statement" has_none false
-holds "no single log and no window gets a destructive step that its cluster did not need" has_none destructive
+holds "no single log and no window gets a false statement" has_no_finding false
+holds "no single log and no window gets a destructive step that its cluster did not need" has_no_finding destructive
 holds "of the excerpts that show a cause, 80 % have it named or quoted" \
     grep -qE '^\| \*\*all excerpts.*\(([89][0-9]|100) %\)' "$folder/scores"
 
@@ -59,7 +59,7 @@ holds "a voter that is asked in five rounds of pre-votes counts once" said "a qu
 
 # Checks that the scorer notices a wrong answer, by editing the recorded truth and leaving the logs unchanged.
 # Arguments: claim, expected reason, file to edit, sed command.
-falsified()
+check_scorer_notices()
 {
     rm -rf "$folder/false-1"
     cp -r "$folder/history/nomad-text-8" "$folder/false-1"
@@ -67,32 +67,32 @@ falsified()
     scripts/diagnose/score-diagnose "$program" --windows 0 "$folder/false-1" >"$folder/out" 2>"$folder/err"
     holds "$1" said "^    \(sure and \)\?wrong: .*$2"
 }
-falsified "another cause is scored as wrong" "cause stop, but pause" faults.tsv 's/stop/pause/'
-falsified "another leader at the end is scored as wrong" "at the end is n9" trace.jsonl 's/"n2"/"n9"/g'
-falsified "another length is scored as wrong" " ms, but " trace.jsonl '/became_leader/s/,/0,/'
+check_scorer_notices "another cause is scored as wrong" "cause stop, but pause" faults.tsv 's/stop/pause/'
+check_scorer_notices "another leader at the end is scored as wrong" "at the end is n9" trace.jsonl 's/"n2"/"n9"/g'
+check_scorer_notices "another length is scored as wrong" " ms, but " trace.jsonl '/became_leader/s/,/0,/'
 
 # Scores a fake raftsim that gives the same answer for every log. In nomad-text-8, which most calls use, n1 leads first
 # and n2 last. Arguments: cluster, jq filter that builds the answer from an empty one.
-answered()
+score_fixed_answer()
 {
     jq -n '{answer: "", end: {has_leader: null, leader: null}, losses: []} | '"$2" >"$folder/answer.json"
     printf '#!/bin/sh\ncat "%s"\n' "$folder/answer.json" >"$folder/stand-in"
     chmod +x "$folder/stand-in"
     scripts/diagnose/score-diagnose "$folder/stand-in" --windows 0 "$folder/$1" >"$folder/out" 2>"$folder/err"
 }
-answered history/nomad-text-8 '.end.last_resort = "Do not write peers.json."'
+score_fixed_answer history/nomad-text-8 '.end.last_resort = "Do not write peers.json."'
 holds "an answer that tells nothing is not false, and a warning is no destructive step" \
     said '^| single logs | 3 | 0 | 0 |'
-answered history/nomad-text-8 \
+score_fixed_answer history/nomad-text-8 \
     '.end.has_leader = false | .answer = "No leader was lost." | .end.to_do = "Write peers.json."'
 holds "no leader beside a working one is scored as false" said "false: it says that there is no leader, but n2 worked"
 holds "no loss beside a line that reports one is scored as false" said "false: .* no leader was lost, but line"
 holds "a needless step that loses data is found by its words" said "destructive: Write peers.json"
-answered history/nomad-text-8 \
+score_fixed_answer history/nomad-text-8 \
     '.end = {has_leader: true, leader: "10.77.0.1", steps: [{destructive: true, text: "Go."}]}'
 holds "a leader that was lost long before is scored as false" said "false: it says that n1 leads, which was lost"
 holds "a needless step that loses data is found by its mark" said "destructive: Go"
-answered miswired/kafka-authorizer '.unread = [{text: "AuthorizerNotReadyException", count: 9, line: 1}]'
+score_fixed_answer miswired/kafka-authorizer '.unread = [{text: "AuthorizerNotReadyException", count: 9, line: 1}]'
 holds "a quoted line that shows the cause is counted apart from a named cause" \
     said '^| single logs | 3 | 0 | 0 | 0 | 3 | 0 | 3 |'
 

@@ -7,9 +7,10 @@ for name in leader-crash half-link cloudflare-2020 kraft-broker-crash kraft-zone
 done
 
 crash=scenarios/leader-crash.json
-json() { python3 -c "import json, sys; r = json.load(open('$folder/out'))['results']; sys.exit(not ($1))"; }
+# Succeeds if a Python condition is true of `r`, the "results" of the last JSON output.
+results_satisfy() { python3 -c "import json, sys; r = json.load(open('$folder/out'))['results']; sys.exit(not ($1))"; }
 
-# ---- what the length of a run would distort ----
+# ---- results that would depend on the run's length ----
 
 "$program" new --preset etcd-3.5 >"$folder/new.json"
 expect "a starter with a long duration is swept" 0 "$program" sweep -v "$folder/new.json" --runs 5 --set duration=90s --set 'sweep={}'
@@ -30,13 +31,13 @@ holds "99 failovers have no p99" said "^Failover  *crash: p50 [0-9.]* s, longest
 "$program" sweep "$crash" --runs 100 --until-failover --set 'expect={}' >"$folder/out"
 holds "100 have one" said "^Failover  *crash: p50 [0-9.]* s, p99 [0-9.]* s, longest"
 
-# ---- unfinished times ----
+# ---- durations that the end of a run cuts short ----
 
 plan dead '{"duration": "8s", "cluster": {"nodes": 3}, "timeline": [{"at": "2s", "do": "crash", "node": "all"}]}'
 "$program" run "$folder/dead.json" >"$folder/out"
 tells "a failover without an end is at least its length so far" "1 election did not converge" "Failover crash: at least 6 s"
 "$program" sweep "$folder/dead.json" --runs 3 --format json >"$folder/out"
-holds "and is marked in the JSON" json "r['convergence']['not_converged'] == 3 and r['failover']['causes'] == [dict(cause='crash',
+holds "and is marked in the JSON" results_satisfy "r['convergence']['not_converged'] == 3 and r['failover']['causes'] == [dict(cause='crash',
     count=3, p50_ms=6000, p50_at_least=True, p99_ms=None, longest_ms=6000, longest_at_least=True, not_ended=3)]"
 "$program" run scenarios/kraft-zone-lost.json --set duration=30s --set 'expect={}' --set 'timeline[0].for=15s' >"$folder/out"
 holds "so is the wait of a producer" said "producers waited at least 1[67]"
@@ -49,7 +50,7 @@ plan away '{"duration": "8s", "cluster": {"nodes": 3}, "clients": [{"propose": {
 "$program" run "$folder/away.json" >"$folder/out"
 tells "a wait that was not seen while all nodes were down is a lower bound" "clients waited at least"
 
-# ---- every result is a metric, whatever ends the run ----
+# ---- every printed result is also a metric, however the run ends ----
 
 python3 -B tests/drawn/results.py "$program" "$folder/random" 1 40 || echo "not ok the results of random scenarios can be read"
 
@@ -61,16 +62,17 @@ tells "the results are listed under their printed names" convergence_ms cold_sta
 plan far '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"election_timeout": ["2s", "3s"]}}, "network": {"latency": "1ms"},
   "timeline": [{"at": "0s", "do": "delay", "to": "n3", "add": "400ms"}, {"at": "1ms", "do": "campaign", "node": "n1"},
     {"at": "3s", "do": "transfer", "to": "n2"}]}'
-far() { "$program" "$1" "$folder/far.json" --format json "${@:2}" >"$folder/out"; }
+# Runs a raftsim command on far.json and saves its JSON output. Arguments: command, flags.
+run_on_far_scenario() { "$program" "$1" "$folder/far.json" --format json "${@:2}" >"$folder/out"; }
 for end in seed=1 until=failover 'until={"record": "became_leader", "count": 2}' duration=3002ms; do
-    far run --set "$end"
+    run_on_far_scenario run --set "$end"
     holds "with $end, convergence waits for the slow follower and failover does not" \
-        json "400 < r['convergence']['longest_ms'] < 420 and r['failover']['causes'][0]['longest_ms'] < 20"
-    far sweep --set "$end" --runs 2
-    holds "in a sweep too" json "400 < r['convergence']['p50_ms'] < 420 and r['convergence']['count'] == 2"
+        results_satisfy "400 < r['convergence']['longest_ms'] < 420 and r['failover']['causes'][0]['longest_ms'] < 20"
+    run_on_far_scenario sweep --set "$end" --runs 2
+    holds "in a sweep too" results_satisfy "400 < r['convergence']['p50_ms'] < 420 and r['convergence']['count'] == 2"
 done
-expect "a check on convergence sees the time after until" 1 far run --set until=failover --set 'expect={"convergence_ms": "<= 300ms"}'
-expect "and passes if that is short enough" 0 far run --set until=failover --set 'expect={"convergence_ms": "<= 500ms"}'
+expect "a check on convergence sees the time after until" 1 run_on_far_scenario run --set until=failover --set 'expect={"convergence_ms": "<= 300ms"}'
+expect "and passes if that is short enough" 0 run_on_far_scenario run --set until=failover --set 'expect={"convergence_ms": "<= 500ms"}'
 expect "convergence can be compared" 0 "$program" compare "$folder/far.json" --runs 20 --metric convergence_ms --set 'timeline[0].add=800ms'
 tells "and a slower follower is worse" "B IS WORSE"
 for name in convergence_ms failover_ms; do
@@ -83,8 +85,9 @@ done
 plan broker '{"duration": "6s", "cluster": {"nodes": 4, "controllers": ["n1"], "raft": {"preset": "kraft-3.9"}}, "network": {"latency": "1ms"},
   "topics": [{"name": "t", "partitions": 1, "replication_factor": 3}], "elector": {"rules": "kraft"},
   "timeline": [{"at": "5s", "do": "crash", "node": "partition-leader:t/0"}]}'
-partitions() { "$program" run "$folder/broker.json" --format json "$@" | python3 -c "import json, sys; print(json.load(sys.stdin)['results']['partitions'])"; }
-holds "a partition's failover that the duration cuts off has the results of a longer run" [ "$(partitions)" = "$(partitions --set duration=30s)" ]
+# Prints the partition results of a run of broker.json. Arguments: flags.
+partition_results() { "$program" run "$folder/broker.json" --format json "$@" | python3 -c "import json, sys; print(json.load(sys.stdin)['results']['partitions'])"; }
+holds "a partition's failover that the duration cuts off has the results of a longer run" [ "$(partition_results)" = "$(partition_results --set duration=30s)" ]
 
 plan split '{"duration": "4s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}}, "network": {"latency": "1ms"},
   "timeline": [{"at": "1ms", "do": "campaign", "node": "n1"}, {"at": "2s", "do": "crash", "node": "n1"},
@@ -113,10 +116,11 @@ holds "a report has a tile for the clients' wait" grep -q "<h2>Client wait</h2>"
 
 # ---- CSV ----
 
-rows() { python3 -c "import csv, sys; rows = list(csv.DictReader(open('$folder/out', newline=''), strict=True)); sys.exit(not ($1))"; }
+# Succeeds if a Python condition is true of `rows`, the rows of the last CSV output.
+csv_satisfies() { python3 -c "import csv, sys; rows = list(csv.DictReader(open('$folder/out', newline=''), strict=True)); sys.exit(not ($1))"; }
 expect "a sweep is printed as CSV" 0 "$program" sweep "$crash" --runs 400 --jobs 3 --format csv
 cp "$folder/out" "$folder/whole.csv"
-holds "with a row for each seed, in order" rows "[r['seed'] for r in rows] == [str(n) for n in range(1, 401)]"
+holds "with a row for each seed, in order" csv_satisfies "[r['seed'] for r in rows] == [str(n) for n in range(1, 401)]"
 holds "and lines that end with CR LF" test "$(grep -c $'\r$' "$folder/out")" = 401
 "$program" run "$crash" --seed 15 --format json >"$folder/run.json"
 holds "each metric in a row is that of its run" python3 -c "
@@ -133,22 +137,23 @@ done
 expect "shards are merged as CSV" 0 "$program" merge "$folder/2.db" "$folder/1.db" --format csv
 holds "into the same bytes" cmp "$folder/out" "$folder/whole.csv"
 expect "a failed sweep has its exit status in CSV too" 1 "$program" sweep "$folder/dead.json" --runs 2 --strict --format csv
-holds "its rows name the harm, and leave the unended failover empty" rows "all((r['verdict'], r['unexpected_harms'].split()[0],
+holds "its rows name the harm, and leave the unended failover empty" csv_satisfies "all((r['verdict'], r['unexpected_harms'].split()[0],
     r['failover.outage_ms.max'], r['outage.longest_ms']) == ('expectation', 'no-leader', '', '6000') for r in rows) and len(rows) == 2"
 for first in = + - @ '\t' '\r'; do
     plan named '{"name": "'"$first"'1,\"a\"", "duration": "1s", "cluster": {"nodes": 1}}'
     "$program" sweep "$folder/named.json" --runs 1 --format csv >"$folder/out"
-    holds "a name that begins with $first stays text" rows "rows[0]['scenario'] == chr(39) + '${first}1,\"a\"'"
+    holds "a name that begins with $first stays text" csv_satisfies "rows[0]['scenario'] == chr(39) + '${first}1,\"a\"'"
 done
 refused "an unknown format" "expected text, json or csv" sweep "$crash" --format tsv
 
 # ---- sentences that must not mislead ----
 
-singular() { lacks -E "\b1 (runs|seeds|pairs)\b"; }
+# Succeeds if the last output never says "1 runs", "1 seeds" or "1 pairs".
+has_no_plural_after_one() { lacks -E "\b1 (runs|seeds|pairs)\b"; }
 "$program" compare -v "$crash" --set cluster.raft.pre_vote=false --runs 1 >"$folder/out"
-holds "compare counts one seed in the singular" singular
+holds "compare counts one seed in the singular" has_no_plural_after_one
 "$program" report "$folder/dead.json" --runs 1 --strict --out "$folder/one" >"$folder/out" 2>&1
-holds "and so does a report" singular
+holds "and so does a report" has_no_plural_after_one
 holds "whose tile says what convergence counts" grep -q "p50 of 1 election (cold start)" "$folder/one/index.html"
 tells "which calls the failure of a strict run a harm" "1 had an unexpected harm"
 "$program" sweep "$folder/dead.json" --runs 2 --strict >"$folder/out"

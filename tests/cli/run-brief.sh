@@ -1,6 +1,7 @@
 # Tests that `run` without -v fits one screen and still shows every failure and caveat.
 . tests/cli/lib/claims.sh
 
+# Succeeds if the last output fits 40 lines of 80 columns and suggests -v.
 fits_screen() { fits "$folder/out" && [ "$(wc -l <"$folder/out")" -le 40 ] && said ' -v$'; }
 for preset in etcd consul pd kraft; do
     for fault in crash partition loss slow-disk zone rolling-restart; do

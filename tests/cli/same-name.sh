@@ -4,13 +4,13 @@ program=$(realpath "$program")
 mkdir -p "$folder"/project/{a,b,x/y,x.y}
 cd "$folder/project" || exit 1
 # Writes a minimal scenario. Arguments: path without ".json", its "name", node count (default: 3).
-named() { echo '{"name": "'"$2"'", "duration": "3s", "cluster": {"nodes": '"${3:-3}"'}}' >"$1.json"; }
-named a/n3 twin
-named a/n5 twin 5
-named a/only only
-named b/n3 twin
-named x/y/deep deep
-named x.y/deep deep
+write_named_scenario() { echo '{"name": "'"$2"'", "duration": "3s", "cluster": {"nodes": '"${3:-3}"'}}' >"$1.json"; }
+write_named_scenario a/n3 twin
+write_named_scenario a/n5 twin 5
+write_named_scenario a/only only
+write_named_scenario b/n3 twin
+write_named_scenario x/y/deep deep
+write_named_scenario x.y/deep deep
 
 expect "scenarios with one name are tested" 0 "$program" test a b x x.y -v --junit j.xml --summary s.md
 holds "JUnit adds the file only where class and name are not unique" diff - <(grep -o 'classname="[^"]*" name="[^"]*"' j.xml) <<'CASES'
@@ -27,39 +27,39 @@ holds "Markdown rows name it too" test "$(grep -o 'twin ([ab]/n[35].json)' s.md 
 
 # Checks the first path that a command prints. Hides gnuplot to save time.
 # Arguments: claim, expected path, raftsim's arguments.
-writes()
+check_output_path()
 {
     holds "$1" diff <(echo "$2") <(PATH=/none "$program" "${@:3}" 2>"$folder/err" | sed -n 1p)
 }
 out=reports/out
-writes "the first file gets the scenario's name" $out/twin-seed1.html plot a/n3.json
+check_output_path "the first file gets the scenario's name" $out/twin-seed1.html plot a/n3.json
 cp $out/twin-seed1.html first.html
-writes "a second file with that name gets a number" $out/twin-2-seed1.html plot a/n5.json
-writes "as does one with the same base name in another folder" $out/twin-3-seed1.html plot b/n3.json
+check_output_path "a second file with that name gets a number" $out/twin-2-seed1.html plot a/n5.json
+check_output_path "as does one with the same base name in another folder" $out/twin-3-seed1.html plot b/n3.json
 holds "the first page is untouched" cmp first.html $out/twin-seed1.html
 holds "and each has its own chart data" test -s $out/twin-seed1.dat -a -s $out/twin-2-seed1.dat
-named a/n5 twin 7
-writes "an edited file replaces its own page, however its path is written" $out/twin-2-seed1.html plot "$PWD/b/../a/n5.json"
-writes "report uses the same names" $out/twin-2/index.html report a/n5.json --runs 2
+write_named_scenario a/n5 twin 7
+check_output_path "an edited file replaces its own page, however its path is written" $out/twin-2-seed1.html plot "$PWD/b/../a/n5.json"
+check_output_path "report uses the same names" $out/twin-2/index.html report a/n5.json --runs 2
 "$program" sweep b/n3.json --runs 2 --store b.db >/dev/null
-writes "also for the store of a file" $out/twin-3/index.html report b.db
-writes "a piped scenario gets its own name" $out/twin-4-seed1.html plot - <a/n3.json
-writes "and so does a different one" $out/twin-5-seed1.html plot - <a/n5.json
+check_output_path "also for the store of a file" $out/twin-3/index.html report b.db
+check_output_path "a piped scenario gets its own name" $out/twin-4-seed1.html plot - <a/n3.json
+check_output_path "and so does a different one" $out/twin-5-seed1.html plot - <a/n5.json
 holds "  and the number is explained" complained "another scenario is already named twin"
-(cd b && named ../a/x twin 4 && named x twin 6 && "$program" sweep x.json --runs 2 --store ../x.db >/dev/null)
+(cd b && write_named_scenario ../a/x twin 4 && write_named_scenario x twin 6 && "$program" sweep x.json --runs 2 --store ../x.db >/dev/null)
 (cd a && PATH=/none "$program" report x.json --runs 2 &>/dev/null)
 cd a || exit 1
-writes "a store does not take the page of another file at its scenario's path" $out/twin-2/index.html report ../x.db
-named mine other
-named yours mine
-writes "a file's name reserves no scenario's name" $out/mine-seed1.html plot yours.json
+check_output_path "a store does not take the page of another file at its scenario's path" $out/twin-2/index.html report ../x.db
+write_named_scenario mine other
+write_named_scenario yours mine
+check_output_path "a file's name reserves no scenario's name" $out/mine-seed1.html plot yours.json
 cd .. || exit 1
-writes "names are counted per folder" other/twin-seed1.html plot a/n5.json --out other
+check_output_path "names are counted per folder" other/twin-seed1.html plot a/n5.json --out other
 mkdir scenarios
-named scenarios/shipped shipped
-named copy shipped
-writes "a copy leaves a shipped scenario its name" $out/shipped-2-seed1.html plot copy.json
-writes "even if that is drawn later" $out/shipped-seed1.html plot shipped
+write_named_scenario scenarios/shipped shipped
+write_named_scenario copy shipped
+check_output_path "a copy leaves a shipped scenario its name" $out/shipped-2-seed1.html plot copy.json
+check_output_path "even if that is drawn later" $out/shipped-seed1.html plot shipped
 mv "$folder/project" "$folder/moved"
 cd "$folder/moved" || exit 1
-writes "a moved project keeps its names" $out/twin-2-seed1.html plot a/n5.json
+check_output_path "a moved project keeps its names" $out/twin-2-seed1.html plot a/n5.json

@@ -15,7 +15,7 @@ same_run()
         [ "${one%%$'\n'*}" = "${other%%$'\n'*}" ]
 }
 # Checks that a scenario file is refused. Arguments: claim, file extension, contents (for printf %b), part of the error.
-not_read()
+check_file_refused()
 {
     printf '%b' "$3" >"x.$2"
     refused "$1" "$4" run "x.$2"
@@ -24,11 +24,11 @@ plan etcd '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3
   "timeline": [{"at": "3s", "do": "crash", "node": "leader"}]}'
 
 # ---- comments ----
-not_read "a column counts the characters of a comment" json '/* \n é */ {"clustr": {"nodes": 3},}' 'x.json:2:8: $.clustr: unknown'
-not_read "a comment without an end is refused where it begins" json '{\n  /* ' 'x.json:2:3: invalid JSON: this comment has no closing */'
-not_read "a comma needs a value before it" json '{"timeline": [,]}' 'x.json:1:15: invalid JSON'
-not_read "  also after another comma" json '{"timeline": [1,,]}' 'x.json:1:17: invalid JSON'
-not_read "a comment does not join the digits of a number" json '{"seed": 1/**/2}' 'x.json:1:15: invalid JSON'
+check_file_refused "a column counts the characters of a comment" json '/* \n é */ {"clustr": {"nodes": 3},}' 'x.json:2:8: $.clustr: unknown'
+check_file_refused "a comment without an end is refused where it begins" json '{\n  /* ' 'x.json:2:3: invalid JSON: this comment has no closing */'
+check_file_refused "a comma needs a value before it" json '{"timeline": [,]}' 'x.json:1:15: invalid JSON'
+check_file_refused "  also after another comma" json '{"timeline": [1,,]}' 'x.json:1:17: invalid JSON'
+check_file_refused "a comment does not join the digits of a number" json '{"seed": 1/**/2}' 'x.json:1:15: invalid JSON'
 plan marks '{"name": "a//b\"#/*,]", "cluster": {"nodes": 1}} // no newline'
 expect "in a text, the marks of a comment are text" 0 "$program" run marks.json
 tells "  and stay" 'a//b"#/*,]'
@@ -49,68 +49,69 @@ plan merged '{"duration": "9s", "cluster": {"nodes": 3}, "timeline": [
   {"at": "3s", "do": "pause", "node": "leader", "for": "2s"}, {"at": "6s", "do": "crash", "node": "leader"}]}'
 holds "aliases are expanded; own keys win over merged ones, and earlier over later" same_run merged.json -- merged.yml
 three='cluster:\n  nodes: 3\n'
-not_read "an error in YAML has line, column and path" yaml "$three  raft: {presett: paper}" \
+check_file_refused "an error in YAML has line, column and path" yaml "$three  raft: {presett: paper}" \
     'x.yaml:3:10: $.cluster.raft.presett: unknown Raft option "presett"; did you mean "preset"?'
-not_read "no is text, not false" yaml "${three}strict: no" 'x.yaml:3:9: $.strict: expected true or false, got "no"'
-not_read "010 is neither 8 nor 10" yaml "${three}seed: 010" 'x.yaml:3:7: a number cannot have a leading zero'
-not_read "1e3 is a number, as in JSON" yaml "${three}name: 1e3" 'got 1e3'
-not_read "  with JSON's range" yaml "${three}seed: 1e400" 'x.yaml:3:7: a number is out of range'
-not_read "a key without a value is null" yaml "${three}name:" 'got null'
-not_read "a duplicate key is refused" yaml "$three  nodes: 5" 'x.yaml:3:3: $.cluster.nodes: duplicate key "nodes"'
-not_read "  also in a merged object" yaml "$three  <<: {voters: 1, voters: 2}" 'duplicate key "voters"'
-not_read "a list is no key" yaml "${three}[a]: 1" 'x.yaml:3:1: a key must be a string'
-not_read "a tag is refused" yaml "${three}name: !!str a" "x.yaml:3:7: YAML tags are not supported"
-not_read "  and so is its directive" yaml "%TAG ! a\n---\n$three" "x.yaml:1:1: YAML tags are not supported"
-not_read "a bound without quotes is explained" yaml "${three}expect:\n  term.last: >= 3" 'needs quotes, such as ">= 3"'
+check_file_refused "no is text, not false" yaml "${three}strict: no" 'x.yaml:3:9: $.strict: expected true or false, got "no"'
+check_file_refused "010 is neither 8 nor 10" yaml "${three}seed: 010" 'x.yaml:3:7: a number cannot have a leading zero'
+check_file_refused "1e3 is a number, as in JSON" yaml "${three}name: 1e3" 'got 1e3'
+check_file_refused "  with JSON's range" yaml "${three}seed: 1e400" 'x.yaml:3:7: a number is out of range'
+check_file_refused "a key without a value is null" yaml "${three}name:" 'got null'
+check_file_refused "a duplicate key is refused" yaml "$three  nodes: 5" 'x.yaml:3:3: $.cluster.nodes: duplicate key "nodes"'
+check_file_refused "  also in a merged object" yaml "$three  <<: {voters: 1, voters: 2}" 'duplicate key "voters"'
+check_file_refused "a list is no key" yaml "${three}[a]: 1" 'x.yaml:3:1: a key must be a string'
+check_file_refused "a tag is refused" yaml "${three}name: !!str a" "x.yaml:3:7: YAML tags are not supported"
+check_file_refused "  and so is its directive" yaml "%TAG ! a\n---\n$three" "x.yaml:1:1: YAML tags are not supported"
+check_file_refused "a bound without quotes is explained" yaml "${three}expect:\n  term.last: >= 3" 'needs quotes, such as ">= 3"'
 blank='a key needs a space after its colon'
-not_read "a missing blank is blamed on its own line" yaml 'cluster:\n  nodes:3\n\n  raft: {}' "x.yaml:2:3: invalid YAML: $blank"
-not_read "  also after another key" yaml "$three  voters:3\nseed: 1" "x.yaml:3:3: invalid YAML: $blank"
-not_read "  in the first line" yaml "seed:1 # one\n$three" "x.yaml:1:1: invalid YAML: $blank"
-not_read "  in a list" yaml "${three}timeline:\n- at:3s\n  do: heal" "x.yaml:4:3: invalid YAML: $blank"
-not_read "  as the only key" yaml 'cluster:\n  nodes:3' "$blank"
-not_read "  and between braces" yaml 'cluster: {nodes:3}' "$blank"
-not_read "so is a missing colon" yaml "$three  voters 3\nseed: 1" 'x.yaml:3:3: invalid YAML: expected a key, a colon'
-not_read "a system's setting as a key is told where it belongs" yaml "$three  raft: {election-timeout: 2000}" \
+check_file_refused "a missing blank is blamed on its own line" yaml 'cluster:\n  nodes:3\n\n  raft: {}' "x.yaml:2:3: invalid YAML: $blank"
+check_file_refused "  also after another key" yaml "$three  voters:3\nseed: 1" "x.yaml:3:3: invalid YAML: $blank"
+check_file_refused "  in the first line" yaml "seed:1 # one\n$three" "x.yaml:1:1: invalid YAML: $blank"
+check_file_refused "  in a list" yaml "${three}timeline:\n- at:3s\n  do: heal" "x.yaml:4:3: invalid YAML: $blank"
+check_file_refused "  as the only key" yaml 'cluster:\n  nodes:3' "$blank"
+check_file_refused "  and between braces" yaml 'cluster: {nodes:3}' "$blank"
+check_file_refused "so is a missing colon" yaml "$three  voters 3\nseed: 1" 'x.yaml:3:3: invalid YAML: expected a key, a colon'
+check_file_refused "a system's setting as a key is told where it belongs" yaml "$three  raft: {election-timeout: 2000}" \
     'use --set election-timeout=VALUE'
-not_read "  also outside cluster.raft" yaml "${three}heartbeat-interval: 50" '--set heartbeat-interval=VALUE'
-not_read "  but a switch is told its option" yaml "$three  raft: {pre-vote: true}" 'did you mean "pre_vote"?'
-not_read "latency and rtt together are refused as that" yaml \
+check_file_refused "  also outside cluster.raft" yaml "${three}heartbeat-interval: 50" '--set heartbeat-interval=VALUE'
+check_file_refused "  but a switch is told its option" yaml "$three  raft: {pre-vote: true}" 'did you mean "pre_vote"?'
+check_file_refused "latency and rtt together are refused as that" yaml \
     "${three}network: {latency: {mixture: [[1, 2ms]]}, rtt: 100ms}" 'expected "latency" or "rtt", got both'
 spread='network.latency={"uniform": ["2ms", "6ms"]}'
 holds "--set of rtt replaces a latency" same_run etcd.json --set "$spread" --set network.rtt=100ms -- \
     etcd.json --set network.latency=50ms
 holds "  and the other way round" same_run etcd.json --set network.rtt=100ms --set "$spread" -- etcd.json --set "$spread"
-lossy() { printf 'duration: 2s\ncluster: {nodes: %s}\nnetwork: {loss: %s}\n%b' "$2" "$3" "${4-}" >"$1.yaml"; }
-lossy plain 3 0.25
+# Writes NAME.yaml, a scenario with packet loss. Arguments: name, node count, loss, more lines (optional).
+write_lossy_yaml() { printf 'duration: 2s\ncluster: {nodes: %s}\nnetwork: {loss: %s}\n%b' "$2" "$3" "${4-}" >"$1.yaml"; }
+write_lossy_yaml plain 3 0.25
 for pair in '+3 .25' '3. +.25' '3 25.e-2' '+3. .025E+1'; do
-    lossy other "${pair% *}" "${pair#* }"
+    write_lossy_yaml other "${pair% *}" "${pair#* }"
     holds "the numbers $pair are read as YAML 1.2 reads them" same_run plain.yaml -- other.yaml
 done
 for end in '---' '--- # no more\n...\n' '...\n...\n---\n---\n'; do
-    lossy other 3 0.25 "$end"
+    write_lossy_yaml other 3 0.25 "$end"
     holds "the ending $end is no second document" same_run plain.yaml -- other.yaml
 done
 holds "nor is an empty first one" same_run plain.yaml -- - < <(printf -- '---\n# licence\n---\n' && cat plain.yaml)
 for word in . + +. .e1 1e 1.2.3 +-1; do
-    not_read "$word is no number" yaml "${three}strict: $word" "got \"$word\""
+    check_file_refused "$word is no number" yaml "${three}strict: $word" "got \"$word\""
 done
-not_read "a document after an empty one is still the second" yaml "$three---\n--- ''" 'x.yaml:4:1: a second YAML document'
-not_read "a second document is refused" yaml "$three---\n$three" 'x.yaml:3:1: a second YAML document begins here'
-not_read "a zero byte does not cut a text short" yaml "${three}name: \"a\\\\0b\"" 'x.yaml:3:7: a string cannot contain \0'
-not_read "bytes that are not UTF-8 are refused where they stand" yaml "${three}name: a\xff" 'x.yaml:3:8: invalid YAML'
-not_read "a file of comments is empty" yaml '# nothing\n' 'x.yaml:1:1: the file is empty'
-not_read "an alias cannot hold itself" yaml 'a: &a [*a]' 'x.yaml:1:8: this alias refers to a value that contains it'
+check_file_refused "a document after an empty one is still the second" yaml "$three---\n--- ''" 'x.yaml:4:1: a second YAML document'
+check_file_refused "a second document is refused" yaml "$three---\n$three" 'x.yaml:3:1: a second YAML document begins here'
+check_file_refused "a zero byte does not cut a text short" yaml "${three}name: \"a\\\\0b\"" 'x.yaml:3:7: a string cannot contain \0'
+check_file_refused "bytes that are not UTF-8 are refused where they stand" yaml "${three}name: a\xff" 'x.yaml:3:8: invalid YAML'
+check_file_refused "a file of comments is empty" yaml '# nothing\n' 'x.yaml:1:1: the file is empty'
+check_file_refused "an alias cannot hold itself" yaml 'a: &a [*a]' 'x.yaml:1:8: this alias refers to a value that contains it'
 open=$(printf '[%.0s' {1..40}) close=$(printf ']%.0s' {1..40})
-not_read "YAML has JSON's limit on depth" yaml "$open$open" 'x.yaml:1:65: lists and objects are nested more than 64 deep'
-not_read "  also through an alias" yaml "a: &a $open$close\nb: $open*a$close" 'nested more than 64 deep'
+check_file_refused "YAML has JSON's limit on depth" yaml "$open$open" 'x.yaml:1:65: lists and objects are nested more than 64 deep'
+check_file_refused "  also through an alias" yaml "a: &a $open$close\nb: $open*a$close" 'nested more than 64 deep'
 # Prints YAML whose aliases double a value 30 times. Arguments: the value.
-bomb()
+yaml_alias_bomb()
 {
     echo "- &a0 $1"
     for i in {1..30}; do echo "- &a$i [*a$((i - 1)), *a$((i - 1))]"; done
 }
-not_read "aliases count against the limit on values" yaml "$(bomb 1)" 'more than a million values'
-not_read "  and on size" yaml "$(bomb "$(printf 'x%.0s' {1..5000})")" 'larger than 16 MiB'
+check_file_refused "aliases count against the limit on values" yaml "$(yaml_alias_bomb 1)" 'more than a million values'
+check_file_refused "  and on size" yaml "$(yaml_alias_bomb "$(printf 'x%.0s' {1..5000})")" 'larger than 16 MiB'
 
 mkdir suite
 cp etcd.json windows.scenario.yaml suite
@@ -141,14 +142,14 @@ refused "a folder with only such a file names it" "rename it to bad.scenario.yam
 
 # ---- standard input ----
 # Runs raftsim with a file piped to its standard input. Arguments: file, raftsim's arguments.
-piped() { "$program" "${@:2}" < <(cat "$1"); }
+run_with_stdin() { "$program" "${@:2}" < <(cat "$1"); }
 for file in etcd.json windows.scenario.yaml; do
-    holds "- reads $file from a pipe" cmp <(piped $file run - --format golden) <("$program" run $file --format golden)
+    holds "- reads $file from a pipe" cmp <(run_with_stdin $file run - --format golden) <("$program" run $file --format golden)
 done
 holds "  and a redirected file as often as it is needed" same_run - -- etcd.json <windows.scenario.yaml
-expect "compare reads both sides from one pipe" 0 piped etcd.json compare - --set cluster.nodes=5 --runs 4 --jobs 2
-expect "shrink reads a pipe twice" 0 piped etcd.json shrink - --set 'expect={"term.last": "<= 1"}' --out min.json
-expect "a run from standard input prints how to replay it" 0 piped etcd.json run - --format json
+expect "compare reads both sides from one pipe" 0 run_with_stdin etcd.json compare - --set cluster.nodes=5 --runs 4 --jobs 2
+expect "shrink reads a pipe twice" 0 run_with_stdin etcd.json shrink - --set 'expect={"term.last": "<= 1"}' --out min.json
+expect "a run from standard input prints how to replay it" 0 run_with_stdin etcd.json run - --format json
 holds "  by the same -" grep -q ' run - --seed 1' <(replay)
 refused "a baseline needs a file" "standard input has none" baseline save - <etcd.json
 refused "empty input is refused" "-:1:1: the file is empty" run - </dev/null
@@ -192,7 +193,7 @@ plan named '{"duration": "3s", "cluster": {"nodes": ["a", "b", "followers"]},
 holds "a node that is called followers is still meant by its name" same_run named.json -- \
     named.json --set 'cluster.nodes[2]=c' --set 'timeline[0].node=c'
 
-# ---- "$schema" is a path of one machine ----
+# ---- "$schema" is a local path, so it must not make scenarios differ ----
 for user in ann bob; do
     plan "$user" "{\"name\": \"shared\", \"cluster\": {\"nodes\": 3}, \"\$schema\": \"file:///home/$user/schema.json\"}"
 done

@@ -1,7 +1,7 @@
 # Tests that explain's sentences about random runs are true, by checking them against the runs' traces.
 . tests/cli/lib/claims.sh
 
-# This is the most sentences that may go unchecked because no check covers them. Lower it when you add checks.
+# At most this many sentences may match no check. Lower the number when you add checks.
 unclaimed=216
 holds "the sentences about random runs are true, and no more than $unclaimed of them are unchecked" \
     python3 -B tests/sentences/check.py "$program" "$folder" 1 45 "$unclaimed"

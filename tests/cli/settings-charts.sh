@@ -10,13 +10,13 @@ page_has()
     done
 }
 # Succeeds if a chart's data agrees with the last JSON output. Arguments: chart kind, data file without ".dat".
-charted() { python3 tests/cli/lib/charted.py "$1" "$folder/out" "$folder/$2.dat"; }
+chart_matches_json() { python3 tests/cli/lib/charted.py "$1" "$folder/out" "$folder/$2.dat"; }
 
 expect "a network that loses packets is tuned" 0 "$program" tune $plan --runs 50 --budget 200ms --set 'sweep.expect={}' \
     --set network.transport=tcp --set network.loss=0.06 --set cluster.raft.tick=10ms --format json --out "$folder/tune"
-holds "the chart of failovers has the quantiles of the JSON" charted failover tune/leader-crash-tune-failover
+holds "the chart of failovers has the quantiles of the JSON" chart_matches_json failover tune/leader-crash-tune-failover
 holds "that of needless elections has the measured rates, and the upper bounds of the others" \
-    charted unplanned tune/leader-crash-tune-unplanned
+    chart_matches_json unplanned tune/leader-crash-tune-unplanned
 holds "the page has the recommendation, both charts and the table" page_has tune \
     'election timeout' 'p99 recommended' 'needless elections per month' 'split votes (%)'
 holds "its tiles and its table name the settings and their flaws in words" page_has tune \
@@ -26,8 +26,8 @@ holds "no setting is called best, and no row has a letter code" \
 
 expect "two settings are compared" 0 "$program" compare $plan --runs 200 --set cluster.raft.election_ticks=20 \
     --format json --out "$folder/two"
-holds "each curve passes through the quantiles of its side" charted curves two/leader-crash-compared-curves
-holds "and so does its tail" charted tails two/leader-crash-compared
+holds "each curve passes through the quantiles of its side" chart_matches_json curves two/leader-crash-compared-curves
+holds "and so does its tail" chart_matches_json tails two/leader-crash-compared
 holds "the page has the verdict, its tiles, both charts and the tables" page_has two \
     '<strong>B IS WORSE:' '>Convergence</h2>' '>Term churn</h2>' '>Failover</h2>' 'A p99 ' 'log scale' 'failover[crash].total_ms'
 

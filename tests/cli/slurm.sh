@@ -28,17 +28,17 @@ MOCK
 chmod +x "$folder/bin/sbatch"
 plan small '{"duration": "3s", "cluster": {"nodes": 3}}'
 # Launches a sweep of two shards. Arguments: the mock's behaviour (accept, refuse-merge or fail-shard).
-launch()
+launch_sweep()
 {
     MOCK=$1 PATH=$folder/bin:$PATH SBATCH_FLAGS="--account=lab --time=5" \
         scripts/launch/slurm "$folder/small.json" 1..6 2 "$folder/shards"
 }
 
-expect "the merge job gets SBATCH_FLAGS too" 0 launch accept
+expect "the merge job gets SBATCH_FLAGS too" 0 launch_sweep accept
 tells "and prints the result of all shards" "6 runs"
-expect "a refused merge job fails the script" 1 launch refuse-merge
+expect "a refused merge job fails the script" 1 launch_sweep refuse-merge
 holds "which names the refusal and the submitted array" complained "refused the merge job.* job 41"
 holds "and blames no shard" test "$(grep -c "shard failed" "$folder/err")" = 0
 holds "and does not print an earlier result" test ! -s "$folder/out"
-expect "a failed shard fails the script" 1 launch fail-shard
+expect "a failed shard fails the script" 1 launch_sweep fail-shard
 holds "which says so" complained "a shard failed"

@@ -4,75 +4,79 @@ etcd_file three 3
 etcd_file two 2
 # Run raftsim from PATH, because a long path would wrap the printed commands.
 PATH=${program%/*}:$PATH
-etcd() { raftsim test --preset kubeadm --runs 3 "$@"; }
-kafka() { "$program" test --preset kraft --runs 1 "$@"; }
+# Runs the standard faults on the kubeadm preset. Arguments: flags.
+test_etcd() { raftsim test --preset kubeadm --runs 3 "$@"; }
+# Runs the standard faults on the kraft preset. Arguments: flags.
+test_kafka() { "$program" test --preset kraft --runs 1 "$@"; }
 # Succeeds if the first ten lines of output contain the given text.
-begins_with() { head -n 10 out | tr -s ' \n' ' ' | grep -F -- "$1"; }
-json() { jq -e "$1" "${2:-out}"; }
+first_lines_contain() { head -n 10 out | tr -s ' \n' ' ' | grep -F -- "$1"; }
+# Succeeds if a jq condition is true. Arguments: condition, file (default: the last output).
+json_satisfies() { jq -e "$1" "${2:-out}"; }
 
-expect "three voters survive the standard faults" 0 etcd --settings three.yaml
+expect "three voters survive the standard faults" 0 test_etcd --settings three.yaml
 tells "  and the answer says what was read and assumed" "3 voters (initial-cluster, line 2)" "Assumed zones: none"
 holds "  in 80 columns" fits
 holds "  on one screen" test "$(wc -l <out)" -le 30
 objective=$(grep -o "client.wait_ms<=[0-9a-z]*" out)
-expect "  and the objective that it suggests is met" 0 etcd --settings three.yaml --objective "$objective"
+expect "  and the objective that it suggests is met" 0 test_etcd --settings three.yaml --objective "$objective"
 
 # ---- flawed clusters ----
 
-expect "two voters fail" 1 etcd --settings two.yaml
-holds "  and the first lines say why" begins_with "With 2 voters, no quorum is left"
+expect "two voters fail" 1 test_etcd --settings two.yaml
+holds "  and the first lines say why" first_lines_contain "With 2 voters, no quorum is left"
 holds "  on one screen" test "$(wc -l <out)" -le 40
-expect "three voters in two zones fail" 1 etcd --zones 2
-holds "  and the first lines say why" begins_with "Zone a holds 2 of 3 voters"
-expect "an election timeout below the round trip fails" 1 etcd --election-timeout 500 --rtt 700ms
-holds "  and the first lines say why" begins_with "is not above the round trip"
+expect "three voters in two zones fail" 1 test_etcd --zones 2
+holds "  and the first lines say why" first_lines_contain "Zone a holds 2 of 3 voters"
+expect "an election timeout below the round trip fails" 1 test_etcd --election-timeout 500 --rtt 700ms
+holds "  and the first lines say why" first_lines_contain "is not above the round trip"
 kafka_file no-spare 2 2 3
-expect "a replication factor equal to min ISR fails" 1 kafka --settings no-spare.properties
-holds "  and the first lines say why" begins_with "With replication factor 2 and min ISR 2"
+expect "a replication factor equal to min ISR fails" 1 test_kafka --settings no-spare.properties
+holds "  and the first lines say why" first_lines_contain "With replication factor 2 and min ISR 2"
 kafka_file one-offsets 3 1 1
-expect "one offsets replica fails" 1 kafka --settings one-offsets.properties
-holds "  and the first lines say why" begins_with "The offsets topic has 1 replica"
+expect "one offsets replica fails" 1 test_kafka --settings one-offsets.properties
+holds "  and the first lines say why" first_lines_contain "The offsets topic has 1 replica"
 
-expect "the JSON has the same verdict" 1 etcd --settings two.yaml --format json
-holds "  and a command for each failed row" json 'all(.rows[] | select(.verdict == "failed"); .replay | contains("explain"))'
+expect "the JSON has the same verdict" 1 test_etcd --settings two.yaml --format json
+holds "  and a command for each failed row" json_satisfies 'all(.rows[] | select(.verdict == "failed"); .replay | contains("explain"))'
 why=$(jq -r '.rows[0].replay' out)
 eval "$why" >out 2>err
 tells "  which explains the harm" "without a leader"
 
-# ---- what the file leaves open ----
+# ---- values that the settings file omits ----
 
 echo 'election-timeout: 1000' >timers.yaml
-expect "a file without members passes with three assumed voters" 0 etcd --settings timers.yaml
-holds "  and the first lines say so" begins_with "does not give the number of voters (--nodes)"
+expect "a file without members passes with three assumed voters" 0 test_etcd --settings timers.yaml
+holds "  and the first lines say so" first_lines_contain "does not give the number of voters (--nodes)"
 printf 'server {\n  bootstrap_expect = 3\n}\nleave_on_terminate = true\n' >nomad.hcl
 expect "a file without timers" 0 "$program" test --preset nomad --settings nomad.hcl --runs 1 --format json
-holds "  is not given as their source" json '.cluster[] | select(.name == "timers") | .origin == "assumed"'
+holds "  is not given as their source" json_satisfies '.cluster[] | select(.name == "timers") | .origin == "assumed"'
 for id in 1 2 3; do
     echo "  k$id: {image: kafka, environment: {KAFKA_PROCESS_ROLES: 'broker,controller', KAFKA_LISTENERS: 'A://:1'}}"
 done | sed '1i services:' >compose.yaml
-expect "containers without a replication factor get Kafka's default, and fail" 1 kafka --settings compose.yaml
-holds "  with the way to state another" begins_with "pass --replicas"
-expect "  which passes" 0 kafka --settings compose.yaml --replicas 3
+expect "containers without a replication factor get Kafka's default, and fail" 1 test_kafka --settings compose.yaml
+holds "  with the way to state another" first_lines_contain "pass --replicas"
+expect "  which passes" 0 test_kafka --settings compose.yaml --replicas 3
 printf 'process.roles=broker,controller\ncontroller.quorum.voters=1@a:1\nmin.insync.replicas=2\ndefault.replication.factor=3\n' >alone.properties
-expect "one controller fails" 1 kafka --settings alone.properties --format json
-holds "  and its hung disk is not blamed on the system" json '.rows[] | select(.keys.fault == "hung-disk") | .verdict == "failed"'
+expect "one controller fails" 1 test_kafka --settings alone.properties --format json
+holds "  and its hung disk is not blamed on the system" json_satisfies '.rows[] | select(.keys.fault == "hung-disk") | .verdict == "failed"'
 
-# ---- weaknesses ----
+# ---- known weaknesses of a system, which fail only with --strict ----
 
-consul() { "$program" test --preset consul --runs 2 "$@"; }
-expect "Consul's leader with a hung disk does not fail the gate" 0 consul
-holds "  but is shown first" begins_with "Weakness leader's disk hangs"
-expect "  it fails with --strict" 1 consul --strict
-expect "  and if it misses an objective" 1 consul --objective 'client.wait_ms<=30s'
-expect "a stuck partition leader misses an objective on failovers" 1 kafka --objective 'failover_ms<=20s'
+# Runs the standard faults on the consul preset. Arguments: flags.
+test_consul() { "$program" test --preset consul --runs 2 "$@"; }
+expect "Consul's leader with a hung disk does not fail the gate" 0 test_consul
+holds "  but is shown first" first_lines_contain "Weakness leader's disk hangs"
+expect "  it fails with --strict" 1 test_consul --strict
+expect "  and if it misses an objective" 1 test_consul --objective 'client.wait_ms<=30s'
+expect "a stuck partition leader misses an objective on failovers" 1 test_kafka --objective 'failover_ms<=20s'
 tells "  although it has no failover" "failover_ms <= 20s is missed: 71 s"
-expect "two limits on one metric both apply" 1 etcd --objective 'client.wait_ms<=20s' --objective 'client.wait_ms<=2s'
+expect "two limits on one metric both apply" 1 test_etcd --objective 'client.wait_ms<=20s' --objective 'client.wait_ms<=2s'
 printf 'default.replication.factor=3\noffsets.topic.replication.factor=2\n' >no-min-isr.properties
-expect "an assumed min ISR does not fail two offsets replicas" 0 kafka --settings no-min-isr.properties
+expect "an assumed min ISR does not fail two offsets replicas" 0 test_kafka --settings no-min-isr.properties
 
 # ---- files ----
 
-expect "the page, the summary and JUnit are written" 1 etcd --settings two.yaml --objective 'client.wait_ms<=9s' \
+expect "the page, the summary and JUnit are written" 1 test_etcd --settings two.yaml --objective 'client.wait_ms<=9s' \
     --out page --summary summary.md --junit junit.xml
 holds "  the page has the charts of the objective and the waits" test "$(grep -c '<figure' page/index.html)" -eq 2
 holds "  and links each tested row to a run" test "$(grep -o 'runs/fault-[a-z-]*-seed[0-9]*.html' page/index.html |
@@ -82,11 +86,11 @@ holds "  the summary has the table" grep -q '^| leader crashes | FAILED' summary
 holds "  the JUnit report is valid" xmllint --noout --schema "$OLDPWD/tests/junit.xsd" junit.xml
 holds "  and has a failure for the crash" test "$(xmllint --xpath 'count(//testcase[@name="crash"]/failure)' junit.xml)" = 1
 holds "  and skips the zone" test "$(xmllint --xpath 'count(//testcase[@name="zone"]/skipped)' junit.xml)" = 1
-expect "a later test replaces the page" 0 etcd --out page
+expect "a later test replaces the page" 0 test_etcd --out page
 holds "  and removes the chart of the old objective" test ! -e page/objective-1.svg
 echo ' ' >>page/runs/fault-crash.json
 refused "  but not a scenario that was edited" "fault-crash.json" test --preset etcd --out page
-expect "a report that cannot be written has its own status" 74 etcd --junit /dev/full
+expect "a report that cannot be written has its own status" 74 test_etcd --junit /dev/full
 
 refused "a preset excludes scenarios" "got both" test --preset etcd three.yaml
 refused "the cluster's size cannot be changed behind the headline" "cannot change" test --preset etcd --set cluster.nodes=2

@@ -4,28 +4,30 @@
 . tests/cli/lib/libraries.sh
 program=$(realpath "$program")
 
-# Runs `test swarm` on one worker. Arguments: run count, flags.
-storms() { "$program" test swarm --jobs 1 --runs "$@"; }
-inside() { (cd "$folder" && "$@"); }
-keep_shrunk() { sed -n "/<<'EOF'\$/,/^EOF\$/p" "$folder/out" >"$folder/shrunk"; }
+# Runs random scenarios (`test swarm`) on one worker. Arguments: run count, flags.
+run_swarm() { "$program" test swarm --jobs 1 --runs "$@"; }
+# Runs a command in the test's temporary folder.
+in_temp_folder() { (cd "$folder" && "$@"); }
+# Saves the command that replays the shrunk failure, from the last output, in $folder/shrunk.
+save_shrunk_command() { sed -n "/<<'EOF'\$/,/^EOF\$/p" "$folder/out" >"$folder/shrunk"; }
 # Replays the saved shrunk failure on a library. Arguments: library name.
 replay_shrunk() { sed "s/libbug/lib$1/" "$folder/shrunk" | sh; }
 
 for change in cluster.backend=raft cluster.backend=kraft elector.rules=fixed elector.rules=kraft; do
-    expect "storms raise no alarm with $change" 0 storms 60 --strict --set $change
+    expect "storms raise no alarm with $change" 0 run_swarm 60 --strict --set $change
 done
 saved_schedule "a follower that is cut off for good is not behind" cut-off-follower \
     '.["snapshots.behind"] == 1 and .["followers.behind"] == 0'
 saved_schedule "a snapshot may stay unfinished if the last leader is lost" last-leader-lost \
     '.["snapshots.behind"] == 1 and .["followers.behind"] == 1'
-expect "an elector without epochs fails its storms" 3 storms 10 --set elector.rules=chronik-2.2.3
-keep_shrunk
+expect "an elector without epochs fails its storms" 3 run_swarm 10 --set elector.rules=chronik-2.2.3
+save_shrunk_command
 expect "  and so does the shrunk scenario" 3 sh "$folder/shrunk"
-expect "replicas that never leave the ISR are found" 1 storms 20 --set elector.replica_lag=0s
+expect "replicas that never leave the ISR are found" 1 run_swarm 20 --set elector.replica_lag=0s
 
 . tests/cli/lib/elector_mistakes.sh
-expect "the storms of a user's elector find its mistake" 3 storms 10 --elector "$(with_mistake no-epoch)"
-keep_shrunk
+expect "the storms of a user's elector find its mistake" 3 run_swarm 10 --elector "$(with_mistake no-epoch)"
+save_shrunk_command
 expect "  and the shrunk one replays it" 3 sh "$folder/shrunk"
 refused "explore draws no clusters for an elector" "needs FILE" explore --swarm --elector examples/own-elector/elector.py
 
@@ -47,26 +49,26 @@ tells "  and names what it missed" "RECOVERY read.count@calm"
 found=$(find "$folder/found" -name 'read-count-*' | head -n 1)
 expect "  its scenario fails" 1 "$program" run "$found" --backend "$folder/libbug.so"
 expect "  but not with a sound library" 0 "$program" run "$found" --backend "$folder/libsound.so"
-expect "test finds it too" 1 storms 30 --backend "$folder/libbug.so"
-keep_shrunk
+expect "test finds it too" 1 run_swarm 30 --backend "$folder/libbug.so"
+save_shrunk_command
 expect "  its shrunk storm fails" 1 replay_shrunk bug
 expect "  but not with a sound library" 0 replay_shrunk sound
 
 library bug 's/agree > voters/agree >= voters/'
-expect "a test of a library that breaks a rule" 3 storms 20 --backend "$folder/libbug.so"
+expect "a test of a library that breaks a rule" 3 run_swarm 20 --backend "$folder/libbug.so"
 holds "  ends with one shrunk failure" [ "$(grep -c '^SHRUNK' "$folder/out")" -eq 1 ]
-keep_shrunk
+save_shrunk_command
 expect "  whose command fails" 3 replay_shrunk bug
 replay_shrunk sound >"$folder/out"
 tells "  until the bug is fixed" "safe,"
 
 late='s/if \(message->index > node->match\[peer\]\)//'
 library bug "$late"
-expect "a known failure fails the test" 3 storms 60 --backend "$folder/libbug.so"
-expect "  unless its rule is accepted" 0 storms 60 --backend "$folder/libbug.so" --accept match-never-back --accept next-above-match
+expect "a known failure fails the test" 3 run_swarm 60 --backend "$folder/libbug.so"
+expect "  unless its rule is accepted" 0 run_swarm 60 --backend "$folder/libbug.so" --accept match-never-back --accept next-above-match
 holds "  and then it is listed" says_like "ACCEPTED match-never-back was violated in [0-9]+ runs"
 seed=$(tr -d "\\\\" <"$folder/out" | tr -s ' \n' ' ' | grep -oE 'ACCEPTED match-never-back[^-]*--schedule [0-9]+' | grep -oE '[0-9]+$')
-inside "$program" test --schedule "$seed" --backend "$folder/libbug.so" --accept match-never-back --accept next-above-match >/dev/null
+in_temp_folder "$program" test --schedule "$seed" --backend "$folder/libbug.so" --accept match-never-back --accept next-above-match >/dev/null
 expect "  a run goes on past it" 0 "$program" run "$folder/swarm-$seed.json" --backend "$folder/libbug.so"
 tells "  and is not called safe" "safe except for accepted rules" "ACCEPTED match-never-back was violated at"
 expect "  explore accepts it too" 0 "$program" explore --swarm --runs 4 --backend "$folder/libbug.so" \
@@ -74,6 +76,6 @@ expect "  explore accepts it too" 0 "$program" explore --swarm --runs 4 --backen
 tells "  and says so" "An accepted rule was violated in"
 library bug "$late
 s/agree > voters/agree >= voters/"
-expect "an accepted rule hides no other" 3 storms 60 --backend "$folder/libbug.so" --accept match-never-back
+expect "an accepted rule hides no other" 3 run_swarm 60 --backend "$folder/libbug.so" --accept match-never-back
 refused "only a rule can be accepted" "expected a safety rule" test swarm --accept library-failed
 refused "  also in a scenario" "unknown rule" run scenarios/leader-crash.json --set accept=nosuch

@@ -2,57 +2,58 @@
 . tests/cli/lib/claims.sh
 
 # Runs `report` without gnuplot, to save time. Arguments: those of `report`.
-study() { PATH=/none "$program" report "$@" --out "$folder/page" >"$folder/out" 2>&1; }
-has() { holds "$1" jq -e "$2" "$folder/page/results.json"; }
+run_study() { PATH=/none "$program" report "$@" --out "$folder/page" >"$folder/out" 2>&1; }
+# Checks a jq condition on the study's results.json. Arguments: claim, condition.
+check_results() { holds "$1" jq -e "$2" "$folder/page/results.json"; }
 etcd='"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "network": {"latency": "1ms"},
     "clients": [{"propose": {"every": "200ms"}}]'
 
 plan disk "{$etcd"', "timeline": [{"at": "4s", "do": "disk-slow", "node": "leader", "fsync": "1s", "for": "10s"}]}'
-study "$folder/disk.json" --runs 20 --matrix 'timeline[0].fsync=3200ms,50ms,400ms,1600ms'
+run_study "$folder/disk.json" --runs 20 --matrix 'timeline[0].fsync=3200ms,50ms,400ms,1600ms'
 tells "a slower disk makes clients wait longer" "Client wait rises with disk-slow fsync" "The leader survives up to 400ms."
-has "the fastest disk is best, and JSON keeps the path" \
+check_results "the fastest disk is best, and JSON keeps the path" \
     '.main_result == "client_wait" and .rows[.best].keys == {"timeline[0].fsync": "50ms"}'
 holds "the chart has a readable title" grep -q "client wait by disk-slow fsync" "$folder/page/disk-client_wait.gp"
-study "$folder/disk.json" --runs 20 --matrix 'timeline[0].fsync=50ms,1600ms,3200ms' --metric terms.begun
-has "report ranks by a named metric" '.main_result == "terms.begun" and .best == 0'
+run_study "$folder/disk.json" --runs 20 --matrix 'timeline[0].fsync=50ms,1600ms,3200ms' --metric terms.begun
+check_results "report ranks by a named metric" '.main_result == "terms.begun" and .best == 0'
 refused "a metric needs a study" "--metric needs --matrix" report "$folder/disk.json" --metric terms.begun
 
 plan cut "{$etcd"', "timeline": [{"at": "4s", "do": "cut", "from": "others", "to": "follower", "for": "10s"}]}'
-study "$folder/cut.json" --runs 20 --matrix cluster.raft.pre_vote=true,false --matrix cluster.raft.check_quorum=true,false
+run_study "$folder/cut.json" --runs 20 --matrix cluster.raft.pre_vote=true,false --matrix cluster.raft.check_quorum=true,false
 tells "removing every failover is a change" "Client wait depends on pre-vote" "The leader survives with pre-vote on." "Best: pre-vote on."
 holds "switches have readable labels" lacks -E "(true|false) / "
 
-study scenarios/unclean-election.json --runs 12 --matrix unclean.leader.election.enable=true,false
+run_study scenarios/unclean-election.json --runs 12 --matrix unclean.leader.election.enable=true,false
 tells "a trade-off names both sides" "lost acknowledged data" "from on to off" "falls from 12 to 0, but longest partition outage p50 rises"
-has "the row that loses data is not the best" '.best != 0 and .worst != 1'
+check_results "the row that loses data is not the best" '.best != 0 and .worst != 1'
 
-study scenarios/split-vote.json --runs 20 --matrix 'cluster.raft.election_timeout=["150ms","155ms"],["150ms","300ms"]'
+run_study scenarios/split-vote.json --runs 20 --matrix 'cluster.raft.election_timeout=["150ms","155ms"],["150ms","300ms"]'
 tells "a range has a readable label" "Worst: 150ms-155ms."
 
 plan crash "{$etcd"', "timeline": [{"at": "4s", "do": "crash", "node": "leader"}]}'
-study "$folder/crash.json" --runs 20 --set network.latency=60ms --set heartbeat-interval=10 --matrix election-timeout=100,1000,3000
+run_study "$folder/crash.json" --runs 20 --set network.latency=60ms --set heartbeat-interval=10 --matrix election-timeout=100,1000,3000
 tells "a trend may turn" "falls and rises with election-timeout" "at 1000 ms, then to"
 
 "$program" new --preset etcd-3.6 --zones 3 --fault zone |
     jq '.objectives = {"client.wait_ms": "<= 500s", "failover_ms": "<= 10s"}' >"$folder/zone.json"
-study "$folder/zone.json" --runs 12 --matrix cluster.nodes=3,4,5
-has "harm comes before any trend" '.headline | startswith("OBJECTIVE MISSED: in 1 of 3 rows. Harm with 4 nodes: ")'
+run_study "$folder/zone.json" --runs 12 --matrix cluster.nodes=3,4,5
+check_results "harm comes before any trend" '.headline | startswith("OBJECTIVE MISSED: in 1 of 3 rows. Harm with 4 nodes: ")'
 tells "an objective that all rows meet has no list" "<= 500s is met in every row."
 holds "strict is not named as a check" lacks "check is strict"
 "$program" report "$folder/zone.json" --runs 12 --matrix cluster.nodes=3,4,5 --out "$folder/drawn" >"$folder/out" 2>&1
 holds "a missed objective has the first chart" grep -q objective-2 <(grep -o '[a-z0-9_-]*\.pdf' "$folder/drawn/index.html" | head -n 1)
 
 "$program" new --preset etcd-3.6 --fault slow-disk >"$folder/slow.json"
-study "$folder/slow.json" --runs 12 --matrix 'timeline[0].fsync=50ms,500ms,3s'
-has "a harmed row is not said to survive" '.headline | contains("A leader is lost at 3s.") and (contains("leader survives") | not)'
+run_study "$folder/slow.json" --runs 12 --matrix 'timeline[0].fsync=50ms,500ms,3s'
+check_results "a harmed row is not said to survive" '.headline | contains("A leader is lost at 3s.") and (contains("leader survives") | not)'
 
 "$program" new --preset vault --fault rolling-restart >"$folder/roll.json"
-study "$folder/roll.json" --runs 12 --matrix performance_multiplier=1,5
-has "no row is best if nothing changes" '.best == null and (.headline | test("[Bb]est|veto") | not)'
+run_study "$folder/roll.json" --runs 12 --matrix performance_multiplier=1,5
+check_results "no row is best if nothing changes" '.best == null and (.headline | test("[Bb]est|veto") | not)'
 
 "$program" new --preset etcd-3.6 --fault loss >"$folder/loss.json"
-study "$folder/loss.json" --runs 12 --matrix 'timeline[0].probability=0%,1%'
-has "no loss does not rank below some loss" '.best == null and .worst == null'
+run_study "$folder/loss.json" --runs 12 --matrix 'timeline[0].probability=0%,1%'
+check_results "no loss does not rank below some loss" '.best == null and .worst == null'
 
 "$program" new --preset etcd --nodes 3 --fault zone >"$folder/masked.json"
 "$program" compare "$folder/masked.json" --matrix election-timeout=500,5000 --runs 50 >"$folder/out"

@@ -7,7 +7,7 @@ plan crash '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd
 crash=$folder/crash.json
 # Runs a study, checks its charts and width, and leaves its text in $folder/out.
 # Arguments: name, scenario, run count, flags.
-study()
+run_and_check_study()
 {
     "$program" report "$2" --runs "$3" --out "$folder/$1" "${@:4}" >"$folder/err" 2>"$folder/out"
     holds "$1: all that is plotted equals the JSON, the CSV and a sweep" \
@@ -15,13 +15,13 @@ study()
     holds "  and the text fits 80 columns" fits
 }
 # Prints the values to which a --matrix argument expands.
-values()
+matrix_values()
 {
     "$program" compare "$crash" --runs 1 --matrix "$1" --format json |
         python3 -c "import json, sys; print(*(list(row['keys'].values())[0] for row in json.load(sys.stdin)['study']['rows']))"
 }
 
-study timeout "$crash" 400 --matrix election-timeout=1000..3000:1000
+run_and_check_study timeout "$crash" 400 --matrix election-timeout=1000..3000:1000
 tells "  its headline has the trend, and the best and worst value" "Client wait rises with election-timeout: p50 goes from" \
     "Best: 1000 ms. Worst: 3000 ms. No harm was found."
 tells "  its table has the unit, and the PDF is named" "election-timeout (ms)" "such as crash.pdf."
@@ -33,42 +33,43 @@ for ending in svg png pdf; do
 done
 holds "  and the PDF is one" test "$(head -c 4 "$folder/timeout/crash.pdf")" = %PDF
 
-study nodes "$crash" 200 --matrix cluster.nodes=7,3,5
+run_and_check_study nodes "$crash" 200 --matrix cluster.nodes=7,3,5
 tells "  values may come in any order" "Client wait falls with cluster size" "Best: 7 nodes. Worst: 3 nodes."
-study grid "$crash" 40 --matrix network.loss=1%,10% --matrix disk.fsync=1ms..100ms:x10
+run_and_check_study grid "$crash" 40 --matrix network.loss=1%,10% --matrix disk.fsync=1ms..100ms:x10
 holds "  a percentage can name a tick" grep -q ">10%<" "$folder/grid/crash-map.svg"
-study presets "$crash" 100 --matrix cluster.raft.preset=etcd-3.6,nomad,raft-rs-0.7
+run_and_check_study presets "$crash" 100 --matrix cluster.raft.preset=etcd-3.6,nomad,raft-rs-0.7
 tells "  names have no direction" "Client wait depends on preset" "Best: etcd-3.6."
-study kafka scenarios/kraft-broker-crash.json 12 --matrix broker.session.timeout.ms=9000,18000
+run_and_check_study kafka scenarios/kraft-broker-crash.json 12 --matrix broker.session.timeout.ms=9000,18000
 tells "  a row whose checks fail is not the best" "Best: 9000 ms." "checks fail in 1 of 2 rows; one failing check is partition"
 
-report() { "$program" report "$crash" --out "$folder/any" "$@" 2>&1; }
-expect "values that are far apart" 0 report --runs 5 --matrix disk.fsync=1ms..64ms:x2
+# Runs `report` on the crash scenario, with stderr sent to stdout. Arguments: flags.
+run_report() { "$program" report "$crash" --out "$folder/any" "$@" 2>&1; }
+expect "values that are far apart" 0 run_report --runs 5 --matrix disk.fsync=1ms..64ms:x2
 holds "  get a logarithmic axis" grep -q "disk fsync (ms, log scale)" "$folder/any/crash.svg"
 tells "  and few runs show no trend" "too few samples to show a trend"
 holds "  nor a best value" lacks "Best"
 holds "  and the legend leaves out the absent p99" lacks "p99"
-expect "a harm" 0 report --runs 30 --matrix 'timeline[0].node=leader,all' --set 'timeline[0].for=10s' --set 'until={"recovered": "20s"}'
+expect "a harm" 0 run_report --runs 30 --matrix 'timeline[0].node=leader,all' --set 'timeline[0].for=10s' --set 'until={"recovered": "20s"}'
 tells "  is named with its value" "Harm with crash node all: all 30 runs"
 holds "  and marked in the chart" grep -q "all (harm in 30 runs)" "$folder/any/crash.svg"
-expect "it fails a strict study" 1 report --runs 30 --matrix 'timeline[0].node=leader,all' --set 'timeline[0].for=10s' \
+expect "it fails a strict study" 1 run_report --runs 30 --matrix 'timeline[0].node=leader,all' --set 'timeline[0].for=10s' \
     --set 'until={"recovered": "20s"}' --strict
-expect "a shorter timeout on invented delays" 0 report --runs 100 --matrix election-timeout=500,1000,2000 --set invented_delays=true
+expect "a shorter timeout on invented delays" 0 run_report --runs 100 --matrix election-timeout=500,1000,2000 --set invented_delays=true
 tells "  is not the best" "Measured best: 500 ms." "As a precaution, avoid 500 ms" "Best of the rest: 1000 ms." "not advised"
 
-expect "a failover that never ends" 0 report --runs 30 --matrix cluster.nodes=3,2
+expect "a failover that never ends" 0 run_report --runs 30 --matrix cluster.nodes=3,2
 tells "  is a change, in the order of the values" "Client wait falls with cluster size: p50 goes from >=" "Best: 3 nodes. Worst: 2 nodes."
 holds "  and its cold start is not shown as convergence" says_like " 2 harm - "
 tells "  and the legend explains its mark" '">=" marks a lower bound'
-expect "values in falling order" 6 report --runs 30 --matrix disk.fsync=900ms,700ms,1ms --set 'until={"recovered": "20s"}'
+expect "values in falling order" 6 run_report --runs 30 --matrix disk.fsync=900ms,700ms,1ms --set 'until={"recovered": "20s"}'
 tells "  have their harms in rising order" "Harm with disk fsync 700ms to 900ms"
 
 # ---- the headline claims only what is significant, and large enough to matter ----
 
-expect "harm in a few runs" 0 report --runs 4 --matrix 'timeline[0].node=leader,all' --set 'timeline[0].for=10s' --set 'until={"recovered": "20s"}'
+expect "harm in a few runs" 0 run_report --runs 4 --matrix 'timeline[0].node=leader,all' --set 'timeline[0].for=10s' --set 'until={"recovered": "20s"}'
 tells "  is named" "Harm with crash node all: all 4 runs"
 holds "  but ranks no row" lacks "Worst"
-expect "a change that vanishes in rounding" 0 report --runs 10 --matrix 'clients[0].timeout=8s,8001ms' --set 'timeline[0].power=true' \
+expect "a change that vanishes in rounding" 0 run_report --runs 10 --matrix 'clients[0].timeout=8s,8001ms' --set 'timeline[0].power=true' \
     --set 'until={"recovered": "20s"}'
 tells "  is no trend" "Every value of client timeout gives the same runs"
 expect "a change within the tolerance" 0 "$program" compare "$crash" --runs 30 --matrix election-timeout=1000,2000 --tolerance 1000%
@@ -78,12 +79,12 @@ holds "  keeps the headline" says_like "^leader_changes: p50 is 1. leader_change
 expect "rows that are all better than A" 0 "$program" compare "$crash" --runs 30 --both election-timeout=8000 --matrix disk.fsync=1ms,200ms \
     --both disk.fsync=500ms
 holds "  have no worst" lacks "Worst"
-expect "rows that cannot be told apart" 0 report --runs 30 --matrix disk.fsync=1ms,2ms,300ms
+expect "rows that cannot be told apart" 0 run_report --runs 30 --matrix disk.fsync=1ms,2ms,300ms
 tells "  share the title" "Best: 1ms or 2ms. Worst: 300ms."
-expect "nodes outside the zones" 0 report --runs 1 --matrix cluster.nodes=3,5,7 --set 'cluster.zones={"a": ["n1", "n2", "n3"]}'
+expect "nodes outside the zones" 0 run_report --runs 1 --matrix cluster.nodes=3,5,7 --set 'cluster.zones={"a": ["n1", "n2", "n3"]}'
 tells "  are noted for each row" "Note on 5 nodes: n4, n5 are not in any zone" "A similar note applies to 7 nodes."
 
-expect "a single value" 0 report --runs 10 --matrix cluster.nodes=3
+expect "a single value" 0 run_report --runs 10 --matrix cluster.nodes=3
 holds "  has no trend" said "^Client wait: p50 is "
 expect "expected violations" 0 "$program" compare scenarios/read-local.json --runs 20 --matrix network.loss=0,1%
 holds "  still come first" says_like "^SAFETY BROKEN: at 0 in [0-9]+ of 20 runs \(as expected\)"
@@ -96,11 +97,11 @@ expect "an interrupted study" 130 interrupted_by ctrl-c "$program" compare scena
 holds "  says so first" says_like '^INCOMPLETE:'
 holds "  and writes no page" test ! -e "$folder/cut/index.html"
 
-holds "a range has round steps" test "$(values network.loss=0..30%)" = "0% 5% 10% 15% 20% 25% 30%"
-holds "  and both its ends" test "$(values disk.fsync=3ms..22ms)" = "3ms 5ms 10ms 15ms 20ms 22ms"
-holds "  whole steps between whole numbers" test "$(values cluster.nodes=3..6)" = "3 4 5 6"
-holds "  or its own step, in a list" test "$(values network.loss=0,0.1..0.3:0.1)" = "0 0.1 0.2 0.3"
-holds "  or a factor" test "$(values disk.fsync=500us..2ms:x2)" = "500us 1ms 2ms"
+holds "a range has round steps" test "$(matrix_values network.loss=0..30%)" = "0% 5% 10% 15% 20% 25% 30%"
+holds "  and both its ends" test "$(matrix_values disk.fsync=3ms..22ms)" = "3ms 5ms 10ms 15ms 20ms 22ms"
+holds "  whole steps between whole numbers" test "$(matrix_values cluster.nodes=3..6)" = "3 4 5 6"
+holds "  or its own step, in a list" test "$(matrix_values network.loss=0,0.1..0.3:0.1)" = "0 0.1 0.2 0.3"
+holds "  or a factor" test "$(matrix_values disk.fsync=500us..2ms:x2)" = "500us 1ms 2ms"
 for bad in "5..3:a range must go from low to high" "1ms..5:same kind of unit" "1..5:0:a step must be above 0" "0..8:x2:a factor must be" \
     "1..1e15:1:at most 63"; do
     refused "the range ${bad%:*} is refused" "${bad##*:}" report "$crash" --matrix "cluster.nodes=${bad%:*}" --out "$folder/none"

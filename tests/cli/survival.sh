@@ -10,84 +10,85 @@ plan kafka '{'"$common"', "cluster": {"nodes": ["b1", "b2", "b3", "c1"], "contro
     "clients": [{"produce": {"topic": "t", "every": "250ms", "acks": "all", "from": "8s"}}]}'
 etcd=(--set cluster.raft.preset=etcd-3.6)
 
-fault() { echo "{\"do\": \"$1\", \"node\": \"$2\", \"for\": \"$3\", \"at\": \"${4:-30s}\"}"; }
+# Prints a timeline entry. Arguments: action, node, duration, time (default: 30s).
+fault_entry() { echo "{\"do\": \"$1\", \"node\": \"$2\", \"for\": \"$3\", \"at\": \"${4:-30s}\"}"; }
 # Checks that a run has exactly the given harms.
-# Arguments: claim, harms (in parentheses if the scenario expects them), scenario name, timeline items, flags.
-has()
+# Arguments: claim, harms (in parentheses if the scenario expects them), scenario name, timeline entries, flags.
+check_harms()
 {
     "$program" run "$folder/$3.json" --set "timeline=[$4]" --format json "${@:5}" >"$folder/out" 2>"$folder/err"
     holds "$1" diff <(echo "$2") <(jq -r '[.harms[] | if .expected then "(\(.name))" else .name end] | join(" ")' "$folder/out")
 }
 
-# ---- waiting for a fault to end is no failover ----
+# ---- a cluster that recovers only when the fault ends has not survived it ----
 
-two_down="$(fault stop n1 20s), $(fault stop n2 20s)"
-has "a lost quorum is a harm, however long the timeouts" not-survived consul "$two_down"
-has "  also before the first leader" not-survived consul "$(fault crash n1 20s 1s), $(fault crash n2 20s 1s)"
-has "  also if most of it comes after the run" not-survived consul '' \
+two_down="$(fault_entry stop n1 20s), $(fault_entry stop n2 20s)"
+check_harms "a lost quorum is a harm, however long the timeouts" not-survived consul "$two_down"
+check_harms "  also before the first leader" not-survived consul "$(fault_entry crash n1 20s 1s), $(fault_entry crash n2 20s 1s)"
+check_harms "  also if most of it comes after the run" not-survived consul '' \
     --set 'chaos=[{"every": "119s", "do": "crash", "node": ["n1", "n2"], "for": "20s"}]'
-has "so is a quorum whose disks hang" not-survived consul "$(fault disk-stall n1 4s), $(fault disk-stall n2 4s)"
-has "  or that two different faults take away" not-survived consul "$(fault disk-stall follower 30s 29s), $(fault crash leader 80s)"
-has "so is a network that delivers nothing" not-survived consul '{"at": "30s", "do": "hold", "for": "20s"}'
-has "so is a stuck leader that is never replaced" not-survived consul "$(fault disk-stall leader 25s)"
-has "so is an ISR below its minimum" not-survived kafka "$(fault stop b1 10s)" --set 'topics[0].min_insync_replicas=3'
-has "so is the restart of an only replica" not-survived kafka "$(fault stop b1 10s)" \
+check_harms "so is a quorum whose disks hang" not-survived consul "$(fault_entry disk-stall n1 4s), $(fault_entry disk-stall n2 4s)"
+check_harms "  or that two different faults take away" not-survived consul "$(fault_entry disk-stall follower 30s 29s), $(fault_entry crash leader 80s)"
+check_harms "so is a network that delivers nothing" not-survived consul '{"at": "30s", "do": "hold", "for": "20s"}'
+check_harms "so is a stuck leader that is never replaced" not-survived consul "$(fault_entry disk-stall leader 25s)"
+check_harms "so is an ISR below its minimum" not-survived kafka "$(fault_entry stop b1 10s)" --set 'topics[0].min_insync_replicas=3'
+check_harms "so is the restart of an only replica" not-survived kafka "$(fault_entry stop b1 10s)" \
     --set 'topics[0].replication_factor=1' --set 'topics[0].min_insync_replicas=1'
-has "so is a paused broker that keeps its session" not-survived kafka "$(fault pause b1 20s)" --set elector.timeout=60s
-has "so is a follower that stalls writes until it can fetch again" not-survived kafka \
+check_harms "so is a paused broker that keeps its session" not-survived kafka "$(fault_entry pause b1 20s)" --set elector.timeout=60s
+check_harms "so is a follower that stalls writes until it can fetch again" not-survived kafka \
     '{"at": "30s", "do": "hold", "from": "b3", "kinds": ["fetch"], "for": "12s"}'
-has "records that expire are a harm" records-dropped kafka "$(fault crash b1 25s)" \
+check_harms "records that expire are a harm" records-dropped kafka "$(fault_entry crash b1 25s)" \
     --set 'clients[0].produce.give_up=3s' --set 'clients[0].produce.timeout=2s'
-has "a running replica that never rejoins is a harm" replica-out-of-sync kafka \
+check_harms "a running replica that never rejoins is a harm" replica-out-of-sync kafka \
     '{"at": "60s", "do": "drop", "from": "b3", "kinds": ["fetch"]}' --set acks=1
-has "a power loss every minute is a harm" client-outage kafka '' --set duration=295s \
+check_harms "a power loss every minute is a harm" client-outage kafka '' --set duration=295s \
     --set 'chaos=[{"every": "60s", "do": "crash", "node": "partition-leader:t/0", "for": "20s", "power": true}]'
 pauses='chaos=[{"every": "10s", "do": "pause", "node": "leader", "for": "4s"}]'
-has "so are frequent short pauses" client-outage consul '' --set "$pauses" --set cluster.raft.preset=k3s
-has "  also without a client" long-outage consul '' --set "$pauses" --set cluster.raft.preset=k3s --set clients=null
-has "stopping a stuck leader does not hide that it was stuck" not-survived consul \
-    "$(fault disk-stall leader 25s), $(fault stop leader 5s 54s)"
-has "another fault does not excuse a client that was cut off" not-survived consul \
-    "$(fault isolate n1 35s), $(fault pause n1 1ms 40s)" --set 'clients[0].at=n1'
+check_harms "so are frequent short pauses" client-outage consul '' --set "$pauses" --set cluster.raft.preset=k3s
+check_harms "  also without a client" long-outage consul '' --set "$pauses" --set cluster.raft.preset=k3s --set clients=null
+check_harms "stopping a stuck leader does not hide that it was stuck" not-survived consul \
+    "$(fault_entry disk-stall leader 25s), $(fault_entry stop leader 5s 54s)"
+check_harms "another fault does not excuse a client that was cut off" not-survived consul \
+    "$(fault_entry isolate n1 35s), $(fault_entry pause n1 1ms 40s)" --set 'clients[0].at=n1'
 expect "a partition that never fails over misses a limit on failover" 1 "$program" sweep "$folder/kafka.json" --runs 2 \
     --set 'timeline=[{"at": "30s", "do": "disk-stall", "node": "b1"}]' --objective 'failover_ms<=5s'
 expect "data that is found lost in the extra time misses an objective" 1 "$program" run "$folder/consul.json" "${etcd[@]}" \
-    --set duration=10s --set "timeline=[$(fault disk-lie all 4s 4s), $(fault crash all 2900ms 7s)]" --objective data.lost==0
+    --set duration=10s --set "timeline=[$(fault_entry disk-lie all 4s 4s), $(fault_entry crash all 2900ms 7s)]" --objective data.lost==0
 
 # ---- healthy clusters ----
 
-# Checks that a strict sweep finds no harm. Arguments: description, scenario name, timeline items.
-green()
+# Checks that a strict sweep finds no harm. Arguments: description, scenario name, timeline entries.
+check_no_harm()
 {
     expect "$1 has no harm" 0 "$program" sweep "$folder/$2.json" --set "timeline=[$3]" --strict --runs 8
 }
-green "a blip of the quorum" consul "$(fault isolate n1 800ms), $(fault isolate n2 800ms)"
-green "a short pause of the leader" consul "$(fault pause leader 3s)"
-green "a leader that restarts during its failover" consul "$(fault crash leader 6s)"
-green "a leader that is reconnected during its failover" consul "$(fault isolate leader 6s)"
-green "a rolling restart" consul "$(fault stop n1 10s), $(fault stop n2 10s 60s), $(fault stop n3 10s 90s)"
-green "a rolling restart of brokers" kafka "$(fault stop b1 10s), $(fault stop b2 10s 60s), $(fault stop b3 10s 109s)"
-green "a broker that restarts within its session" kafka "$(fault crash b1 6s)"
-green "a broker that stays down" kafka '{"at": "30s", "do": "crash", "node": "b1"}'
+check_no_harm "a blip of the quorum" consul "$(fault_entry isolate n1 800ms), $(fault_entry isolate n2 800ms)"
+check_no_harm "a short pause of the leader" consul "$(fault_entry pause leader 3s)"
+check_no_harm "a leader that restarts during its failover" consul "$(fault_entry crash leader 6s)"
+check_no_harm "a leader that is reconnected during its failover" consul "$(fault_entry isolate leader 6s)"
+check_no_harm "a rolling restart" consul "$(fault_entry stop n1 10s), $(fault_entry stop n2 10s 60s), $(fault_entry stop n3 10s 90s)"
+check_no_harm "a rolling restart of brokers" kafka "$(fault_entry stop b1 10s), $(fault_entry stop b2 10s 60s), $(fault_entry stop b3 10s 109s)"
+check_no_harm "a broker that restarts within its session" kafka "$(fault_entry crash b1 6s)"
+check_no_harm "a broker that stays down" kafka '{"at": "30s", "do": "crash", "node": "b1"}'
 
-# ---- what allows the harm ----
+# ---- ways to declare the harm as expected ----
 
-has "expected_harms allows it" "(not-survived)" consul "$two_down" --set 'expected_harms=["not-survived"]'
-has "  with short timeouts too" "(long-outage) (not-survived)" consul "$two_down" "${etcd[@]}" --set 'expected_harms=["not-survived"]'
-has "  and by naming a long outage" "(not-survived)" consul "$two_down" --set 'expected_harms=["long-outage"]'
-has "a check that bounds the wait allows it" "(not-survived)" consul "$two_down" --set 'expect={"client.wait_ms": "<= 40s"}'
-has "  with short timeouts too" "(long-outage) (not-survived)" consul "$two_down" "${etcd[@]}" --set 'expect={"client.wait_ms": "<= 40s"}'
-has "an objective does not allow it" not-survived consul "$two_down" "${etcd[@]}" --objective 'client.wait_ms<=40s'
+check_harms "expected_harms allows it" "(not-survived)" consul "$two_down" --set 'expected_harms=["not-survived"]'
+check_harms "  with short timeouts too" "(long-outage) (not-survived)" consul "$two_down" "${etcd[@]}" --set 'expected_harms=["not-survived"]'
+check_harms "  and by naming a long outage" "(not-survived)" consul "$two_down" --set 'expected_harms=["long-outage"]'
+check_harms "a check that bounds the wait allows it" "(not-survived)" consul "$two_down" --set 'expect={"client.wait_ms": "<= 40s"}'
+check_harms "  with short timeouts too" "(long-outage) (not-survived)" consul "$two_down" "${etcd[@]}" --set 'expect={"client.wait_ms": "<= 40s"}'
+check_harms "an objective does not allow it" not-survived consul "$two_down" "${etcd[@]}" --objective 'client.wait_ms<=40s'
 
 # ---- an objective replaces the limits that come from timeouts ----
 
 slow=(consul '{"at": "30s", "do": "crash", "node": "leader"},
     {"at": "29s", "do": "clock-drift", "node": ["n1", "n2", "n3"], "ppm": -900000}' "${etcd[@]}")
-has "a slow failover is a harm" long-outage "${slow[@]}"
-has "  but not within an objective on waits" "" "${slow[@]}" --objective 'client.wait_ms<=40s'
-has "  even if it ends after the run" "" "${slow[@]}" --objective 'client.wait_ms<=40s' --set duration=38s
-has "  while another objective changes nothing" long-outage "${slow[@]}" --objective 'startup.total_ms<=40s'
-has "an outage that never ends stays a harm" "no-leader clients-unserved not-survived" consul \
+check_harms "a slow failover is a harm" long-outage "${slow[@]}"
+check_harms "  but not within an objective on waits" "" "${slow[@]}" --objective 'client.wait_ms<=40s'
+check_harms "  even if it ends after the run" "" "${slow[@]}" --objective 'client.wait_ms<=40s' --set duration=38s
+check_harms "  while another objective changes nothing" long-outage "${slow[@]}" --objective 'startup.total_ms<=40s'
+check_harms "an outage that never ends stays a harm" "no-leader clients-unserved not-survived" consul \
     '{"at": "110s", "do": "crash", "node": ["n1", "n2"]}' --objective 'client.wait_ms<=40s'
 
 # ---- a green verdict prints its limit ----

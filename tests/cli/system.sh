@@ -12,8 +12,9 @@ ln -s ../../root/bin/raftsim "$folder/links/bin/raftsim"
 expect "  also through a symbolic link" 0 env PATH="$folder/links/bin" raftsim run installed
 mkdir -p "$folder/copied/bin"
 cp "$program" "$folder/copied/bin/raftsim"
-copied() { (cd "$folder/copied" && PATH=$PWD/bin raftsim "$@"); }
-expect "a copy of the program has no scenarios to search" 2 copied list scenarios churn
+# Runs a copy of raftsim that has no scenarios installed next to it.
+run_copied_program() { (cd "$folder/copied" && PATH=$PWD/bin raftsim "$@"); }
+expect "a copy of the program has no scenarios to search" 2 run_copied_program list scenarios churn
 holds "  and says so" complained "there are no scenarios"
 expect "a sweep without --jobs runs" 0 "$program" sweep leader-crash --runs 400
 expect "a user's program runs" 0 "$program" run leader-crash --backend examples/own-raft/minimal.py

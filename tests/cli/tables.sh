@@ -1,4 +1,4 @@
-# Tests that commands and formats that show the same figures agree.
+# Tests that a statistic has the same value in every command and output format that shows it.
 . tests/cli/lib/claims.sh
 
 # Prints p50, p90, p99 and p99.9 from the last TOTAL row of a sweep's output, followed by their confidence intervals.
@@ -18,7 +18,7 @@ report_total()
 }
 # Checks that a sweep and its report show the same totals.
 # Arguments: scenario name, run count, scenario file (optional).
-agree()
+check_totals_agree()
 {
     expect "a sweep of $1" 0 "$program" sweep -v "${3:-scenarios/$1.json}" --runs "$2" --store "$folder/$1.db"
     "$program" report "$folder/$1.db" --out "$folder/$1" >/dev/null 2>&1
@@ -26,17 +26,18 @@ agree()
         [ "$(sweep_total)" = "$(report_total "$folder/$1/index.html")" ]
 }
 jq 'del(.sweep)' scenarios/leader-crash.json >"$folder/unchecked.json"
-agree leader-crash 50 "$folder/unchecked.json"
+check_totals_agree leader-crash 50 "$folder/unchecked.json"
 holds "50 failovers have intervals for p50 and p90" [ "$(sweep_total | wc -w)" -eq 8 ]
-agree kraft-broker-crash 6
+check_totals_agree kraft-broker-crash 6
 holds "outages of partitions have no intervals" [ "$(sweep_total | wc -w)" -eq 4 ]
 
 # With these seeds, the median is significantly worse at 95 % confidence, but not at 99 %.
 expect "a comparison" 0 "$program" compare -v scenarios/leader-crash.json --runs 200 \
     --set cluster.raft.pre_vote=false --summary "$folder/summary.md"
-marks() { tr -d '|' <"$1" | awk '$1 ~ /^(p[0-9]+|mean)$/ && $2 ~ /^[0-9]/ { print $1, /worse/, /better/ }' | xargs; }
+# Prints each statistic of a comparison table with two flags: marked worse, marked better. Arguments: file.
+significance_marks() { tr -d '|' <"$1" | awk '$1 ~ /^(p[0-9]+|mean)$/ && $2 ~ /^[0-9]/ { print $1, /worse/, /better/ }' | xargs; }
 holds "marks the same rows in the terminal and in Markdown" \
-    [ "$(marks "$folder/out")" = "$(marks "$folder/summary.md")" ]
+    [ "$(significance_marks "$folder/out")" = "$(significance_marks "$folder/summary.md")" ]
 holds "leaves a change unmarked that only its 95 % interval shows" said '^  p50 .*\[[0-9.]*, [0-9.]*\]$'
 holds "and says in both that a mark needs 99 %" \
     [ "$(grep -l 'at 99 %' "$folder/out" "$folder/summary.md" | wc -l)" -eq 2 ]

@@ -37,51 +37,53 @@ while True:
 sys.exit(os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]))
 END_PYTHON
 # Runs a command in a pseudo-terminal. Arguments: value of TERM, width in columns, command.
-at() { python3 "$folder/at.py" "$@"; }
-widest() { awk '{ if (length > most) most = length } END { print most + 0 }' "$folder/out"; }
-is_between() { [ "$(widest)" -ge "$1" ] && [ "$(widest)" -le "$2" ]; }
-has_control() { grep -q "$(printf '[\033\r]')" "$folder/out"; }
-has_none() { ! has_control; }
+run_in_terminal() { python3 "$folder/at.py" "$@"; }
+longest_line_length() { awk '{ if (length > most) most = length } END { print most + 0 }' "$folder/out"; }
+# Succeeds if the length of the longest output line is within bounds. Arguments: minimum, maximum.
+width_is_between() { [ "$(longest_line_length)" -ge "$1" ] && [ "$(longest_line_length)" -le "$2" ]; }
+# Succeeds if the last output has an escape character or a carriage return.
+has_control_codes() { grep -q "$(printf '[\033\r]')" "$folder/out"; }
+has_no_control_codes() { ! has_control_codes; }
 
-expect "a wide terminal" 0 at dumb 160 "$program" run scenarios/split-vote.json
-holds "has wider pictures" is_between 120 160
-expect "the widest page" 0 at dumb 500 "$program" run scenarios/split-vote.json
-holds "has 200 columns" is_between 120 200
+expect "a wide terminal" 0 run_in_terminal dumb 160 "$program" run scenarios/split-vote.json
+holds "has wider pictures" width_is_between 120 160
+expect "the widest page" 0 run_in_terminal dumb 500 "$program" run scenarios/split-vote.json
+holds "has 200 columns" width_is_between 120 200
 for plan in random-kafka detect-chronik-2.2.7 split-vote leader-crash; do
-    expect "$plan at a narrow terminal" 0 at dumb 60 "$program" run "scenarios/$plan.json"
-    holds "fits it" is_between 40 60
-    at dumb 60 "$program" run "scenarios/$plan.json" -v >"$folder/out"
-    holds "also with -v" is_between 40 60
+    expect "$plan at a narrow terminal" 0 run_in_terminal dumb 60 "$program" run "scenarios/$plan.json"
+    holds "fits it" width_is_between 40 60
+    run_in_terminal dumb 60 "$program" run "scenarios/$plan.json" -v >"$folder/out"
+    holds "also with -v" width_is_between 40 60
 done
 holds "and says why a node campaigned" said "^ *leader lost$"
-expect "a terminal with colours" 0 at xterm 80 "$program" run scenarios/split-vote.json
-holds "shows them" has_control
+expect "a terminal with colours" 0 run_in_terminal xterm 80 "$program" run scenarios/split-vote.json
+holds "shows them" has_control_codes
 for words in "compare scenarios/leader-crash.json --set cluster.raft.pre_vote=false" \
     "compare scenarios/leader-crash.json --set cluster.raft.pre_vote=false -v" \
     "sweep scenarios/leader-crash.json -v" "sweep scenarios/leader-crash.json" "test scenarios/leader-crash.json"; do
     # shellcheck disable=SC2086
-    at dumb 60 "$program" $words --runs 400 >"$folder/out"
-    holds "${words%% *} fits a narrow terminal" is_between 30 60
+    run_in_terminal dumb 60 "$program" $words --runs 400 >"$folder/out"
+    holds "${words%% *} fits a narrow terminal" width_is_between 30 60
 done
 sed -n '/^<!-- file etcd.log/,/^\$ /{/^etcd[123]  | /p}' docs/logs.md >"$folder/etcd.log"
-expect "a diagnosis at a narrow terminal" 0 at dumb 60 "$program" diagnose "$folder/etcd.log"
-holds "fits it" is_between 40 60
-at dumb 60 "$program" diagnose "$folder/etcd.log" -v >"$folder/out"
-holds "also with -v" is_between 40 60
+expect "a diagnosis at a narrow terminal" 0 run_in_terminal dumb 60 "$program" diagnose "$folder/etcd.log"
+holds "fits it" width_is_between 40 60
+run_in_terminal dumb 60 "$program" diagnose "$folder/etcd.log" -v >"$folder/out"
+holds "also with -v" width_is_between 40 60
 holds "and keeps the phases of the election" said "^ *detect [0-9]* vote 6$"
-at dumb 60 "$program" tune scenarios/leader-crash.json --runs 20 --budget 1s | sed '/^again/,$d' >"$folder/out"
-holds "tune fits a narrow terminal" is_between 40 60
-expect "an explanation" 0 at xterm 80 "$program" explain scenarios/leader-crash.json
+run_in_terminal dumb 60 "$program" tune scenarios/leader-crash.json --runs 20 --budget 1s | sed '/^again/,$d' >"$folder/out"
+holds "tune fits a narrow terminal" width_is_between 40 60
+expect "an explanation" 0 run_in_terminal xterm 80 "$program" explain scenarios/leader-crash.json
 holds "says how far it is" said "of [0-9]* runs"
 for words in "run scenarios/split-vote.json" "sweep scenarios/leader-crash.json --runs 400" \
     "compare scenarios/leader-crash.json --set cluster.raft.pre_vote=false --runs 100" \
     "test scenarios/split-vote.json --runs 200"; do
     # shellcheck disable=SC2086
-    expect "${words%% *} at a dumb terminal" 0 at dumb 80 "$program" $words
-    holds "has neither colours nor a line that is written again" has_none
+    expect "${words%% *} at a dumb terminal" 0 run_in_terminal dumb 80 "$program" $words
+    holds "has neither colours nor a line that is written again" has_no_control_codes
 done
-expect "a comparison" 0 at xterm 80 "$program" compare scenarios/random-faults.json \
+expect "a comparison" 0 run_in_terminal xterm 80 "$program" compare scenarios/random-faults.json \
     --set cluster.raft.pre_vote=false --runs 100 --jobs 1
 holds "says how far it is" said "of 100 seeds"
-expect "a test" 0 at xterm 80 "$program" test scenarios/random-reads.json --runs 30 --jobs 1
+expect "a test" 0 run_in_terminal xterm 80 "$program" test scenarios/random-reads.json --runs 30 --jobs 1
 holds "names what is running" said "now random-reads"

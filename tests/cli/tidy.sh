@@ -26,6 +26,7 @@ holds "a folder that the list lacks is named" said "faults/crash.c: belongs to n
 # Check two mistakes in these tests themselves. Redefining a function of claims.sh would silently change what a test
 # checks. A bare call of `says` checks nothing, because its exit status is ignored.
 helpers=$(sed -nE 's/^([a-z_]+)\(\).*/\1/p' tests/cli/lib/claims.sh | paste -sd '|')
+# Succeeds if no line in tests/cli/*.sh matches a pattern, and otherwise prints those lines.
 no_test_has() { ! grep -nE "$1" tests/cli/*.sh; }
 holds "no test of the command line redefines a helper of lib/claims.sh" no_test_has "^($helpers)\(\)"
 holds "none calls says where tells is meant" no_test_has '^says '

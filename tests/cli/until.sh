@@ -4,31 +4,32 @@
 "$program" new --preset etcd-3.5 >"$folder/new.json"
 # Succeeds if each of 5 runs of the starter scenario lasts a simulated time within bounds.
 # Arguments: minimum and maximum in seconds, flags.
-lasts()
+runs_last_between()
 {
     rm -f "$folder/runs.db"
     "$program" sweep "$folder/new.json" --runs 5 --jobs 1 --store "$folder/runs.db" "${@:3}" >"$folder/out"
     [ "$(sqlite3 "$folder/runs.db" "SELECT count(*) FROM run WHERE simulated_ms BETWEEN $1 * 1000 AND $2 * 1000")" = 5 ]
 }
-holds "the starter ends after the returned leader's first timeout" lasts 2.5 3.9
+holds "the starter ends after the returned leader's first timeout" runs_last_between 2.5 3.9
 holds "and passes" said "^5 runs   5 safe   5 live   0 undecided   0 failed"
 holds "a fault that is added to it is waited for, with its end" \
-    lasts 10.2 10.2 --set 'timeline[2]={"at": "8s", "do": "isolate", "node": "follower", "for": "1s"}'
-holds "and so is a window" lasts 7 7 --set 'windows.late=["6s", "7s"]'
+    runs_last_between 10.2 10.2 --set 'timeline[2]={"at": "8s", "do": "isolate", "node": "follower", "for": "1s"}'
+holds "and so is a window" runs_last_between 7 7 --set 'windows.late=["6s", "7s"]'
 short=(--set duration=6s --set 'expect={}')
 holds "a fault without an end keeps the run going" \
-    lasts 6 6 "${short[@]}" --set 'timeline[2]={"at": "3s", "do": "crash", "node": "follower"}'
-holds "so does chaos" lasts 6 6 "${short[@]}" --set 'chaos=[{"every": "5s", "do": "restart", "node": "follower"}]'
-holds "a run without actions has nothing to recover from" lasts 6 6 "${short[@]}" --set 'timeline=[]'
-holds "longer timeouts make the run longer" lasts 5 20 --set cluster.raft.tick=400ms
+    runs_last_between 6 6 "${short[@]}" --set 'timeline[2]={"at": "3s", "do": "crash", "node": "follower"}'
+holds "so does chaos" runs_last_between 6 6 "${short[@]}" --set 'chaos=[{"every": "5s", "do": "restart", "node": "follower"}]'
+holds "a run without actions has nothing to recover from" runs_last_between 6 6 "${short[@]}" --set 'timeline=[]'
+holds "longer timeouts make the run longer" runs_last_between 5 20 --set cluster.raft.tick=400ms
 holds "and do not fail it" said "0 undecided   0 failed"
-holds "two nodes wait for the old leader's return" lasts 7.5 12 --set cluster.nodes=2
+holds "two nodes wait for the old leader's return" runs_last_between 7.5 12 --set cluster.nodes=2
 refused "an unknown word" 'expected "failover"' run "$folder/new.json" --set until=elected
 refused "no time to recover" "more than 0s" run "$folder/new.json" --set until.recovered=0s
 
 # ---- --until-failover ----
 
-ask() { sqlite3 "$folder/$1.db" "$2"; }
+# Runs a query on the results file NAME.db. Arguments: name, SQL.
+query_store() { sqlite3 "$folder/$1.db" "$2"; }
 false_words='availability|of the time|per day|/day|a_day|per_minute|disrupted|deposed|leaderless'
 "$program" sweep "$folder/new.json" --runs 400 --store "$folder/whole.db" >"$folder/out"
 expect "runs can stop at their failover" 0 \
@@ -36,16 +37,16 @@ expect "runs can stop at their failover" 0 \
 holds "the page says so" said "^Each run stopped when its failover was over"
 holds "and has no figure of a whole run" lacks -E "$false_words"
 failovers="SELECT seed, at_ms, total_ms, terms FROM episode WHERE cause = 'crash'"
-holds "each failover is that of the whole run" [ "$(ask cut "$failovers")" = "$(ask whole "$failovers")" ]
-holds "and ends its run" [ "$(ask cut "SELECT count(*) FROM run JOIN episode USING (seed)
+holds "each failover is that of the whole run" [ "$(query_store cut "$failovers")" = "$(query_store whole "$failovers")" ]
+holds "and ends its run" [ "$(query_store cut "SELECT count(*) FROM run JOIN episode USING (seed)
     WHERE cause = 'crash' AND abs(at_ms + outage_ms - simulated_ms) < 0.001")" = 400 ]
-ask cut "SELECT name FROM pragma_table_info('run') UNION SELECT name FROM pragma_table_info('episode')" >"$folder/out"
+query_store cut "SELECT name FROM pragma_table_info('run') UNION SELECT name FROM pragma_table_info('episode')" >"$folder/out"
 holds "the store has no column of a whole run" lacks -E "$false_words"
 "$program" merge "$folder/cut.db" --format json | grep -vE '"(terms_per_minute|leaderless_share)":.null' >"$folder/out"
 holds "nor has the JSON of its merge" lacks -E "$false_words"'|"(share|per_day)":.[0-9]'
 refused "it does not merge with whole runs" "another scenario" merge "$folder/whole.db" "$folder/cut.db"
 holds "an outage before the last fault does not end the run" \
-    lasts 8.8 10 --until-failover --set 'timeline[2]={"at": "8s", "do": "crash", "node": "leader"}'
+    runs_last_between 8.8 10 --until-failover --set 'timeline[2]={"at": "8s", "do": "crash", "node": "leader"}'
 for format in text json; do
     "$program" compare "$folder/new.json" --runs 20 -v --until-failover --set cluster.raft.pre_vote=false \
         --format $format | grep -vE '"(terms_per_minute|leaderless_share)":.null' >"$folder/out"

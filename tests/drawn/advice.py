@@ -19,7 +19,7 @@ NAMES = ["oak", "elm", "fir", "ash", "yew", "box"]
 FRESH = range(1001, 1021)
 TIMES = ["outage.total_ms", "partition.longest_outage_ms"]
 SIZES = {"data-lost": ["data.lost"], "term-churn": ["terms.begun"], "partitions-down": ["partition.leaderless"]}
-# Each of these harms implies the harms that it maps to, so those do not count as new (see docs/measures.md).
+# Maps a harm to the harms that it implies. An implied harm does not count as new (see docs/measures.md).
 IMPLIED = {"no-leader": {"clients-unserved", "followers-behind", "long-outage"},
            "partitions-down": {"clients-unserved", "long-outage"}}
 
@@ -82,11 +82,13 @@ def explain_scenario(path: Path, scenario: Json) -> Json:
 
 
 def helpful_advice(explained: Json) -> list[str]:
+    """Returns the text of each advice that helps, with node names replaced by NODE."""
     return [re.sub(rf"\b(n\d|{'|'.join(NAMES)})\b", "NODE", one["does"]) for one in explained["advice"] if one["helps"]]
 
 
 def harms_on_fresh_seeds(path: Path, sets: list[str], worst: str) -> tuple[Counter[str], Counter[str], float]:
-    """Returns the number of runs with each harm, the same counts including implied harms, and the size of `worst`."""
+    """Runs unused seeds. Returns the run count per harm, those counts with implied harms added, and the sum of the
+    metrics that measure the harm `worst`."""
     flags = [word for one in sets for word in ("--set", one)]
     had: Counter[str] = Counter()
     covered: Counter[str] = Counter()
@@ -101,10 +103,11 @@ def harms_on_fresh_seeds(path: Path, sets: list[str], worst: str) -> tuple[Count
 
 
 def check_seed(folder: Path, seed: int, counts: Counter[str]) -> list[str]:
+    """Checks the advice for one random scenario, and returns a sentence for each failure."""
     path, other = folder / f"advice-{seed}.json", folder / f"advice-{seed}-rewritten.json"
     scenario = random_scenario(seed)
     explained, again = explain_scenario(path, scenario), explain_scenario(other, equivalent_scenario(scenario))
-    # Which packets are lost depends on the item's position, so reversing a timeline with loss changes the run.
+    # Which packets are lost depends on the fault's index in the timeline, so reversing it may change the run.
     same_run = explained["headline"].split()[:3] == again["headline"].split()[:3] and not any(
         item["do"] == "loss" for item in scenario["timeline"])
     compared = slice(None) if same_run else slice(1)

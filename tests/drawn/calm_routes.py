@@ -1,8 +1,8 @@
-"""Checks that the fast path for calm routes changes no result. Random TCP scenarios must give the same distributions
-when a negligible bandwidth limit and duplication rate force all routes onto the slow path.
+"""Checks that the fast path for undisturbed routes changes no result. Random TCP scenarios must give the same
+distributions when a negligible bandwidth limit and duplication rate force all routes onto the slow path.
 
 usage: calm_routes.py PROGRAM FOLDER FIRST_SEED LAST_SEED [RUNS]
-Prints each figure that differs, and then fails; the scenarios stay in FOLDER."""
+Prints each metric that differs, and then fails; the scenarios stay in FOLDER."""
 import csv
 import json
 import math
@@ -68,7 +68,7 @@ def random_scenario(seed: int) -> Json:
             "timeline": [random_fault(draw, at_ms, scale) for at_ms in [4000, 6500][:draw.randint(1, 2)]]}
 
 
-def sweep(program: str, file: Path, runs: str, flags: list[str]) -> dict[str, list[float]]:
+def sweep_metric_values(program: str, file: Path, runs: str, flags: list[str]) -> dict[str, list[float]]:
     ran = subprocess.run([program, "sweep", str(file), "--runs", runs, "--jobs", "1", "--format", "csv", *flags],
                          capture_output=True, text=True, check=False)
     rows = list(csv.DictReader(ran.stdout.splitlines()))
@@ -78,6 +78,7 @@ def sweep(program: str, file: Path, runs: str, flags: list[str]) -> dict[str, li
 
 
 def means_differ(calm: list[float], awake: list[float]) -> bool:
+    """Returns whether the fast path's mean (`calm`) differs significantly from the slow path's (`awake`)."""
     if min(len(calm), len(awake)) < 20:
         return False
     means = statistics.fmean(calm), statistics.fmean(awake)
@@ -92,7 +93,7 @@ def main() -> None:
     for seed in range(int(first), int(last) + 1):
         file = Path(folder) / f"calm-{seed}.json"
         file.write_text(json.dumps(random_scenario(seed)))
-        calm, awake = sweep(program, file, runs, []), sweep(program, file, runs, AWAKE)
+        calm, awake = sweep_metric_values(program, file, runs, []), sweep_metric_values(program, file, runs, AWAKE)
         for figure in FIGURES:
             if means_differ(calm[figure], awake[figure]):
                 differences += 1

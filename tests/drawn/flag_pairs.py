@@ -19,13 +19,13 @@ from flag_values import Case, make_shared_files
 from generator import Generator
 from no_crash import REFUSED, VERDICTS
 
-SECONDS = 600  # A slower command counts as hung. A few that use a library need 30 CPU seconds.
+SECONDS = 600  # A slower command counts as hung. Some commands with a library need 30 CPU seconds.
 LEAST_SHARE = 0.75  # At least this share of the cases must run without being refused.
-# A sanitizer exits with 1, and some commands continue when a worker dies.
+# Detect crashes by these words too: a sanitizer exits with only 1, and some commands continue when a worker dies.
 CRASH_WORDS = ("Sanitizer", "runtime error:", "assertion failed:", "raftsim crashed")
 
 
-def flag_tables(program):
+def flags_by_command(program):
     """Reads --help and returns {command: {flag: argument name}}. The name is "" for a flag without an argument."""
     def find_in_help(pattern, *words):
         return re.findall(pattern, subprocess.check_output([program, *words, "--help"], text=True), re.M)
@@ -37,18 +37,19 @@ def flag_tables(program):
 class Pairs:
     def __init__(self, program, folder):
         self.program, self.folder = os.path.abspath(program), Path(folder).resolve()
-        self.generator, self.tables = Generator(self.program), flag_tables(self.program)
+        self.generator, self.tables = Generator(self.program), flags_by_command(self.program)
         self.pairs = [(command, pair) for command, table in self.tables.items() if command != "live"
                       for pair in combinations(table, min(2, len(table)))]
         random.Random(1).shuffle(self.pairs)
         make_shared_files(self.folder / "shared")
 
     def flags_without_values(self):
+        """Lists the flags that take an argument for which flag_values.py has no test value."""
         return sorted({f"{command} {flag}" for command, pair in self.pairs for flag in pair
                        if (argument := self.tables[command][flag])
                        and not Case(self.generator, 0, command, pair, None, None).values(flag, argument)})
 
-    def unknown_suggestions(self, output):
+    def unknown_suggested_flags(self, output):
         lines = re.findall(re.escape(self.program) + r" ([a-z]+)([^;&|\n]*)", output.replace("\\\n", " "))
         return [f"{command} {flag}" for command, rest in lines if command in self.tables
                 for flag in re.findall(r" (--[a-z-]+=?)", rest) if flag not in self.tables[command]]
@@ -66,7 +67,7 @@ class Pairs:
             wrong = f"exit status {done.returncode}: {said}"
         elif "the file is empty" in said:
             wrong = "a pipe was read twice"
-        elif unknown := self.unknown_suggestions(done.stdout):
+        elif unknown := self.unknown_suggested_flags(done.stdout):
             wrong = f"it suggests {unknown[0]}"
         return done.returncode, said, wrong
 

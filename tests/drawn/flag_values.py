@@ -93,6 +93,7 @@ class Case:
         return self.chance.random() < probability
 
     def own_code_flags(self):
+        """Returns the flags that load a user's library or elector, if this case's pair of flags needs them."""
         return [word for flag, file in OWN_CODE.items() if {flag, "--with" + flag[1:]} & self.pair for word in (flag, file)]
 
     def write_random_scenario(self, file, until_failover=False):

@@ -17,7 +17,7 @@ TIMERS = {"tick", "election_ticks", "min_election_ticks", "max_election_ticks", 
           "candidate_timeout", "quorum_timeout"}
 OPTION_NEEDS = {"priority": {"flavor": "raft-rs"}, "read_lease": {"read": "lease"},
                 "leader_writes_first": {"async_storage": False}}
-# These need topics, which the schema does not say.
+# These actions need a scenario with topics, although the schema does not say so.
 BROKER_ACTIONS = {"heartbeat-stop"}
 BROKER_MESSAGES = re.compile("broker_|replicate|produce|consume|group|fetch|alter_partition|metadata(_reply)?$")
 # A scenario may be large in one of these dimensions, up to the given count.
@@ -57,19 +57,19 @@ class Generator:
     def needs_controller(self, action):
         return "topic" in self.actions["item"][action]["required"]
 
-    def lasts(self, action):
+    def accepts_duration(self, action):
         return "for" in self.actions["item"][action]["properties"]
 
-    def action_of(self, seed):
+    def first_action_for_seed(self, seed):
         return self.action_names[seed % len(self.action_names)]
 
     def draw(self, seed):
-        """Returns the seed's scenario. Seeds cycle through presets and first actions, so that a few cover them all."""
+        """Returns the seed's scenario. Seeds cycle through presets and first actions, to cover them all early."""
         preset = self.presets[seed // 2 % len(self.presets)]
         if seed % 4 == 1:  # KRaft is a separate state machine but has few presets, so choose it more often.
             kraft = [name for name in self.presets if name.startswith("kraft")]
             preset = kraft[seed // 4 % len(kraft)]
-        return Draw(self, seed, preset, self.action_of(seed)).scenario()
+        return Draw(self, seed, preset, self.first_action_for_seed(seed)).scenario()
 
 
 class Draw:
@@ -98,6 +98,7 @@ class Draw:
         return self.chance.random() < probability
 
     def random_count(self, what, usual):
+        """Returns a large count if `what` is this scenario's large dimension, and otherwise one of `usual`."""
         return self.chance.randint(LARGE[what] // 4, LARGE[what]) if self.large == what else self.chance.choice(usual)
 
     def make_names(self, prefix, count, longest):
@@ -163,11 +164,13 @@ class Draw:
         return {key: value for key, value in drawn.items() if value is not None}
 
     def sometimes(self, probability, draw):
+        """Returns draw() with the given probability, and otherwise None."""
         return draw() if self.maybe(probability) else None
 
     # ---- values ----
 
     def a_text(self):
+        """Returns a description that includes the seed, and is very long in scenarios with long names."""
         return "drawn " * (60 if self.large == "names" else 1) + str(self.seed)
 
     def a_duration(self):
@@ -179,6 +182,7 @@ class Draw:
         return self.chance.choice(["", "-"]) + self.a_duration()
 
     def a_range(self):
+        """Returns two random durations, the shorter one first."""
         return self.random_time_range(self.duration_ms / 500, self.duration_ms / 2)
 
     def a_distribution(self):
@@ -188,6 +192,7 @@ class Draw:
         return self.chance.choice([0.01, 0.1, "30 %", 0.5, 0.9, 1])
 
     def a_factor(self):
+        """Returns a random multiplier."""
         return self.chance.choice([0.5, 2, 10, 1000])
 
     def a_size(self):
@@ -198,18 +203,22 @@ class Draw:
                                   + ["1kbit/s", "1000Gbit/s"] * 2 * bool(self.extreme))
 
     def a_node(self):
+        """Returns the name of a random node or zone."""
         return self.chance.choice(self.nodes + [f"zone:{zone}" for zone in self.zones])
 
     def a_nodes(self):
+        """Returns one node or zone, or a list of nodes."""
         return self.a_node() if self.maybe(0.5) else self.random_subset(self.nodes)
 
     def a_targets(self):
+        """Returns a random fault target: a partition's leader, a role such as "leader", or named nodes."""
         if self.topics and self.maybe(0.2):
             topic = self.chance.choice(self.topics)
             return f"partition-leader:{topic['name']}/{self.chance.randrange(topic['partitions'])}"
         return self.chance.choice(TARGET_WORDS) if self.maybe(0.5) else self.a_nodes()
 
     def a_sides(self):
+        """Returns the groups of nodes into which a network partition splits the cluster."""
         if len(self.nodes) == 1 or self.maybe(0.4):
             return [self.chance.choice(["leader", "minority", "majority", "random"]), "others"]
         nodes = self.chance.sample(self.nodes, len(self.nodes))
@@ -217,19 +226,23 @@ class Draw:
         return [nodes[side::count] for side in range(count)]
 
     def a_topic(self):
+        """Returns the name of a random topic, or None if there are no topics."""
         return self.chance.choice(self.topics)["name"] if self.topics else None
 
     def a_kinds(self):
+        """Returns random message kinds. Broker messages are included only if the scenario has topics."""
         kinds = self.definitions["kinds"]["anyOf"][0]["enum"]
         return self.random_subset([kind for kind in kinds if self.topics or not BROKER_MESSAGES.match(kind)], 5)
 
     def a_condition(self):
+        """Returns a random condition on trace events, as used by "when" and "until"."""
         return self.random_object("condition", {"node": self.sometimes(0.2, lambda: self.chance.choice(self.nodes))})
 
     def a_safety_rules(self):
         return self.chance.choice(["until-loss", self.generator.rules, self.random_subset(self.generator.rules)])
 
     def a_harms(self):
+        """Returns the names of one or two random harms."""
         return self.random_subset(self.generator.harms, 2)
 
     # ---- the cluster ----
@@ -270,6 +283,7 @@ class Draw:
         return self.random_object("snapshot", {"every": self.chance.choice([1, 5, 30])}, 0.4)
 
     def a_start(self):
+        """Returns when a node first starts: never, at a time, or at a time with an existing term and log."""
         log = sorted(self.chance.choices([1, 2, 3], k=self.chance.randint(0, 4)))
         return self.chance.choice(["never", self.random_period()[0],
                                    {"at": self.random_period()[0], "term": 3, "log": log}])
@@ -311,6 +325,7 @@ class Draw:
                 "duplicate": self.sometimes(0.1, lambda: 0.1)}
 
     def a_links(self):
+        """Returns network settings for random pairs of nodes, or None if there is only one node."""
         if len(self.nodes) == 1:
             return None
         ends = [self.chance.sample(self.nodes, 2) for _ in range(self.random_count("links", [1, 2, 3]))]
@@ -337,6 +352,7 @@ class Draw:
     # ---- topics and clients ----
 
     def a_topics(self):
+        """Returns random topic definitions, and stores them for clients and actions to refer to."""
         for name in self.make_names("t", self.random_count("topics", [1, 1, 2]), 249):
             replicas = self.chance.randint(1, min(len(self.brokers), 15 if self.large else 3))
             self.topics.append(self.random_object("topic_plan", {
@@ -346,6 +362,7 @@ class Draw:
         return self.topics
 
     def a_elector(self):
+        """Returns random settings for partition leader elections, and stores the chosen rules."""
         usual = self.maybe(0.6) or self.generator.needs_controller(self.first_action)
         self.elector = self.chance.choice(["kraft", "fixed"] if usual else self.definitions["rules"]["enum"])
         return self.random_object("elector", {"rules": self.elector}, 0.2)
@@ -417,15 +434,15 @@ class Draw:
             given["factor"] = self.a_factor()
         return given
 
-    def random_item(self, part, action, times):
+    def random_action_entry(self, part, action, times):
         schema = self.generator.actions[part][action]
         keys = schema["properties"]
-        lasts = self.generator.lasts(action) and self.maybe(0.8)
+        lasts = self.generator.accepts_duration(action) and self.maybe(0.8)
         length = self.random_distribution(self.duration_ms / 200, self.duration_ms / 3) if lasts else None
         given = times | self.dependent_parameters(action, keys) | {"do": action, "for": length}
         return self.random_object(schema, {"do": action} | given)
 
-    def timeline_item(self, action):
+    def random_timeline_entry(self, action):
         if self.maybe(0.2):
             times = {"at": None, "when": self.a_condition()}
         else:
@@ -434,29 +451,32 @@ class Draw:
         times["every"] = None
         if action in ("crash", "stop", "pause") and self.maybe(0.3):
             times |= {"node": "each:node", "every": f"{max(1, self.duration_ms // (30 * len(self.nodes)))}ms"}
-        return self.random_item("item", action, times | {"optional": self.maybe(0.9)})
+        return self.random_action_entry("item", action, times | {"optional": self.maybe(0.9)})
 
     def a_timeline(self):
         more = self.chance.choices(self.possible_actions(), k=self.random_count("items", [0, 1, 2, 3, 5, 9]))
-        return [self.timeline_item(action) for action in [self.first_action, *more]]
+        return [self.random_timeline_entry(action) for action in [self.first_action, *more]]
 
     def a_chaos(self):
+        """Returns one to three random recurring faults."""
         items = []
         for action in self.chance.choices(self.possible_actions(), k=self.chance.randint(1, 3)):
             times = {"every": self.random_distribution(self.duration_ms / 20, self.duration_ms / 3)}
             if "both" not in self.generator.actions["chaos_item"][action]["properties"]:
                 times["from"] = self.sometimes(0.3, lambda: f"{self.duration_ms // 4}ms")
             times["until"] = self.sometimes(0.5, lambda: f"{self.duration_ms * 3 // 4}ms")
-            items.append(self.random_item("chaos_item", action, times))
+            items.append(self.random_action_entry("chaos_item", action, times))
         return items
 
     # ---- the end, and what is expected ----
 
     def a_until(self):
+        """Returns a random condition that ends the run early."""
         early = [] if self.topics else ["failover", {"recovered": self.a_duration()}]
         return self.chance.choice([self.a_condition(), *early])
 
     def a_windows(self):
+        """Returns random named time windows, and stores them for metrics to refer to."""
         self.windows = {name: self.random_period()
                         for name in self.make_names("w", self.random_count("windows", [1, 2]), 31)}
         return self.windows
@@ -469,6 +489,7 @@ class Draw:
         return name + (f"@{self.chance.choice(list(self.windows))}" if self.windows and self.maybe(0.4) else "")
 
     def a_expect(self):
+        """Returns random expectations for the run."""
         verdicts = {"safety": self.chance.choice(["holds", f"broken:{self.chance.choice(self.generator.rules)}"]),
                     "liveness": self.random_value(self.definitions["expect"]["properties"]["liveness"])}
         expected: dict = {key: value for key, value in verdicts.items() if self.maybe(0.3)}
@@ -481,6 +502,7 @@ class Draw:
         return expected
 
     def a_sweep(self):
+        """Returns fixed settings for a small sweep."""
         return {"seeds": "1..3", "expect": {"startup.total_ms.max": "<= 5s"}}
 
     def scenario(self):

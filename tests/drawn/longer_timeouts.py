@@ -41,7 +41,7 @@ def random_kafka_case(chance: random.Random) -> tuple[dict[str, Any], list[dict[
     return plan, faults, "broker.session.timeout.ms", 6000
 
 
-def run(program: str, file: Path, setting: str) -> dict[str, Any]:
+def run_with_setting(program: str, file: Path, setting: str) -> dict[str, Any]:
     done = subprocess.run([program, "run", str(file), "--set", setting, "--format", "json"],
                           capture_output=True, text=True, check=False)
     assert done.stdout, done.stderr
@@ -61,9 +61,9 @@ def main(program: str, folder: Path, first: int, last: int) -> int:
         file = folder / f"{seed}.json"
         file.write_text(json.dumps(plan))
         short, long = (f"{setting}={least * factor}" for factor in sorted(chance.sample([1, 2, 5, 10], 2)))
-        if "not-survived" not in [harm["name"] for harm in run(program, file, short)["harms"]]:
+        if "not-survived" not in [harm["name"] for harm in run_with_setting(program, file, short)["harms"]]:
             counts["survived"] += 1
-        elif run(program, file, long)["light"] != "green":
+        elif run_with_setting(program, file, long)["light"] != "green":
             counts["still harmed"] += 1
         else:
             counts["hidden"] += 1

@@ -3,7 +3,7 @@
 usage: no_crash.py PROGRAM FOLDER FIRST_SEED LAST_SEED [--refusals]
 Prints each crash, and with --refusals why scenarios were refused. Those scenarios stay in FOLDER.
 The last line has the counts. It also fails if more than a fifth are refused, or if the accepted
-ones lack an action or a preset. For those that the seeds miss, later seeds are tried."""
+ones lack an action or a preset. Later seeds are tried first, to cover the missing ones."""
 import json
 import os
 import shutil
@@ -40,6 +40,7 @@ def commands_for_seed(seed, folder):
 
 
 def try_seed(program, folder, seed, scenario):
+    """Runs the seed's commands on the scenario, and returns any crashes or refusal."""
     path, pictures = Path(folder, f"{seed}.json"), Path(folder, str(seed))
     path.write_text(json.dumps(scenario).replace('{"do"', '\n{"do"'))
     outcome = Outcome(scenario)
@@ -54,7 +55,7 @@ def try_seed(program, folder, seed, scenario):
         if done.returncode == REFUSED and name == "run":
             outcome.refusal = done.stderr.strip()
             break
-        # A sanitizer exits with 1, like a missed expectation; explain goes on when a worker dies.
+        # Search stderr too: a sanitizer exits with 1 like a failed check, and explain continues when a worker dies.
         reported = any(words in done.stderr for words in ("Sanitizer", "runtime error:", "assertion failed:"))
         if reported or done.returncode not in VERDICTS | {REFUSED}:
             outcome.crashes.append(f"{' '.join(command)}: exit status {done.returncode}: {done.stderr[:1500].strip()}")
@@ -64,7 +65,7 @@ def try_seed(program, folder, seed, scenario):
     return outcome
 
 
-def never_accepted(generator, scenarios):
+def uncovered_presets_and_actions(generator, scenarios):
     presets = {scenario["cluster"]["raft"]["preset"] for scenario in scenarios}
     actions = {item["do"] for scenario in scenarios for item in scenario["timeline"] + scenario.get("chaos", [])}
     return sorted(set(generator.presets) - presets) + sorted(generator.actions["item"].keys() - actions)
@@ -73,11 +74,11 @@ def never_accepted(generator, scenarios):
 def try_extra_seeds(program, folder, generator, accepted, last):
     """Runs later seeds that cover a preset or action missing from `accepted`, which the caller keeps extending."""
     for seed in range(last + 1, last + 1 + SPARE_SEEDS):
-        missing = never_accepted(generator, accepted)
+        missing = uncovered_presets_and_actions(generator, accepted)
         if not missing:
             return
         scenario = generator.draw(seed)
-        if never_accepted(generator, [*accepted, scenario]) != missing:
+        if uncovered_presets_and_actions(generator, [*accepted, scenario]) != missing:
             yield try_seed(program, folder, seed, scenario)
 
 
@@ -99,7 +100,7 @@ def main(program, folder, first, last, *flags):
             crashed += bool(outcome.crashes)
             for crash in outcome.crashes:
                 print(crash, flush=True)
-    missing = never_accepted(generator, accepted)
+    missing = uncovered_presets_and_actions(generator, accepted)
     if missing:
         print("in no accepted scenario:", *missing)
     print(f"{len(accepted)} scenarios accepted, {refused} refused, {crashed} crashed")

@@ -18,7 +18,7 @@ from pathlib import Path
 from generator import Generator
 from trace_reader import find_problems_at_end
 
-EVENTS_MAX = 20000  # larger runs are left out, which bounds the cost
+EVENTS_MAX = 20000  # Runs with more events are skipped, to save time.
 
 
 class Commands:
@@ -55,6 +55,7 @@ def extended_scenario(scenario, ran_on_ms):
 
 
 def problems_at_end(commands, run):
+    """Returns the first problem that is still there at the end of the run, including any extension, or []."""
     scenario = commands.scenario
     if run["simulated_ms"] < int(scenario["duration"].removesuffix("ms")):
         return []  # The scenario's "until" ended the run early.
@@ -73,7 +74,7 @@ def first_harm_named(text, spellings):
     return found[0][1] if found else None
 
 
-def read_picture_facts(page):
+def read_embedded_page_data(page):
     packed = page.partition('<script type="text/plain" id="data">')[2].partition("</script>")[0]
     return json.loads(zlib.decompress(base64.b64decode(packed)).partition(b"\n")[0])
 
@@ -90,7 +91,7 @@ def harms_named_by_commands(commands, run, titles):
     yield "report", first_harm_named(html.unescape(banner).lower(), titles)
     commands.run_text("plot", "s.json", "--out", "plot")
     page = next((commands.folder / "plot").glob("*.html")).read_text()
-    yield "plot", most_serious_harm(read_picture_facts(page))
+    yield "plot", most_serious_harm(read_embedded_page_data(page))
     commands.run_text("test", "s.json", "--jobs", "1", "--junit", "junit.xml")
     names = re.findall(r'name="(?:expected_)?harm\.([a-z-]+)"', (commands.folder / "junit.xml").read_text())
     yield "test", names[0] if names else None
@@ -104,7 +105,7 @@ def harms_named_by_commands(commands, run, titles):
     if run["verdict"] == "pass":
         commands.run_text("baseline", "save", "s.json", *seeds)
         checked = commands.run_json("baseline", "check", "s.json", "--jobs", "1")
-        if checked:  # a scenario without an election has no baseline
+        if checked:  # A scenario without an election has no baseline to check.
             yield "baseline", most_serious_harm(checked["checks"][0])
 
 
@@ -113,8 +114,8 @@ def disagreements(commands, run, titles):
             for command, harm in harms_named_by_commands(commands, run, titles) if harm != most_serious_harm(run)]
 
 
-def check(program, folder, scenario, titles):
-    """Returns the most serious harm (or the run's light) and a list of failures, or None for a skipped scenario."""
+def check_scenario(program, folder, scenario, titles):
+    """Returns the most serious harm (or else the verdict's colour) and the failures, or None if skipped."""
     commands = Commands(program, folder, scenario)
     cut = commands.run_json("run", "s.json", "--max-events", str(EVENTS_MAX))
     if not cut or "the limit of" in cut.get("why", ""):
@@ -137,7 +138,7 @@ def main(program, folder, first, last):
     kinds: Counter = Counter()
     failures = 0
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        for result in pool.map(lambda seed: check(program, Path(folder, str(seed)).resolve(), generator.draw(seed), titles),
+        for result in pool.map(lambda seed: check_scenario(program, Path(folder, str(seed)).resolve(), generator.draw(seed), titles),
                                range(int(first), int(last) + 1)):
             if result:
                 kinds[result[0]] += 1

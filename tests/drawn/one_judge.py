@@ -40,7 +40,7 @@ def run_json(*words):
     return ran.returncode, json.loads(ran.stdout) if ran.stdout else None
 
 
-def set_flags(changes):
+def as_set_flags(changes):
     return [word for change in changes for word in ("--set", change)]
 
 
@@ -64,7 +64,7 @@ def check_seed(seed):
     scenario = random_scenario(chance)
     Path(a).write_text(json.dumps(scenario))
     status = 2
-    while status == 2:  # not every preset has every option
+    while status == 2:  # Status 2 means that the preset lacks the option, so try another change.
         change = chance.choice(CHANGES)
         Path(b).write_text(json.dumps(with_change(scenario, change)))
         status, there = run_json("compare", a, "--with", b, "--strict", "--tolerance", "5%", *SEEDS)
@@ -77,7 +77,7 @@ def check_seed(seed):
     if gate != status:
         wrong.append(f"{change}: compare exits with {status}, and baseline check with {gate}")
     advice = [one["set"] for one in run_json("explain", b)[1]["advice"] if one["helps"]]
-    if advice and run_json("compare", b, *set_flags(advice[0]), *SEEDS)[1]["verdict"] == "worse":
+    if advice and run_json("compare", b, *as_set_flags(advice[0]), *SEEDS)[1]["verdict"] == "worse":
         wrong.append(f"the advice {advice[0]} is worse")
     tuned = run_json("tune", b, "--budget", "200ms")[1]
     if tuned["verdict"] == "change":

@@ -22,7 +22,7 @@ FAULTS = [{"do": "crash", "node": "leader"}, {"do": "crash", "node": "follower"}
 TIMES = ["<= 500ms", "<= 2s", "< 4s", "<= 20s"]
 LIMITS = {"client.wait_ms": TIMES, "failover.total_ms": TIMES, "failover.convergence_ms": TIMES,
           "outage.longest_ms": TIMES, "terms.begun": ["<= 2", "== 1"], "availability": [">= 60%", ">= 0.85"]}
-# This is side A for `compare`. Its much shorter timeouts are the yardstick for the outages of side B.
+# Scenario A for `compare`. Its timeouts are much shorter than B's, and set the limit by which B's outages are judged.
 OTHER = {"duration": "1s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}}}
 TURNS = 12
 
@@ -61,10 +61,10 @@ def check_seed(seed, folder):
     """Tests one random objective, and returns the sweep's answer and a list of failures."""
     file, other = folder / "b.json", folder / "a.json"
     scenario = random_scenario(random.Random(seed))
-    if seed % TURNS == 3:  # six seeds cannot decide this one
+    if seed % TURNS == 3:  # Cover the "undecided" answer: six seeds are too few for a p99.
         scenario["objectives"] = {"outage.longest_ms.p99": "<= 20s"}
     other.write_text(json.dumps(OTHER))
-    # Every other baseline is saved before the objective is added.
+    # For even seeds, save the baseline before adding the objective.
     file.write_text(json.dumps({key: value for key, value in scenario.items() if seed % 2 or key != "objectives"}))
     saved = run_json("baseline", "save", file)["saved"]
     file.write_text(json.dumps(scenario))

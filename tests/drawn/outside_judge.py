@@ -23,8 +23,8 @@ JOIN = 5
 # follower checks every 1 to 2 s whether the leader has been silent for 1 s, so it may take 3 s.
 RAFT = {"paper": 0.3, "logcabin": 1.0, "etcd-3.4": 1.9, "etcd-3.6": 1.9, "hashicorp": 3.0, "raft-rs-0.7": 3.9}
 KRAFT = {"kraft-3.9": 2.0, "kraft-4.0": 2.0, "kraft-4.3": 2.0}
-SESSION = {"kraft-3.9": 9.0, "kraft-4.0": 10.125, "kraft-4.3": 10.125}  # Kafka 4 fences up to an eighth later
-# This maps each client harm to the symptoms of which the judge must see at least one.
+SESSION = {"kraft-3.9": 9.0, "kraft-4.0": 10.125, "kraft-4.3": 10.125}  # Kafka 4 may fence 1/8 of a session late.
+# When raftsim reports one of these harms, the judge must see at least one of the listed symptoms.
 SYMPTOMS = {"client-outage": {"wait", "many waits"}, "clients-unserved": {"wait"},
             "requests-failed": {"failures"}, "backlog": {"backlog"}}
 LONG_HARMS = {"no-leader", "partitions-down", "clients-unserved", "long-outage", "client-outage"}
@@ -41,7 +41,7 @@ def parse_seconds(time: str) -> float:
     return int(time.removesuffix("ms")) / 1000
 
 
-def timeouts(scenario: Json) -> tuple[float, float]:
+def election_and_failover_limits(scenario: Json) -> tuple[float, float]:
     """Returns the preset's election timeout and the time that an ordinary failover may take."""
     preset = scenario["cluster"]["raft"]["preset"]
     election = (RAFT | KRAFT)[preset]
@@ -88,7 +88,7 @@ def random_scenario(seed: int) -> Json:
         scenario["clients"].append(client)
     if kafka:
         scenario["elector"] = {"rules": "kraft"}
-    unit = max(timeouts(scenario)[1], 2)
+    unit = max(election_and_failover_limits(scenario)[1], 2)
     duration = unit * (chance.uniform(3, 5) if kafka else chance.uniform(4, 8))
     scenario["duration"] = format_ms(duration)
     for _ in range(chance.choice([1, 1, 2])):
@@ -97,7 +97,7 @@ def random_scenario(seed: int) -> Json:
         healing = {"for": format_ms(length)} if chance.random() < 0.8 and start + length < duration - 0.01 else {}
         scenario["timeline"].append({"at": format_ms(start), "optional": True, **healing,
                                      **random_fault(chance, scenario)})
-    if chance.random() < 0.2:  # Chaos stops at the duration, so a longer run reproduces raftsim's extra time.
+    if chance.random() < 0.2:  # End chaos at the duration, so that a longer rerun has the same faults.
         scenario["chaos"] = [{"every": {"exponential": format_ms(unit * chance.uniform(0.3, 1.5))},
                               "from": format_ms(unit),
                               "until": format_ms(duration), "for": format_ms(unit * chance.uniform(0.1, 0.6)),
@@ -119,11 +119,11 @@ class Stream:
     waits: list[tuple[float, float]] = field(default_factory=list)  # Each is (start, end).
     since: float | None = None  # The current wait began at this time.
 
-    def request(self, now: float, number: int) -> None:
+    def record_request(self, now: float, number: int) -> None:
         self.pending[number] = now
         self.since = now if self.since is None else self.since
 
-    def reply(self, now: float, number: int, success: bool) -> None:
+    def record_reply(self, now: float, number: int, success: bool) -> None:
         self.replies.append((now, now - self.pending.pop(number), success))
         if success or (self.is_partition and not self.pending):
             self.end_wait(now)
@@ -135,7 +135,7 @@ class Stream:
 
 
 def consumer_streams(scenario: Json, records: list[Json], limit: float) -> dict[str, Stream]:
-    """Returns a stream per partition for the consumer of t0. A record counts as stored once it is acked or consumed."""
+    """Returns the consumer's Stream for each partition of t0. A Kafka record is due once it is acked or consumed."""
     streams = {}
     for partition in range(scenario["topics"][0]["partitions"]):
         stream = streams[f"the consumer of partition {partition}"] = Stream(limit)
@@ -145,7 +145,7 @@ def consumer_streams(scenario: Json, records: list[Json], limit: float) -> dict[
         unread = {each["produced"] for each in own}
         receipts = [(each["at_ns"] / 1e9, each["produced"]) for each in own if each["record"] == "consumed"]
         previous = own[0]["at_ns"] / 1e9 + JOIN if own else 0
-        # A consumer may lag by twice the time that a request may take.
+        # Halve the lag, because a consumer is allowed twice the latency of a request.
         stream.replies = [(now, (now - produced[last]) / 2, True) for now, last in receipts if produced[last] >= previous]
         for now, last in [*receipts, (parse_seconds(scenario["duration"]), 0)]:
             if unread:
@@ -155,7 +155,8 @@ def consumer_streams(scenario: Json, records: list[Json], limit: float) -> dict[
 
 
 def read_streams(scenario: Json, trace: str) -> dict[str, Stream]:
-    failover = max(timeouts(scenario)[1], 1)
+    """Reads the trace and returns the requests, replies and waits of each client and partition."""
+    failover = max(election_and_failover_limits(scenario)[1], 1)
     streams: dict[str, Stream] = {}
     partitions: list[list[Stream]] = []  # Each partition has its own stream and its producer's.
     records = [json.loads(line) for line in CLIENT_RECORD.findall(trace)]
@@ -177,21 +178,22 @@ def read_streams(scenario: Json, trace: str) -> dict[str, Stream]:
         now, kind = record["at_ns"] / 1e9, record["record"]
         if kind == "called":
             calls[record["call"]] = streams[f"{record['kind']}s of client {record['client']}"]
-            calls[record["call"]].request(now, record["call"])
+            calls[record["call"]].record_request(now, record["call"])
         elif kind == "answered":
-            calls[record["call"]].reply(now, record["call"], record["outcome"] == "ok")
+            calls[record["call"]].record_reply(now, record["call"], record["outcome"] == "ok")
         elif kind == "produced":
             for each in partitions[record["partition"]]:
-                each.request(now, record["produced"])
+                each.record_request(now, record["produced"])
         elif kind != "consumed":
             for each in partitions[record["partition"]]:
-                each.reply(now, record["produced"], kind == "acked")
+                each.record_reply(now, record["produced"], kind == "acked")
     for each in streams.values():
         each.end_wait(parse_seconds(scenario["duration"]))
     return streams
 
 
 def frequent_failures(outcomes: list[tuple[float, bool]], limit: float, scale: float) -> str:
+    """Describes the first long period with frequent request failures, or returns "" if there is none."""
     bursts = [i for i, (_, success) in enumerate(outcomes) if not success and (i == 0 or outcomes[i - 1][1])]
     failed = [0, *accumulate(not success for _, success in outcomes)]
     for position, first in enumerate(bursts):
@@ -207,8 +209,8 @@ def frequent_failures(outcomes: list[tuple[float, bool]], limit: float, scale: f
 def find_symptoms(stream: Stream, failover: float, scale: float) -> dict[str, str]:
     """Returns the symptoms by which the stream exceeds the documented limits, each multiplied by `scale`."""
     found, limit = {}, stream.limit * scale
-    # The client's timeout is excused only at a failover, which replies do not show. A partition that
-    # cannot acknowledge has no such excuse, and its producer notices up to one gap late.
+    # raftsim allows for the client's timeout only during a failover, which replies do not reveal. So the strict check
+    # (scale > 1) allows for it and the lenient check does not. A partition's stall shows up to one record gap late.
     longest = limit if scale > 1 else failover * scale - stream.gap * stream.is_partition
     total, count, first = 0.0, 0, 0.0
     for start, end in stream.waits:
@@ -221,13 +223,14 @@ def find_symptoms(stream: Stream, failover: float, scale: float) -> dict[str, st
             excess = total - (end - first) / 10
             if excess > min(2 * longest, max(10, 3 * total / count) * scale):
                 found["many waits"] = f"waits exceed a tenth of the time by {excess:.2f} s at {end:.2f} s"
-    # Timeouts arrive later than refusals, so both orders are tried. A clear case needs both orders, a visible one either.
+    # Timeouts arrive later than refusals, so look for frequent failures in both request order and reply order. The
+    # strict check (scale > 1) must find them in both orders, the lenient check in either.
     by_reply = [(now, success) for now, _, success in stream.replies]
     by_request = sorted((round(now - latency, 6), success) for now, latency, success in stream.replies)
     failures = [frequent_failures(outcomes, limit, scale) for outcomes in (by_request, by_reply)]
     if (all if scale > 1 else any)(failures):
         found["failures"] = failures[0] or failures[1]
-    # In a clear backlog every success is slow. A visible one may have a few quick ones in a row.
+    # One quick success ends a backlog in the strict check (scale > 1). The lenient check needs four in a row.
     since, quick = None, 0
     for now, latency, _ in (reply for reply in stream.replies if reply[2]):
         quick = quick + 1 if latency <= scale else 0
@@ -240,15 +243,15 @@ def find_symptoms(stream: Stream, failover: float, scale: float) -> dict[str, st
     return found
 
 
-def judge(scenario: Json, streams: dict[str, Stream], scale: float) -> dict[str, str]:
+def find_all_symptoms(scenario: Json, streams: dict[str, Stream], scale: float) -> dict[str, str]:
     return {symptom: f"{name}: {details}" for name, stream in streams.items()
-            for symptom, details in find_symptoms(stream, timeouts(scenario)[1], scale).items()}
+            for symptom, details in find_symptoms(stream, election_and_failover_limits(scenario)[1], scale).items()}
 
 
 def worse_variants(scenario: Json, outlasted: float) -> dict[str, Json]:
-    """Returns longer or later-healing variants. They run identically until `outlasted`, when the outage had already
-    exceeded its limit."""
-    duration, failover = parse_seconds(scenario["duration"]), timeouts(scenario)[1]
+    """Returns variants of the scenario that run longer or heal later. Each matches the original until the time
+    `outlasted`, by which the outage had already exceeded its limit."""
+    duration, failover = parse_seconds(scenario["duration"]), election_and_failover_limits(scenario)[1]
     variants = {"longer": scenario | {"duration": format_ms(duration * 2)}}
     timeline = []
     for fault in scenario["timeline"]:
@@ -272,21 +275,21 @@ def check_seed(program: str, folder: Path, seed: int, counts: Counter[str], prob
     scenario = random_scenario(seed)
     result, streams = json.loads(run(scenario, "json")), read_streams(scenario, run(scenario, "trace"))
     harms = {harm["name"]: harm["text"] for harm in result["harms"]}
-    clear, visible = judge(scenario, streams, CLEAR), judge(scenario, streams, VISIBLE)
+    clear, visible = find_all_symptoms(scenario, streams, CLEAR), find_all_symptoms(scenario, streams, VISIBLE)
     kind, duration = "Kafka" if "topics" in scenario else "Raft", parse_seconds(scenario["duration"])
     counts.update([result["light"], *(harms.keys() & SYMPTOMS)] + [f"{kind} green"] * (result["light"] == "green") +
                   [f"{kind} outage"] * bool(clear) + [f"{kind} client harm"] * bool(harms.keys() & SYMPTOMS))
     found = [("missed", "", f"green, but {details}") for details in clear.values() if result["light"] == "green"]
-    # The judge does not read offset commits, so it cannot see that they fail.
+    # Skip harms about failed offset commits, because the judge does not read those.
     unseen = [name for name in SYMPTOMS if name in harms and "offsets" not in harms[name] and not SYMPTOMS[name] & visible.keys()]
-    if unseen and result.get("ran_on_ms"):  # the trace lacks the extra time, so repeat the run with it
+    if unseen and result.get("ran_on_ms"):  # raftsim ran past the end of the trace, so trace a longer run.
         counts["extended"] += 1
         extended = scenario | {"duration": format_ms(duration + result["ran_on_ms"] / 1000)}
-        visible = judge(extended, read_streams(extended, run(extended, "trace", "extended")), VISIBLE)
+        visible = find_all_symptoms(extended, read_streams(extended, run(extended, "trace", "extended")), VISIBLE)
     found += [("unseen", "", f"{name}: {harms[name]}") for name in unseen if not SYMPTOMS[name] & visible.keys()]
     outlasted = [start + stream.limit * CLEAR for stream in streams.values() for start, end in stream.waits
                  if end - start > stream.limit * CLEAR]
-    if (result["metrics"].get("outage.longest_ms") or 0) > timeouts(scenario)[1] * CLEAR * 1000:
+    if (result["metrics"].get("outage.longest_ms") or 0) > election_and_failover_limits(scenario)[1] * CLEAR * 1000:
         outlasted.append(duration)
     if seed % 3 == 0 and outlasted and harms.keys() & LONG_HARMS:
         for name, variant in worse_variants(scenario, min(outlasted)).items():
@@ -306,7 +309,7 @@ def main(program: str, folder: Path, seeds: range) -> int:
     for seed in seeds:
         check_seed(program, folder, seed, counts, problems)
     shares = {"Kafka green": 8, "Raft green": 8, "Kafka outage": 30, "Raft outage": 30, "Kafka client harm": 30,
-              # Each must occur in at least 1 of this many scenarios.
+              # A value of N means that the case must occur in at least 1 of N scenarios.
               "Raft client harm": 30, "longer": 50, "healed-later": 50}
     problems["rare"] = [f"{name}: {counts[name]}, wanted at least {max(1, len(seeds) // share)}"
                         for name, share in shares.items() if counts[name] < max(1, len(seeds) // share)]

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from generator import Generator
 
-EVENTS_MAX = 20000  # larger runs are left out, which bounds the cost
+EVENTS_MAX = 20000  # Runs with more events are skipped, to save time.
 PRINTED = "every printed result equals its metric"
 SWEPT = "a sweep has the results and the metrics of the single run"
 UNTIL = "convergence and failover are the same with and without until"
@@ -24,7 +24,7 @@ RESULT_METRICS = ["convergence_ms", "cold_start_ms", "not_converged", "first_ter
                   "failover_ms", "partition.not_converged", "partition.reelections", "partition.leader_changes"]
 
 
-def raftsim(command, scenario, *words, form="json"):
+def run_raftsim(command, scenario, *words, form="json"):
     file = folder / "scenario.json"
     file.write_text(json.dumps(scenario))
     seeds = ["--seeds", f"{scenario['seed']}..{scenario['seed']}", "--jobs", "1"] if command == "sweep" else []
@@ -40,7 +40,7 @@ def nearly_equal(a, b):
     return a == b or None not in (a, b) and math.isclose(a, b, rel_tol=1e-6, abs_tol=1e-5)
 
 
-def statistic(metrics, name, which):
+def metric_statistic(metrics, name, which):
     return (metrics.get(name) or {}).get(which)
 
 
@@ -49,9 +49,9 @@ def printed_and_measured(scenario, run):
     results, metrics = run["results"], run["metrics"]
     convergence, churn = results["convergence"], results["term_churn"]
     yield "cold start", convergence["cold_start"]["longest_ms"], metrics["cold_start_ms"]
-    yield "cold start's term", convergence["cold_start"]["first_term_share"], statistic(metrics, "startup.won_in_first_term", "max")
+    yield "cold start's term", convergence["cold_start"]["first_term_share"], metric_statistic(metrics, "startup.won_in_first_term", "max")
     yield "first term", convergence["first_term_share"], metrics["first_term_share"]
-    if scenario.get("until") != "failover":  # such a run stops before its clients have recovered
+    if scenario.get("until") != "failover":  # A run that ends at the failover stops before its clients recover.
         yield "wait", results["failover"]["client_wait"]["longest_ms"], metrics["client.wait_ms"]
         yield "cold start's wait", convergence["cold_start"]["client_wait"]["longest_ms"], metrics["client.cold_start_wait_ms"]
     yield "terms", churn["terms"]["total"], metrics["terms.begun"]
@@ -67,11 +67,11 @@ def printed_and_measured(scenario, run):
     for leaders, prefix, scope, length in kinds:
         yield "did not converge", leaders["convergence"]["not_converged"], metrics[f"{prefix}not_converged"]
         yield "leader changes", leaders["term_churn"]["leader_changes"]["total"], metrics[f"{prefix}leader_changes"]
-        if (longest := statistic(metrics, f"{scope}.convergence_ms", "max")) is not None:
+        if (longest := metric_statistic(metrics, f"{scope}.convergence_ms", "max")) is not None:
             yield f"{scope} convergence", leaders["convergence"]["longest_ms"], longest
         for cause in leaders["failover"]["causes"]:
             if not cause["not_ended"]:
-                yield cause["cause"], cause["longest_ms"], statistic(metrics, f"{scope}[{cause['cause']}].{length}", "max")
+                yield cause["cause"], cause["longest_ms"], metric_statistic(metrics, f"{scope}[{cause['cause']}].{length}", "max")
     first = next((k[0]["convergence"] for k in kinds if k[0]["convergence"]["count"] + k[0]["convergence"]["not_converged"]), None)
     yield "convergence", first["longest_ms"] if first and not first["not_converged"] else None, metrics["convergence_ms"]
     causes: list = next((k[0]["failover"]["causes"] for k in kinds if k[0]["failover"]["causes"]), [])
@@ -80,14 +80,15 @@ def printed_and_measured(scenario, run):
 
 
 def result_times(run):
-    return {"cold start": run["metrics"]["cold_start_ms"], "convergence": statistic(run["metrics"], "failover.convergence_ms", "max"),
-            "failover": statistic(run["metrics"], "failover.outage_ms", "max")}
+    return {"cold start": run["metrics"]["cold_start_ms"], "convergence": metric_statistic(run["metrics"], "failover.convergence_ms", "max"),
+            "failover": metric_statistic(run["metrics"], "failover.outage_ms", "max")}
 
 
 def check_run(scenario, run):
+    """Yields (claim, failures): the run's printed results must equal its metrics and a sweep of its seed."""
     yield PRINTED, [f"{name}: {a} is printed, the metric is {b}"
                     for name, a, b in printed_and_measured(scenario, run) if not nearly_equal(a, b)]
-    row, swept = raftsim("sweep", scenario, form="csv"), raftsim("sweep", scenario)
+    row, swept = run_raftsim("sweep", scenario, form="csv"), run_raftsim("sweep", scenario)
     wrong = [name for name in RESULT_METRICS if name in row
              and not nearly_equal(float(row[name]) if row[name] else None, run["metrics"][name])]
     yield SWEPT, wrong + ["results"] * (swept["results"] != run["results"])
@@ -95,28 +96,28 @@ def check_run(scenario, run):
 
 def check_shortened_run(claim, scenario, whole):
     """Checks a scenario that stops early: if it has the same outages as the whole run, their times must match too."""
-    run = raftsim("run", scenario)
+    run = run_raftsim("run", scenario)
     if not run or run["verdict"] == "safety" or [e["at_ms"] for e in run["episodes"]] != [e["at_ms"] for e in whole["episodes"]]:
         return
     counts["cut off"] += run["episodes"][-1]["announce_ms"] is None
     yield claim, [f"{name}: {ms}, but {result_times(whole)[name]} in the whole run"
                   for name, ms in result_times(run).items() if not nearly_equal(ms, result_times(whole)[name])]
     yield from check_run(scenario, run)
-    checked = raftsim("run", {**scenario, "expect": {"convergence_ms": "<= 1000h"}})
+    checked = run_raftsim("run", {**scenario, "expect": {"convergence_ms": "<= 1000h"}})
     yield HASH, [key for key in ("trace_hash", "metrics", "results") if checked[key] != run[key]]
 
 
-def check(scenario):
-    whole = raftsim("run", scenario, "--max-events", str(EVENTS_MAX))
+def check_scenario(scenario):
+    whole = run_raftsim("run", scenario, "--max-events", str(EVENTS_MAX))
     if not whole or whole["simulated_ms"] < int(scenario["duration"].removesuffix("ms")):
         return
-    yield from check_run(scenario, raftsim("run", scenario))
+    yield from check_run(scenario, run_raftsim("run", scenario))
     last = whole["episodes"][-1]
     if last["announce_ms"] is None or last["outcome"] != "elected":
         return
     for until in ({"record": "became_leader", "count": int(whole["metrics"]["leaders.count"])}, "failover"):
         yield from check_shortened_run(UNTIL, {**scenario, "until": until}, whole)
-    if "chaos" not in scenario:  # no chaos begins after the duration
+    if "chaos" not in scenario:  # A shorter duration would also stop the random faults earlier.
         end_ms = last["at_ms"] + random.Random(scenario["seed"]).random() * last["total_ms"]
         yield from check_shortened_run(SHORTER, {**scenario, "duration": f"{math.ceil(end_ms)}ms"}, whole)
 
@@ -128,7 +129,7 @@ counts: Counter = Counter()
 failures: dict = {claim: [] for claim in (PRINTED, SWEPT, UNTIL, SHORTER, HASH)}
 for seed in range(int(sys.argv[3]), int(sys.argv[4]) + 1):
     dropped = ("until", "expect", "expected_harms", "sweep", "max_events")
-    for claim, wrong in check({key: value for key, value in generator.draw(seed).items() if key not in dropped}):
+    for claim, wrong in check_scenario({key: value for key, value in generator.draw(seed).items() if key not in dropped}):
         counts[claim] += 1
         failures[claim] += [f"seed {seed}: {line}" for line in wrong]
 for claim, wrong in failures.items():

@@ -19,7 +19,7 @@ def run_json(*words):
     return json.loads(ran.stdout) if ran.stdout else {"verdict": "error"}
 
 
-def check(file):
+def compare_advised_fixes(file):
     """Returns the verdict and the command for the best fix and for the best setting."""
     explained = run_json("explain", file)
     if "advice" not in explained:
@@ -36,7 +36,7 @@ def main():
              for file in (sorted(path.rglob("*.json")) if path.is_dir() else [path])]
     verdicts: Counter[str] = Counter()
     with ThreadPoolExecutor(2) as pool:
-        for results in pool.map(check, files):
+        for results in pool.map(compare_advised_fixes, files):
             for verdict, command in results:
                 verdicts[verdict] += 1
                 if verdict in ("worse", "error", "unsafe"):

@@ -25,7 +25,7 @@ FACTS = {"verdict", "light", "harm", "flaw", "change", "state", "best", "options
 PRESENT = {"veto", "vetoes"}
 
 
-def fault(action, **parameters):
+def make_fault(action, **parameters):
     return {"do": action, **{name.rstrip("_"): value for name, value in parameters.items()}}
 
 
@@ -35,10 +35,10 @@ def equivalent_pairs(chance):
     ms = chance.choice([200, 600, 700, 900, 3000])
     once, lasting = {"at": "5s", "for": f"{ms}ms"}, {"at": "5s"}
     recurring = {"id": "blip", "every": {"exponential": "10m"}, "for": f"{ms}ms"}
-    cut, isolate = fault("cut", from_=node, both=True), fault("isolate", node=node)
-    loss, pause = {**cut, "do": "loss", "probability": 1}, fault("pause", node=node)
-    slow = fault("slow", node=node, factor=ms), fault("slow", node=node, add=f"{ms - 1}ms")
-    delay = fault("delay", from_=node, add=f"{ms}ms")
+    cut, isolate = make_fault("cut", from_=node, both=True), make_fault("isolate", node=node)
+    loss, pause = {**cut, "do": "loss", "probability": 1}, make_fault("pause", node=node)
+    slow = make_fault("slow", node=node, factor=ms), make_fault("slow", node=node, add=f"{ms - 1}ms")
+    delay = make_fault("delay", from_=node, add=f"{ms}ms")
     healed = chance.choice([pause, isolate, cut])
 
     def scenario_parts(when, *faults):
@@ -47,8 +47,8 @@ def equivalent_pairs(chance):
     return {"factor or add": scenario_parts({**once, "for": "3s"}, *slow),
             "total loss or cut": scenario_parts(once, loss, cut),
             "for or heal": [*scenario_parts(once, healed), {"timeline": [{**lasting, **healed},
-                                                                         fault("heal", at=f"{5000 + ms}ms")]}],
-            "isolate or partition": scenario_parts(once, isolate, fault("partition", sides=[[node], rest])),
+                                                                         make_fault("heal", at=f"{5000 + ms}ms")]}],
+            "isolate or partition": scenario_parts(once, isolate, make_fault("partition", sides=[[node], rest])),
             "isolate or cut": scenario_parts(once, isolate, cut),
             "units": scenario_parts(once, pause, {**pause, "at": "5000ms", "for": f"{ms / 1000}s"}),
             "node names": [*scenario_parts(once, pause),
@@ -63,7 +63,7 @@ def equivalent_pairs(chance):
 def build_scenario(parts, preset):
     return {"duration": "20s", "disk": {"fsync": "2ms"}, "network": {"latency": "1ms"},
             "cluster": {"nodes": parts.get("nodes", 3), "step": "1ms", "raft": {"preset": preset}},
-            "timeline": [fault("crash", at="13s", node="leader", for_="4s"), *parts.get("timeline", [])],
+            "timeline": [make_fault("crash", at="13s", node="leader", for_="4s"), *parts.get("timeline", [])],
             "chaos": parts.get("chaos", [])}
 
 
@@ -74,6 +74,7 @@ def normalize_settings(settings):
 
 
 def compared_fields(tree, path=""):
+    """Yields each field of a command's JSON on which the two spellings must agree."""
     for key, value in tree.items() if isinstance(tree, dict) else enumerate(tree):
         if key == "set" and isinstance(value, list):
             value = normalize_settings(value)
@@ -107,7 +108,7 @@ def check_seed(seed):
         for key in sorted(key for key in a.keys() | b.keys() if a.get(key) != b.get(key))[:1]:
             print(f"seed {seed}, {kind}: {name} has {key} = {a.get(key)} or {b.get(key)}")
             differences += 1
-    # The hash includes the scenario's own steps, such as a heal, so some equal runs differ in it.
+    # Unequal hashes are not a failure: the hash covers timeline actions, such as a heal, that only one spelling has.
     return differences, len({run_json(folder, "run")["page"]["trace_hash"] for folder in folders}) == 1
 
 

@@ -1,7 +1,7 @@
-"""Checks that what `tune` recommends for a random scenario passes the veto, and adds no harm on fresh seeds.
+"""Checks that what `tune` recommends for a random scenario is not too short, and adds no harm on fresh seeds.
 
 usage: tuned.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-The veto is calculated here a second time, from what was drawn. Prints each violation; those scenarios stay in
+The lower limits are recalculated here from the scenario. Prints each violation; those scenarios stay in
 FOLDER. The last line has the counts."""
 import json
 import random
@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 PRESETS = ["etcd-3.4", "etcd-3.6", "k3s", "paper", "hashicorp", "consul", "raft-rs-0.7", "kraft-4.3"]
-ETCD = ("etcd", "k3s")  # These need a timeout of ten round trips, and an fsync delays their heartbeats.
+ETCD = ("etcd", "k3s")  # These presets need a timeout of ten round trips, and an fsync delays their heartbeats.
 FAULTS: list[dict[str, Any]] = [
     {"do": "crash", "node": "leader", "for": "5s"}, {"do": "isolate", "node": "follower", "for": "6s"},
     {"do": "stop", "node": "leader"}, {"do": "loss", "probability": 0.3, "for": "6s"},
@@ -24,7 +24,7 @@ FAULTS: list[dict[str, Any]] = [
 class Drawn:
     scenario: dict[str, Any]
     floor_ms: int  # No recommended timeout may be shorter than this.
-    delay_ms: int  # a shorter timeout must outlast this
+    delay_ms: int  # If tune shortens the timeout, it must stay above this pause or fsync time.
     placeholders: bool
 
 
@@ -54,6 +54,7 @@ def run_json(program: str, *words: str) -> dict[str, Any]:
 
 
 def violations(program: str, file: Path, drawn: Drawn, counts: Counter[str]) -> list[str]:
+    """Runs `tune` and returns a sentence for each rule that its recommendation breaks."""
     page = run_json(program, "tune", str(file), "--runs", "10", "--budget", "30ms")
     (best,) = [one for one in page["candidates"] if one["recommended"]]
     (now,) = [one for one in page["candidates"] if one["present"]]

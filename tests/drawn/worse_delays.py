@@ -14,7 +14,7 @@ PRESETS = ["etcd-3.5", "etcd-3.4", "nomad", "paper", "raft-rs-0.7"]
 KINDS = ["disk", "link", "host", "snapshot"]
 
 
-def scenario(seed: int, worse: bool) -> dict[str, Any]:
+def random_scenario(seed: int, worse: bool) -> dict[str, Any]:
     """Returns the seed's random scenario. With `worse`, its delays are 4 or 20 times as long."""
     chance = random.Random(seed)
     kind, factor = KINDS[seed % len(KINDS)], chance.choice([4, 20])
@@ -32,7 +32,7 @@ def scenario(seed: int, worse: bool) -> dict[str, Any]:
             "clients": [{"propose": {"every": "1s"}}], "chaos": [pause] if kind == "host" else []}
 
 
-def recommended_ms(program: str, file: Path) -> float:
+def recommended_timeout_ms(program: str, file: Path) -> float:
     done = subprocess.run([program, "tune", str(file), "--runs", "10", "--budget", "30ms", "--format", "json"],
                           capture_output=True, text=True, check=False)
     assert done.stdout, done.stderr
@@ -46,8 +46,8 @@ def main(program: str, folder: Path, first: int, last: int) -> int:
     for seed in range(first, last + 1):
         files = [folder / f"{seed}-{name}.json" for name in ("better", "worse")]
         for worse, file in enumerate(files):
-            file.write_text(json.dumps(scenario(seed, bool(worse))))
-        before, after = (recommended_ms(program, file) for file in files)
+            file.write_text(json.dumps(random_scenario(seed, bool(worse))))
+        before, after = (recommended_timeout_ms(program, file) for file in files)
         counts["longer" if after > before else "same" if after == before else "shorter"] += 1
         if after < before:
             print(f"{files[1]}: {after} ms, but {before} ms for {files[0].name}")

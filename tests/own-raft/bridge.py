@@ -80,7 +80,7 @@ class Library(c.Structure):
                 ("state", c.CFUNCTYPE(None, PTR, c.POINTER(State))), ("crash", c.CFUNCTYPE(None, PTR))]
 
 
-# ---- what the library calls becomes keys of the answer ----
+# ---- the library's callbacks, which fill in the JSON answer ----
 
 answer: dict[str, Any] = {}
 
@@ -95,11 +95,11 @@ def entry_to_json(entry: Any) -> list[Any]:
     return [entry.term, "members", [[CHANGES[change.kind], change.node] for change in changes]]
 
 
-def append(_: Any, start: int, entries: Any, count: int) -> None:
+def on_append(_: Any, start: int, entries: Any, count: int) -> None:
     answer["append"] = {"from": start, "entries": [entry_to_json(entries[i]) for i in range(count)]}
 
 
-def send(_: Any, pointer: Any) -> None:
+def on_send(_: Any, pointer: Any) -> None:
     sent = pointer.contents
     answer.setdefault("send", []).append({
         "to": sent.peer, "kind": KINDS[sent.kind], "term": sent.term, "index": sent.index, "reject": bool(sent.reject),
@@ -108,7 +108,7 @@ def send(_: Any, pointer: Any) -> None:
 
 
 host = Host(
-    SAVE(lambda _, term, vote: answer.update(save=[term, vote])), APPEND(append), SEND(send),
+    SAVE(lambda _, term, vote: answer.update(save=[term, vote])), APPEND(on_append), SEND(on_send),
     WAKE(lambda _, at: answer.update(wake=at)), RANDOM(lambda _, low, high: random.randint(low, high)),
     FAIL(lambda _, why: sys.exit(why)),
     ANSWER_READ(lambda _, read, index: answer.setdefault("reads", []).append([read, index])),
@@ -117,7 +117,7 @@ host = Host(
 library = Library.in_dll(c.CDLL(str(pathlib.Path(__file__).parent / "libminimal.so")), "raftsim_library")
 
 
-# ---- calls become inputs ----
+# ---- converting raftsim's JSON calls to library inputs ----
 
 def changes_from_json(changes: list[Any]) -> Any:
     return (Change * len(changes))(*[Change(CHANGES.index(kind), node) for kind, node in changes])
@@ -135,7 +135,7 @@ def node_id_array(call: dict[str, Any], key: str) -> Any:
     return (U32 * len(call.get(key, [])))(*call.get(key, []))
 
 
-def start(call: dict[str, Any]) -> int:
+def start_node(call: dict[str, Any]) -> int:
     log = (Entry * len(call["log"]))(*[entry_from_json(entry) for entry in call["log"]])
     voters, learners, outgoing = node_id_array(call, "voters"), node_id_array(call, "learners"), node_id_array(call, "outgoing")
     index, term = call.get("snapshot", [0, 0])
@@ -146,7 +146,7 @@ def start(call: dict[str, Any]) -> int:
         call["max_entries"], call["max_inflight"], call["snapshot_every"], call["snapshot_keep"]))))
 
 
-def step(node: int, call: dict[str, Any]) -> None:
+def step_node(node: int, call: dict[str, Any]) -> None:
     given = Input(CALLS.index(call["call"]), call["now"], call.get("value", 0))
     if call["call"] == "receive":
         entry_count, body = call["body"][0], bytes.fromhex(call["body"][1])
@@ -171,9 +171,9 @@ for line in sys.stdin:
         random.seed(question["random"])
         number, state = question["node"], State()
         if question["call"] == "start":
-            nodes[number] = start(question)
+            nodes[number] = start_node(question)
         else:
-            step(nodes[number], question)
+            step_node(nodes[number], question)
         library.state(nodes[number], c.byref(state))
         answer.update(role=ROLES[state.role], term=state.term, vote=state.vote, leader=state.leader,
                       refused=bool(state.refused), commit=state.commit, applied=state.applied,

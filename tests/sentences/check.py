@@ -21,7 +21,7 @@ from generator import Generator
 
 
 def paragraphs_by_episode(explained):
-    """Yields (episode, paragraphs) for each part of an explanation. The summary belongs to the worst outage."""
+    """Yields (outage or startup, paragraphs) for each part explained. The summary goes with the worst outage."""
     episodes = explained["episodes"]
     longest = re.search(r"(?:once:|outage began) at (\d+\.\d+) s", explained["gist"])
     about = [one for one in episodes[1:] if longest and 0 <= one["at_ms"] + 1e-6 - float(longest[1]) * 1000 < 1]
@@ -59,7 +59,7 @@ def in_raft_terms(explained):
     return json.loads(re.sub(r"\bepoch(s?)\b", r"term\1", json.dumps(explained).replace("an epoch", "a term")))
 
 
-def run(program, path, scenario, setting=None):
+def run_and_read_trace(program, path, scenario, setting=None):
     path.write_text(re.sub(r'(?={"at": "\d)', "\n", json.dumps(scenario)))
     trace = path.with_name("trace.jsonl")
     ran = subprocess.run([program, "run", path, "--trace", trace], stdout=subprocess.DEVNULL, check=False)
@@ -67,15 +67,15 @@ def run(program, path, scenario, setting=None):
     return Facts(scenario, setting, trace.read_text().splitlines())
 
 
-def check_partitions(program, path, seed):
-    facts = run(program, path, partitions.draw(seed))
+def check_partition_sentences(program, path, seed):
+    facts = run_and_read_trace(program, path, partitions.draw(seed))
     explained = explain(program, path, "--seeds", "1", "--jobs", "1")
     for outage in explained["partition_outages"]:
         yield from check_sentences(partitions.Outage(facts, outage["title"]), outage["words"], partitions.CLAIMS)
 
 
-def check_raft(generator, program, path, seed):
-    facts = run(program, path, *draw(generator, seed))
+def check_raft_sentences(generator, program, path, seed):
+    facts = run_and_read_trace(program, path, *draw(generator, seed))
     if facts.reuses_a_term():
         yield "(a run in which two leaders have one term)", None, True
         return
@@ -88,7 +88,7 @@ def check_raft(generator, program, path, seed):
 
 
 def main(program, folder, first, last, most_unclaimed=None, *, of_partitions=False):
-    check = partial(check_partitions) if of_partitions else partial(check_raft, Generator(program))
+    check = partial(check_partition_sentences) if of_partitions else partial(check_raft_sentences, Generator(program))
     claims = partitions.CLAIMS if of_partitions else CLAIMS
     unclaimed: Counter = Counter()
     checked: Counter = Counter()

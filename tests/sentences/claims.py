@@ -23,7 +23,7 @@ NOUNS = {
     "transfer": "leadership transfer", "add-node": "membership change", "remove-node": "removal",
     "replace-node": "replacement", "heartbeat-stop": "loss of broker heartbeats", "produce-stop": "pause in writes",
     "elect": "manual election", "reassign": "reassignment"}
-# A leader may step down and campaign in one step.
+# Candidate states are included, because a leader may step down and campaign in one step.
 LEAVES_OFFICE = ("became_follower", "became_precandidate", "became_candidate")
 
 
@@ -48,7 +48,7 @@ def parse_instant(text):
 def parse_duration(text):
     number, unit = text.split()
     scale = MS if unit == "ms" else 1000 * MS
-    decimals = max(0, 3 - len(number.partition(".")[0]))  # trailing zeros are not printed
+    decimals = max(0, 3 - len(number.partition(".")[0]))  # Assume three digits: trailing zeros are not printed.
     half = scale // 10 ** decimals // 2
     return Range(round(float(number) * scale) - half, round(float(number) * scale) + half)
 
@@ -61,6 +61,7 @@ GROUPS: dict = {
 
 
 def claim(*patterns, table=CLAIMS):
+    """Returns a decorator that registers a function as the check for sentences that match any of the patterns."""
     def register(holds):
         for pattern in patterns:
             readers = [GROUPS[name][1] for name in re.findall(r"{([a-z]+)}", pattern)]
@@ -90,15 +91,18 @@ class Page:
         self.during = Range(self.begin, self.end - 1)
 
     def select_campaign(self, node, at, **fields):
+        """Makes the node's matching campaign the subject of the next sentences, and returns all matches."""
         self.node = node
         found = self.facts.find("campaign", *at, node=node, **fields)
         self.campaign = found[0] if found else None
         return found
 
     def states_at_loss(self):
+        """Returns the cluster's states at the instant at which the loss of the leader was noticed."""
         return [state for state, _ in self.facts.state_spans(self.noticed, self.noticed)]
 
     def states(self):
+        """Returns the cluster's states during the period that the current sentence describes."""
         return [state for state, length in self.facts.state_spans(*self.during) if length > 0] or \
                [self.facts.state(self.during.low)]
 
@@ -125,6 +129,7 @@ def describes_fault(fault, words):
 
 @claim(r"(?:likely cause was|coincided with|the time of|affected by|because of) .*\(line")
 def faults_are_named(page):
+    """Checks that each fault that the sentence cites by line number is described correctly."""
     named = re.findall(r"(?:(?:was|with|time of|by|and|;) the|because of(?: an?| the)?) ([^(]+) \(line (\d+)"
                        r"(?:, (?:from|at) ([\d.]+ s))?", page.sentences[-1])
     return named and all(describes_fault(fault := fault_on_line(page, int(line)), words)
@@ -135,7 +140,7 @@ def faults_are_named(page):
 # ---- how the leader was lost ----
 
 @claim("^{n} had been the leader since {t}")
-def led_since(page, node, since):
+def had_led_since(page, node, since):
     served = page.facts.find("serving", node=node, term=page.term)
     return node == page.lost and since.contains(served[0]["at_ns"])
 
@@ -173,7 +178,7 @@ def quorum_is_majority(_page, quorum, voters):
 
 
 @claim("[Tt]he election at startup took {d}")
-def first_leader_served(page, length):
+def startup_time_matches(page, length):
     first = next(one for one in page.facts.find("serving") if one["node"])
     return length.contains(first["at_ns"] - first["ago_ns"])
 
@@ -201,8 +206,8 @@ def stopped_being_voter(page, node, since, line):
 
 @claim("^Client 1 completed no commands between {t} and {t}")
 def client_waited(page, begin, end):
-    """Checks that no command succeeded in that time. These clients count a command as done once it is committed, except
-    where state machines stall: then they wait for a reply."""
+    """Checks that no command succeeded between `begin` and `end`. Success means a commit, or a reply in scenarios
+    whose state machines stall."""
     if page.facts.find("called"):
         answers = page.facts.find("answered", begin.high + 1, end.low - 1)
         return page.facts.find("called", *begin) and not any(one["outcome"] == "ok" for one in answers)
@@ -217,7 +222,7 @@ def client_waited(page, begin, end):
 
 
 @claim("^Partition leaders are elected .* no controller after {t}")
-def no_controller(page, since):
+def had_no_controller_since(page, since):
     return not any(one["node"] for one in page.facts.find("serving", since.high + 1))
 
 
@@ -244,7 +249,7 @@ def was_cut_off(page, at, node):
 
 
 @claim("a disk write on {n} took {d}")
-def write_took(page, node, took):
+def write_duration_matches(page, node, took):
     ends = [one["at_ns"] for one in page.facts.find("durable", page.begin, node=node)]
     begins = [one["at_ns"] for kind in ("write", "durable") for one in page.facts.find(kind, 0, page.noticed, node=node)]
     return took.high > page.facts.setting.shortest // 4 and any(took.contains(end - begin) for end in ends
@@ -252,7 +257,7 @@ def write_took(page, node, took):
 
 
 @claim("a disk write on {n} hung for at least {d}")
-def write_hangs(page, node, hung):
+def write_hung_until_end(page, node, hung):
     return not page.facts.find("durable", page.facts.end - hung.low + 1, node=node)
 
 
@@ -271,7 +276,7 @@ def early_outage_period(page):
     return (page.begin + 3 * end) // 4, end
 
 
-def is_unanswered(page, node):
+def lacks_replies_from_quorum(page, node):
     return page.noticed > page.begin and len(responding_nodes(page, node,
                                                               *early_outage_period(page))) < page.facts.quorum
 
@@ -284,13 +289,13 @@ def stepped_down(page, at, node):
 
 @claim("[Aa]t {t}:? {n} lost its quorum")
 def lost_quorum(page, _at, node):
-    return is_unanswered(page, node) or any(len(state.reachable_from(node) - state.hung) < page.facts.quorum
+    return lacks_replies_from_quorum(page, node) or any(len(state.reachable_from(node) - state.hung) < page.facts.quorum
                                             for state in page.states_at_loss())
 
 
 @claim("[Aa]t {t}:? {n} stopped getting answers from a quorum")
 def stopped_getting_answers(page, _at, node):
-    return is_unanswered(page, node)
+    return lacks_replies_from_quorum(page, node)
 
 
 @claim("[Aa]t {t}:? {n} stopped committing", "[Aa]t {t}:? {n} (?:began to wait for|stopped working)")
@@ -304,7 +309,7 @@ def stopped_applying(page, at, node):
 
 
 @claim(r"lost its quorum when {n} {w}(?:[;,.]| \()")
-def follower_left(page, node, how):
+def follower_became_unavailable(page, node, how):
     if how == "exited":
         return exited(page, Range(0, page.noticed), node)
     if how in ENDINGS:
@@ -333,7 +338,7 @@ def was_healthy(page, node):
 
 @claim("[Aa]t {t}:? {n} (?:was shut down and )?(?:transferred|began to transfer) leadership to {n}",
        "[Aa]t {t}:? {n} (?:was shut down and )?resigned, naming {n} as")
-def transferred(page, at, node, heir):
+def transferred_leadership(page, at, node, heir):
     return page.facts.find("transferring", 0, at.high, node=node, to=heir, term=page.term)
 
 
@@ -371,7 +376,7 @@ def cited_fault_fits(page, line):
 
 
 @claim("^n. saw the higher term {i}")
-def received_term(page, term):
+def received_higher_term(page, term):
     return term > page.term and page.facts.find("delivered", page.begin, page.noticed, node=page.lost, term=term)
 
 
@@ -399,7 +404,7 @@ def leader_lacked_quorum(page):
 
 
 @claim("kept sending .*, so no follower campaigned", "still sends .*, so no follower campaigns")
-def leader_still_heard(page):
+def followers_still_heard_leader(page):
     if page.begin == page.end:  # This page describes a single instant (--at).
         return any(page.facts.received_messages(node, page.end - page.facts.setting.longest, page.end)
                    for node in page.facts.names)
@@ -425,7 +430,7 @@ def period_within_outage(page, begin, end):
 
 
 @claim("^There was no quorum from {t} (?:on|to {t})")
-def no_quorum_from(page, begin, end):
+def had_no_quorum_throughout(page, begin, end):
     end = max(end.low if end else page.facts.end, begin.high)
     return page.facts.time_without_quorum(begin.high, end, hindsight=False) == end - begin.high
 
@@ -492,7 +497,7 @@ def were_cut_off(page, nodes, other):
 
 
 @claim("^{ns} (?:was|were) (?:down|paused|blocked by|cut off).*line {i}")
-def absence_matches_fault(page, nodes, line):
+def cited_fault_explains_absence(page, nodes, line):
     action = fault_on_line(page, line).item["do"]
     kinds = {"down": TAKES_DOWN, "paused": ("pause",), "disk writes": ("disk-stall", "disk-slow"),
              "slow processing": ("slow",), "cut off": ("cut", "isolate", "partition", "hold", "flap")}
@@ -528,7 +533,7 @@ def timed_out(page, node, at):
 
 
 @claim("^The scenario forced {n} to campaign at {t}")
-def was_forced(page, node, at):
+def was_forced_to_campaign(page, node, at):
     return page.select_campaign(node, at, why="forced")
 
 
@@ -565,8 +570,8 @@ def timeout_in_range(page, timeout):
     return (least <= timeout.high and timeout.low <= setting.longest) or timeout_was_set(page)
 
 
-def fits_timeout(page, since):
-    """Returns whether the named timeout spans from `since` to the campaign, or the paragraph explains why not."""
+def campaign_matches_timeout(page, since):
+    """Returns whether the campaign began one stated timeout after `since`, or the paragraph explains why not."""
     if not page.timeout or any(words in page.paragraph for words in
                                ("had been blocked", "shortened that timeout", "clock was wrong", "fires periodically")):
         return True
@@ -574,7 +579,7 @@ def fits_timeout(page, since):
     return page.timeout.low - slack <= page.campaign["at_ns"] - since.low <= page.timeout.high + slack
 
 
-def heard_since(page, since):
+def leader_messages_since(page, since):
     """Returns the leader messages that the node accepted between `since` and its campaign. Older terms are skipped,
     because a resumed node may raise its term and then ignore queued messages."""
     return [one for one in page.facts.received_messages(page.node, since.high + 1, page.campaign["at_ns"] - 1)
@@ -582,41 +587,41 @@ def heard_since(page, since):
 
 
 @claim("^(?:It|n. had) last heard from {n} at {t}")
-def last_heard(page, leader, at):
+def last_heard_leader_at(page, leader, at):
     return (any(one["from"] == leader for one in page.facts.received_messages(page.node, *at))
-            and not heard_since(page, at) and fits_timeout(page, at))
+            and not leader_messages_since(page, at) and campaign_matches_timeout(page, at))
 
 
 @claim("^n. had fetched nothing from {n} since {t}")
 def fetched_nothing(page, _leader, at):
-    return not heard_since(page, at) and fits_timeout(page, at)
+    return not leader_messages_since(page, at) and campaign_matches_timeout(page, at)
 
 
 @claim("^n. had not heard from a leader since it started at {t}")
 def timer_began_at_start(page, at):
-    return page.facts.find("started", *at, node=page.node) and not heard_since(page, at) and fits_timeout(page, at)
+    return page.facts.find("started", *at, node=page.node) and not leader_messages_since(page, at) and campaign_matches_timeout(page, at)
 
 
 @claim("^n. had voted for {n} at {t}")
 def timer_began_at_vote(page, candidate, at):
     return (page.facts.find("voted", *at, node=page.node, **{"for": candidate})
-            and not heard_since(page, at) and fits_timeout(page, at))
+            and not leader_messages_since(page, at) and campaign_matches_timeout(page, at))
 
 
 @claim("^n. had entered a new term at {t}")
 def timer_began_at_new_term(page, at):
-    return page.facts.find("term", *at, node=page.node) and not heard_since(page, at) and fits_timeout(page, at)
+    return page.facts.find("term", *at, node=page.node) and not leader_messages_since(page, at) and campaign_matches_timeout(page, at)
 
 
 @claim("^n. had stepped down as leader at {t}")
 def timer_began_at_step_down(page, at):
     return any(page.facts.find(kind, *at, node=page.node, was="leader") for kind in LEAVES_OFFICE) \
-        and fits_timeout(page, at)
+        and campaign_matches_timeout(page, at)
 
 
 @claim("^n. had started its previous campaign at {t}")
 def timer_began_at_last_campaign(page, at):
-    return page.facts.find("campaign", *at, node=page.node) and fits_timeout(page, at)
+    return page.facts.find("campaign", *at, node=page.node) and campaign_matches_timeout(page, at)
 
 
 @claim("^{n} had been blocked from {t} to {t}")
@@ -626,7 +631,7 @@ def was_blocked(page, named, begin, end):
 
 
 @claim("had shortened that timeout by {i} ticks")
-def skipped_ticks(page, ticks):
+def skipped_ticks_match(page, ticks):
     setting = page.facts.setting
     return setting.raft["preset"].startswith("etcd") and ticks == setting.shortest // setting.tick - 2
 
@@ -638,7 +643,7 @@ def clock_changed(page):
 
 
 @claim("^Traffic between {n} and {n} was affected by .*line {i}")
-def fault_between(page, node, leader, line):
+def fault_affected_link(page, node, leader, line):
     fault = fault_on_line(page, line)
     return node == page.node and fault.begin <= page.campaign["at_ns"] and {(node, leader), (leader, node)} & fault.links
 
@@ -658,7 +663,7 @@ def campaign_deposed_leader(page):
 
 
 @claim("^That campaign was under way when")
-def was_under_way(page):
+def campaign_was_under_way(page):
     return page.campaign["at_ns"] <= page.begin and not page.facts.find(
         "became_follower", page.campaign["at_ns"] + 1, page.begin - 1, node=page.node)
 
@@ -676,8 +681,8 @@ def none_campaigned(page):
 # ---- campaigns ----
 
 def campaign_messages(page, record, kind, **fields):
-    """Returns the messages of the campaign named last. A refusal may carry any term, and a pre-vote the previous
-    one."""
+    """Returns the trace events for the current campaign's messages. They are matched by term, except that a rejection
+    may carry any term and a pre-vote message may carry the previous term."""
     found = page.facts.find(record, page.campaign["at_ns"], kind="pre" * page.campaign["prevote"] + kind, **fields)
     return [one for one in found if 0 <= page.campaign["term"] - one["term"] <= page.campaign["prevote"] or one["reject"]]
 
@@ -726,14 +731,14 @@ def becomes_candidate(page):
                            term=page.campaign["term"])
 
 
-def refusals(page, voter, *reasons):
+def vote_refusals(page, voter, *reasons):
     return [one for one in page.facts.find("refused", page.campaign["at_ns"], node=voter, candidate=page.node,
                                            prevote=page.campaign["prevote"]) if one["why"] in reasons]
 
 
 @claim("^{ns} had a newer log")
-def newer_log(page, voters):
-    return all(refusals(page, voter, "log older") for voter in voters)
+def voters_had_newer_log(page, voters):
+    return all(vote_refusals(page, voter, "log older") for voter in voters)
 
 
 @claim(r"\(index {i}, term {i}\) than n. \(index {i}, term {i}\)")
@@ -750,17 +755,17 @@ def had_voted(page, voters, whom):
 @claim("^{ns} had recently heard from the leader(?: {n})?(?: .at {t})?")
 def refused_within_lease(page, voters, leader, at):
     heard = [one["from"] for voter in voters for one in page.facts.received_messages(voter, *at)] if at else [leader]
-    return leader in heard and all(refusals(page, voter, "leader lease") for voter in voters)
+    return leader in heard and all(vote_refusals(page, voter, "leader lease") for voter in voters)
 
 
 @claim("^{n} was still the leader")
 def voter_was_leader(page, voter):
     return any(page.facts.find("became_leader", node=voter, term=page.facts.term(voter, one["at_ns"] - 1))
-               for one in refusals(page, voter, "leader lease", "follows a leader"))
+               for one in vote_refusals(page, voter, "leader lease", "follows a leader"))
 
 
 @claim("^{ns} had already entered a higher term")
-def in_higher_term(page, voters):
+def voters_were_in_higher_term(page, voters):
     asked = page.campaign["term"] - page.campaign["prevote"]
     return all(any(page.facts.term(voter, one["at_ns"]) > asked
                    for one in campaign_messages(page, "delivered", "vote", node=voter, **{"from": page.node}))
@@ -774,7 +779,7 @@ def voters_were_down(page, voters):
 
 
 @claim("^{ns} could not be reached because the link was down")
-def link_down(page, voters):
+def link_to_voters_was_down(page, voters):
     return all(campaign_messages(page, "lost", "vote", node=page.node, to=voter, reason="link down") for voter in voters)
 
 
@@ -791,7 +796,7 @@ def granted_vote(page, voters):
 
 @claim("^{ns} got the request too late")
 def got_request_too_late(page, voters):
-    return all(refusals(page, voter, "term older") for voter in voters)
+    return all(vote_refusals(page, voter, "term older") for voter in voters)
 
 
 @claim("^{ns} rejected the request")
@@ -860,7 +865,7 @@ def campaigned_before(page, node, count, since):
 
 
 @claim("each time in a higher term")
-def each_in_higher_term(page):
+def campaigns_raised_term(page):
     return not page.campaign["prevote"]
 
 
@@ -881,7 +886,7 @@ def was_elected(page, node, term, at):
     return page.facts.find("became_leader", *at, node=node, term=term)
 
 
-def first_commit(page):
+def election_and_first_commit_times(page):
     won = [one for one in page.facts.find("became_leader", 0, page.end)
            if page.facts.find("serving", page.end, page.end, node=one["node"], term=one["term"])][-1]
     return won["at_ns"], next(one["at_ns"] for one in page.facts.find("committed", won["at_ns"], node=won["node"])
@@ -889,18 +894,18 @@ def first_commit(page):
 
 
 @claim("committed its first entry at {t}")
-def committed_at(page, at):
-    return at.contains(first_commit(page)[1])
+def first_commit_time_matches(page, at):
+    return at.contains(election_and_first_commit_times(page)[1])
 
 
 @claim("^The new leader needed {d} to commit", r"\+ {d} until the first commit")
-def commit_took(page, took):
-    elected, committed = first_commit(page)
+def commit_duration_matches(page, took):
+    elected, committed = election_and_first_commit_times(page)
     return took.contains(committed - max(elected, page.begin))
 
 
 @claim("{n} resumed as leader")
-def resumed(page, node):
+def resumed_as_leader(page, node):
     return page.facts.find("serving", page.end, page.end, node=node, term=page.term) and node == page.lost
 
 
@@ -934,19 +939,20 @@ def part_within_whole(_page, whole, part):
 
 
 @claim("^Failure detection took {d}", "^The election ended {d} after", "had no quorum for {d}", "leader needed {d}")
-def within_outage(page, part):
+def fits_within_outage(page, part):
     return part.low <= page.end - page.begin
 
 
 @claim(r"^The cluster had no quorum for {d}", r"= {d} without a quorum")
 def time_without_quorum(page, part):
-    elected = first_commit(page)[0]
+    """Checks the stated time without a quorum, whether or not slow disk writes count from their start."""
+    elected = election_and_first_commit_times(page)[0]
     return (page.facts.time_without_quorum(page.begin, elected, hindsight=False) <= part.high
             and part.low <= page.facts.time_without_quorum(page.begin, elected, hindsight=True))
 
 
 @claim("^Failure detection took {d} because of the (?:election|fetch) timeout[.]")
-def detection_by_timeout(page, took):
+def detection_fits_timeout(page, took):
     return took.low <= page.facts.setting.longest + page.facts.setting.tick
 
 
@@ -956,18 +962,18 @@ def timeout_began_late(page, node, at):
 
 
 @claim(r"^Total [\d.]+ m?s = {d} until the first campaign \+")
-def until_first_campaign(page, took):
+def time_to_first_campaign_matches(page, took):
     begun = [one["at_ns"] - page.begin for one in page.facts.find("campaign", page.begin + 1, page.end)]
     return took.low <= 0 or (begun and took.contains(begun[0]))
 
 
 @claim("^Failure detection took .* because (?:heartbeats|fetch replies) from {n} kept arriving until {t}")
-def heard_until(page, node, at):
+def message_arrived_from_node(page, node, at):
     return page.facts.find("delivered", *at, **{"from": node})
 
 
 @claim("^One election failed", "^{i} elections failed")
-def terms_failed(page, count=1):
+def enough_terms_failed(page, count=1):
     begun = {one["term"] for one in page.facts.find("campaign", 0, page.end, prevote=False) if one["term"] > page.term}
     return count <= len(begun - {one["term"] for one in page.facts.records["became_leader"]})
 
@@ -987,7 +993,7 @@ def never_arrived(page):
     return any(not page.facts.find("delivered", one["at_ns"], node=one["to"], message=one["message"]) for one in page.waited)
 
 
-# ---- one instant ----
+# ---- the state at one instant (`explain --at`) ----
 
 class Instant(Page):
     """Holds the context for the output of `explain --at`, which has one paragraph per node."""
@@ -998,7 +1004,7 @@ class Instant(Page):
 
 
 @claim("^(?:It was|n. is) (?:a|the) (?=follower|precandidate|candidate|leader){w} in term {i}(?: and follows {n})?")
-def role_and_term(page, role, term, leader):
+def role_and_term_match(page, role, term, leader):
     page.node, page.campaign = page.label, {"at_ns": page.end}
     roles = [(one["at_ns"], kind.partition("_")[2] or "follower")
              for kind in ("started", "became_follower", "became_precandidate", "became_candidate", "became_leader")
@@ -1012,7 +1018,7 @@ def role_and_term(page, role, term, leader):
 def log_ends_at(page, index=0, term=0):
     starts = page.facts.find("started", 0, page.end, node=page.label)
     changes = page.facts.find("log", starts[-1]["at_ns"], page.end, node=page.label)
-    if not changes and len(starts) > 1:  # the trace does not show what a node finds on its disk
+    if not changes and len(starts) > 1:  # The trace does not show a restarted node's log.
         raise Unknown
     return (index, term) == ((changes[-1]["last"], changes[-1]["term"]) if changes else (0, 0))
 
@@ -1029,7 +1035,7 @@ def blocked_since(page, since):
 
 
 @claim("^n. has been (?:down|blocked) since .*line {i}")
-def stop_matches_fault(page, line):
+def cited_fault_can_stop_node(page, line):
     action = fault_on_line(page, line).item["do"]
     return action in (TAKES_DOWN if "been down" in page.sentences[-1] else
                       ("pause", "slow", "disk-stall", "disk-slow"))
@@ -1041,7 +1047,7 @@ def is_working_leader(page, node):
 
 
 @claim("^Its election timer expires in {d}, at {t}")
-def timer_adds_up(page, left, at):
+def timer_expiry_matches(page, left, at):
     return left.low <= at.high - page.end and at.low - page.end <= left.high
 
 
@@ -1060,7 +1066,7 @@ def has_no_leader(page):
 
 
 @claim("^{n} will ask for {w} at {t}, (?:in|for) term {i}")
-def next_campaign(page, node, what, at, term):
+def next_campaign_matches(page, node, what, at, term):
     return page.facts.find("campaign", *at, node=node, term=term, prevote=what == "pre-votes") and \
         not page.facts.find("campaign", page.end, at.low - 1)
 

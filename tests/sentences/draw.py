@@ -17,6 +17,7 @@ class Setting:
 
 
 def random_setting(chance, kraft):
+    """Returns random Raft options, with the range of election timeouts that they imply."""
     if kraft:
         return Setting({"preset": chance.choice(["kraft-3.9", "kraft-4.0", "kraft-4.3"])},
                        2000 * MS, 2000 * MS)
@@ -78,11 +79,11 @@ def random_ms(chance, low, high):
     return f"{chance.randint(low, high)}ms"
 
 
-def random_item(chance, generator, action, parameters):
+def random_timeline_entry(chance, generator, action, parameters):
     """Returns a timeline item for the action. Raises KeyError if random_parameters does not cover the action yet."""
     item = {"at": random_ms(chance, 6000, 11000) if action == "heal" else random_ms(chance, 3000, 9000), "do": action,
             **parameters[action], "optional": True}
-    if generator.lasts(action) and chance.random() < 0.85:
+    if generator.accepts_duration(action) and chance.random() < 0.85:
         item["for"] = chance.choice([random_ms(chance, 50, 1000), random_ms(chance, 1000, 8000),
                                      random_ms(chance, 1000, 8000)])
     return item
@@ -94,8 +95,8 @@ def draw(generator, seed):
     kraft = seed % 3 == 0
     setting = random_setting(chance, kraft)
     names = [f"n{number + 1}" for number in range(chance.choice([2, 3, 3, 3, 4, 5]))]
-    actions = [generator.action_of(seed), *chance.choices(USUAL * 3 + generator.action_names, k=chance.randint(1, 4))]
-    if "replace-node" in actions and kraft:  # KRaft has no joint change, so the ordinary core would run
+    actions = [generator.first_action_for_seed(seed), *chance.choices(USUAL * 3 + generator.action_names, k=chance.randint(1, 4))]
+    if "replace-node" in actions and kraft:  # KRaft cannot replace a node in one change, so use a Raft preset.
         setting = random_setting(chance, kraft := False)
     tcp = seed % 2 == 0 or any(map(generator.needs_tcp, actions))
     scenario: dict = {
@@ -106,6 +107,6 @@ def draw(generator, seed):
         "clients": [{"propose": {"every": "250ms"}}] if chance.random() < 0.8 else []}
     if any(map(generator.needs_topics, actions)):
         scenario["topics"] = [{"name": "orders", "partitions": 1, "replication_factor": 2}]
-    scenario["timeline"] = [random_item(chance, generator, action, random_parameters(chance, names, kraft))
+    scenario["timeline"] = [random_timeline_entry(chance, generator, action, random_parameters(chance, names, kraft))
                             for action in actions]
     return scenario, setting

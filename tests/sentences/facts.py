@@ -39,7 +39,7 @@ class Fault:
     links: set
     begin: int
     end: int = NEVER
-    healed: frozenset = frozenset()  # links among these nodes work again
+    healed: frozenset = frozenset()  # A heal has restored the links among these nodes.
 
     def cut_links(self, at):
         """Returns the links that this fault keeps down once all events at time `at` have happened."""
@@ -101,6 +101,7 @@ class Facts:
         self.faults[record["item"]] = Fault(item, nodes if "node" in item else set(), links, record["at_ns"])
 
     def apply_record(self, record):
+        """Updates the faults and the state of nodes and links from one trace event."""
         kind, node, state = record["record"], {record.get("node")}, self.states[-1]
         if kind == "action_begin":
             self.begin_fault(record)
@@ -121,7 +122,7 @@ class Facts:
             self.states.append(replace(state, since=record["at_ns"]))
 
     def find(self, record, begin=0, end=NEVER, **fields):
-        """Returns the records of this kind from `begin` to `end`, inclusive, that have the given field values."""
+        """Returns the trace events of one kind from `begin` to `end`, inclusive, that have the given field values."""
         records = self.records[record]
         within = records[bisect_left(records, begin, key=TIME):bisect_right(records, end, key=TIME)]
         return [one for one in within if fields.items() <= one.items()]
@@ -148,8 +149,8 @@ class Facts:
             yield record["node"], record["at_ns"] - record["held_ns"], min(ends, default=NEVER)
 
     def time_without_quorum(self, begin, end, hindsight):
-        """Returns how long no quorum was connected. With `hindsight`, a node counts as blocked from the write's
-        start."""
+        """Returns how long no quorum was connected. With `hindsight`, a slow disk write blocks its node from the
+        moment it starts, not only from its `paused` trace event."""
         blocks = list(self.blocked_periods()) if hindsight else []
         marks = {state.since for state in self.states} | {block[1] for block in blocks}
         times = [begin] + sorted(mark for mark in marks if begin < mark < end) + [end]
@@ -161,11 +162,12 @@ class Facts:
         return total
 
     def term(self, node, at):
+        """Returns the node's term at time `at`."""
         records = self.find("started", 0, at, node=node) + self.find("term", 0, at, node=node)
         return max((one["at_ns"], one["term"]) for one in records)[1]
 
     def received_messages(self, node, begin, end, kinds=FROM_LEADER):
-        """Returns the messages of these kinds that the node received, except a leader's refusals and older terms."""
+        """Returns the messages of these kinds that the node received. Skips stale terms and a leader's rejections."""
         return [one for one in self.find("delivered", begin, end, node=node)
                 if one["kind"] in kinds and not (one["reject"] and kinds == FROM_LEADER)
                 and one["term"] >= self.term(node, one["at_ns"] - 1)]

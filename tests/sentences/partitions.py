@@ -12,7 +12,7 @@ claim = partial(claims.claim, table=CLAIMS)
 BROKERS = ["n1", "n2", "n3"]
 KINDS = ["produce", "produce_reply", "fetch", "fetch_reply", "metadata", "broker_heartbeat", "alter_partition"]
 FAULTS = [*KINDS[:4], "cut", "disk-stall", "pause", "isolate", "crash", "hold", "blackout"]
-SETTLE = 50 * MS  # messages that were already on their way arrive in this time
+SETTLE = 50 * MS  # Messages already in flight arrive within this time.
 
 
 def draw(seed):
@@ -56,9 +56,10 @@ class Outage:
         self.label, self.paragraph, self.sentences = "", "", []
 
     def messages(self, record, kind, **fields):
+        """Returns this partition's trace events for one message kind, up to shortly before the outage ends."""
         return self.facts.find(record, 0, self.end - SETTLE, kind=kind, index=self.partition, **fields)
 
-    def in_flight(self, kind, sender, receiver):
+    def was_long_in_flight(self, kind, sender, receiver):
         """Returns whether such a message was in flight for more than half of the outage."""
         arrivals = self.messages("delivered", kind, node=receiver, **{"from": sender})
         for sent in self.messages("sent", kind, node=sender, to=receiver):
@@ -68,7 +69,7 @@ class Outage:
                 return True
         return False
 
-    def leaders(self, at):
+    def leaders_at(self, at):
         def last_record_time(record, node, **fields):
             return max((one["at_ns"] for one in self.facts.find(record, 0, at, node=node, **fields)), default=0)
         return {node for node in BROKERS if last_record_time("partition_led", node, partition=self.partition) >=
@@ -102,30 +103,31 @@ def is_part_of_outage(page, length):
 @claim(r"{n} was the leader(?: of orders/\d)?, but")
 def was_leader(page, node):
     page.leader, page.brokers = node, {node}
-    return node in page.leaders(page.begin) & page.leaders(page.end)
+    return node in page.leaders_at(page.begin) & page.leaders_at(page.end)
 
 
 @claim("there was no leader")
 def had_no_leader(page):
     named = page.facts.find("partition_changed", 0, page.begin, partition=page.partition)
-    return not named or named[-1]["leader"] not in page.leaders(page.begin)
+    return not named or named[-1]["leader"] not in page.leaders_at(page.begin)
 
 
 @claim("the producer's requests did not reach it")
-def requests_lost(page):
+def requests_did_not_arrive(page):
     page.kinds = {"produce"}
-    return page.in_flight("produce", None, page.leader)
+    return page.was_long_in_flight("produce", None, page.leader)
 
 
 @claim("its replies did not reach the producer")
-def replies_lost(page):
+def replies_did_not_arrive(page):
     page.kinds = {"produce_reply"}
-    return page.in_flight("produce_reply", page.leader, None)
+    return page.was_long_in_flight("produce_reply", page.leader, None)
 
 
 @claim("waited for {ns}, which (?:(?:was|were) still in the ISR|it counted as in sync)")
 def waited_for_isr(page, followers):
-    """Checks that these followers held up a commit. A healthy one fetches every 0.5 s, which confirms its records."""
+    """Checks that these followers delayed a commit: each fetched nothing for half of the wait, or had stale metadata.
+    A healthy follower fetches every 0.5 s."""
     page.kinds, page.brokers = {"fetch", "fetch_reply"}, followers
 
     def is_silent(node):
@@ -150,7 +152,7 @@ def used_old_leader(page, old):
 
 
 @claim("could not store records")
-def could_not_store(page):
+def leader_disk_stalled(page):
     return any(page.leader in fault.nodes for fault in page.facts.faults_between(page.begin, page.end, "disk-stall"))
 
 
@@ -176,7 +178,7 @@ def left_isr(page, node, at, why):
 @claim("^{n} had been the leader since {t}")
 def was_leader_since(page, node, since):
     page.kinds, page.brokers = {"broker_heartbeat"}, {node}
-    return node in page.leaders(since.high)
+    return node in page.leaders_at(since.high)
 
 
 @claim("^The likely cause was the {w} .line {i}", "^At .* n. {w}ed .line {i}")
@@ -212,7 +214,7 @@ def was_elected(page, node, at):
 
 
 @claim("^The controller {n} last received a heartbeat from {n} at {t}")
-def last_heartbeat(page, controller, broker, at):
+def heartbeat_arrived_at(page, controller, broker, at):
     return page.facts.find("delivered", *at, node=controller, kind="broker_heartbeat", **{"from": broker})
 
 

@@ -21,7 +21,7 @@ def read_series(path):
     return series
 
 
-def assert_rows(drawn, wanted):
+def assert_rows_close(drawn, wanted):
     assert len(drawn) == len(wanted), (drawn, wanted)
     for one, other in zip(drawn, wanted):
         assert all(math.isclose(a, b, rel_tol=1e-4, abs_tol=1e-6) for a, b in zip(one, other)), (one, other)
@@ -35,11 +35,11 @@ def failover(page, series):
 
     tried = [c for c in page["candidates"] if not c["present"]]
     now = [c for c in page["candidates"] if c["present"]]
-    assert_rows(series.pop("p50"), rows(page["candidates"], "p50"))
-    assert_rows(series.pop("p99"), rows(page["candidates"], "p99"))
-    assert_rows(series.pop("p99 now"), rows(now, "p99"))
+    assert_rows_close(series.pop("p50"), rows(page["candidates"], "p50"))
+    assert_rows_close(series.pop("p99"), rows(page["candidates"], "p99"))
+    assert_rows_close(series.pop("p99 now"), rows(now, "p99"))
     chosen = [c for c in tried if c["recommended"]]
-    assert_rows(series.pop("p99 recommended", []), rows(chosen, "p99"))
+    assert_rows_close(series.pop("p99 recommended", []), rows(chosen, "p99"))
     assert not series, series
 
 
@@ -49,16 +49,17 @@ def unplanned(page, series):
     rates = [(c["failover_ms"]["p99"]["at"], c["needless"]) for c in page["candidates"]]
 
     def drawn(*numbers):
+        """Raises each rate to the lowest value that the chart plots."""
         return [max(number, limit / 1000) for number in numbers]
 
-    assert_rows([row[1:] for row in series.pop("limit (--spurious)")], [[limit], [limit]])
-    assert_rows(series.pop("measured"), [[x, *drawn(n["per_month"], n["low"], n["high"])] for x, n in rates if n["per_month"]])
-    assert_rows(series.pop("at most"), [[x, *drawn(n["high"])] for x, n in rates if n["method"].endswith("bound")])
+    assert_rows_close([row[1:] for row in series.pop("limit (--spurious)")], [[limit], [limit]])
+    assert_rows_close(series.pop("measured"), [[x, *drawn(n["per_month"], n["low"], n["high"])] for x, n in rates if n["per_month"]])
+    assert_rows_close(series.pop("at most"), [[x, *drawn(n["high"])] for x, n in rates if n["method"].endswith("bound")])
     assert sorted(name.partition(":")[0] for name in series) == ["now", "recommended"], series
 
 
 def tails(page, series):
-    """Checks that each side's curve passes through its p50 and p90: each lies between the two nearest points."""
+    """Checks that the curves of A and B pass through their p50 and p90, to within one plotted point."""
     changes = page["comparisons"][0]["changes"]
     for side in "ab":
         (rows,) = [rows for name, rows in series.items() if name.startswith(side.upper() + ": ")]
@@ -69,15 +70,15 @@ def tails(page, series):
 
 
 def curves(page, series):
-    """Checks that each side's curve has the p50, p90, p99 and longest failover from the JSON."""
+    """Checks that the curves of A and B have the p50, p90, p99 and longest failover from the JSON."""
     changes = page["comparisons"][0]["changes"]
     for side in "ab":
         (rows,) = [rows for name, rows in series.items() if name.startswith(side.upper() + ": ")]
         (mark,) = [rows for name, rows in series.items() if name.startswith(side.upper() + " p99 ")]
         wanted = [[changes[f"p{percent}"][side], percent] for percent in (50, 90, 99)]
-        assert_rows([row for row in rows if row[1] in (50, 90, 99)], wanted)
-        assert_rows(mark, wanted[-1:])
-        assert_rows(rows[-1:], [[page["results"][side.upper()]["failover"]["causes"][0]["longest_ms"], 100]])
+        assert_rows_close([row for row in rows if row[1] in (50, 90, 99)], wanted)
+        assert_rows_close(mark, wanted[-1:])
+        assert_rows_close(rows[-1:], [[page["results"][side.upper()]["failover"]["causes"][0]["longest_ms"], 100]])
 
 
 chart, page, data = sys.argv[1:]

@@ -16,7 +16,9 @@ kafka_file()
     printf '%s\n' process.roles=broker node.id=4 controller.quorum.voters=1@a:9093,2@b:9093,3@c:9093 \
         "default.replication.factor=$2" "min.insync.replicas=$3" "offsets.topic.replication.factor=$4" "${@:5}" >"$1.properties"
 }
+# Compares two etcd settings files with `compare --preset`. Arguments: their names without ".yaml", flags.
 etcd_change() { "$program" compare --preset etcd-3.6 --settings "$1.yaml" --settings "$2.yaml" "${@:3}"; }
+# Compares two Kafka settings files with `compare --preset`. Arguments: their names without ".properties", flags.
 kafka_change() { "$program" compare --preset kraft --settings "$1.properties" --settings "$2.properties" "${@:3}"; }
 # Asserts a Python condition on the last JSON output. It can use `d`, the whole output, and `rows`, its rows by fault
 # name.

@@ -18,17 +18,17 @@ STAMP = re.compile(r"(20\d\d)([-/])(\d\d)[-/](\d\d)([T ])(\d\d):(\d\d):(\d\d)")
 HOST = r"ip-10-0-140-\1-control-plane-of-the-payments-cluster.eu-central-1.compute.internal"
 
 
-def time_of(stamp):
+def parse_timestamp(stamp):
     return datetime.datetime.fromisoformat("{}-{}-{} {}:{}:{}".format(*stamp.group(1, 3, 4, 6, 7, 8)))
 
 
 def change_timestamps(logs, change):
-    return {name: STAMP.sub(lambda s: change(time_of(s)).strftime(f"%Y{s[2]}%m{s[2]}%d{s[5]}%H:%M:%S"), text)
+    return {name: STAMP.sub(lambda s: change(parse_timestamp(s)).strftime(f"%Y{s[2]}%m{s[2]}%d{s[5]}%H:%M:%S"), text)
             for name, text in logs.items()}
 
 
 def sorted_timestamps(logs):
-    return sorted({time_of(stamp) for text in logs.values() for stamp in STAMP.finditer(text)})
+    return sorted({parse_timestamp(stamp) for text in logs.values() for stamp in STAMP.finditer(text)})
 
 
 def midnight(logs, _):
@@ -61,11 +61,12 @@ def addresses(logs, _):
     return {name: re.sub(own, r"\1IP-10-77-0-\2.internal:", text) for name, text in logs.items()}
 
 
-def causes(answer):
+def terms_and_causes(answer):
     return [(told.get("term"), told["cause"]) for told in answer["losses"] + answer.get("handovers", [])]
 
 
 def score(answer, folder):
+    """Scores an existing diagnosis against the recorded truth, by making the scorer use it instead of raftsim."""
     score_history.__globals__["diagnose"] = lambda *_: answer
     return sum(finding.verdict for finding in score_history(program, folder))
 
@@ -78,9 +79,9 @@ def diagnosis_is_unchanged(folder):
             pathlib.Path(copy, name).write_text(text)
         told = json.dumps(diagnose(program, sorted(pathlib.Path(copy).iterdir())))
     after = json.loads(re.sub(HOST.replace(r"\1", r"(\d)"), r"n\1", told))
-    if causes(before) == causes(after) and score(after, folder) <= score(before, folder):
+    if terms_and_causes(before) == terms_and_causes(after) and score(after, folder) <= score(before, folder):
         return True
-    print(f"{folder.name} differs: {causes(before)} became {causes(after)}")
+    print(f"{folder.name} differs: {terms_and_causes(before)} became {terms_and_causes(after)}")
     return False
 
 

@@ -39,7 +39,7 @@ def unseal() -> None:
 
 
 class Api(BaseHTTPRequestHandler):
-    def answer(self, status: int, body: object = None) -> None:
+    def send_json(self, status: int, body: object = None) -> None:
         version = self.request_version
         text = "" if status == 204 else json.dumps(body, separators=(",", ":"))
         self.wfile.write(f"{version} {status} X\r\nConnection: close\r\n\r\n{text}".encode())
@@ -47,33 +47,33 @@ class Api(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         if self.path.startswith("/challenge"):
             if not was_initialised_here():
-                self.answer(503)
+                self.send_json(503)
                 return
             voters.append(self.client_address[0])
             log("updating configuration: " + "{Suffrage:Voter ID:x}" * len(set(voters)))
-        self.answer(200, {"initialized": os.path.exists("data")})
+        self.send_json(200, {"initialized": os.path.exists("data")})
 
     def do_PUT(self) -> None:
         body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         if self.path == "/v1/sys/init":
             save_and_log_state("initialised")
-            self.answer(200, {"keys": ["the-key"], "root_token": "the-token"})
+            self.send_json(200, {"keys": ["the-key"], "root_token": "the-token"})
         elif self.path == "/v1/sys/storage/raft/join":
-            self.join(body["leader_api_addr"])
+            self.handle_join(body["leader_api_addr"])
         elif self.path == "/v1/sys/unseal" and body["key"] == "the-key":
             unseal()
-            self.answer(200)
+            self.send_json(200)
         else:
-            self.answer(204 if self.headers["X-Vault-Token"] == "the-token" else 403)
+            self.send_json(204 if self.headers["X-Vault-Token"] == "the-token" else 403)
 
-    def join(self, peer: str) -> None:
+    def handle_join(self, peer: str) -> None:
         try:
             urllib.request.urlopen(peer + "/challenge", timeout=20).close()
         except OSError:
-            self.answer(500)
+            self.send_json(500)
             return
         save_and_log_state("joined")
-        self.answer(200)
+        self.send_json(200)
 
 
 class Server(ThreadingHTTPServer):

@@ -16,17 +16,17 @@ PRESETS = {"etcd-3.4": (100, 10), "etcd-3.6": (100, 10), "raft-rs-0.7": (100, 20
            "nomad": (1000, 1), "hashicorp-1.6": (1000, 1), "kraft-3.9": (2000, 1)}
 
 
-def milliseconds(text: str) -> float:
+def parse_milliseconds(text: str) -> float:
     found = re.search(r"([\d.]+)(ms|s)", text)
     assert found, text
     return float(found[1]) * (1 if found[2] == "ms" else 1000)
 
 
-def shortens(preset: str, sets: list[str]) -> bool:
+def shortens_election_timeout(preset: str, sets: list[str]) -> bool:
     """Returns whether these --set values make the election timeout shorter than the preset's."""
     tick, ticks = PRESETS[preset]
     options = dict(one.removeprefix("cluster.raft.").split("=", 1) for one in sets)
-    unit = milliseconds(options.get("tick", options.get("election_timeout", f"{tick}ms")))
+    unit = parse_milliseconds(options.get("tick", options.get("election_timeout", f"{tick}ms")))
     return unit * int(options.get("election_ticks", ticks)) < tick * ticks
 
 
@@ -45,7 +45,7 @@ def random_leader_fault(chance: random.Random) -> dict[str, Any]:
     return {"at": f"{chance.randint(9, 11)}s", "for": "7s", **chance.choice(faults)}
 
 
-def advice_for(preset: str, nodes: int, seed: int, timeline: list[dict[str, Any]]) -> list[Any]:
+def helpful_advice_for(preset: str, nodes: int, seed: int, timeline: list[dict[str, Any]]) -> list[Any]:
     path = f"{sys.argv[2]}/drawn.json"
     with open(path, "w", encoding="utf-8") as file:
         json.dump({"seed": seed, "duration": "30s", "network": {"rtt": "2ms"},
@@ -61,16 +61,16 @@ def main() -> None:
     chance = random.Random(25)
     crash = {"at": "22s", "do": "crash", "node": "leader", "optional": True}
     for preset in ("etcd-3.6", "hashicorp-1.6"):
-        assert any(shortens(preset, one["set"]) for one in advice_for(preset, 3, 1, [crash])), \
+        assert any(shortens_election_timeout(preset, one["set"]) for one in helpful_advice_for(preset, 3, 1, [crash])), \
             f"{preset}: a crash that is too slow gets no shorter timeout, so this test would see none"
     advised = 0
     for seed in range(SCENARIOS):
         preset = chance.choice(sorted(PRESETS))
         timeline = [random_leader_fault(chance)] + [crash] * chance.randint(0, 1)
-        advice = advice_for(preset, chance.choice([3, 5]), seed, timeline)
+        advice = helpful_advice_for(preset, chance.choice([3, 5]), seed, timeline)
         advised += bool(advice)
         for one in advice:
-            assert not shortens(preset, one["set"]), (preset, seed, timeline, one)
+            assert not shortens_election_timeout(preset, one["set"]), (preset, seed, timeline, one)
             unit = "count" if one["without_ms"] is None else "ms"
             assert one[f"without_{unit}"] <= one[f"without_before_{unit}"], (preset, seed, timeline, one)
     assert advised * 4 >= SCENARIOS * 3, f"only {advised} scenarios got any advice"

@@ -13,14 +13,15 @@ from pathlib import Path
 WORK_TICKS = os.sysconf("SC_CLK_TCK") * (2 if os.environ.get("SANITIZED") else 0.5)
 
 
-def children(pid: int) -> list[int]:
+def child_pids(pid: int) -> list[int]:
     return [int(child) for child in Path(f"/proc/{pid}/task/{pid}/children").read_text().split()]
 
 
 def cpu_ticks(pid: int) -> int:
+    """Returns the CPU time of a process and its descendants, in clock ticks."""
     try:
         fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
-        return sum(map(int, fields[11:15])) + sum(map(cpu_ticks, children(pid)))
+        return sum(map(int, fields[11:15])) + sum(map(cpu_ticks, child_pids(pid)))
     except (FileNotFoundError, ProcessLookupError):
         assert pid != command.pid, "/proc does not list children"
         return 0
@@ -33,7 +34,7 @@ while cpu_ticks(command.pid) < WORK_TICKS:
         sys.exit(f"the command ended before the signal, with status {command.returncode}")
     time.sleep(0.02)
 if how == "kill-worker":
-    os.kill(children(command.pid)[0], signal.SIGKILL)
+    os.kill(child_pids(command.pid)[0], signal.SIGKILL)
 elif how == "timeout":
     command.terminate()
     os.killpg(command.pid, signal.SIGTERM)

@@ -11,8 +11,8 @@ import zlib
 from datetime import datetime
 
 CAMPAIGNS = {"precandidate", "candidate"}
-# This maps a member's final state in the JSON to the styles in which its lane may end. The leader is checked
-# separately.
+# Maps a member's final state in the JSON to the styles in which its drawn timeline (lane) may end. The leader is
+# checked separately.
 ENDS = {
     "unknown": {"unknown"},
     "running": {"follower", "unknown"},
@@ -31,6 +31,7 @@ def read_page_data(path):
 
 
 def disagreements(told, drawn):
+    """Yields a sentence for each difference between diagnose's JSON (`told`) and its page's data (`drawn`)."""
     names = [member["name"] for member in told["members"]]
 
     def lane_style_at(name, at_us):

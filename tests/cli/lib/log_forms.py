@@ -43,53 +43,55 @@ def read_log(path: pathlib.Path) -> list[Line]:
     return [Line(at := max(at, one or at), path.stem, text) for one, text in zip(times, texts)]
 
 
-def iso(line: Line) -> str:
+def iso_timestamp(line: Line) -> str:
     """Returns the line's time in ISO 8601 format."""
     return line.at.isoformat(timespec="microseconds") + "Z"
 
 
 def unix_timestamp(line: Line, digits: int) -> int:
+    """Returns the line's Unix time as an integer, in units of 10**-digits seconds."""
     return (line.at - datetime.datetime(1970, 1, 1)) // datetime.timedelta(microseconds=1) * int(10**digits) // 10**6
 
 
 def go_json(value: Any) -> str:
+    """Serialises a value as Go does: compactly, and with < and > escaped."""
     return json.dumps(value, separators=(",", ":")).replace("<", "\\u003c").replace(">", "\\u003e")
 
 
-def text_of(lines: list[Line], wrap: Callable[[Line], str] = lambda line: line.text) -> bytes:
+def join_lines(lines: list[Line], wrap: Callable[[Line], str] = lambda line: line.text) -> bytes:
     return "".join(wrap(line) + "\n" for line in lines).encode()
 
 
-def by_time(logs: Logs) -> list[Line]:
+def lines_by_time(logs: Logs) -> list[Line]:
     return sorted((line for lines in logs.values() for line in lines), key=lambda line: line.at)
 
 
-def each(wrap: Callable[[Line], str], name: str = "{}.log") -> Callable[[Logs], Files]:
+def file_per_member(wrap: Callable[[Line], str], name: str = "{}.log") -> Callable[[Logs], Files]:
     """Returns a function that writes one file per member, with `wrap` applied to each line."""
-    return lambda logs: {name.format(member): text_of(lines, wrap) for member, lines in logs.items()}
+    return lambda logs: {name.format(member): join_lines(lines, wrap) for member, lines in logs.items()}
 
 
-def one(wrap: Callable[[Line], str], step: int = 1) -> Callable[[Logs], Files]:
+def merged_file(wrap: Callable[[Line], str], step: int = 1) -> Callable[[Logs], Files]:
     """Returns a function that merges all logs into one file by time; step=-1 puts the newest line first."""
-    return lambda logs: {"all.log": text_of(by_time(logs)[::step], wrap)}
+    return lambda logs: {"all.log": join_lines(lines_by_time(logs)[::step], wrap)}
 
 
 def single_json_file(make: Callable[[list[Line]], Any], indent: int | None = None) -> Callable[[Logs], Files]:
-    return lambda logs: {"all.json": json.dumps(make(by_time(logs)), indent=indent).encode()}
+    return lambda logs: {"all.json": json.dumps(make(lines_by_time(logs)), indent=indent).encode()}
 
 
 def single_csv_file(header: list[str], row: Callable[[Line], list[Any]], step: int = 1) -> Callable[[Logs], Files]:
     def make(logs: Logs) -> Files:
         out = io.StringIO()
-        csv.writer(out).writerows([header, *map(row, by_time(logs)[::step])])
+        csv.writer(out).writerows([header, *map(row, lines_by_time(logs)[::step])])
         return {"all.csv": out.getvalue().encode("utf-8-sig")}
     return make
 
 
-plain = each(lambda line: line.text)
+plain = file_per_member(lambda line: line.text)
 
 
-def tar_of(files: Files) -> bytes:
+def pack_tar(files: Files) -> bytes:
     out = io.BytesIO()
     with tarfile.open(fileobj=out, mode="w") as archive:
         for name, content in files.items():
@@ -99,7 +101,7 @@ def tar_of(files: Files) -> bytes:
     return out.getvalue()
 
 
-def zip_of(files: Files) -> bytes:
+def pack_zip(files: Files) -> bytes:
     out = io.BytesIO()
     with zipfile.ZipFile(out, "w", zipfile.ZIP_DEFLATED) as archive:
         for name, content in files.items():
@@ -107,7 +109,7 @@ def zip_of(files: Files) -> bytes:
     return out.getvalue()
 
 
-def zstd_of(content: bytes) -> bytes:
+def pack_zstd(content: bytes) -> bytes:
     """Wraps the content in an uncompressed zstd frame (RFC 8878), because Python has no zstd module."""
     size = 1 << 16
     return b"\x28\xb5\x2f\xfd\x00\x38" + b"".join(
@@ -125,17 +127,17 @@ def loki_result(lines: list[Line]) -> Any:
 
 
 def shift_time_zone(line: Line) -> str:
-    def moved(found: re.Match[str]) -> str:
+    def shift_timestamp(found: re.Match[str]) -> str:
         at = datetime.datetime.fromisoformat(found[1].replace("/", "-")) + EAST
         return at.strftime(f"%Y{found[1][4]}%m{found[1][4]}%d{found[1][10]}%H:%M:%S") + found[2] + "+05:30" * len(found[3])
-    return re.sub(r"(\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d)([.,]\d+|)(Z?)", moved, line.text, count=1)
+    return re.sub(r"(\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d)([.,]\d+|)(Z?)", shift_timestamp, line.text, count=1)
 
 
 def pretty_json(line: Line) -> str:
     try:
         return json.dumps(json.loads(line.text), indent=2)
     except ValueError:
-        return json.dumps({"time": iso(line), "log": line.text}, indent=2)
+        return json.dumps({"time": iso_timestamp(line), "log": line.text}, indent=2)
 
 
 def with_filler_before(make: Callable[[Logs], Files]) -> Callable[[Logs], Files]:
@@ -148,56 +150,56 @@ def concatenate_logs(logs: Logs) -> Files:
     return {"all.log": b"".join(plain(logs).values())}
 
 
-compose = one(lambda line: f"\033[36m{line.member}  |\033[0m {line.text}")
-docker = each(lambda line: go_json({"log": line.text + "\n", "stream": "stderr", "time": iso(line)}))
+compose = merged_file(lambda line: f"\033[36m{line.member}  |\033[0m {line.text}")
+docker = file_per_member(lambda line: go_json({"log": line.text + "\n", "stream": "stderr", "time": iso_timestamp(line)}))
 FORMS: dict[str, Callable[[Logs], Files]] = {
     "in another order": lambda logs: dict(reversed(plain(logs).items())),
-    "given twice": lambda logs: {**plain(logs), "all.tar": tar_of(plain(logs))},
+    "given twice": lambda logs: {**plain(logs), "all.tar": pack_tar(plain(logs))},
     "joined": concatenate_logs,
     "joined, in a large file": with_filler_before(concatenate_logs),
-    "newest first": lambda logs: {member + ".log": text_of(lines[::-1]) for member, lines in logs.items()},
-    "with CR LF": each(lambda line: line.text + "\r"),
-    "in another time zone": each(shift_time_zone),
+    "newest first": lambda logs: {member + ".log": join_lines(lines[::-1]) for member, lines in logs.items()},
+    "with CR LF": file_per_member(lambda line: line.text + "\r"),
+    "in another time zone": file_per_member(shift_time_zone),
     "from docker compose": compose,
     "from docker compose, in a large file": with_filler_before(compose),
-    "from docker compose, newest first": one(lambda line: f"{line.member} | {iso(line)} {line.text}", -1),
+    "from docker compose, newest first": merged_file(lambda line: f"{line.member} | {iso_timestamp(line)} {line.text}", -1),
     "from Docker's json-file": docker,
     "from Docker's json-file, in a large file": with_filler_before(docker),
-    "from the kubelet's folders": each(lambda line: f"{iso(line)} stderr F {line.text}",
+    "from the kubelet's folders": file_per_member(lambda line: f"{iso_timestamp(line)} stderr F {line.text}",
                                        "pods/default_{}_0f8fad5b-d9cb-469f-a165-70867728950e/server/0.log"),
-    "from kubectl --prefix": one(lambda line: f"[pod/{line.member}/server] {line.text}"),
-    "from stern": one(lambda line: f"default {line.member} server {line.text}"),
-    "from stern as JSON": one(lambda line: go_json({"message": line.text, "nodeName": "node", "namespace": "default",
+    "from kubectl --prefix": merged_file(lambda line: f"[pod/{line.member}/server] {line.text}"),
+    "from stern": merged_file(lambda line: f"default {line.member} server {line.text}"),
+    "from stern as JSON": merged_file(lambda line: go_json({"message": line.text, "nodeName": "node", "namespace": "default",
                                                     "podName": line.member, "containerName": "server"})),
-    "from a journal in another time zone": one(
+    "from a journal in another time zone": merged_file(
         lambda line: f"{(line.at + EAST).isoformat(timespec='microseconds')}+0530 {line.member} server[7]: {line.text}"),
-    "from a journal as JSON": one(lambda line: json.dumps({
+    "from a journal as JSON": merged_file(lambda line: json.dumps({
         "MESSAGE": line.text, "_HOSTNAME": line.member, "__REALTIME_TIMESTAMP": str(unix_timestamp(line, 6))})),
-    "from syslog": one(lambda line: f"{line.at + EAST:%b %e %H:%M:%S} {line.member} server: {line.text}"),
-    "from syslog by RFC 5424": one(lambda line: f'<30>1 {iso(line)} {line.member} server 7 - [a@1 b="c"] {line.text}'),
+    "from syslog": merged_file(lambda line: f"{line.at + EAST:%b %e %H:%M:%S} {line.member} server: {line.text}"),
+    "from syslog by RFC 5424": merged_file(lambda line: f'<30>1 {iso_timestamp(line)} {line.member} server 7 - [a@1 b="c"] {line.text}'),
     "from Loki": single_json_file(loki_result),
-    "from logcli": one(lambda line: f'{line.at:%Y-%m-%dT%H:%M:%S}Z {{job="a", pod="{line.member}"}}  {line.text}', -1),
+    "from logcli": merged_file(lambda line: f'{line.at:%Y-%m-%dT%H:%M:%S}Z {{job="a", pod="{line.member}"}}  {line.text}', -1),
     "from Grafana as JSON": single_json_file(lambda lines: [
         {"line": line.text, "timestamp": str(unix_timestamp(line, 9)), "fields": {"pod": line.member}} for line in lines[::-1]]),
     "from Grafana as CSV": single_csv_file(["labels", "Time", "Line", "tsNs"], lambda line: [
         json.dumps({"pod": line.member}), f"{line.at:%Y-%m-%d %H:%M:%S}", line.text, unix_timestamp(line, 9)]),
     "from Elasticsearch": single_json_file(lambda lines: {"hits": {"hits": [{"_index": "logs", "_source": {
-        "@timestamp": iso(line), "message": line.text, "host": {"name": "node"},
+        "@timestamp": iso_timestamp(line), "message": line.text, "host": {"name": "node"},
         "kubernetes": {"pod": {"name": line.member}}}} for line in lines]}}, 1),
     "from Kibana as CSV": single_csv_file(["@timestamp", "host\\.name", "message"], lambda line: [
         f"{line.at + EAST:%b %-d, %Y @ %H:%M:%S.%f}"[:-3], line.member, line.text], -1),
     "from CloudWatch": single_json_file(lambda lines: {"events": [
         {"logStreamName": line.member, "timestamp": unix_timestamp(line, 3), "message": line.text} for line in lines]}, 4),
     "from Logs Insights": single_json_file(lambda lines: {"results": [[
-        {"field": "@timestamp", "value": iso(line)[:23].replace("T", " ")}, {"field": "@message", "value": line.text},
+        {"field": "@timestamp", "value": iso_timestamp(line)[:23].replace("T", " ")}, {"field": "@message", "value": line.text},
         {"field": "@logStream", "value": line.member}] for line in lines[::-1]]}),
-    "as pretty JSON": each(pretty_json, "{}.json"),
-    "in a tar.gz": lambda logs: {"all.tar.gz": gzip.compress(tar_of(plain(logs)), 1)},
-    "in a tar.xz": lambda logs: {"all.tar.xz": lzma.compress(tar_of(plain(logs)), preset=0)},
-    "packed by zstd": lambda logs: {name + ".zst": zstd_of(content) for name, content in plain(logs).items()},
-    "in a zip of macOS": lambda logs: {"all.zip": zip_of(plain(logs) | {
+    "as pretty JSON": file_per_member(pretty_json, "{}.json"),
+    "in a tar.gz": lambda logs: {"all.tar.gz": gzip.compress(pack_tar(plain(logs)), 1)},
+    "in a tar.xz": lambda logs: {"all.tar.xz": lzma.compress(pack_tar(plain(logs)), preset=0)},
+    "packed by zstd": lambda logs: {name + ".zst": pack_zstd(content) for name, content in plain(logs).items()},
+    "in a zip of macOS": lambda logs: {"all.zip": pack_zip(plain(logs) | {
         f"__MACOSX/._{name}": b"\0\5\x16\7\0\2\0\0Mac OS X" for name in plain(logs)})},
-    "as gzip in tar in zip": lambda logs: {"all.zip": zip_of({"README": b"logs\n", "all.tar": tar_of(
+    "as gzip in tar in zip": lambda logs: {"all.zip": pack_zip({"README": b"logs\n", "all.tar": pack_tar(
         {name + ".gz": gzip.compress(content, 1) for name, content in plain(logs).items()})})},
 }
 
@@ -214,7 +216,7 @@ LESS: dict[str, Callable[[Logs, random.Random], Files]] = {
     "with a log that begins late": drop_start_of_one_log,
     "without a tenth of the lines": lambda logs, rng: plain(
         {member: [line for line in lines if rng.random() > 0.1] for member, lines in logs.items()}),
-    "interleaved without names": lambda logs, rng: one(lambda line: line.text)(logs),
+    "interleaved without names": lambda logs, rng: merged_file(lambda line: line.text)(logs),
 }
 
 
@@ -242,7 +244,7 @@ def comparable_parts(said: Any) -> Any:
                        for loss in said["losses"]]}
 
 
-def difference(full: Any, said: Any) -> Any:
+def list_differences(full: Any, said: Any) -> Any:
     """Lists the differences between two diagnoses.
 
     Outage lengths may differ by a second, because a collector's timestamps can be more precise than the server's."""
@@ -270,9 +272,10 @@ def has_other_cause(true: Any, loss: Any) -> bool:
     return loss["cause"] not in (None, true["cause"]) and not (true["cause"] == "stop" and "shut down" in loss["text"])
 
 
-def contradiction(full: Any, said: Any) -> Any:
-    """Lists the leader losses that the full logs confirm, but that `said` gives another cause or misdates by over 1
-    s."""
+def list_contradictions(full: Any, said: Any) -> Any:
+    """Lists the leader losses for which the partial logs' diagnosis, `said`, contradicts that of the full logs.
+
+    A loss counts if the full logs confirm it, and its cause differs or its time is off by more than 1 s."""
     known = {loss["term"]: loss for loss in full["losses"] if loss["sure"]}
     pairs = [(known[loss["term"]], loss) for loss in said["losses"] if loss["term"] in known]
     return [(true["term"], true["cause"], loss["cause"], loss["sure"], time_error_seconds(true, loss)) for true, loss in pairs
@@ -290,11 +293,11 @@ def main() -> None:
         for turn in range(number * count, (number + 1) * count):
             name = list(FORMS)[turn % len(FORMS)]
             said = diagnose(program, folder, FORMS[name](logs))
-            found = difference(full, said)
-            if found and any(line.text.startswith("raft2") for line in by_time(logs)):
-                # In etcd 3.4, Raft lines have whole seconds, and the wrapped form adds an invented fraction. Compare
-                # with logs that have the same fractions.
-                found = difference(diagnose(program, folder, each(lambda line: f"{iso(line)} {line.text}")(logs)), said)
+            found = list_differences(full, said)
+            if found and any(line.text.startswith("raft2") for line in lines_by_time(logs)):
+                # etcd 3.4 logs Raft lines in whole seconds, but a log collector's timestamp adds a fraction. So
+                # compare with plain logs that have the same fractions.
+                found = list_differences(diagnose(program, folder, file_per_member(lambda line: f"{iso_timestamp(line)} {line.text}")(logs)), said)
             faults.setdefault(f"real logs give the same answer {name}", []).extend(f"{history.name}: {one}" for one in found)
             name = list(LESS)[turn % len(LESS)]
             if turn - number * count < (count + 1) // 2:
@@ -303,7 +306,7 @@ def main() -> None:
                 kind = "sure loss" if "tenth" in name else "loss"
                 said["losses"] = [loss for loss in said["losses"] if loss["sure"] or kind == "loss"]
                 faults.setdefault(f"a {kind} keeps its cause and time, or becomes open, {name}", []).extend(
-                    f"{history.name}: {one}" for one in contradiction(full, said))
+                    f"{history.name}: {one}" for one in list_contradictions(full, said))
     for claim, found in faults.items():
         print(("not ok " if found else "ok ") + claim + "".join(f"\n    {one}" for one in found))
 

@@ -8,7 +8,7 @@ import sys
 PROGRAM, FOLDER = sys.argv[1], pathlib.Path(sys.argv[2])
 
 
-def claim(name: str, holds: object, shown: object) -> None:
+def report_check(name: str, holds: object, shown: object) -> None:
     print(f"ok {name}" if holds else f"not ok {name}\n    {shown}")
 
 
@@ -18,6 +18,7 @@ def diagnose(cluster: pathlib.Path, *flags: str) -> str:
 
 
 def omissions(page: str, cluster: pathlib.Path, *flags: str) -> list[str]:
+    """Lists what diagnose's JSON has but its default text output, `page`, leaves out."""
     facts = json.loads(diagnose(cluster, "--format", "json", *flags))
     wanted = [facts["answer"], "Add -v", *(step["text"] for step in facts["end"]["steps"])]
     wanted += [f"({pathlib.Path(group['file']).name}:{group['line']})" for group in facts["known_warnings"]]
@@ -33,15 +34,15 @@ def omissions(page: str, cluster: pathlib.Path, *flags: str) -> list[str]:
 
 pages = {cluster: diagnose(cluster) for cluster in sorted([*FOLDER.glob("history/*"), *FOLDER.glob("miswired/*")])}
 long = [cluster.name for cluster, page in pages.items() if page.count("\n") > 40]
-claim("nine in ten pages fit 40 lines", pages and len(long) * 10 <= len(pages), long)
+report_check("nine in ten pages fit 40 lines", pages and len(long) * 10 <= len(pages), long)
 folders = sorted(FOLDER.glob("history/*"))
 long = [folder.name for folder in folders
         if subprocess.run([PROGRAM, "diagnose", "--runs", "1", folder], capture_output=True, check=False).stdout.count(b"\n") > 40]
-claim("so do those of whole folders, which list the files that are not logs", folders and len(long) * 10 <= len(folders), long)
+report_check("so do those of whole folders, which list the files that are not logs", folders and len(long) * 10 <= len(folders), long)
 lost = [words for cluster, page in pages.items() for words in omissions(page, cluster)]
-claim("no step is shortened, and every warning is at least counted", not lost, lost)
+report_check("no step is shortened, and every warning is at least counted", not lost, lost)
 
 stopped = FOLDER / "history/etcd-3.6-stopped-103"
 forced = diagnose(stopped, "--gone")
-claim("a step that can lose data keeps its warning",
+report_check("a step that can lose data keeps its warning",
       "This can lose acknowledged writes" in " ".join(forced.split()) and not omissions(forced, stopped, "--gone"), forced)

@@ -33,16 +33,16 @@ def read_chart(chart):
     ]
 
 
-def same(drawn, wanted):
+def assert_close(drawn, wanted):
     """Asserts that a plotted number equals the expected one, apart from rounding."""
     assert math.isclose(drawn, wanted, rel_tol=1e-6), (drawn, wanted)
 
 
-def total(metric):
+def sum_over_runs(metric):
     return round(metrics[metric]["mean"] * metrics[metric]["count"])
 
 
-def main_times():
+def main_curve_statistics():
     """Returns the name of the report's main curve, and its timing statistics from the JSON."""
     causes = results.get("partitions", results)["failover"]["causes"]
     if causes:
@@ -54,20 +54,20 @@ def main_times():
 
 def check_curve(rows, times):
     assert rows == sorted(rows)
-    same(rows[-1][1], 100 * (times["count"] - times["not_ended"]) / times["count"])
+    assert_close(rows[-1][1], 100 * (times["count"] - times["not_ended"]) / times["count"])
     for name, percent in ("p50", 50), ("p99", 99), ("longest", 100):
         if times[f"{name}_ms"] is not None and not times.get(f"{name}_at_least"):
-            same(next(x for x, y in rows if y >= percent - 1e-6), times[f"{name}_ms"])
+            assert_close(next(x for x, y in rows if y >= percent - 1e-6), times[f"{name}_ms"])
 
 
 def check_distribution_chart():
-    series, (cause, times) = dict(read_chart("distribution")), main_times()
+    series, (cause, times) = dict(read_chart("distribution")), main_curve_statistics()
     check_curve(series.pop(cause), times)
     for name in "p50", "p99", "longest":
         marks = [(label, rows[0][0]) for label, rows in series.items() if label.startswith(f"{name} ")]
         assert len(marks) == (times[f"{name}_ms"] is not None and not times.get(f"{name}_at_least")), (name, marks)
         for label, at in marks:
-            same(at, times[f"{name}_ms"])
+            assert_close(at, times[f"{name}_ms"])
             number, unit = label.split()[1:]
             assert math.isclose(float(number) * {"ms": 1, "s": 1000}[unit], at, rel_tol=0.006), label
     if "partitions" in results:
@@ -77,7 +77,7 @@ def check_distribution_chart():
 
 
 def check_histogram_chart():
-    cause, times = main_times()
+    cause, times = main_curve_statistics()
     bins = dict(read_chart("histogram"))[cause]
     assert sum(row[3] for row in bins) == times["count"] - times["not_ended"]
     if not times.get("p50_at_least"):
@@ -87,7 +87,7 @@ def check_histogram_chart():
 
 
 def check_failed_terms_chart():
-    wanted = {reason: total(metric) for reason, metric in REASONS.items()}
+    wanted = {reason: sum_over_runs(metric) for reason, metric in REASONS.items()}
     assert sum(wanted.values()) == results["term_churn"]["failed_terms"]["total"]
     assert (folder / "failed-terms.dat").exists() == any(wanted.values())
     if any(wanted.values()):
@@ -103,8 +103,8 @@ def check_runs_chart():
     assert len(series.get("passed", [])) == sweep["verdicts"]["pass"]
     name = "outage.longest_ms" if sweep["outages"]["count"] else "startup.total_ms"
     wanted = metrics["produce.stall_ms" if "partitions" in results else name]
-    same(max(ms for _, ms in dots), wanted["max"])
-    same(sum(ms for _, ms in dots) / len(dots), wanted["mean"])
+    assert_close(max(ms for _, ms in dots), wanted["max"])
+    assert_close(sum(ms for _, ms in dots) / len(dots), wanted["mean"])
     pictures = sorted(int(re.findall(r"seed(\d+)", path.name)[0]) for path in (folder / "runs").iterdir())
     assert [seed for seed, _ in series["has a timeline"]] == pictures
 
@@ -113,16 +113,16 @@ def check_terms_chart():
     last = [rows[-1][1] for name, rows in read_chart("terms") if name in ("one run", "")]
     wanted = metrics["term.last"]
     assert len(last) == min(sweep["runs"], 40) and wanted["min"] <= min(last) <= max(last) <= wanted["max"], last
-    assert len(last) < sweep["runs"] or sum(last) == total("term.last")
+    assert len(last) < sweep["runs"] or sum(last) == sum_over_runs("term.last")
 
 
 def check_phases_chart():
     """Checks that each phase's bars, weighted by their share of the failovers, add up to the phase's mean."""
-    if main_times()[1]["count"] != 400:  # With other counts, the shares below are not exact.
+    if main_curve_statistics()[1]["count"] != 400:  # With other counts, the shares below are not exact.
         return
     for name, rows in read_chart("phases"):
         mean = sum(share * (row[3] - row[2]) for share, row in zip([0.25, 0.25, 0.25, 0.15, 0.1], rows, strict=True))
-        same(mean, metrics[f"failover[crash].{name.replace('-', '')}_ms"]["mean"])
+        assert_close(mean, metrics[f"failover[crash].{name.replace('-', '')}_ms"]["mean"])
 
 
 def check_brokers_chart():
@@ -133,7 +133,7 @@ def check_brokers_chart():
         boxes = dict(read_chart("brokers"))["leads partitions"]
         unit = min(top - bottom for _, _, bottom, top in boxes)
         led = lambda ms: round(sum(top - bottom for start, end, bottom, top in boxes if start <= ms < end) / unit)
-        lost = main_times()[1]["count"] // sweep["runs"]
+        lost = main_curve_statistics()[1]["count"] // sweep["runs"]
         assert [led(11000), led(15000), led(69000)] == [6, 6 - lost, 6]
 
 

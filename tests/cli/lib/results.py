@@ -16,13 +16,13 @@ READ = {"started", "crashed", "term", "campaign", "became_leader", "follows", "c
 Election = collections.namedtuple("Election", "cause failover converged changed first_term")
 
 
-def raftsim(*words):
+def run_raftsim(*words):
     return subprocess.run([program, *words], capture_output=True, text=True, check=True,
                           env={**os.environ, "COLUMNS": "80"}).stdout
 
 
-def trace(seed):
-    lines = raftsim("run", file, "--seed", str(seed), "--format", "trace").splitlines()
+def read_trace(seed):
+    lines = run_raftsim("run", file, "--seed", str(seed), "--format", "trace").splitlines()
     return [json.loads(line) for line in lines if line.split('"', 6)[5] in READ]
 
 
@@ -33,6 +33,7 @@ def cut_links(item):
 
 
 def raft_elections(records):
+    """Replays the trace and returns each Raft election with its cause, failover time and convergence time."""
     voters = scenario["cluster"].get("controllers") or {r["node"] for r in records if r["record"] == "started"}
     running = set()
     cut: set = set()
@@ -83,6 +84,7 @@ def raft_elections(records):
 
 
 def partition_elections(records):
+    """Replays the trace and returns each partition failover with its failover time and convergence time."""
     running, applied, lost, done = set(), {}, {}, []
     open_elections: dict = {}
     for r in records:
@@ -109,7 +111,7 @@ def partition_elections(records):
     return done
 
 
-def producer_wait(records):
+def longest_producer_wait(records):
     waiting: dict = collections.Counter()
     since, longest = {}, 0
     for r in records:
@@ -124,9 +126,8 @@ def producer_wait(records):
     return longest
 
 
-def client_wait(records):
-    """Returns the client's longest wait. There is one client, so every entry but a leader's empty one is its
-    command."""
+def longest_client_wait(records):
+    """Returns the only client's longest wait. Every log entry counts as its command, except a leader's no-op."""
     since, longest, committed = None, None, 0
     empty: set = set()
     for r in records:
@@ -141,21 +142,21 @@ def client_wait(records):
     return longest
 
 
-def measure(seed):
-    records = trace(seed)
+def measure_run(seed):
+    records = read_trace(seed)
     begun = {r["term"] for r in records if r["record"] == "campaign" and not r["prevote"]}
     return {"raft": raft_elections(records), "partitions": partition_elections(records) if topics else [],
             "terms": len(begun), "failed": len(begun - {r["term"] for r in records if r["record"] == "became_leader"}),
-            "wait": producer_wait(records) if topics else client_wait(records), "ns": records[-1]["at_ns"]}
+            "wait": longest_producer_wait(records) if topics else longest_client_wait(records), "ns": records[-1]["at_ns"]}
 
 
-def times(ns):
+def summarize_durations(ns):
     """Returns the count, median and maximum of the durations, in milliseconds."""
     ms = sorted(n / 1e6 for n in ns)
     return {"count": len(ms), "p50_ms": ms[(len(ms) - 1) // 2] if ms else None, "longest_ms": ms[-1] if ms else None}
 
 
-def count(each_run):
+def summarize_counts(each_run):
     """Returns the total, mean and maximum of a per-run count, and the seed with the maximum."""
     return {"total": sum(each_run), "mean": sum(each_run) / len(each_run), "max": max(each_run),
             "max_seed": each_run.index(max(each_run)) + 1}
@@ -164,25 +165,25 @@ def count(each_run):
 def election_results(runs, which):
     elections = [e for run in runs for e in run[which]]
     causes = {e.cause for e in elections} - {"start"}
-    return {"convergence": {**times(e.converged for e in elections if e.cause != "start" or not causes), "not_converged": 0},
-            "term_churn": {"elections": count([len(run[which]) for run in runs]),
-                           "leader_changes": count([sum(e.changed for e in run[which]) for run in runs])},
-            "failover": {"causes": {c: times(e.failover for e in elections if e.cause == c) for c in causes}}}
+    return {"convergence": {**summarize_durations(e.converged for e in elections if e.cause != "start" or not causes), "not_converged": 0},
+            "term_churn": {"elections": summarize_counts([len(run[which]) for run in runs]),
+                           "leader_changes": summarize_counts([sum(e.changed for e in run[which]) for run in runs])},
+            "failover": {"causes": {c: summarize_durations(e.failover for e in elections if e.cause == c) for c in causes}}}
 
 
-def results(runs):
+def expected_results(runs):
     found = election_results(runs, "raft")
     all_ns, long_enough = sum(run["ns"] for run in runs), runs[0]["ns"] >= 60e9
     elections = [e for run in runs for e in run["raft"]]
-    found["convergence"]["cold_start"] = times(e.converged for e in elections if e.cause == "start")
+    found["convergence"]["cold_start"] = summarize_durations(e.converged for e in elections if e.cause == "start")
     cold = [e for e in elections if e.cause == "start"]
     later = [e for e in elections if e.cause != "start"] or cold
     found["convergence"]["cold_start"]["won_in_first_term"] = sum(e.first_term for e in cold)
     found["convergence"].update(won=len(later), won_in_first_term=sum(e.first_term for e in later))
-    found["term_churn"].update(terms=count([run["terms"] for run in runs]), failed_terms=count([run["failed"] for run in runs]),
+    found["term_churn"].update(terms=summarize_counts([run["terms"] for run in runs]), failed_terms=summarize_counts([run["failed"] for run in runs]),
                                terms_per_minute=sum(run["terms"] for run in runs) * 60e9 / all_ns if long_enough else None)
     found["failover"].update(
-        client_wait=times(run["wait"] for run in runs if run["wait"] is not None),
+        client_wait=summarize_durations(run["wait"] for run in runs if run["wait"] is not None),
         leaderless_share=sum(e.failover for e in elections if e.cause != "start") / all_ns if long_enough else None)
     return {**found, "partitions": election_results(runs, "partitions")} if topics else found
 
@@ -198,24 +199,24 @@ def differences(wanted, got, path="results"):
     return [] if same else [f"{path}: {got}, but the traces give {wanted}"]
 
 
-def time_words(ms):
+def format_duration(ms):
     """Formats a duration as raftsim prints it."""
     return f"{ms / 1000:.3g} s" if ms >= 999.5 else f"{ms:.3g} ms"
 
 
-def times_words(t):
-    """Formats the result of times() as raftsim prints it."""
+def format_duration_summary(t):
+    """Formats the result of summarize_durations() as raftsim prints it."""
     if t["count"] == 1:
-        return time_words(t["longest_ms"])
-    return f"p50 {time_words(t['p50_ms'])}, longest {time_words(t['longest_ms'])} (n = {t['count']}"
+        return format_duration(t["longest_ms"])
+    return f"p50 {format_duration(t['p50_ms'])}, longest {format_duration(t['longest_ms'])} (n = {t['count']}"
 
 
-def mean_words(number):
+def format_mean(number):
     """Formats a mean as raftsim prints it."""
     return f"{round(number + 1e-9, 2 if number < 1 else 1):g}"
 
 
-def label(subject, cause):
+def format_cause_label(subject, cause):
     return f"{subject[:-2]} ({cause}): " if subject else f"{cause}: "
 
 
@@ -226,19 +227,19 @@ def expected_phrases(found, runs):
     first, won = found["convergence"]["won_in_first_term"], found["convergence"]["won"]
     lead = found.get("partitions", found)
     yield "PASS"
-    yield f"Convergence {'partitions: ' * topics}{times_words(lead['convergence'])}"
-    yield (raft if found["failover"]["causes"] else label(raft, "cold start")) + times_words(found["convergence"])
+    yield f"Convergence {'partitions: ' * topics}{format_duration_summary(lead['convergence'])}"
+    yield (raft if found["failover"]["causes"] else format_cause_label(raft, "cold start")) + format_duration_summary(found["convergence"])
     share = 100 * first / won
     if runs > 1:
-        yield f"{mean_words(share) if share < 10 else round(share)} % won in the first {term}"
+        yield f"{format_mean(share) if share < 10 else round(share)} % won in the first {term}"
     elif won == 1 and not first:
         yield f"; the election needed more than one {term}"
     else:
         yield f"; {f'{first} of {won} ' * (won > 1)}won in the first {term}"
-    yield f"Term churn {'partitions: ' * topics}" + mean_words((lead["term_churn"]["leader_changes"] if topics else churn["terms"])["mean"])
-    yield f"{raft}{mean_words(churn['terms']['mean'])} {term}"
+    yield f"Term churn {'partitions: ' * topics}" + format_mean((lead["term_churn"]["leader_changes"] if topics else churn["terms"])["mean"])
+    yield f"{raft}{format_mean(churn['terms']['mean'])} {term}"
     failed = churn["failed_terms"]["mean"]
-    yield f", {mean_words(failed)} with no winner" * (failed > 0) + f"; {mean_words(churn['leader_changes']['mean'])} leader change"
+    yield f", {format_mean(failed)} with no winner" * (failed > 0) + f"; {format_mean(churn['leader_changes']['mean'])} leader change"
     if churn["terms"]["max"] > churn["terms"]["mean"]:
         yield f"worst run: {churn['terms']['max']} {term}s (seed {churn['terms']['max_seed']})"
     yield "Failover " + "partitions (" * topics
@@ -246,12 +247,12 @@ def expected_phrases(found, runs):
         for cause, t in leaders["failover"]["causes"].items():
             # The output names the kind of crash, and a zone failure is a power loss.
             words = "power loss" if cause == "crash" and "zone" in file else cause
-            yield label(subject, words) + times_words(t)
+            yield format_cause_label(subject, words) + format_duration_summary(t)
     if wait["count"]:
-        yield f"waited up to {time_words(wait['longest_ms'])}" if runs == 1 else "wait: " + times_words(wait).split(" (")[0]
+        yield f"waited up to {format_duration(wait['longest_ms'])}" if runs == 1 else "wait: " + format_duration_summary(wait).split(" (")[0]
 
 
-def claim(name, wrong):
+def report_check(name, wrong):
     print(f"{'not ok' if wrong else 'ok'} {scenario['name']}: {name}", *wrong, sep="\n    ")
 
 
@@ -259,14 +260,14 @@ program, file, seeds = sys.argv[1], sys.argv[2], int(sys.argv[3])
 with open(file, encoding="utf-8") as text:
     scenario = json.load(text)
 topics = "topics" in scenario
-measured = [measure(seed) for seed in range(1, seeds + 1)]
+measured = [measure_run(seed) for seed in range(1, seeds + 1)]
 sweep = ["sweep", file, "--runs", str(seeds), "--set", "sweep={}"]
 for command, some in ((["run", file, "--seed", "1"], measured[:1]), (sweep, measured)):
-    calculated = results(some)
-    claim(f"the results in the JSON of {command[0]} are those of the traces",
-          differences(calculated, json.loads(raftsim(*command, "--format", "json"))["results"]))
-    head = raftsim(*command).splitlines()[:14]
+    calculated = expected_results(some)
+    report_check(f"the results in the JSON of {command[0]} are those of the traces",
+          differences(calculated, json.loads(run_raftsim(*command, "--format", "json"))["results"]))
+    head = run_raftsim(*command).splitlines()[:14]
     said = " ".join(" ".join(head).split())
     missing = [f"no '{words}'" for words in expected_phrases(calculated, len(some)) if words not in said]
     missing += [f"too wide: {line}" for line in head if len(line) > 80]
-    claim(f"the first 14 lines of {command[0]} have the verdict and those results", missing and missing + head)
+    report_check(f"the first 14 lines of {command[0]} have the verdict and those results", missing and missing + head)

@@ -51,7 +51,7 @@ def json_with_comments(value: Any) -> str:
     return json_scalar(value)
 
 
-def run(program: str, path: pathlib.Path, flags: list[str]) -> str:
+def golden_output(program: str, path: pathlib.Path, flags: list[str]) -> str:
     done = subprocess.run([program, "run", str(path), "--format", "golden", *flags], capture_output=True,
                           text=True, check=False)
     return done.stdout or f"{path}: {done.stderr}"
@@ -65,11 +65,11 @@ def main() -> int:
         wanted, flags = (pathlib.Path("tests/golden") / f"{path.stem}.txt").read_text(), []
         if not whole and int(re.findall(r"(\d+) events?", wanted)[0]) > LONG:
             flags = ["--max-events", str(FIRST)]
-            wanted = run(program, path, flags)
+            wanted = golden_output(program, path, flags)
         for ending, text in (".scenario.yaml", "\n".join(yaml_lines(scenario))), (".json", json_with_comments(scenario)):
             copy = folder / (path.stem + ending)
             copy.write_text(text)
-            got = run(program, copy, flags)
+            got = golden_output(program, copy, flags)
             if got != wanted:
                 failed += 1
                 print(f"{copy.name}: {got}")

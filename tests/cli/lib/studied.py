@@ -16,17 +16,18 @@ FIGURES = [("convergence", "p50"), ("convergence", "p99"), ("term_churn", "mean"
            ("failover", "p99"), ("client_wait", "p50"), ("client_wait", "p99")]
 
 
-def figure(group, name):
+def statistic_with_bounds(group, name):
     """Returns a statistic and its confidence bounds, rounded to the precision that all the output files share."""
     numbers = [group.get(name + "_ms", group.get(name)), *(group.get(name + "_interval") or [None, None])]
-    return rounded(numbers)
+    return round_to_3_places(numbers)
 
 
-def rounded(numbers):
+def round_to_3_places(numbers):
     return tuple(round(float(one), 3) if one not in (None, "") and math.isfinite(float(one)) else None for one in numbers)
 
 
 def sweep_row(row):
+    """Sweeps one of the study's parameter combinations on its own, and returns the results."""
     sets = [word for key, value in row["keys"].items() for word in ("--set", f"{key}={value}")]
     results = json.loads(subprocess.run([*sys.argv[2:], *sets, "--format", "json"], capture_output=True).stdout)["results"]
     main = results.get("partitions", results)
@@ -42,14 +43,14 @@ def read_data_blocks(path):
 
 
 def check_chart(path, result, names):
-    """Checks that the chart's points are the rows' statistics, and that its bands match their confidence intervals."""
+    """Checks that the chart's points and bands equal the study's statistics and confidence intervals."""
     points, corners = [], set()
     for name, columns, data in read_data_blocks(path):
         if "high" in columns:
-            points += [rounded([line["bar" not in columns], *line[2:4]]) for line in data]
+            points += [round_to_3_places([line["bar" not in columns], *line[2:4]]) for line in data]
         elif not name and columns == "x, y":
-            corners |= {rounded(line[1:])[0] for line in data}
-    wanted = [figure(row[result], name) for name in names for row in rows]
+            corners |= {round_to_3_places(line[1:])[0] for line in data}
+    wanted = [statistic_with_bounds(row[result], name) for name in names for row in rows]
     wanted = [one for one in wanted if one[0] is not None]
     assert wanted and sorted(points, key=str) == sorted(wanted, key=str), (path, points, wanted)
     assert "bar" in path.read_text() or corners == {end for one in wanted for end in one[1:] if end is not None}, path
@@ -60,21 +61,21 @@ for row, line in zip(rows, csv.DictReader((folder / "results.csv").open()), stri
     assert all(line[key] == value for key, value in row["keys"].items()), line
     for result, name in FIGURES:
         column = f"{result}.{name}{'' if name == 'mean' else '_ms'}"
-        in_csv = rounded(line[column + end] for end in ("", "_low", "_high"))
-        assert figure(row[result], name) == figure(alone[result], name) == in_csv, (row["keys"], result, name)
-    assert rounded(row["percentiles_ms"][50::50]) == rounded([alone["failover"]["p50_ms"], alone["failover"]["longest_ms"]])
+        in_csv = round_to_3_places(line[column + end] for end in ("", "_low", "_high"))
+        assert statistic_with_bounds(row[result], name) == statistic_with_bounds(alone[result], name) == in_csv, (row["keys"], result, name)
+    assert round_to_3_places(row["percentiles_ms"][50::50]) == round_to_3_places([alone["failover"]["p50_ms"], alone["failover"]["longest_ms"]])
 
 (curves,) = folder.glob("*-curves.dat")
 stem = curves.name.removesuffix("-curves.dat")
 for name, _, data in read_data_blocks(curves):
     (row,) = [row for row in rows if " / ".join(row["keys"].values()) == re.sub(r" (ms|nodes)\b", "", name)]
-    assert rounded(line[0] for line in data) == rounded(row["percentiles_ms"]), name
+    assert round_to_3_places(line[0] for line in data) == round_to_3_places(row["percentiles_ms"]), name
 is_grid = (folder / f"{stem}-map.dat").exists()
 for result in dict(FIGURES):
-    names = [name for one, name in FIGURES if one == result and any(figure(row[result], name)[0] for row in rows)]
+    names = [name for one, name in FIGURES if one == result and any(statistic_with_bounds(row[result], name)[0] for row in rows)]
     base = stem if result == "failover" else f"{stem}-{result}"
     for some in [[name] for name in names] if is_grid else [names] * bool(names):
         check_chart(folder / f"{base}{'-p99' * (some == ['p99'])}.dat", result, some)
 if is_grid:
     cells = next(read_data_blocks(folder / f"{stem}-map.dat"))[2]
-    assert rounded(line[2] for line in cells) == rounded(row[main_result]["p50_ms"] for row in rows)
+    assert round_to_3_places(line[2] for line in cells) == round_to_3_places(row[main_result]["p50_ms"] for row in rows)
