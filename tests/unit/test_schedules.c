@@ -137,9 +137,14 @@ TEST(a_storm_lets_a_snapshot_stay_unfinished_if_it_may_lose_its_last_leader)
     assert_never_expects(may_lose_last_leader, "followers.behind");
 }
 
-TEST(a_storm_draws_latencies_for_the_timeouts_that_a_flag_sets)
+static const struct {
+    const char *setting;
+    uint64_t timeout_below_ms;
+} short_timeouts[] = {{"cluster.raft.tick=1ms", 50}, {"cluster.raft.preset=paper", 301}};
+
+TEST_EACH(a_storm_draws_latencies_for_the_timeouts_that_a_flag_sets, 0, countof(short_timeouts))
 {
-    const struct settings settings = {1, (const char *const[]){"cluster.raft.tick=1ms"}};
+    const struct settings settings = {1, &short_timeouts[_i].setting};
     const struct swarm swarm = {.file = "swarm", .core = "raft", .settings = &settings};
     for (uint64_t seed = 1; seed <= 100; seed++) {
         struct scenario cluster;
@@ -148,7 +153,8 @@ TEST(a_storm_draws_latencies_for_the_timeouts_that_a_flag_sets)
             continue;
         cJSON *storm = storm_generate(&swarm, seed, false, &error);
         swarm_read("swarm", storm, &cluster);
-        ck_assert_uint_lt(swarm_timeout_ns(&cluster), 50 * NS_PER_MS);
+        ck_assert_uint_lt(swarm_timeout_ns(&cluster),
+                          short_timeouts[_i].timeout_below_ms * NS_PER_MS);
         ck_assert_uint_lt(2 * swarm_latency_ns(&cluster), swarm_timeout_ns(&cluster));
         scenario_close(&cluster);
         cJSON_Delete(storm);

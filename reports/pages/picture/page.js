@@ -340,6 +340,7 @@ async function main() {
   if (!innerWidth) await new Promise(resolve => addEventListener('resize', resolve, {once: true})); // a new frame may have no size yet
   origin = facts.origin ?? null;
   document.documentElement.classList.toggle('hosted', hosted);
+  if (hosted) $('notes').before($('results')); // each edit changes them, so they must be in view
   if (facts.kraft) {
     TERM = 'epoch';
     for (const word of document.querySelectorAll('[data-kraft]')) word.textContent = word.dataset.kraft;

@@ -180,7 +180,7 @@ void compare_csv(const struct compare_report *report, FILE *out);
 void compare_results(const struct compare_report *report, struct doc *doc);
 #define CURVES_SUFFIX "-curves"
 #define BARS_SUFFIX "-verdict"
-/* The deciding criterion, or the first printed one if the decider has no values. */
+/* The deciding criterion, or the first printed one if that has no values. */
 const struct comparison *compare_charted(const struct compare_report *report);
 /* Draws that metric into the folder. NAME.svg has the tails of A and B, and NAME-curves.svg their
  * whole curves. If a harm or another amount decides, NAME-verdict.svg has its two bars. */

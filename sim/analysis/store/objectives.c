@@ -118,6 +118,15 @@ static void count_failover(struct sampling *at, const struct episode_result *row
         at->failovers_ms += ms;
 }
 
+/* Returns true if the objective would accept any further sample of up to `ms`. */
+static bool accepts_times_up_to(const struct expectation *objective, double ms)
+{
+    const struct bound *limit = objective->bounds;
+    const char *statistic = objective->statistic ? objective->statistic : "max";
+    return objective->bound_count == 1 && (limit->op == BOUND_LE || limit->op == BOUND_LT) &&
+           strcmp(statistic, "max") == 0 && ms < limit->number;
+}
+
 /* No column has the time of a stuck leader. It shows only as unavailability that no failover
  * explains, or as a partition that is down at the end without a failover under way. */
 static bool may_have_stuck_leader(const struct sampling *at, double longest_ms,
@@ -126,6 +135,9 @@ static bool may_have_stuck_leader(const struct sampling *at, double longest_ms,
     const double stall_ms = value_ms(STALL_MAX_NS).number;
     if (harms_have(at->run.open, HARM_partitions_down) && !at->partition_open)
         return true;
+    if (!at->run.open && !at->partition_open &&
+        accepts_times_up_to(&at->tally->scenario->objectives.items[at->position], longest_ms))
+        return false; /* a stuck time cannot exceed the longest outage */
     return longest_ms > stall_ms &&
            (isnan(unavailable_ms) || unavailable_ms - at->failovers_ms > stall_ms);
 }

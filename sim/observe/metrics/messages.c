@@ -6,7 +6,7 @@
 #define FATES(X)                                                                                   \
     X(SENT, "sent", "that were sent")                                                              \
     X(DELIVERED, "delivered", "that were received")                                                \
-    X(LOST, "lost", "that were lost")                                                              \
+    X(LOST, "lost", "that the network lost")                                                       \
     X(DUPLICATED, "duplicated", "that were duplicated")
 
 enum fate_row {

@@ -1,4 +1,4 @@
-/* The page of an explanation: the gist first, then what it rests on, then what would help. */
+/* The page of an explanation: the summary first, then what it rests on, then what would help. */
 #include <inttypes.h>
 
 #include "sim/analysis/explain/advice/advice.h"
@@ -231,7 +231,7 @@ static void raft_leaders(const struct explain *explain)
     recovery_and_order(explain);
 }
 
-/* The one section that explains the headline. The gist says all there is about a client's wait. */
+/* The one section that explains the headline. The summary says all about a client's wait. */
 static void worst_section(const struct explain *explain)
 {
     const struct page *page = &explain->page;
