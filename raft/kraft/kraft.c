@@ -212,7 +212,7 @@ static uint32_t stored_leader(const struct kraft *kraft, struct raft_ledger *led
         return RAFT_NONE;
     struct raft_entry record =
         first < log->first ? ledger_entry(ledger, first) : log_entry(log, first);
-    uint64_t leader = record.id ^ kraft_leader_change(RAFT_NONE);
+    uint64_t leader = record.id ^ kraft_leader_change_id(RAFT_NONE);
     return leader <= RAFT_NODES_MAX ? (uint32_t)leader : RAFT_NONE;
 }
 

@@ -153,7 +153,7 @@ static inline uint64_t kraft_min(uint64_t a, uint64_t b)
 
 /* Returns the entry id for the first record of an epoch. The id encodes the leader, like Kafka's
  * LeaderChange record. */
-static inline uint64_t kraft_leader_change(uint32_t leader)
+static inline uint64_t kraft_leader_change_id(uint32_t leader)
 {
     return RAFT_OWN | leader;
 }

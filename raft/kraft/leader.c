@@ -200,7 +200,7 @@ void kraft_begin_epoch(struct kraft *kraft)
     kraft->begin_ns = kraft->now_ns;
     kraft->idle_ns = kraft->now_ns + kraft->options.heartbeat;
     kraft_set_timer(kraft, kraft->options.quorum_timeout);
-    add_to_batch(kraft, kraft_leader_change(kraft->id));
+    add_to_batch(kraft, kraft_leader_change_id(kraft->id));
     append_batch(kraft);
 }
 

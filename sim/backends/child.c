@@ -88,7 +88,7 @@ _Noreturn static void run_keeper(int life, struct keeper *keeper)
             await_exit(keeper);
         forward_stderr(keeper);
         if (closed || request == KILL || write(life, keeper->tail, TAIL_SIZE) != TAIL_SIZE)
-            system_end_session();
+            system_kill_session_and_exit();
     }
 }
 
@@ -98,7 +98,7 @@ _Noreturn static void exec_program(const char *file, const int ends[3])
     dup2(ends[0], STDIN_FILENO);
     dup2(ends[1], STDOUT_FILENO);
     dup2(ends[2], STDERR_FILENO);
-    system_close_from(STDERR_FILENO + 1);
+    system_close_fds_from(STDERR_FILENO + 1);
     signal(SIGPIPE, SIG_DFL);
     setenv("PYTHONHASHSEED", "0", 1); /* keeps the order of Python's sets the same in every run */
     execv(file, arguments);
@@ -111,7 +111,7 @@ _Noreturn static void exec_program(const char *file, const int ends[3])
 _Noreturn static void start_keeper(const char *file, int life, const int ends[2])
 {
     int errors[2];
-    system_lead_session();
+    system_start_session_as_reaper();
     if (pipe(errors) != 0)
         _exit(1);
     pid_t program = fork();
@@ -119,7 +119,7 @@ _Noreturn static void start_keeper(const char *file, int life, const int ends[2]
         exec_program(file, (const int[]){ends[0], ends[1], errors[1]});
     dup2(life, STDIN_FILENO);
     dup2(errors[0], STDOUT_FILENO);
-    system_close_from(STDERR_FILENO + 1);
+    system_close_fds_from(STDERR_FILENO + 1);
     signal(SIGPIPE, SIG_IGN);
     run_keeper(STDIN_FILENO, &(struct keeper){.program = program, .errors = STDOUT_FILENO});
 }

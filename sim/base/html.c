@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-void html_escaped(struct text *html, const char *words)
+void html_add_escaped(struct text *html, const char *words)
 {
     static const struct {
         char letter;
@@ -28,7 +28,7 @@ void html_escaped(struct text *html, const char *words)
 void html_element(struct text *html, const char *tag, const char *words)
 {
     text_add(html, "<%s>", tag);
-    html_escaped(html, words);
+    html_add_escaped(html, words);
     text_add(html, "</%.*s>", (int)strcspn(tag, " "), tag);
 }
 
@@ -38,7 +38,7 @@ void html_lines(struct text *html, const char *lines)
     while (*lines) {
         text_clear(&line);
         text_bytes(&line, lines, strcspn(lines, "\n"));
-        html_escaped(html, text_of(&line));
+        html_add_escaped(html, text_of(&line));
         text_add(html, "\n");
         lines += line.count + (lines[line.count] == '\n');
     }

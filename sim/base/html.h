@@ -4,7 +4,7 @@
 
 #include "sim/base/text.h"
 
-void html_escaped(struct text *html, const char *words);
+void html_add_escaped(struct text *html, const char *words);
 /* Appends escaped text for a <pre> element, keeping its newlines. */
 void html_lines(struct text *html, const char *lines);
 /* Appends an element that contains `words`. `tag` may include attributes, as in "td class=wide". */

@@ -51,7 +51,7 @@ static int byte_at(const struct loader *loader, yaml_mark_t mark)
     return 0;
 }
 
-bool yaml_lacks_blank(const char *text)
+bool yaml_key_lacks_space(const char *text)
 {
     size_t key = strspn(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.$");
     return key > 0 && text[key] == ':' && text[key + 1] && !strchr(" \t\r\n", text[key + 1]);
@@ -72,7 +72,7 @@ static struct spot find_key_lacking_space(const struct loader *loader, size_t en
         size_t indent = strspn(text_of(&line), " -\r");
         const char *content = text_of(&line) + indent;
         if (*content && *content != '#')
-            spot = (struct spot){yaml_lacks_blank(content) ? (uint32_t)number + 1 : 0,
+            spot = (struct spot){yaml_key_lacks_space(content) ? (uint32_t)number + 1 : 0,
                                  (uint32_t)indent + 1};
         at += size + 1;
     }

@@ -12,7 +12,7 @@ bool json_open_yaml(struct json *json, const char *file, const char *text, size_
                     struct error *error);
 
 /* Returns true if the text begins like "nodes:3". YAML needs a space after the colon of a key. */
-bool yaml_lacks_blank(const char *text);
+bool yaml_key_lacks_space(const char *text);
 #define YAML_NEEDS_BLANK "a key needs a space after its colon, as in \"nodes: 3\""
 
 #endif

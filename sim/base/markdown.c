@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-void markdown_lines(struct text *text, const char *words)
+void markdown_escape_pre(struct text *text, const char *words)
 {
     struct text safe = {0};
     text_escape_lines(&safe, words);
@@ -19,7 +19,7 @@ void markdown_lines(struct text *text, const char *words)
     text_close(&safe);
 }
 
-void markdown_cell(struct text *text, const char *words)
+void markdown_escape_inline(struct text *text, const char *words)
 {
     struct text safe = {0};
     text_escape(&safe, words);

@@ -6,8 +6,8 @@
 
 /* Appends text to a line or table cell, replacing Markdown's special characters with HTML
  * entities. */
-void markdown_cell(struct text *text, const char *words);
+void markdown_escape_inline(struct text *text, const char *words);
 /* Appends escaped text for a <pre> element, keeping its newlines. */
-void markdown_lines(struct text *text, const char *lines);
+void markdown_escape_pre(struct text *text, const char *lines);
 
 #endif

@@ -84,7 +84,8 @@ static inline void *packed_at_or_grow(struct packed *array, const struct row_typ
 }
 
 /* Returns the address where the next row will be written, or NULL if no memory is reserved yet. */
-static inline const void *packed_next(const struct packed *array, const struct row_type *type)
+static inline const void *packed_next_row_address(const struct packed *array,
+                                                  const struct row_type *type)
 {
     return array->recent ? array->recent + (size_t)(array->count - array->first) * type->size
                          : NULL;

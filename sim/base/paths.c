@@ -24,7 +24,7 @@ void paths_close(struct paths *paths)
     *paths = (struct paths){0};
 }
 
-bool paths_have(const struct paths *paths, const char *path)
+bool paths_contain(const struct paths *paths, const char *path)
 {
     for (size_t i = 0; i < paths->count; i++)
         if (strcmp(paths->items[i], path) == 0)
@@ -53,7 +53,7 @@ struct joined_path path_join(const char *folder, const char *name)
     return path;
 }
 
-const char *path_last_name(const char *path)
+const char *path_basename(const char *path)
 {
     const char *slash = strrchr(path, '/');
     return slash ? slash + 1 : path;
@@ -62,7 +62,7 @@ const char *path_last_name(const char *path)
 static struct joined_path folder_of(const char *path)
 {
     struct joined_path folder;
-    snprintf(folder.text, sizeof folder.text, "%.*s.", (int)(path_last_name(path) - path), path);
+    snprintf(folder.text, sizeof folder.text, "%.*s.", (int)(path_basename(path) - path), path);
     return folder;
 }
 
@@ -71,7 +71,7 @@ bool path_is_same_output(const char *one, const char *other)
     struct stat file;
     if (stat(one, &file) == 0)
         return S_ISREG(file.st_mode) && path_is_same(one, other);
-    return strcmp(path_last_name(one), path_last_name(other)) == 0 &&
+    return strcmp(path_basename(one), path_basename(other)) == 0 &&
            path_is_same(folder_of(one).text, folder_of(other).text);
 }
 

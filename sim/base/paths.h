@@ -16,7 +16,7 @@ struct paths {
 void paths_add(struct paths *paths, const char *path);
 void paths_close(struct paths *paths);
 /* Returns true if the list contains exactly this string. */
-bool paths_have(const struct paths *paths, const char *path);
+bool paths_contain(const struct paths *paths, const char *path);
 
 /* Holds "FOLDER/NAME" by value. If the path would exceed PATH_MAX, the text is empty. */
 struct joined_path {
@@ -24,7 +24,7 @@ struct joined_path {
 };
 struct joined_path path_join(const char *folder, const char *name);
 /* Returns the part after the last slash, or the whole path if it has no slash. */
-const char *path_last_name(const char *path);
+const char *path_basename(const char *path);
 
 /* Returns true if both paths lead to the same existing file or folder. */
 bool path_is_same(const char *one, const char *other);

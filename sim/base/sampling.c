@@ -52,7 +52,7 @@ static double effective_size(const struct run_hits *sums)
     return fmin(fmax(effective, min_effective_size(sums)), count);
 }
 
-struct confidence share_interval_by_run(const struct run_hits *sums)
+struct confidence hit_rate_interval(const struct run_hits *sums)
 {
     if (sums->count == 0)
         return rate_interval(0, 0);
@@ -63,7 +63,7 @@ struct confidence share_interval_by_run(const struct run_hits *sums)
 
 /* Hits that cluster in a few runs are treated as fewer independent events of several hits each,
  * which widens the interval. */
-struct confidence hits_interval_by_run(const struct run_hits *sums)
+struct confidence hit_total_interval(const struct run_hits *sums)
 {
     must(sums->count == sums->runs);
     if (sums->runs < 2 || sums->hits == 0)
@@ -122,8 +122,8 @@ uint64_t dependence_finish(struct dependence *dependence)
     return max_u64((uint64_t)effective, 1);
 }
 
-bool quantile_ranks_by_run(uint64_t all, uint64_t independent, uint64_t share, uint64_t of,
-                           struct ranks *ranks)
+bool quantile_interval_ranks(uint64_t all, uint64_t independent, uint64_t share, uint64_t of,
+                             struct ranks *ranks)
 {
     must(independent <= all);
     if (!quantile_ranks(independent, share, of, TAIL_95, ranks))

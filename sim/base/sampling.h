@@ -20,11 +20,11 @@ struct run_hits {
  * with no cases is ignored. */
 void run_hits_add(struct run_hits *sums, uint64_t hits, uint64_t count);
 /* Returns the confidence interval for the fraction of cases that are hits. */
-struct confidence share_interval_by_run(const struct run_hits *sums);
+struct confidence hit_rate_interval(const struct run_hits *sums);
 /* Returns the confidence interval for the expected total number of hits. Each run must have been
  * added with a count of 1. This is the Poisson interval if there is only one run, or if runs differ
  * no more than chance explains. It is wider if the hits cluster in a few runs. */
-struct confidence hits_interval_by_run(const struct run_hits *sums);
+struct confidence hit_total_interval(const struct run_hits *sums);
 
 /* ---- quantiles ---- */
 
@@ -51,7 +51,7 @@ uint64_t dependence_finish(struct dependence *dependence);
 /* Finds the ranks, among `all` sorted values, that bound the 95 % confidence interval of the
  * quantile share / of (such as 99 / 100). `independent` is the effective sample size. Returns false
  * if that size is too small for an interval. */
-bool quantile_ranks_by_run(uint64_t all, uint64_t independent, uint64_t share, uint64_t of,
-                           struct ranks *ranks);
+bool quantile_interval_ranks(uint64_t all, uint64_t independent, uint64_t share, uint64_t of,
+                             struct ranks *ranks);
 
 #endif

@@ -203,7 +203,7 @@ void system_prefer_huge_pages(void *memory, size_t bytes)
 #endif
 }
 
-void system_close_from(int first)
+void system_close_fds_from(int first)
 {
 #if defined LINUX && defined SYS_close_range
     if (syscall(SYS_close_range, first, ~0U, 0) == 0)
@@ -220,7 +220,7 @@ void system_die_with_parent(void)
 #endif
 }
 
-void system_lead_session(void)
+void system_start_session_as_reaper(void)
 {
     setsid();
 #ifdef LINUX
@@ -228,7 +228,7 @@ void system_lead_session(void)
 #endif
 }
 
-void system_end_session(void)
+void system_kill_session_and_exit(void)
 {
 #ifdef LINUX
     /* Repeat until no child is left: this process adopts the children of each one that it kills. */

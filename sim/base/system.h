@@ -27,14 +27,14 @@ bool system_program_path(char *path, size_t size);
 /* Like strsignal, but common signals have the same text with every C library. */
 const char *system_signal_text(int number);
 /* Closes this descriptor and all above it. The fallback closes only those below 65536. */
-void system_close_from(int first);
+void system_close_fds_from(int first);
 /* Makes the kernel kill this process when its parent exits. The fallback does nothing. */
 void system_die_with_parent(void);
 /* Starts a session and makes this process adopt its orphaned descendants. The fallback only starts
  * the session. */
-void system_lead_session(void);
+void system_start_session_as_reaper(void);
 /* Kills all descendants, and exits. The fallback misses those that left the process group. */
-_Noreturn void system_end_session(void);
+_Noreturn void system_kill_session_and_exit(void);
 
 /* Asks the kernel to keep this memory in huge pages. The fallback does nothing. */
 void system_prefer_huge_pages(void *memory, size_t bytes);

@@ -255,9 +255,9 @@ static void add_checked(cJSON *row, const char *preset)
 {
     struct text lines = {0};
     for (size_t i = 0; i < system_setting_count(); i++)
-        if (system_setting_at(preset, i))
+        if (system_setting_name(preset, i))
             text_add(
-                &lines, "%s: %s\n", system_setting_at(preset, i),
+                &lines, "%s: %s\n", system_setting_name(preset, i),
                 system_setting_source(i)
                     ? system_setting_source(i)
                     : "not checked against the source, so raftsim never recommends changing it");
@@ -460,7 +460,7 @@ static cJSON *scenario_rows(void)
     struct paths paths = {0}, misnamed = {0};
     char *place = scenario_folder();
     if (place)
-        folder_scenarios(place, NULL, &paths, &misnamed, &(struct error){""});
+        list_folder_scenarios(place, NULL, &paths, &misnamed, &(struct error){""});
     free(place);
     paths_close(&misnamed);
     if (paths.count)

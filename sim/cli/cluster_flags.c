@@ -24,7 +24,7 @@ const char *settings_flag_file(const struct settings_flag *flag)
     return *flag->deployed_item ? flag->deployed_item + strlen(SETTING_DEPLOYED) : NULL;
 }
 
-bool cluster_flags_check(const struct cluster_flags *flags, struct error *error)
+bool cluster_flags_require_preset(const struct cluster_flags *flags, struct error *error)
 {
     const char *flag = flags->nodes      ? "nodes"
                        : flags->brokers  ? "brokers"
@@ -81,7 +81,7 @@ bool cluster_flags_extract_system_flags(struct cluster_flags *flags, int *argc, 
         const char *value = equals ? equals + 1 : bare ? "true" : i + 1 < *argc ? argv[++i] : "";
         if (!system_value_parse(position, value, &(struct system_value){0}))
             return refuse(error, "%.60s: expected a valid value for %s, got '%.60s'", name,
-                          system_setting_at(preset, position), value);
+                          system_setting_name(preset, position), value);
         flags->own[position] = value;
     }
     *argc = left;
@@ -149,7 +149,7 @@ static bool resolve_settings(struct described_cluster *cluster, const struct clu
     }
     starter->setup.options = preset_options(starter->preset);
     return (!file && origin->kind == STARTER_ASSUMED) ||
-           system_set_up(starter->preset->name, values, &starter->setup, error);
+           system_resolve_settings(starter->preset->name, values, &starter->setup, error);
 }
 
 /* Returns a count, such as the number of voters, from the settings file, or `assumed` if the file
@@ -323,7 +323,7 @@ static void build_reproducing_flags(struct described_cluster *cluster,
     append_flag_if_given(text, "rtt", flags->rtt);
     append_flag_if_given(text, "metrics", flags->metrics);
     for (size_t i = 0; i < system_setting_count(); i++)
-        append_flag_if_given(text, system_setting_at(starter->preset->name, i), flags->own[i]);
+        append_flag_if_given(text, system_setting_name(starter->preset->name, i), flags->own[i]);
 }
 
 static bool resolve_objectives(struct described_cluster *cluster, const struct settings *changes,
@@ -341,8 +341,9 @@ static bool resolve_objectives(struct described_cluster *cluster, const struct s
     return true;
 }
 
-bool cluster_describe(struct described_cluster *cluster, const struct cluster_flags *flags,
-                      const char *file, const struct settings *changes, struct error *error)
+bool cluster_resolve_from_flags(struct described_cluster *cluster,
+                                const struct cluster_flags *flags, const char *file,
+                                const struct settings *changes, struct error *error)
 {
     *cluster = (struct described_cluster){.starter = {flags->preset, .file = file}};
     struct starter *starter = &cluster->starter;

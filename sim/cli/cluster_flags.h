@@ -52,7 +52,7 @@ bool take_preset(void *field, const char *argument, struct error *error);
 bool cluster_flags_extract_system_flags(struct cluster_flags *flags, int *argc, char **argv,
                                         struct error *error);
 /* Refuses flags that describe a cluster if --preset is missing. */
-bool cluster_flags_check(const struct cluster_flags *flags, struct error *error);
+bool cluster_flags_require_preset(const struct cluster_flags *flags, struct error *error);
 
 /* Describes the cluster for which a scenario is generated, and owns the memory that `starter`
  * points to. */
@@ -67,8 +67,9 @@ struct described_cluster {
 /* Works out the cluster's size and settings from the flags and a settings file; flags override the
  * file. Only the --objective entries of `changes` are used. `file` and `changes` may be NULL, and
  * must outlive `cluster`. The caller must close `cluster`, even after a failure. */
-bool cluster_describe(struct described_cluster *cluster, const struct cluster_flags *flags,
-                      const char *file, const struct settings *changes, struct error *error);
+bool cluster_resolve_from_flags(struct described_cluster *cluster,
+                                const struct cluster_flags *flags, const char *file,
+                                const struct settings *changes, struct error *error);
 void described_cluster_close(struct described_cluster *cluster);
 /* Returns the file given with --settings, or NULL. */
 const char *settings_flag_file(const struct settings_flag *flag);

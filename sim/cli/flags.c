@@ -232,7 +232,7 @@ static bool check_output(const struct given_flag *output, const struct given_fla
         else if (!replaces(other, output) && path_is_same_output(path, other->argument))
             return refuse(error, "--%s and --%s would both write %.200s", flag, other->flag->name,
                           path);
-    const char *kind = protected_kind(path);
+    const char *kind = protected_file_kind(path);
     if (kind && output->flag->take == take_scenario_output)
         return true;
     if (is_input)

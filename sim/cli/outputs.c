@@ -54,7 +54,7 @@ static void add_operand_files(struct paths *files, const char *operand)
     struct error ignored; /* the command itself reports this error later */
     char *file = NULL;
     if (path_is_folder(operand))
-        folder_scenarios(operand, NULL, &scenarios, &misnamed, &ignored);
+        list_folder_scenarios(operand, NULL, &scenarios, &misnamed, &ignored);
     else if (scenario_find(operand, &file, &ignored))
         paths_add(&scenarios, file);
     paths_add(files, operand);
@@ -88,7 +88,7 @@ bool operand_refers_to(const char *operand, const char *path)
     return refers_to_file(add_operand_files, operand, path);
 }
 
-const char *protected_kind(const char *path)
+const char *protected_file_kind(const char *path)
 {
     if (!path_is_regular(path))
         return NULL;
@@ -107,7 +107,7 @@ bool check_scenario_output(const char *path, bool (*is_own)(const cJSON *scenari
 {
     struct json json;
     const char *kind =
-        open_if_scenario(&json, path) && is_own(json.root) ? NULL : protected_kind(path);
+        open_if_scenario(&json, path) && is_own(json.root) ? NULL : protected_file_kind(path);
     json_close(&json);
     return !kind ||
            refuse(error, "%.200s is %s that this command did not write; choose another output file",

@@ -15,7 +15,7 @@ bool operand_refers_to(const char *operand, const char *path);
 
 /* Returns "a scenario", "a baseline" or "a results file" if `path` is one of these, which no report
  * may overwrite. Otherwise returns NULL. */
-const char *protected_kind(const char *path);
+const char *protected_file_kind(const char *path);
 
 /* Checks that a scenario may be written to `path`. Refuses to overwrite a baseline, a results file
  * or a scenario, unless `is_own` says that the same command wrote that scenario. */

@@ -33,7 +33,7 @@ struct reach {
 static void add_link_to_reach(const struct cluster_state *cluster, const struct deed *deed,
                               uint32_t from, uint32_t to, struct reach *reach)
 {
-    if (!deed_aimed_at(deed, from, to))
+    if (!fault_targeted_link(deed, from, to))
         return;
     reach->hits = true;
     reach->healed_ns = max_u64(reach->healed_ns, pair_healed_ns(cluster, deed, from, to));
@@ -80,7 +80,7 @@ uint64_t raft_message_kinds(void)
     return kinds & ~(RAFT_MSG_BIT(CALL) | RAFT_MSG_BIT(CALL_REPLY));
 }
 
-bool deed_applies_to_kinds(const struct deed *deed, uint64_t kinds)
+bool fault_applies_to_kinds(const struct deed *deed, uint64_t kinds)
 {
     const struct field *field = field_find(deed->action->fields, "kinds");
     uint64_t chosen = 0;
@@ -93,7 +93,7 @@ static bool matches_action_filters(const struct deed *deed, const struct fault_q
 {
     const struct action *action = deed->action;
     return (!query->effects || action_does(action, query->effects)) &&
-           (!query->kinds || deed_applies_to_kinds(deed, query->kinds)) &&
+           (!query->kinds || fault_applies_to_kinds(deed, query->kinds)) &&
            (!query->causes || query->causes >> action->cause & 1) &&
            (!query->item || query->item == deed->item + 1) && (!query->lasting || action->ends_by);
 }
@@ -166,7 +166,7 @@ uint64_t fault_partly_healed_ns(const struct cluster_state *cluster, const struc
         if (raft_set_has(&deed->hit, a) && set_empty(&deed->from))
             first_ns = min_u64(first_ns, pair_healed_ns(cluster, deed, a, a));
         for (uint32_t b = raft_set_next(healed, 0); b; b = raft_set_next(healed, b))
-            if (deed_aimed_at(deed, a, b))
+            if (fault_targeted_link(deed, a, b))
                 first_ns = min_u64(first_ns, pair_healed_ns(cluster, deed, a, b));
     }
     return first_ns < fault_end_ns(deed) ? first_ns : NS_MAX;

@@ -57,7 +57,7 @@ uint64_t raft_message_kinds(void);
 #define CAUSE_BIT(id) (1u << CAUSE_##id)
 
 /* Returns true if a link fault applies to one of these message kinds. */
-bool deed_applies_to_kinds(const struct deed *deed, uint64_t kinds);
+bool fault_applies_to_kinds(const struct deed *deed, uint64_t kinds);
 bool fault_matches(const struct cluster_state *cluster, const struct deed *deed,
                    const struct fault_query *query);
 /* Call this after a fault has matched a query by node or link. Returns false if the fault is a

@@ -79,10 +79,10 @@ struct raft_set deed_peers(const struct deed *deed, uint32_t from)
 bool deed_covers(const struct deed *deed, uint32_t from, uint32_t to)
 {
     return !(raft_set_has(&deed->healed, from) && raft_set_has(&deed->healed, to)) &&
-           deed_aimed_at(deed, from, to);
+           fault_targeted_link(deed, from, to);
 }
 
-bool deed_aimed_at(const struct deed *deed, uint32_t from, uint32_t to)
+bool fault_targeted_link(const struct deed *deed, uint32_t from, uint32_t to)
 {
     if (from == to)
         return false;

@@ -203,7 +203,7 @@ bool is_voter(const struct cluster_state *cluster, uint32_t id);
 bool members_changed(const struct cluster_state *cluster, uint64_t *seen);
 
 /* Returns true if the fault affected this link when it began. */
-bool deed_aimed_at(const struct deed *deed, uint32_t from, uint32_t to);
+bool fault_targeted_link(const struct deed *deed, uint32_t from, uint32_t to);
 /* Returns true if the fault affects this link and has not been healed for it. For past times, use
  * faults.h. */
 bool deed_covers(const struct deed *deed, uint32_t from, uint32_t to);

@@ -33,7 +33,7 @@ void fact_drop_as(struct logs *logs, struct fact *fact, enum line_fate fate)
     fact_drop(fact);
 }
 
-void collect_sweep(struct logs *logs)
+void facts_remove_dropped(struct logs *logs)
 {
     size_t kept = 0;
     for (size_t i = 0; i < logs->count; i++)
@@ -87,7 +87,7 @@ static void drop_repeated_facts(struct logs *logs)
     }
     map_close(&minutes);
     free(latest_ns);
-    collect_sweep(logs);
+    facts_remove_dropped(logs);
 }
 
 static bool identifies_members(const struct fact *fact)
@@ -119,7 +119,7 @@ static void drop_earlier_half(struct logs *logs)
         else
             fact_drop_as(logs, fact, FATE_TOO_MANY);
     }
-    collect_sweep(logs);
+    facts_remove_dropped(logs);
 }
 
 static void make_room_for_fact(struct logs *logs)
@@ -271,7 +271,7 @@ static void keep_busiest_raft_group(struct logs *logs)
     for (size_t i = 0; i < logs->count; i++)
         if (logs->facts[i].group && logs->facts[i].group != logs->group)
             fact_drop_as(logs, &logs->facts[i], FATE_OTHER_GROUP);
-    collect_sweep(logs);
+    facts_remove_dropped(logs);
 }
 
 /* Prevents Vault's first start from looking like a restart. Vault already has a log entry then, so
@@ -296,7 +296,7 @@ static void mark_first_starts(struct logs *logs)
         later->start = fact->kind == FACT_START ? fact : NULL;
     }
     free(all);
-    collect_sweep(logs);
+    facts_remove_dropped(logs);
 }
 
 /* Makes `list` the current voters. A restarted process replays its log and adds the members one by

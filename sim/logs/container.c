@@ -184,8 +184,8 @@ bool container_walk(const char *path, const struct container_visitor *visitor, s
     return !walk.refused;
 }
 
-bool container_open(struct log_stream *stream, const struct container_visitor *visitor,
-                    struct error *error)
+bool container_walk_stream(struct log_stream *stream, const struct container_visitor *visitor,
+                           struct error *error)
 {
     struct walk walk = {.visitor = visitor, .path = stream->name, .error = error};
     bool read = visit_stream(&walk, stream);

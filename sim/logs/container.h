@@ -24,7 +24,7 @@ struct container_visitor {
  * if the path cannot be opened or exceeds a limit. */
 bool container_walk(const char *path, const struct container_visitor *visitor, struct error *error);
 /* Like container_walk, but for a stream that is already open. */
-bool container_open(struct log_stream *stream, const struct container_visitor *visitor,
-                    struct error *error);
+bool container_walk_stream(struct log_stream *stream, const struct container_visitor *visitor,
+                           struct error *error);
 
 #endif

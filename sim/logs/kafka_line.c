@@ -8,15 +8,15 @@
 #include "sim/base/quantity.h"
 #include "sim/base/text.h"
 
-const char *kafka_after(const char *text, const char *label)
+const char *kafka_text_after(const char *text, const char *label)
 {
     const char *at = text ? strstr(text, label) : NULL;
     return at ? at + strlen(label) : NULL;
 }
 
-bool kafka_number(const char *text, const char *label, uint64_t *number)
+bool kafka_number_after(const char *text, const char *label, uint64_t *number)
 {
-    const char *at = kafka_after(text, label);
+    const char *at = kafka_text_after(text, label);
     if (!at || !isdigit((unsigned char)*at))
         return false;
     *number = strtoull(at, NULL, 10);
@@ -30,13 +30,13 @@ static int32_t parse_int_at(const char *at)
     uint64_t number;
     if (at && starts_with(at, "-1"))
         return KAFKA_NOBODY;
-    return kafka_number(at, "", &number) && number <= INT32_MAX ? (int32_t)number
-                                                                : KAFKA_NOT_LOGGED;
+    return kafka_number_after(at, "", &number) && number <= INT32_MAX ? (int32_t)number
+                                                                      : KAFKA_NOT_LOGGED;
 }
 
 static int32_t parse_int_after(const char *text, const char *label)
 {
-    return parse_int_at(kafka_after(text, label));
+    return parse_int_at(kafka_text_after(text, label));
 }
 
 /* Parses a list of brokers such as "[1, 3]", "[1,3]" or "1,3 ". A truncated list counts as
@@ -58,9 +58,9 @@ static struct kafka_brokers parse_broker_list(const char *at)
  * and a change as "name: OLD -> VALUE". */
 static const char *find_new_field_value(const char *text, const char *name)
 {
-    for (const char *at = kafka_after(text, name); at; at = kafka_after(at, name))
+    for (const char *at = kafka_text_after(text, name); at; at = kafka_text_after(at, name))
         if (*at == '=' || *at == ':')
-            return *at == '=' ? at + 1 : kafka_after(at, " -> ");
+            return *at == '=' ? at + 1 : kafka_text_after(at, " -> ");
     return NULL;
 }
 
@@ -73,8 +73,8 @@ static uint64_t topic_id_in(const char *text)
 {
     enum { ID_SIZE = 22 };
     char id[ID_SIZE + 1] = "";
-    const char *at = kafka_after(text, " with topic ");
-    at = at ? at : kafka_after(text, " with ");
+    const char *at = kafka_text_after(text, " with topic ");
+    at = at ? at : kafka_text_after(text, " with ");
     if (!at || !(starts_with(at, "id ") || starts_with(at, "ID ")))
         return 0;
     at += strlen(starts_with(at + 3, "Some(") ? "id Some(" : "id ");
@@ -168,7 +168,7 @@ static void read_role_change(const char *text, struct kafka_line *line)
     line->old_leader = parse_int_after(text, " Previous leader Some(");
     line->leader_epoch = parse_int_after(text, " starts at leader epoch ");
     line->partition_epoch = parse_int_after(text, " with partition epoch ");
-    line->isr = parse_broker_list(kafka_after(text, " ISR "));
+    line->isr = parse_broker_list(kafka_text_after(text, " ISR "));
     /* Kafka 3.9 followers log the new leader as "Previous leader", so ignore that value. */
     if (line->old_leader == line->leader)
         line->old_leader = KAFKA_NOT_LOGGED;
@@ -176,7 +176,7 @@ static void read_role_change(const char *text, struct kafka_line *line)
 
 static void read_event_values(const char *text, struct kafka_line *line)
 {
-    const char *setting = kafka_after(text, "min.insync.replicas ");
+    const char *setting = kafka_text_after(text, "min.insync.replicas ");
     switch ((int)line->event) {
     case KAFKA_PARTITION_CREATED:
     case KAFKA_PARTITION_CHANGED:
@@ -189,7 +189,7 @@ static void read_event_values(const char *text, struct kafka_line *line)
         break;
     case KAFKA_ISR_UPDATED:
         line->leader = parse_int_after(text, " broker=");
-        line->isr = parse_broker_list(kafka_after(text, " updated to "));
+        line->isr = parse_broker_list(kafka_text_after(text, " updated to "));
         line->partition_epoch = parse_int_after(text, " version updated to ");
         break;
     case KAFKA_PARTITIONS_CHANGE:
@@ -347,7 +347,7 @@ struct kafka_line kafka_fact_read(const struct fact *fact)
     bool has_prefix = (*fact->text >= '0' && *fact->text <= '9') || *fact->text == '=' ||
                       starts_with(fact->text, "Broker");
     struct kafka_line line =
-        kafka_line_read(has_prefix ? kafka_after(fact->text, "] ") : fact->text);
+        kafka_line_read(has_prefix ? kafka_text_after(fact->text, "] ") : fact->text);
     if (line.event == KAFKA_LEADS && fact->node - 1 <= INT32_MAX)
         line.leader = (int32_t)(fact->node - 1);
     return line;

@@ -7,9 +7,9 @@
 
 /* Returns the text after the first occurrence of `label`. Returns NULL if there is none, or if
  * `text` is NULL. */
-const char *kafka_after(const char *text, const char *label);
+const char *kafka_text_after(const char *text, const char *label);
 /* Reads the number after the first `label`. Returns false if it is missing or negative. */
-bool kafka_number(const char *text, const char *label, uint64_t *number);
+bool kafka_number_after(const char *text, const char *label, uint64_t *number);
 
 /* The order matters: callers test for a group of events by its first and last value. */
 enum kafka_event {

@@ -136,6 +136,6 @@ struct name_text name_text(const struct logs *logs, uint64_t id);
 /* Like name_text, but shortened for tables. Different names stay different. */
 struct short_text member_name(const struct logs *logs, uint64_t id);
 /* Returns true if one of the member's logs spans the whole interval. */
-bool logs_cover(const struct logs *logs, uint64_t id, uint64_t from_ns, uint64_t to_ns);
+bool member_log_covers(const struct logs *logs, uint64_t id, uint64_t from_ns, uint64_t to_ns);
 
 #endif

@@ -88,7 +88,7 @@ static void trim_literal(struct needle *needle)
         needle->size--;
 }
 
-struct short_text log_phrase(const struct log_format *format, enum fact_kind kind)
+struct short_text log_search_phrase(const struct log_format *format, enum fact_kind kind)
 {
     struct short_text phrase = {{0}};
     const struct log_text *text = format->texts;
@@ -496,8 +496,8 @@ static const char *find_value_of_key(const char *line, const char *key, size_t s
     return NULL;
 }
 
-uint32_t log_voters(const struct log_format *format, const struct fact *fact,
-                    uint64_t voters[VOTERS_MAX])
+uint32_t log_parse_voters(const struct log_format *format, const struct fact *fact,
+                          uint64_t voters[VOTERS_MAX])
 {
     struct match match = {0};
     const char *at = find_value_of_key(fact->text, "voters", strlen("voters"));

@@ -24,12 +24,12 @@ struct match {
 
 /* Returns a phrase that users can grep for to find lines of this kind, or "" if the format has no
  * such lines. It is the longest literal part of the first such pattern. */
-struct short_text log_phrase(const struct log_format *format, enum fact_kind kind);
+struct short_text log_search_phrase(const struct log_format *format, enum fact_kind kind);
 
 /* Parses the voters' ids from a FACT_VOTERS line, and returns their number. Returns 0 if the stored
  * text does not list them all. */
-uint32_t log_voters(const struct log_format *format, const struct fact *fact,
-                    uint64_t voters[VOTERS_MAX]);
+uint32_t log_parse_voters(const struct log_format *format, const struct fact *fact,
+                          uint64_t voters[VOTERS_MAX]);
 
 struct matcher;
 

@@ -293,7 +293,7 @@ struct name_text name_text(const struct logs *logs, uint64_t id)
     return name;
 }
 
-bool logs_cover(const struct logs *logs, uint64_t id, uint64_t from_ns, uint64_t to_ns)
+bool member_log_covers(const struct logs *logs, uint64_t id, uint64_t from_ns, uint64_t to_ns)
 {
     for (size_t i = 0; i < logs->source_count; i++) {
         const struct log_source *source = &logs->sources[i];

@@ -341,7 +341,7 @@ static void assign_lines_to_members(struct logs *logs, const struct writers *all
     }
     free(latest);
     free(next);
-    collect_sweep(logs);
+    facts_remove_dropped(logs);
 }
 
 /* Drops duplicate lines. A log may be given twice: as a file and in an archive, or as two excerpts
@@ -369,7 +369,7 @@ static void drop_duplicate_facts(struct logs *logs)
     }
     map_close(&seen);
     free(overlaps);
-    collect_sweep(logs);
+    facts_remove_dropped(logs);
 }
 
 /* ---- one source for each member and file ---- */
@@ -503,10 +503,10 @@ static void drop_repeated_wins(struct logs *logs)
         wins[fact->source] = fact->kind == FACT_LEADER && !fact->node ? fact : NULL;
     }
     free(wins);
-    collect_sweep(logs);
+    facts_remove_dropped(logs);
 }
 
-void owners_find(struct logs *logs)
+void logs_assign_writers(struct logs *logs)
 {
     if (logs->format->omits_writer)
         drop_repeated_wins(logs);

@@ -7,10 +7,10 @@
 /* Assigns every parsed line to the member that wrote it, and drops lines whose writer stays
  * unknown. Also rebuilds logs->sources: each then holds one member's lines from one file, in time
  * order, instead of one stretch of a file (track.h). The order of the files does not matter. */
-void owners_find(struct logs *logs);
+void logs_assign_writers(struct logs *logs);
 
 /* Returns the member that wrote an error or warning line, or 0 if it is unknown. Call it after
- * owners_find. */
+ * logs_assign_writers. */
 uint64_t owner_of(const struct logs *logs, const char *path, const struct unread_writer *writer);
 
 /* Appends a copy of `source` to logs->sources, and returns its index. */

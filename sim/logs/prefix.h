@@ -16,7 +16,8 @@ struct log_prefixes {
 
 /* Adds the line's prefix to the set. Returns its index plus 1, or 0 if the line has none. */
 uint16_t log_prefixes_add(struct log_prefixes *prefixes, const char *line);
-/* Fills logs->merged if one member's lines have different prefixes. Call it after owners_find. */
+/* Fills logs->merged if one member's lines have different prefixes. Call it after
+ * logs_assign_writers. */
 void log_prefixes_find_conflict(const struct log_prefixes *prefixes, struct logs *logs);
 void log_prefixes_close(struct log_prefixes *prefixes);
 

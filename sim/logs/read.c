@@ -263,7 +263,7 @@ static bool parse_log_line(void *context, struct log_entry *entry)
     line_normalize(entry->line);
     reader->entry = entry;
     reader->entry_count++;
-    reader->track = tracks_add(&reader->tracks, entry);
+    reader->track = tracks_timestamp_entry(&reader->tracks, entry);
     reader->fate = FATE_UNKNOWN;
     if (!reader->track) {
         file->fates[FATE_TOO_MANY]++;
@@ -437,7 +437,7 @@ static struct unread *finish_warning_groups(const struct log_reader *reader,
                                             struct unread_table *table, size_t *count)
 {
     struct logs *logs = reader->logs;
-    struct unread *groups = unread_end(table, count);
+    struct unread *groups = unread_take_groups(table, count);
     for (size_t i = 0; i < *count; i++) {
         struct unread *group = &groups[i];
         group->is_foreign = reader->origins.count > 0;
@@ -458,7 +458,7 @@ static void resolve_members_and_terms(struct logs *logs)
 {
     uint64_t first_ns = NS_MAX;
     collect_end(logs);
-    owners_find(logs);
+    logs_assign_writers(logs);
     if (logs->format->terms_before)
         logs_find_terms(logs);
     members_assign_names(logs);

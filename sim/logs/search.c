@@ -123,7 +123,7 @@ const struct fact *search_next(const struct logs *logs, const struct search *sea
     return search_from(logs, search, (size_t)(fact - logs->facts) + 1);
 }
 
-size_t search_end(const struct logs *logs, uint64_t until_ns)
+size_t search_position_after(const struct logs *logs, uint64_t until_ns)
 {
     size_t low = 0;
     for (size_t high = logs->count; low < high;) {

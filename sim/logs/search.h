@@ -25,6 +25,6 @@ const struct fact *search_next(const struct logs *logs, const struct search *sea
                                const struct fact *fact);
 
 /* Returns the index in logs->facts from which on all lines are certainly later than `until_ns`. */
-size_t search_end(const struct logs *logs, uint64_t until_ns);
+size_t search_position_after(const struct logs *logs, uint64_t until_ns);
 
 #endif

@@ -140,7 +140,7 @@ static const char *find_next_search_string(const struct sieve *sieve, const char
 /* Also returns lines with a Unicode space, because they may match once that space is replaced. The
  * input is searched in small windows. Otherwise each Unicode space would repeat a long search for
  * the next pattern. */
-const char *sieve_next(const struct sieve *sieve, const char *at, const char *end)
+const char *sieve_next_candidate(const struct sieve *sieve, const char *at, const char *end)
 {
     enum { WINDOW = 1024 };
     while (at < end) {

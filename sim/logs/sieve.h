@@ -8,6 +8,6 @@ struct sieve;
 struct sieve *sieve_new(void);
 void sieve_free(struct sieve *sieve);
 /* Returns a position in the first line from `at` on that may match a pattern, or NULL. */
-const char *sieve_next(const struct sieve *sieve, const char *at, const char *end);
+const char *sieve_next_candidate(const struct sieve *sieve, const char *at, const char *end);
 
 #endif

@@ -292,7 +292,7 @@ static void decode_selected_lines(struct splitter *splitter)
     skim_next_block(splitter->skim);
     while (splitter->at < splitter->end) {
         if (!sifted || sifted < splitter->at) {
-            sifted = sieve_next(splitter->splitting->sieve, splitter->at, splitter->end);
+            sifted = sieve_next_candidate(splitter->splitting->sieve, splitter->at, splitter->end);
             sifted = sifted ? line_begin(splitter, sifted) : splitter->end;
         }
         const char *next = next_last_line_of_origin(splitter, sifted);

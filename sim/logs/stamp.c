@@ -234,7 +234,7 @@ bool stamp_find(const char *line, const struct date *latest, struct stamp *stamp
     return found || find_json_time(line, "\"time\":", stamp);
 }
 
-bool stamp_parse(const char *words, struct stamp *stamp)
+bool stamp_parse_user_time(const char *words, struct stamp *stamp)
 {
     char whole[60];
     const char *colon = strchr(words, ':'), *at = whole;

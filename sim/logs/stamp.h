@@ -38,6 +38,6 @@ bool stamp_read(const char **at, const struct date *latest, struct stamp *stamp)
 bool stamp_of_field(const char *value, struct stamp *stamp);
 /* Parses a time such as "2026-03-04", "2026-03-04 02:10", "02:10:30.5" or "02:10". Without a date,
  * `has_year` is false and `at_ns` counts from midnight. Returns false if the text is not a time. */
-bool stamp_parse(const char *words, struct stamp *stamp);
+bool stamp_parse_user_time(const char *words, struct stamp *stamp);
 
 #endif

@@ -265,7 +265,7 @@ static void resolve_announcements(struct logs *logs)
     map_close(&elections);
     map_close(&names);
     map_close(&heard);
-    collect_sweep(logs);
+    facts_remove_dropped(logs);
     if (any)
         members_remove_unused(logs);
 }

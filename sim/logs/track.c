@@ -111,7 +111,7 @@ static void split_if_time_jumps(struct tracks *tracks, struct track *track,
         tracks->stretches[track->stretch].is_mixed = true;
 }
 
-const struct track *tracks_add(struct tracks *tracks, const struct log_entry *entry)
+const struct track *tracks_timestamp_entry(struct tracks *tracks, const struct log_entry *entry)
 {
     struct track *track = find_or_add_track(tracks, &entry->origin);
     struct stamp own;

@@ -43,7 +43,7 @@ struct tracks {
 /* Determines the time of a log line. Returns the state of the line's origin, or NULL if there are
  * too many origins. Its `stamp` holds the line's time, or the previous line's time if this line has
  * none. */
-const struct track *tracks_add(struct tracks *tracks, const struct log_entry *entry);
+const struct track *tracks_timestamp_entry(struct tracks *tracks, const struct log_entry *entry);
 void tracks_close(struct tracks *tracks);
 
 static inline bool is_newest_first(const struct tracks *tracks)

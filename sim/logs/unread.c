@@ -502,7 +502,7 @@ void unread_add_known(struct unread_table *table, const struct unread_line *line
     count_line_in_group(group, table);
 }
 
-struct unread *unread_end(struct unread_table *table, size_t *count)
+struct unread *unread_take_groups(struct unread_table *table, size_t *count)
 {
     struct unread *groups = table->groups;
     *count = table->count;

@@ -83,7 +83,7 @@ bool unread_accepts_continuation(const struct unread_table *table);
 struct unread_result unread_flush_pending(struct unread_table *table);
 void unread_count_repeat(struct unread_table *table, uint64_t shape);
 /* Frees the table, and returns its groups. */
-struct unread *unread_end(struct unread_table *table, size_t *count);
+struct unread *unread_take_groups(struct unread_table *table, size_t *count);
 
 /* Sorts the groups: fatal lines, then errors, warnings and routine lines, each by frequency. */
 void unread_sort(struct unread *groups, size_t count);

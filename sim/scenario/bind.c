@@ -132,7 +132,7 @@ bool refuse_unsupported(const struct reader *reader, const cJSON *value, bool ke
 bool refuse_got(const struct reader *reader, const cJSON *value, const char *expected)
 {
     bool glued = starts_with(expected, "an object") && cJSON_IsString(value) &&
-                 yaml_lacks_blank(value->valuestring);
+                 yaml_key_lacks_space(value->valuestring);
     bool of_shape = (starts_with(expected, "an object") || strstr(expected, " list")) &&
                     !strstr(expected, "such as");
     return refuse_value(reader, value, "expected %s, got %s%s", expected, json_shown(value).text,
@@ -465,7 +465,7 @@ bool bind_object(struct reader *reader, const cJSON *object, const struct bindin
     if (!cJSON_IsObject(object))
         return refuse_got(reader, object, "an object");
     struct keys keys = {.tables = {bindings[0].fields, count > 1 ? bindings[1].fields : NULL}};
-    bool ok = bind_keys(reader, object, &keys);
+    bool ok = check_for_unknown_keys(reader, object, &keys);
     return should_continue(reader, ok) && bind_members(reader, object, bindings, count) && ok;
 }
 

@@ -98,7 +98,7 @@ struct keys {
 bool keys_have(const struct keys *keys, const char *name);
 /* Refuses unknown keys. One that is misspelt or misplaced is also corrected in the tree. Returns
  * false if an unknown key remains. */
-bool bind_keys(struct reader *reader, const cJSON *object, const struct keys *keys);
+bool check_for_unknown_keys(struct reader *reader, const cJSON *object, const struct keys *keys);
 /* Binds the members of an object whose keys have been checked. */
 bool bind_members(struct reader *reader, const cJSON *object, const struct binding *bindings,
                   size_t count);
@@ -152,7 +152,7 @@ bool bind_partition(struct reader *reader, const cJSON *value, const char *name,
 /* For struct action.check: are there topics at all, and has the topic such a partition? */
 bool bind_has_topics(const struct reader *reader, const cJSON *item);
 /* Refuses the value in a scenario without connections. */
-bool bind_has_tcp(const struct reader *reader, const cJSON *value);
+bool bind_require_tcp(const struct reader *reader, const cJSON *value);
 /* Refuses what only the elector rules that know leader epochs can do. */
 bool bind_has_epochs(const struct reader *reader, const cJSON *value);
 bool bind_partitions(const struct reader *reader, const cJSON *item,

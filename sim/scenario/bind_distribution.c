@@ -75,14 +75,14 @@ static bool read_buckets(struct reader *reader, const cJSON *value, struct distr
     law->parts = allocate((size_t)cJSON_GetArraySize(value), sizeof *law->parts);
     law->upto = allocate((size_t)cJSON_GetArraySize(value), sizeof *law->upto);
     for (const cJSON *bucket = value->child; bucket; bucket = bucket->next) {
-        if (!bucket_bound(bucket->string, &high_ns) || (high_ns == UINT64_MAX && low_ns == 0))
+        if (!parse_bucket_bound(bucket->string, &high_ns) || (high_ns == UINT64_MAX && low_ns == 0))
             return refuse_key(
                 reader, bucket,
                 "expected a bucket bound such as \"1ms\" or \"0.001\" (seconds), got %s",
                 text_shown(bucket->string).text);
         if (bucket != value->child && high_ns <= low_ns)
             return refuse_key(reader, bucket, "bucket bounds must be in increasing order");
-        if (!json_number(bucket) || !bucket_count(json_number(bucket), &upto))
+        if (!json_number(bucket) || !parse_bucket_count(json_number(bucket), &upto))
             return refuse_got(reader, bucket, "a sample count");
         if (upto < before)
             return refuse_value(reader, bucket,

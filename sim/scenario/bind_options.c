@@ -124,7 +124,8 @@ bool bind_changes(struct reader *reader, const cJSON *object, const struct field
         return refuse_got(reader, object, field_kind_info(FIELD_OPTIONS)->expected);
     if (!changes->items) /* room for the preset's rows and the object's own */
         changes->items = allocate(2 * (option_count() + SNAPSHOT_KEYS), sizeof *changes->items);
-    bool ok = bind_keys(reader, object, &(struct keys){.tables = {others}, .options = true});
+    bool ok =
+        check_for_unknown_keys(reader, object, &(struct keys){.tables = {others}, .options = true});
     const cJSON *preset = json_member(object, "preset");
     if (preset && should_continue(reader, ok))
         ok &= bind_preset(reader, preset, changes);

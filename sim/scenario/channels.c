@@ -50,7 +50,7 @@ bool read_connections(struct reader *reader, const cJSON *value, void *member)
 {
     struct given given = {0};
     (void)member;
-    bool has_tcp = bind_has_tcp(reader, value);
+    bool has_tcp = bind_require_tcp(reader, value);
     if (!bind_fields(reader, value, connection_fields, &given) || !has_tcp)
         return false;
     reader->scenario->connections = (struct connections){
@@ -62,7 +62,7 @@ bool read_connections(struct reader *reader, const cJSON *value, void *member)
     return true;
 }
 
-bool bind_has_tcp(const struct reader *reader, const cJSON *value)
+bool bind_require_tcp(const struct reader *reader, const cJSON *value)
 {
     if (reader->scenario->tcp)
         return true;
@@ -130,7 +130,7 @@ static uint64_t reroute_snapshots_for_kraft(uint64_t kinds)
            (kinds & RAFT_MSG_BIT(METADATA_FETCH_REPLY) ? RAFT_MSG_BIT(SNAPSHOT) : 0);
 }
 
-void connections_complete(struct scenario *scenario)
+void connections_build_channels(struct scenario *scenario)
 {
     struct connections *connections = &scenario->connections;
     /* If a user's library requires TCP, default to one connection per peer, which keeps messages in

@@ -122,7 +122,7 @@ static void list_settings_to_search(struct deployment *deployment)
         if (preset_has_row(shape_keys[i].systems, lookup->preset, INHERITS_SETTINGS))
             deployment->shape_keys[lookup->shape_key_count++] = &shape_keys[i];
     for (size_t i = 0; i < system_setting_count(); i++) {
-        const char *name = system_setting_at(lookup->preset, i);
+        const char *name = system_setting_name(lookup->preset, i);
         if (!name)
             continue;
         add_wanted_name(deployment,
@@ -133,7 +133,7 @@ static void list_settings_to_search(struct deployment *deployment)
     cJSON *topics = json_member(deployment->json->root, "topics");
     if (!topics)
         return;
-    deployment->offsets = offsets_topic_add(deployment->json);
+    deployment->offsets = offsets_topic_find_or_add(deployment->json);
     for (size_t i = 0; i < countof(broker_settings); i++)
         if (preset_has_row(broker_settings[i].systems, lookup->preset, INHERITS_SETTINGS) &&
             is_broker_setting_relevant(deployment, &broker_settings[i]))
@@ -219,7 +219,7 @@ static bool compute_options(const struct deployment *deployment, struct system_s
 {
     const struct lookup *lookup = &deployment->lookup;
     struct error why;
-    if (system_set_up(lookup->preset, deployment->values, setup, &why))
+    if (system_resolve_settings(lookup->preset, deployment->values, setup, &why))
         return true;
     for (size_t i = 0; i < lookup->wanted_count; i++)
         if (deployment->hits[i].finding && !deployment->rows[i].broker &&
@@ -358,7 +358,7 @@ static bool summarise_found_settings(const struct deployment *deployment, struct
     for (size_t part = 0; part < SHAPE_PARTS && !text->count; part++)
         if (lookup->shape.facts[part].state)
             text_add(text, "default timers");
-    shape_add_facts(&lookup->shape, text);
+    shape_describe_sizes(&lookup->shape, text);
     if (text->count)
         return true;
     text_add(text, "no setting of %s found", lookup->preset);
@@ -376,7 +376,7 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
     struct text text = {0}, summary = {0};
     bool any = false;
     list_settings_to_search(deployment);
-    bool ok = saved_read(lookup->file, FILE_MAX, &text, error) &&
+    bool ok = read_saved_text_file(lookup->file, FILE_MAX, &text, error) &&
               lookup_run(lookup, text_of(&text), error);
     for (size_t i = 0; ok && i < lookup->found_count; i++)
         ok = store_found_value(deployment, &lookup->found[i], error);
@@ -411,7 +411,7 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
     return ok;
 }
 
-bool deployed_check_preset(const struct json *json, struct error *error)
+bool check_preset_is_known(const struct json *json, struct error *error)
 {
     const cJSON *raft = json_member(json_member(json->root, "cluster"), "raft");
     const cJSON *preset = json_member(raft, "preset");
@@ -419,7 +419,7 @@ bool deployed_check_preset(const struct json *json, struct error *error)
            refuse_preset(&(struct reader){.json = json, .error = error}, preset);
 }
 
-bool deployed_read(struct json *json, struct deployed_file *found, struct error *error)
+bool settings_file_apply(struct json *json, struct deployed_file *found, struct error *error)
 {
     return settings_file_apply_and_extract(json, NULL, found, error);
 }
@@ -438,7 +438,7 @@ bool settings_file_apply_and_extract(struct json *json,
     const struct preset *system =
         preset && cJSON_IsString(preset) ? preset_find(preset->valuestring) : NULL;
     if (!system)
-        return deployed_check_preset(json, error) &&
+        return check_preset_is_known(json, error) &&
                refuse_value(
                    &reader, settings,
                    "\"settings\" requires a \"preset\", which says what system the file is for");
@@ -474,7 +474,7 @@ bool settings_file_read_topology(const char *preset, const char *file, struct cl
     *deployment = (struct deployment){
         .json = &json, .only_values = true, .lookup = {.file = file, .preset = preset}};
     list_settings_to_search(deployment);
-    bool ok = saved_read(file, FILE_MAX, &text, error) &&
+    bool ok = read_saved_text_file(file, FILE_MAX, &text, error) &&
               lookup_run(&deployment->lookup, text_of(&text), error);
     *shape = deployment->lookup.shape;
     lookup_close(&deployment->lookup);
@@ -517,7 +517,7 @@ static bool is_raft_option(const char *name)
  * ElectionTimeout. */
 static bool names_setting_exactly(const char *preset, size_t position, const char *name)
 {
-    const char *own = system_setting_at(preset, position);
+    const char *own = system_setting_name(preset, position);
     if (own && strcmp(strip_flag_prefix(own), strip_flag_prefix(name)) == 0)
         return true;
     return !name[strspn(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_")] &&
@@ -548,13 +548,13 @@ static struct named parse_assignment(const char *preset, const char *item)
     return named;
 }
 
-bool deployed_is_system_setting(const struct json *json, const char *item)
+bool assigns_system_setting(const struct json *json, const char *item)
 {
     struct named named = parse_assignment(preset_of(json), item);
     if (named.broker || named.position < system_setting_count())
         return true;
-    /* Accept another system's setting too, so that deployed_set can refuse it and list the valid
-     * names. */
+    /* Accept another system's setting too, so that apply_system_setting_overrides can refuse it and
+     * list the valid names. */
     for (size_t i = 0; named.bare && !is_raft_option(named.name) && i < system_setting_count(); i++)
         if (strcmp(setting_at(i)->name, named.name) == 0)
             return true;
@@ -672,7 +672,7 @@ static bool write_options_to_scenario(struct deployment *deployment, bool timers
     struct system_setup setup;
     struct option_text unused[TIMER_OPTIONS_MAX];
     struct error why;
-    if (!system_set_up(deployment->lookup.preset, deployment->values, &setup, &why))
+    if (!system_resolve_settings(deployment->lookup.preset, deployment->values, &setup, &why))
         return refuse(error, "--set %.100s: %s", item, why.text);
     uint32_t first = timers ? 0 : timer_options(&setup.options.raft, unused);
     if (first == setup.count)
@@ -715,7 +715,8 @@ static bool apply_assignments(struct deployment *deployment, const uint32_t *pos
     return !parts || write_options_to_scenario(deployment, (parts & TIMERS) != 0, error);
 }
 
-bool deployed_set(struct json *json, const uint32_t *positions, uint32_t count, struct error *error)
+bool apply_system_setting_overrides(struct json *json, const uint32_t *positions, uint32_t count,
+                                    struct error *error)
 {
     /* `first_mark` stays 0, so set_key_unless_overridden overrides every existing value. */
     struct deployment *deployment = allocate(1, sizeof *deployment);
@@ -731,7 +732,7 @@ bool deployed_set(struct json *json, const uint32_t *positions, uint32_t count, 
     return ok;
 }
 
-bool deployed_check_found(const struct scenario *scenario, struct error *error)
+bool check_settings_file_not_empty(const struct scenario *scenario, struct error *error)
 {
     return !scenario->deployed_is_empty || refuse(error, "%s", scenario->deployed);
 }

@@ -24,7 +24,7 @@ struct deployed_file {
 /* Replaces cluster.raft.settings with the Raft options that the file sets, so that the scenario is
  * self-contained. Stores what was read in `found`, unless that is NULL. Returns false and sets
  * `error` if the file is invalid. */
-bool deployed_read(struct json *json, struct deployed_file *found, struct error *error);
+bool settings_file_apply(struct json *json, struct deployed_file *found, struct error *error);
 /* Replaces cluster.raft.settings with the Raft options that the file sets. Also copies the file's
  * values to the entries of `values` that are not given yet; `values` may be NULL. */
 bool settings_file_apply_and_extract(struct json *json,
@@ -37,19 +37,19 @@ bool settings_file_read_topology(const char *preset, const char *file, struct cl
 
 /* Returns true if `item` is NAME=VALUE or cluster.raft.NAME=VALUE, where NAME is a real system's
  * setting rather than a Raft option. */
-bool deployed_is_system_setting(const struct json *json, const char *item);
+bool assigns_system_setting(const struct json *json, const char *item);
 /* Applies --set overrides that name a real system's settings, such as election-timeout=2000.
  * `positions` are their indexes in json->settings. All other settings keep the scenario's values.
  * Returns false and sets `error` if an override is refused. */
-bool deployed_set(struct json *json, const uint32_t *positions, uint32_t count,
-                  struct error *error);
+bool apply_system_setting_overrides(struct json *json, const uint32_t *positions, uint32_t count,
+                                    struct error *error);
 
 struct scenario;
 /* Fails if the scenario's settings file has no known setting, because a CI check would then test
  * only the defaults. */
-bool deployed_check_found(const struct scenario *scenario, struct error *error);
+bool check_settings_file_not_empty(const struct scenario *scenario, struct error *error);
 
 /* Refuses an unknown preset, without which a system's settings cannot be interpreted. */
-bool deployed_check_preset(const struct json *json, struct error *error);
+bool check_preset_is_known(const struct json *json, struct error *error);
 
 #endif

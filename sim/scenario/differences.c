@@ -141,7 +141,8 @@ void differences_close(struct differences *differences)
 
 /* ---- differences in the parsed settings ---- */
 
-const char *difference_system_setting(const struct scenario *undone, const struct scenario *changed)
+const char *system_setting_for_difference(const struct scenario *undone,
+                                          const struct scenario *changed)
 {
     const struct node_options from = {.raft = undone->nodes[1].options,
                                       .host = undone->nodes[1].host};

@@ -26,8 +26,8 @@ void differences_close(struct differences *differences);
 /* Given two scenarios that differ in one key, returns the name of the real system's setting, such
  * as raft_multiplier, that turns `undone` into `changed`. Returns NULL if no setting can make that
  * change. */
-const char *difference_system_setting(const struct scenario *undone,
-                                      const struct scenario *changed);
+const char *system_setting_for_difference(const struct scenario *undone,
+                                          const struct scenario *changed);
 
 /* Returns true if both scenarios have the same effective settings, however they are written. */
 bool scenarios_have_same_settings(const struct scenario *first, const struct scenario *second);

@@ -389,8 +389,8 @@ static bool describe_changed_settings(const struct key_edits *edits, struct scen
     return ok;
 }
 
-void edits_text(const struct scenario *before, const struct scenario *after,
-                const struct settings *typed, struct text *lines)
+void describe_scenario_changes(const struct scenario *before, const struct scenario *after,
+                               const struct settings *typed, struct text *lines)
 {
     struct key_edits edits = find_edits(before, after);
     struct scenario applied = {0};

@@ -9,7 +9,7 @@
 /* Appends a line for each changed value, such as "election-timeout: 1000 ms → 2000 ms". `typed`
  * holds the user's --set overrides: a key that was set there by its scenario path is shown under
  * that path, not under the system's name for it. */
-void edits_text(const struct scenario *before, const struct scenario *after,
-                const struct settings *typed, struct text *lines);
+void describe_scenario_changes(const struct scenario *before, const struct scenario *after,
+                               const struct settings *typed, struct text *lines);
 
 #endif

@@ -70,7 +70,7 @@ void bind_keys_of_parts(struct reader *reader)
         const struct field *field = field_find(scenario_fields, parts[i].path);
         reader->example = field && field->example ? field : NULL;
         if (cJSON_IsObject(object))
-            bind_keys(reader, object, &parts[i].keys);
+            check_for_unknown_keys(reader, object, &parts[i].keys);
     }
     reader->example = NULL;
 }

@@ -53,7 +53,8 @@ struct wording translate_raft_terms(const struct scenario *scenario, const char 
     return wording;
 }
 
-void text_add_terms(struct text *text, const struct scenario *scenario, const char *format, ...)
+void text_add_translated(struct text *text, const struct scenario *scenario, const char *format,
+                         ...)
 {
     va_list arguments;
     va_start(arguments, format);

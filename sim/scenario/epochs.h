@@ -16,7 +16,7 @@ struct wording {
 struct wording translate_raft_terms(const struct scenario *scenario, const char *words);
 /* Appends formatted text. For a KRaft scenario, "term" becomes "epoch" in the format, but not in
  * the arguments. */
-void text_add_terms(struct text *text, const struct scenario *scenario, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
+void text_add_translated(struct text *text, const struct scenario *scenario, const char *format,
+                         ...) __attribute__((format(printf, 3, 4)));
 
 #endif

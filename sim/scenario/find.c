@@ -28,7 +28,7 @@ static bool has_scenario_extension(const char *path)
     return scenario_stem_size(path) < strlen(path);
 }
 
-bool scenarios_below(struct paths *paths, const char *folder, struct error *error)
+bool list_scenarios_below(struct paths *paths, const char *folder, struct error *error)
 {
     return paths_add_recursively(paths, folder, has_scenario_extension, error);
 }
@@ -90,7 +90,7 @@ static void add_scenarios_under_prefix(struct paths *paths, const char *place)
     struct text folder = {0};
     struct error ignored;
     text_add(&folder, "%sscenarios", place);
-    scenarios_below(paths, text_of(&folder), &ignored);
+    list_scenarios_below(paths, text_of(&folder), &ignored);
     text_close(&folder);
 }
 

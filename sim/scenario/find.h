@@ -23,7 +23,7 @@ bool scenario_is_shipped(const char *found);
 /* Returns the length of the path without its ".json" or ".scenario.yaml" ending. */
 size_t scenario_stem_size(const char *path);
 /* Recursively adds the files below `folder` that end in ".json" or ".scenario.yaml". */
-bool scenarios_below(struct paths *paths, const char *folder, struct error *error);
+bool list_scenarios_below(struct paths *paths, const char *folder, struct error *error);
 
 /* Returns the first scenarios/ folder that contains a scenario, or NULL. The caller frees it. */
 char *scenario_folder(void);

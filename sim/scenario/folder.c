@@ -68,7 +68,7 @@ static bool is_misnamed_scenario(const char *path)
 
 struct error scenario_rename_hint(const char *path)
 {
-    char *stem = copy_text(path_last_name(path));
+    char *stem = copy_text(path_basename(path));
     struct error sentence;
     *strrchr(stem, '.') = '\0';
     if (ends_with(stem, ".scenario"))
@@ -170,7 +170,7 @@ static void remove_non_scenarios(struct paths *files, const struct survey *surve
 {
     size_t kept = 0;
     for (size_t i = 0; i < files->count; i++) {
-        bool other = false, certain = paths_have(&survey->certain, files->items[i]);
+        bool other = false, certain = paths_contain(&survey->certain, files->items[i]);
         for (size_t k = 0; !certain && !other && k < survey->others.count; k++)
             other = path_is_same(files->items[i], survey->others.items[k]);
         if (other)
@@ -181,11 +181,11 @@ static void remove_non_scenarios(struct paths *files, const struct survey *surve
     files->count = kept;
 }
 
-bool folder_scenarios(const char *folder, const struct settings *settings, struct paths *scenarios,
-                      struct paths *misnamed, struct error *error)
+bool list_folder_scenarios(const char *folder, const struct settings *settings,
+                           struct paths *scenarios, struct paths *misnamed, struct error *error)
 {
     struct survey survey = {0};
-    if (!scenarios_below(scenarios, folder, error) ||
+    if (!list_scenarios_below(scenarios, folder, error) ||
         !paths_add_recursively(misnamed, folder, is_misnamed_scenario, error))
         return false;
     /* Files named by flags, such as --settings, are inputs too, so exclude them from the

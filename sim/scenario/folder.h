@@ -10,8 +10,8 @@
  * `scenarios` gets every file with a scenario's extension, even a broken one, except raftsim's
  * output and files that a scenario or `settings` (which may be NULL) uses as input. `misnamed` gets
  * the files that look like scenarios but have another extension, such as ".yml". */
-bool folder_scenarios(const char *folder, const struct settings *settings, struct paths *scenarios,
-                      struct paths *misnamed, struct error *error);
+bool list_folder_scenarios(const char *folder, const struct settings *settings,
+                           struct paths *scenarios, struct paths *misnamed, struct error *error);
 
 /* Adds the existing settings files and sample files that the scenario at `path` names. */
 void scenario_add_inputs(struct paths *inputs, const char *path, const cJSON *root);

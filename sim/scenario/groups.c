@@ -44,7 +44,7 @@ static cJSON *find_offsets_topic(const cJSON *topics)
  * the pointer tells it apart from a topic that the user declared. */
 static const char added_name[] = OFFSETS_TOPIC;
 
-cJSON *offsets_topic_add(struct json *json)
+cJSON *offsets_topic_find_or_add(struct json *json)
 {
     const cJSON *consumer = first_consumer(json->root);
     cJSON *topics = json_member(json->root, "topics");
@@ -62,10 +62,10 @@ cJSON *offsets_topic_add(struct json *json)
     return topic;
 }
 
-void offsets_topic_complete(struct json *json)
+void offsets_topic_fill_defaults(struct json *json)
 {
     static const char *const defaults[][2] = {{"partitions", "50"}, {"replication_factor", "3"}};
-    cJSON *topic = offsets_topic_add(json);
+    cJSON *topic = offsets_topic_find_or_add(json);
     cJSON *topics = json_member(json->root, "topics"), *listed = find_offsets_topic(topics);
     /* Remove an automatically added offsets topic that is no longer needed: one --set may have
      * added it before another removed the last consumer. */
@@ -111,7 +111,7 @@ static bool check_consumer(const struct reader *reader, const cJSON *value,
                         consumer->until_ns == NS_MAX ? "" : " that starts before it stops");
 }
 
-bool groups_complete(const struct reader *reader, const cJSON *clients)
+bool consumer_groups_set_up(const struct reader *reader, const cJSON *clients)
 {
     struct scenario *scenario = reader->scenario;
     struct client_plan *plan = scenario->clients;

@@ -109,7 +109,7 @@ struct histogram {
     struct map seen;     /* the (series, bound) pairs read so far */
 };
 
-bool bucket_bound(const char *text, uint64_t *ns)
+bool parse_bucket_bound(const char *text, uint64_t *ns)
 {
     const char *end;
     struct decimal seconds;
@@ -119,7 +119,7 @@ bool bucket_bound(const char *text, uint64_t *ns)
             *ns <= NS_MAX);
 }
 
-bool bucket_count(const char *text, uint64_t *count)
+bool parse_bucket_count(const char *text, uint64_t *count)
 {
     const char *end;
     struct decimal number;
@@ -141,7 +141,7 @@ static bool add_to_bucket(struct histogram *histogram, const struct bucket_sampl
 {
     const char *file = histogram->file;
     uint64_t bound_ns, count;
-    if (!bucket_bound(sample->bound, &bound_ns) || !bucket_count(sample->count, &count))
+    if (!parse_bucket_bound(sample->bound, &bound_ns) || !parse_bucket_count(sample->count, &count))
         return refuse(error, "%.200s: expected a sample count for %.100s{le=\"%.40s\"}", file,
                       sample->name, sample->bound);
     if (!*sample->name && (*map_put(&histogram->seen, sample->series, bound_ns, 0))++)
@@ -223,7 +223,7 @@ static bool read_buckets(const char *file, const struct bucket_samples *samples,
 bool metrics_read(const char *file, struct bucket_samples *samples, struct error *error)
 {
     struct text text = {0};
-    bool ok = saved_read(file, FILE_SIZE_MAX, &text, error) &&
+    bool ok = read_saved_text_file(file, FILE_SIZE_MAX, &text, error) &&
               buckets_parse(file, text_of(&text), samples, error);
     text_close(&text);
     return ok;
@@ -293,7 +293,7 @@ static bool embed_histograms_below(struct json *json, cJSON *value, const char *
     return true;
 }
 
-bool histograms_read(struct json *json, struct error *error)
+bool histograms_embed(struct json *json, struct error *error)
 {
     return embed_histograms_below(json, json->root, NULL, error);
 }

@@ -32,13 +32,13 @@ bool histogram_read(const char *file, const struct histogram_name *name, struct 
 
 /* Parses a bucket's upper bound: seconds, as in the `le` label, or a duration with a unit. +Inf
  * gives UINT64_MAX. */
-bool bucket_bound(const char *text, uint64_t *ns);
-/* bucket_count parses a bucket's cumulative count into millionths, because rates have fractions. It
- * ignores any text after the number. */
+bool parse_bucket_bound(const char *text, uint64_t *ns);
+/* parse_bucket_count parses a bucket's cumulative count into millionths, because rates have
+ * fractions. It ignores any text after the number. */
 #define BUCKET_COUNT_ONE UINT64_C(1000000)
-bool bucket_count(const char *text, uint64_t *count);
+bool parse_bucket_count(const char *text, uint64_t *count);
 
 /* Replaces each histogram's file name in the JSON tree with the buckets from that file. */
-bool histograms_read(struct json *json, struct error *error);
+bool histograms_embed(struct json *json, struct error *error);
 
 #endif

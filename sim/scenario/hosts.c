@@ -385,7 +385,7 @@ static bool read_client(struct reader *reader, const cJSON *value, struct client
 {
     if (!cJSON_IsObject(value))
         return refuse_got(reader, value, "an object");
-    bool ok = bind_keys(reader, value, &(struct keys){.tables = {client_fields}});
+    bool ok = check_for_unknown_keys(reader, value, &(struct keys){.tables = {client_fields}});
     bool proposes = json_member(value, "propose"), produces = json_member(value, "produce");
     bool reads = json_member(value, "read"), consumes = json_member(value, "consume");
     client->until_ns = client->read.until_ns = NS_MAX;
@@ -436,5 +436,5 @@ bool read_clients(struct reader *reader, const cJSON *value, void *member)
     for (const cJSON *client = value->child; client && should_continue(reader, ok);
          client = client->next)
         ok &= read_client(reader, client, &scenario->clients[scenario->client_count++]);
-    return ok && check_keys(reader, value) && groups_complete(reader, value);
+    return ok && check_keys(reader, value) && consumer_groups_set_up(reader, value);
 }

@@ -225,7 +225,7 @@ static bool bind_item(struct reader *reader, const cJSON *value, const struct fi
     reader->action = item->action;
     size_t errors_before = reader->errors->count;
     if (!json_member(value, "do"))
-        bind_keys(reader, value, &(struct keys){.tables = {do_fields}, .open = true});
+        check_for_unknown_keys(reader, value, &(struct keys){.tables = {do_fields}, .open = true});
     /* That check did not know the item's other keys. */
     reader->json->marks[value->valueint].has_unknown_key = false;
     if (json_member(value, "do"))
@@ -238,7 +238,7 @@ static bool bind_item(struct reader *reader, const cJSON *value, const struct fi
     struct binding bindings[] = {{fields, item}, {item->action->fields, item->params}};
     if (item->action != &unknown_action)
         return bind_object(reader, value, bindings, countof(bindings));
-    bind_keys(reader, value, &(struct keys){.tables = {fields}, .open = true});
+    check_for_unknown_keys(reader, value, &(struct keys){.tables = {fields}, .open = true});
     /* Skip the row of "do", whose error has been reported. */
     must(fields[0].read == read_do);
     bindings[0].fields++;
@@ -381,7 +381,7 @@ static bool check_support(const struct reader *reader, const cJSON *value, const
     const struct scenario *scenario = reader->scenario;
     const cJSON *reset = json_member(value, "reset");
     if ((item->action->traits & ACTION_NEEDS_TCP || cJSON_IsTrue(reset)) &&
-        !bind_has_tcp(reader, reset ? reset : json_member(value, "do")))
+        !bind_require_tcp(reader, reset ? reset : json_member(value, "do")))
         return false;
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (scenario->nodes[id].backend.lacks & item->action->inputs)

@@ -63,7 +63,7 @@ static uint64_t http_date_ns(const char *text)
         return 0;
     snprintf(iso, sizeof iso, "%s-%02d-%s %s", year, (int)(strstr(months, month) - months) / 3 + 1,
              day, time);
-    return stamp_parse(iso, &stamp) ? stamp.at_ns : 0;
+    return stamp_parse_user_time(iso, &stamp) ? stamp.at_ns : 0;
 }
 
 static void add_sample_to_scrape(struct scrapes *scrapes, const struct bucket_sample *sample)

@@ -115,7 +115,8 @@ static bool read_interfaces(struct reader *reader, const cJSON *value, void *mem
 static bool read_buffer(struct reader *reader, const cJSON *value, void *member)
 {
     (void)member;
-    return bind_has_tcp(reader, value) && bind_size(reader, value, &reader->scenario->buffer_bytes);
+    return bind_require_tcp(reader, value) &&
+           bind_size(reader, value, &reader->scenario->buffer_bytes);
 }
 
 const struct field network_fields[] = {

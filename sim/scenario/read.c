@@ -255,7 +255,7 @@ static void complete(struct scenario *scenario)
     if (!scenario->class_count)
         network_default(scenario);
     if (scenario->tcp)
-        connections_complete(scenario);
+        connections_build_channels(scenario);
 }
 
 static void expect_no_harm(struct reader *reader, const cJSON *key)
@@ -291,7 +291,7 @@ static bool bind_scenario(struct scenario *scenario, struct json *json, struct e
 {
     struct reader reader = {
         .json = json, .scenario = scenario, .error = error, .errors = &scenario->errors};
-    offsets_topic_complete(json);
+    offsets_topic_fill_defaults(json);
     scenario->seed = 1;
     scenario->text = portable_text(json->root);
     scenario->digest = XXH3_64bits(scenario->text, strlen(scenario->text));

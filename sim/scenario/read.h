@@ -64,7 +64,7 @@ void expectations_close(struct expectations *expectations);
 
 bool read_connections(struct reader *reader, const cJSON *value, void *member);
 /* Makes the channels, once all parts are read. */
-void connections_complete(struct scenario *scenario);
+void connections_build_channels(struct scenario *scenario);
 
 /* May a node, a zone or a window have this name? Otherwise refuses `value`, or its key. */
 bool check_name(const struct reader *reader, const cJSON *value, const char *name);

@@ -253,7 +253,7 @@ static bool apply_alias(const struct change *change, const struct alias *alias)
     if (!alias->list && json_member(root, alias->needs))
         return apply_alias_at(change, alias, 0);
     const cJSON *list = alias->list ? json_member(root, alias->list) : NULL;
-    const cJSON *offsets = offsets_topic_add(change->json); /* has settings of its own */
+    const cJSON *offsets = offsets_topic_find_or_add(change->json); /* has settings of its own */
     bool found = false;
     for (int i = 0; cJSON_IsArray(list) && i < cJSON_GetArraySize(list); i++) {
         const cJSON *item = cJSON_GetArrayItem(list, i);
@@ -396,7 +396,7 @@ static bool apply_any(const struct change *change)
     if (is_elector(change->text))
         return apply_elector(change);
     if (setting_affects(change->text, "topics"))
-        offsets_topic_add(change->json);
+        offsets_topic_find_or_add(change->json);
     return is_backend(change->text) ? apply_backend(change) : apply(change);
 }
 
@@ -411,13 +411,13 @@ static bool apply_all(struct json *json, const struct settings *settings,
     for (uint32_t i = 0; ok && i <= settings->count; i++) {
         const char *item = i < settings->count ? settings->items[i] : NULL;
         if (item && !is_backend(item) && !is_elector(item) && !setting_is_objective(item) &&
-            deployed_is_system_setting(json, item)) {
+            assigns_system_setting(json, item)) {
             waiting[count++] = i;
             continue;
         }
         if (count && (!item || meets_settings(item))) {
-            ok = deployed_check_preset(json, error) && deployed_read(json, deployed, error) &&
-                 deployed_set(json, waiting, count, error);
+            ok = check_preset_is_known(json, error) && settings_file_apply(json, deployed, error) &&
+                 apply_system_setting_overrides(json, waiting, count, error);
             count = 0;
         }
         ok = ok && (!item || apply_any(&(struct change){json, i, item, error}));
@@ -436,10 +436,10 @@ bool settings_apply_and_read(struct json *json, const struct settings *settings,
 {
     struct deployed_file deployed = {0};
     bool ok = apply_all(json, settings, &deployed, error) &&
-              deployed_read(json, &deployed, error) &&
+              settings_file_apply(json, &deployed, error) &&
               (!deployed.is_empty || refuse(error, "%.500s", text_of(&deployed.summary)));
     text_close(&deployed.summary);
-    return ok && histograms_read(json, error);
+    return ok && histograms_embed(json, error);
 }
 
 void settings_tree(struct json *json, const struct settings *settings)
@@ -491,10 +491,10 @@ bool scenario_tree(struct json *json, const char *file, const struct settings *s
         json_adopt(json, duration, &(struct json_mark){.value = {1, 1}});
     }
     ok = ok && (!settings || apply_all(json, settings, deployed, error)) &&
-         deployed_read(json, deployed, error) && histograms_read(json, error) &&
+         settings_file_apply(json, deployed, error) && histograms_embed(json, error) &&
          samples_embed(json, error);
     if (ok)
-        offsets_topic_complete(json);
+        offsets_topic_fill_defaults(json);
     return ok;
 }
 

@@ -27,9 +27,9 @@ bool setting_has_key(const char *item, const char *key);
 bool setting_affects(const char *item, const char *key);
 
 /* The tree of a scenario's file, with changes (NULL: none). A file that says how many nodes there
- * are and nothing else of the run gets a duration of 30 s. `deployed`: see deployed_read. False:
- * `error` says why there is none. Close it whatever came of it; `file` and `settings` must outlive
- * it. */
+ * are and nothing else of the run gets a duration of 30 s. `deployed`: see settings_file_apply.
+ * False: `error` says why there is none. Close it whatever came of it; `file` and `settings` must
+ * outlive it. */
 bool scenario_tree(struct json *json, const char *file, const struct settings *settings,
                    struct deployed_file *deployed, struct error *error);
 

@@ -70,11 +70,12 @@ bool system_can_change(const char *preset, const struct node_options *from,
              !setting_can_express(setting, &was, to)))
             return false;
     }
-    return !(changed & (TIMERS | COMPANIONS)) || system_starts(preset, to, NULL) != SYSTEM_REFUSES;
+    return !(changed & (TIMERS | COMPANIONS)) ||
+           system_start_verdict(preset, to, NULL) != SYSTEM_REFUSES;
 }
 
-bool system_can_set(const char *preset, const struct raft_options *from,
-                    const struct raft_options *to)
+bool system_can_change_raft_options(const char *preset, const struct raft_options *from,
+                                    const struct raft_options *to)
 {
     if (system_allows_any_option(preset))
         return true;
@@ -85,7 +86,7 @@ bool system_can_set(const char *preset, const struct raft_options *from,
 
 /* ---- scaling timeouts ---- */
 
-bool system_lease_follows(const char *preset, const struct raft_options *options)
+bool lease_scales_with_election(const char *preset, const struct raft_options *options)
 {
     const struct setting *setting =
         system_allows_any_option(preset) ? NULL : recommended_setting_for(preset, ELECTION);
@@ -158,8 +159,8 @@ static bool shorten_tick(const char *preset, struct raft_options *options, doubl
     return options->tick_ns > 0;
 }
 
-bool system_scale_elections(const char *preset, struct raft_options *options, uint64_t by,
-                            uint64_t of)
+bool system_scale_election_timeouts(const char *preset, struct raft_options *options, uint64_t by,
+                                    uint64_t of)
 {
     double times = (double)by / (double)of;
     const struct setting *setting = NULL;
@@ -178,11 +179,12 @@ bool system_scale_elections(const char *preset, struct raft_options *options, ui
     options->election_max = scaled_maximum(&before, before.election_max, times);
     options->candidate_min = multiply_and_round(before.candidate_min, times);
     options->candidate_max = multiply_and_round(before.candidate_max, times);
-    if (system_lease_follows(preset, &before))
+    if (lease_scales_with_election(preset, &before))
         options->quorum_timeout = multiply_and_round(before.quorum_timeout, times);
     if (setting && setting->parts & HEARTBEAT)
         options->heartbeat = multiply_and_round(before.heartbeat, times);
-    if (setting && before.tick_ns && times < 1 && !system_can_set(preset, &before, options)) {
+    if (setting && before.tick_ns && times < 1 &&
+        !system_can_change_raft_options(preset, &before, options)) {
         *options = before;
         return shorten_tick(preset, options, times) && options->tick_ns != before.tick_ns;
     }
@@ -269,14 +271,14 @@ static void append_setting_changes(const char *preset, const struct node_options
     }
 }
 
-void system_add_changes(const char *preset, const struct node_options *from,
-                        const struct node_options *to, struct text *text)
+void system_describe_changes(const char *preset, const struct node_options *from,
+                             const struct node_options *to, struct text *text)
 {
     append_setting_changes(preset, from, to, false, text);
 }
 
-void system_add_file_settings(const char *preset, const struct raft_options *timers,
-                              struct text *text)
+void system_format_config_timers(const char *preset, const struct raft_options *timers,
+                                 struct text *text)
 {
     if (system_allows_any_option(preset))
         return;
@@ -284,12 +286,12 @@ void system_add_file_settings(const char *preset, const struct raft_options *tim
     append_setting_changes(preset, NULL, &options, true, text);
 }
 
-void system_add_settings(const char *preset, const struct raft_options *from,
-                         const struct raft_options *to, struct text *text)
+void system_describe_raft_changes(const char *preset, const struct raft_options *from,
+                                  const struct raft_options *to, struct text *text)
 {
     if (system_allows_any_option(preset))
         return;
     const struct node_options before = preset_with_raft_options(preset, from ? from : to);
     const struct node_options after = preset_with_raft_options(preset, to);
-    system_add_changes(preset, from ? &before : NULL, &after, text);
+    system_describe_changes(preset, from ? &before : NULL, &after, text);
 }

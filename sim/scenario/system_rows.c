@@ -102,12 +102,12 @@ bool system_has_settings(const char *preset)
     return system_allows_any_option(preset) || recommended_setting_for(preset, UINT32_MAX);
 }
 
-bool system_has_timeouts(const char *preset)
+bool system_can_set_election_timeout(const char *preset)
 {
     return system_allows_any_option(preset) || recommended_setting_for(preset, ELECTION);
 }
 
-bool system_known(const char *preset)
+bool system_settings_are_known(const char *preset)
 {
     return system_has_settings(preset) || preset_is_of(built_in_systems, preset);
 }

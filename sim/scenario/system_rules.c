@@ -195,8 +195,8 @@ void options_to_setting_values(const char *preset, const struct node_options *op
     }
 }
 
-enum system_start system_starts(const char *preset, const struct node_options *options,
-                                struct text *why)
+enum system_start system_start_verdict(const char *preset, const struct node_options *options,
+                                       struct text *why)
 {
     struct system_value values[SYSTEM_SETTINGS_MAX];
     struct start_check check;

@@ -19,8 +19,8 @@ enum system_start {
  * appends the violated constraint or the extra setting that is needed, such as
  * "raft-store-max-leader-lease = 180 ms or less". Advice and settings files are checked against the
  * same constraints. */
-enum system_start system_starts(const char *preset, const struct node_options *options,
-                                struct text *why);
+enum system_start system_start_verdict(const char *preset, const struct node_options *options,
+                                       struct text *why);
 
 /* ---- advice (system_changes.c) ---- */
 
@@ -32,38 +32,38 @@ bool system_can_change(const char *preset, const struct node_options *from,
 /* Appends the settings that change `from` into `to`, and any others that the system needs to start,
  * such as "raft-election-timeout-ticks = 5, raft-store-max-leader-lease = 4000 ms". If `from` is
  * NULL, appends all timers. Omits changes that no setting can express. */
-void system_add_changes(const char *preset, const struct node_options *from,
-                        const struct node_options *to, struct text *text);
+void system_describe_changes(const char *preset, const struct node_options *from,
+                             const struct node_options *to, struct text *text);
 
 /* Variants of the two functions above that take only the Raft core's options. All other node
  * options are the preset's. */
-bool system_can_set(const char *preset, const struct raft_options *from,
-                    const struct raft_options *to);
-void system_add_settings(const char *preset, const struct raft_options *from,
-                         const struct raft_options *to, struct text *text);
+bool system_can_change_raft_options(const char *preset, const struct raft_options *from,
+                                    const struct raft_options *to);
+void system_describe_raft_changes(const char *preset, const struct raft_options *from,
+                                  const struct raft_options *to, struct text *text);
 /* Appends all timer settings, with values in the notation of the system's configuration file. */
-void system_add_file_settings(const char *preset, const struct raft_options *timers,
-                              struct text *text);
+void system_format_config_timers(const char *preset, const struct raft_options *timers,
+                                 struct text *text);
 
 /* Scales the election timeouts, and the timers tied to them, by the factor by / of, as closely as
  * the system's setting allows. Returns false if there is no such setting, or nothing changes. */
-bool system_scale_elections(const char *preset, struct raft_options *options, uint64_t by,
-                            uint64_t of);
+bool system_scale_election_timeouts(const char *preset, struct raft_options *options, uint64_t by,
+                                    uint64_t of);
 /* Sets the heartbeat interval, in ns, as closely as the system's setting allows. Does nothing if no
  * setting controls only heartbeats. The options must not use ticks. */
 void system_set_heartbeat(const char *preset, struct raft_options *options, uint64_t heartbeat);
 /* Returns true if `quorum_timeout` should be scaled along with the election timeout: either it is
  * no longer than the maximum election timeout, or one setting controls both. */
-bool system_lease_follows(const char *preset, const struct raft_options *options);
+bool lease_scales_with_election(const char *preset, const struct raft_options *options);
 
 /* ---- the table (system_rows.c) ---- */
 
 /* Returns true if raftsim knows which settings the preset's system has, even if it has none. */
-bool system_known(const char *preset);
+bool system_settings_are_known(const char *preset);
 /* Returns true if the system's users can change at least one option. */
 bool system_has_settings(const char *preset);
 /* Returns true if the system's users can change the election timeout. */
-bool system_has_timeouts(const char *preset);
+bool system_can_set_election_timeout(const char *preset);
 /* Returns true if all options can be changed, as with the paper preset or without a preset. */
 bool system_allows_any_option(const char *preset);
 
@@ -80,7 +80,7 @@ struct system_value {
 };
 /* Returns the name of the setting at this position of the table, or NULL if the preset does not
  * have it. A setting with two names has two positions. */
-const char *system_setting_at(const char *preset, size_t position);
+const char *system_setting_name(const char *preset, size_t position);
 /* Returns the source in which the setting was verified, or NULL. Unverified settings are never
  * recommended. */
 const char *system_setting_source(size_t position);
@@ -90,7 +90,7 @@ bool system_setting_matches(const char *preset, size_t position, const char *wor
 bool system_setting_is_switch(size_t position);
 bool system_setting_is_timer(size_t position);
 /* Parses a value: "1500" and "1.5s" are 1500 ms, and "true" is 1. Returns false for invalid text.
- * system_set_up checks later whether the system accepts this notation. */
+ * system_resolve_settings checks later whether the system accepts this notation. */
 bool system_value_parse(size_t position, const char *text, struct system_value *value);
 
 enum { SYSTEM_OPTIONS_MAX = TIMER_OPTIONS_MAX + 11 };
@@ -105,8 +105,9 @@ struct system_setup {
 };
 /* Computes the options that result from these values, using the system's defaults for the rest.
  * Returns false and sets `error` if the system would not start. */
-bool system_set_up(const char *preset, const struct system_value given[SYSTEM_SETTINGS_MAX],
-                   struct system_setup *setup, struct error *error);
+bool system_resolve_settings(const char *preset,
+                             const struct system_value given[SYSTEM_SETTINGS_MAX],
+                             struct system_setup *setup, struct error *error);
 /* Computes only the Raft core's options from these setting values. Returns false and sets `error`
  * if the system would not start. */
 bool system_options(const char *preset, const struct system_value values[SYSTEM_SETTINGS_MAX],

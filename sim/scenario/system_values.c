@@ -12,7 +12,7 @@
 
 /* ---- names and values as text ---- */
 
-const char *system_setting_at(const char *preset, size_t position)
+const char *system_setting_name(const char *preset, size_t position)
 {
     const struct setting *setting = setting_at(position);
     return setting->unit != UNIT_OF_WORD && setting_applies(setting, preset) ? setting->name : NULL;
@@ -65,7 +65,7 @@ static bool matches_name(const char *word, size_t size, const char *name)
 
 bool system_setting_matches(const char *preset, size_t position, const char *word, size_t size)
 {
-    const char *name = system_setting_at(preset, position);
+    const char *name = system_setting_name(preset, position);
     const char *argument = name ? strchr(name, '=') : NULL; /* as in --etcd-arg=NAME */
     if (!name || !matches_name(word, size, argument ? argument + 1 : name))
         return false;
@@ -315,8 +315,9 @@ static size_t position_as_given(const char *preset, const struct system_value *g
     return system_setting_count();
 }
 
-bool system_set_up(const char *preset, const struct system_value given[SYSTEM_SETTINGS_MAX],
-                   struct system_setup *setup, struct error *error)
+bool system_resolve_settings(const char *preset,
+                             const struct system_value given[SYSTEM_SETTINGS_MAX],
+                             struct system_setup *setup, struct error *error)
 {
     struct system_value values[SYSTEM_SETTINGS_MAX] = {0};
     struct start_check check;
@@ -343,7 +344,7 @@ bool system_options(const char *preset, const struct system_value values[SYSTEM_
                     struct raft_options *options, struct error *error)
 {
     struct system_setup setup;
-    bool starts = system_set_up(preset, values, &setup, error);
+    bool starts = system_resolve_settings(preset, values, &setup, error);
     *options = setup.options.raft;
     return starts;
 }

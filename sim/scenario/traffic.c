@@ -34,7 +34,7 @@ static uint64_t raft_messages_of_node(const struct traffic *traffic, const struc
     return kinds | BOTH_WAYS(APPEND) | (scenario->any_reads ? BOTH_WAYS(READ_INDEX) : 0);
 }
 
-struct traffic traffic_of(const struct scenario *scenario)
+struct traffic possible_traffic_of(const struct scenario *scenario)
 {
     struct traffic traffic = {.scenario = scenario};
     for (uint32_t i = 0; i < scenario->item_count; i++)

@@ -13,7 +13,7 @@ struct traffic {
     struct raft_set voters; /* nodes that can ever vote */
 };
 
-struct traffic traffic_of(const struct scenario *scenario);
+struct traffic possible_traffic_of(const struct scenario *scenario);
 /* Returns the kinds of message that can travel on the link, as a set of RAFT_MSG_BIT. */
 uint64_t traffic_on_link(const struct traffic *traffic, uint32_t from, uint32_t to);
 

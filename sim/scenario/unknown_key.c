@@ -171,7 +171,7 @@ static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *objec
     if (keys->open && !(close && !json_member(object, nearest) &&
                         (suggestion.distance == 0 || !is_action_key(key))))
         return note_usable(reader, value, false);
-    if (yaml_lacks_blank(key))
+    if (yaml_key_lacks_space(key))
         text_add(&rest, "; in YAML, " YAML_NEEDS_BLANK);
     else if (!close && !advice && key_elsewhere(reader, value, &rest))
         moved = true;
@@ -199,7 +199,7 @@ static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *objec
     return true;
 }
 
-bool bind_keys(struct reader *reader, const cJSON *object, const struct keys *keys)
+bool check_for_unknown_keys(struct reader *reader, const cJSON *object, const struct keys *keys)
 {
     struct json_mark *mark = &reader->json->marks[object->valueint];
     bool ok = true;

@@ -10,7 +10,7 @@ enum { UNFOLDED_ITEMS_MAX = 10, ITEMS_MAX = 600 };
 void comment_headline(struct doc *doc, const char *title, const char *verdict)
 {
     doc_print(doc, "## raftsim: %s\n\n**", title);
-    markdown_cell(doc_text(doc), verdict);
+    markdown_escape_inline(doc_text(doc), verdict);
     doc_print(doc, "**\n");
 }
 
@@ -29,7 +29,7 @@ void comment_list(struct doc *doc, const char *title, struct text *lines)
         if (count > ITEMS_MAX)
             continue;
         doc_print(doc, "- ");
-        markdown_cell(doc_text(doc), line);
+        markdown_escape_inline(doc_text(doc), line);
         doc_print(doc, "\n");
     }
     if (count > ITEMS_MAX)

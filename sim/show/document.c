@@ -105,7 +105,7 @@ static void write_markdown_cell(struct doc *doc, const struct doc_column *column
     bool code = column->code && doc->table.has_head && *words;
     text_add(&doc->text, "| %s", code ? "<code>" : "");
     if (words[strspn(words, "0123456789+-., []")])
-        markdown_cell(&doc->text, words);
+        markdown_escape_inline(&doc->text, words);
     else /* numbers cannot form a Markdown link, so their brackets need no escaping */
         text_add(&doc->text, "%s", words);
     text_add(&doc->text, "%s %s", code ? "</code>" : "", text_of(&doc->piece.interval));
@@ -127,10 +127,10 @@ static void write_html_cell(struct doc *doc, const struct doc_column *column)
     text_add(&doc->text, "<%s%s>", tag, among_numbers ? " class=\"words\"" : "");
     if (cell->link.count) {
         text_add(&doc->text, "<a href=\"");
-        html_escaped(&doc->text, text_of(&cell->link));
+        html_add_escaped(&doc->text, text_of(&cell->link));
         text_add(&doc->text, "\">");
     }
-    html_escaped(&doc->text, text_of(&cell->words));
+    html_add_escaped(&doc->text, text_of(&cell->words));
     text_add(&doc->text, "%s", cell->link.count ? "</a>" : "");
     if (cell->interval.count)
         html_element(&doc->text, "small", text_of(&cell->interval));
@@ -145,9 +145,10 @@ static const struct markup {
     const char *row_end, *caption[2], *paragraph[2], *command[2];
 } markups[] = {
     [DOC_TEXT] = {write_text_cell, text_escape, "\n", .caption = {"\n", "\n"}},
-    [DOC_MARKDOWN] = {write_markdown_cell, markdown_cell, "|\n", .caption = {"\n**", "**\n"},
-                      .paragraph = {"\n", "\n"}, .command = {"<code>", "</code>\n"}},
-    [DOC_HTML] = {write_html_cell, html_escaped, "</tr>\n",
+    [DOC_MARKDOWN] = {write_markdown_cell, markdown_escape_inline, "|\n",
+                      .caption = {"\n**", "**\n"}, .paragraph = {"\n", "\n"},
+                      .command = {"<code>", "</code>\n"}},
+    [DOC_HTML] = {write_html_cell, html_add_escaped, "</tr>\n",
                   .caption = {"<caption>", "</caption>\n"}, .paragraph = {"<p>", "</p>\n"},
                   .command = {"<pre><code>", "</code></pre>\n"}},
 };
@@ -231,7 +232,7 @@ void doc_interval(struct doc *doc, const char *low, const char *high)
     text_add(&doc->piece.interval, doc->format == DOC_HTML ? "%s to %s" : "[%s, %s]", low, high);
 }
 
-void doc_below(struct doc *doc, const char *words)
+void doc_add_below_cell(struct doc *doc, const char *words)
 {
     text_add(&doc->piece.interval, "%s", words);
 }

@@ -92,7 +92,7 @@ struct text *doc_cell(struct doc *doc, const char *words);
 void doc_interval(struct doc *doc, const char *low, const char *high);
 
 /* Shows arbitrary text below the current cell, where a confidence interval would go. */
-void doc_below(struct doc *doc, const char *words);
+void doc_add_below_cell(struct doc *doc, const char *words);
 /* Makes the open cell a link to this address (HTML only). */
 void doc_link(struct doc *doc, const char *address);
 

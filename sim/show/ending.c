@@ -36,14 +36,15 @@ static enum ending process_ending_of_action(const struct action *action, const v
                                                           : ENDING_EXIT;
 }
 
-enum ending ending_by(const struct deed *deed)
+enum ending process_ending_of_fault(const struct deed *deed)
 {
     return deed ? process_ending_of_action(deed->action, deed->params) : ENDING_EXIT;
 }
 
 /* First looks for a kill at exactly `at_ns`, because a kill ends the process at once. Then looks
  * for a SIGTERM or full disk that is still active, because those end the process after a delay. */
-const struct deed *deed_ending(const struct cluster_state *cluster, uint32_t node, uint64_t at_ns)
+const struct deed *fault_that_ended_process(const struct cluster_state *cluster, uint32_t node,
+                                            uint64_t at_ns)
 {
     struct fault_query query = {
         .during = timespan_at(at_ns), .node = node, .effects = EFFECT(KILLS)};
@@ -65,7 +66,8 @@ enum ending ending_of_leader(const struct scenario *scenario, const struct episo
 enum ending ending_of_broker(const struct cluster_state *cluster,
                              const struct partition_episode *episode)
 {
-    return ending_by(deed_ending(cluster, episode->lost, episode->begin_ns));
+    return process_ending_of_fault(
+        fault_that_ended_process(cluster, episode->lost, episode->begin_ns));
 }
 
 static bool hits_only_followers(const struct item *item)
@@ -83,7 +85,7 @@ static bool hits_only_followers(const struct item *item)
 /* For partitions, ENDING_STOP is left out unless it is the only ending. Stopping a broker is
  * normally reported under its own cause, and counts as "crash" only if the leadership hand-over
  * fails. */
-uint32_t endings_planned(const struct scenario *scenario, bool of_partitions)
+uint32_t possible_leader_endings(const struct scenario *scenario, bool of_partitions)
 {
     uint32_t endings = 0;
     for (uint32_t i = 0; i < scenario->item_count; i++) {

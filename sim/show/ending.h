@@ -29,9 +29,10 @@ struct ending_words {
 const struct ending_words *ending_words(enum ending ending);
 /* Returns how the fault or operator action ends a process. Returns ENDING_EXIT if `deed` is NULL
  * or ends no process. */
-enum ending ending_by(const struct deed *deed);
+enum ending process_ending_of_fault(const struct deed *deed);
 /* Returns the fault or operator action that ended the node's process at that time, or NULL. */
-const struct deed *deed_ending(const struct cluster_state *cluster, uint32_t node, uint64_t at_ns);
+const struct deed *fault_that_ended_process(const struct cluster_state *cluster, uint32_t node,
+                                            uint64_t at_ns);
 /* For an outage whose cause is "crash", these return how the leader's process actually ended. */
 enum ending ending_of_leader(const struct scenario *scenario, const struct episode *episode);
 enum ending ending_of_broker(const struct cluster_state *cluster,
@@ -39,7 +40,7 @@ enum ending ending_of_broker(const struct cluster_state *cluster,
 /* Returns a bit set of the ways in which the scenario's actions can end the Raft leader's
  * process, or a partition leader's. Sweeps need this because their results record only the cause
  * "crash". */
-uint32_t endings_planned(const struct scenario *scenario, bool of_partitions);
+uint32_t possible_leader_endings(const struct scenario *scenario, bool of_partitions);
 /* Returns a name for a set of endings, such as "stop" or "crash or wipe". */
 struct short_text endings_name(uint32_t endings);
 /* Adds a set of endings as verbs, such as "was shut down" or "crashed or was wiped". */

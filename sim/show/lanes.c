@@ -38,10 +38,10 @@ void lanes_ticks(struct lanes *lanes)
     doc_print(&lanes->body, "%s", doc_colour(&lanes->body, PAINT_DIM));
     for (uint32_t i = 0; i <= lanes->scope.columns; i += SCOPE_TICK)
         doc_item(&lanes->body, lanes->scope.left + i, 0, "|");
-    lanes_words(lanes, "\n");
+    lanes_add_text(lanes, "\n");
 }
 
-bool lanes_number(struct lanes *lanes, uint64_t at_ns, uint64_t number)
+bool lanes_try_add_number(struct lanes *lanes, uint64_t at_ns, uint64_t number)
 {
     char digits[24];
     size_t column = scope_column(&lanes->scope, at_ns);
@@ -53,7 +53,7 @@ bool lanes_number(struct lanes *lanes, uint64_t at_ns, uint64_t number)
     return fits;
 }
 
-void lanes_name(struct lanes *lanes, const char *name)
+void lanes_begin_lane(struct lanes *lanes, const char *name)
 {
     doc_print(&lanes->body, "  %s", name);
     text_column(doc_text(&lanes->body), lanes->scope.left, 1);
@@ -79,7 +79,7 @@ void lanes_glyph(struct lanes *lanes, size_t rank, struct glyph glyph)
     lanes->legend[rank] = glyph;
 }
 
-size_t lanes_rank(enum look look)
+size_t lanes_legend_position(enum look look)
 {
     /* The order of the glyphs in the legend. */
     static const enum look order[LOOK_COUNT] = {LOOK_LEADER,       LOOK_CUT_LEADER, LOOK_FOLLOWER,
@@ -91,12 +91,13 @@ size_t lanes_rank(enum look look)
     return rank;
 }
 
-void lanes_look(struct lanes *lanes, enum look look)
+void lanes_add_node_state(struct lanes *lanes, enum look look)
 {
-    lanes_glyph(lanes, lanes_rank(look), (struct glyph){look_glyph(look), look, look_name(look)});
+    lanes_glyph(lanes, lanes_legend_position(look),
+                (struct glyph){look_glyph(look), look, look_name(look)});
 }
 
-void lanes_words(struct lanes *lanes, const char *words)
+void lanes_add_text(struct lanes *lanes, const char *words)
 {
     doc_print(&lanes->body, "%s%s", doc_colour(&lanes->body, PAINT_NONE), words);
     lanes->last = 0;

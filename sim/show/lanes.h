@@ -52,15 +52,15 @@ void lanes_end(struct lanes *lanes, const char *title, struct doc *doc);
 void lanes_ticks(struct lanes *lanes);
 /* Prints a number in the column for `at_ns`. Returns false if it would overlap the previous number
  * or the edge of the page. */
-bool lanes_number(struct lanes *lanes, uint64_t at_ns, uint64_t number);
+bool lanes_try_add_number(struct lanes *lanes, uint64_t at_ns, uint64_t number);
 
 /* Begins a lane with its name. The caller then adds glyphs, and ends the lane by passing a
- * newline to lanes_words. */
-void lanes_name(struct lanes *lanes, const char *name);
+ * newline to lanes_add_text. */
+void lanes_begin_lane(struct lanes *lanes, const char *name);
 /* Adds a glyph to the lane. `rank` is its position in the legend. */
 void lanes_glyph(struct lanes *lanes, size_t rank, struct glyph glyph);
-size_t lanes_rank(enum look look);
-void lanes_look(struct lanes *lanes, enum look look);
-void lanes_words(struct lanes *lanes, const char *words);
+size_t lanes_legend_position(enum look look);
+void lanes_add_node_state(struct lanes *lanes, enum look look);
+void lanes_add_text(struct lanes *lanes, const char *words);
 
 #endif

@@ -21,7 +21,7 @@ double rate_per_day(struct change_rate rate)
 
 struct confidence rate_bounds(struct change_rate rate)
 {
-    struct confidence counts = hits_interval_by_run(&rate.changes);
+    struct confidence counts = hit_total_interval(&rate.changes);
     return (struct confidence){per_day(counts.low, rate.over_ms),
                                per_day(counts.high, rate.over_ms)};
 }
@@ -136,7 +136,7 @@ static void print_rate(const char *label, struct change_rate rate, size_t column
              daily_rate_text(bounds.high).text);
 }
 
-void rates_lines(const struct change_rates *rates, size_t column, struct doc *doc)
+void rates_print(const struct change_rates *rates, size_t column, struct doc *doc)
 {
     if (!rates->given)
         return;

@@ -31,6 +31,6 @@ const char *rates_verdict(const struct change_rates *rates);
 void rates_text(const struct change_rates *rates, struct text *text);
 /* Prints both rates and the explanation, indented to `column`. Prints nothing unless the scenario
  * has "measured". */
-void rates_lines(const struct change_rates *rates, size_t column, struct doc *doc);
+void rates_print(const struct change_rates *rates, size_t column, struct doc *doc);
 
 #endif

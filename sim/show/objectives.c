@@ -56,10 +56,11 @@ void objectives_write(const struct objective_answers *answers, const char *side,
         {.title = "Objective"}, {.title = "Value"}, {.title = "Limit"}, {.title = "Answer"}, {0}};
     if (answers->count && doc->format != DOC_TEXT)
         doc_table(doc, columns);
-    objectives_rows(answers, side, doc);
+    objectives_append_rows(answers, side, doc);
 }
 
-void objectives_rows(const struct objective_answers *answers, const char *side, struct doc *doc)
+void objectives_append_rows(const struct objective_answers *answers, const char *side,
+                            struct doc *doc)
 {
     for (uint32_t i = 0; i < answers->count; i++) {
         const struct objective_answer *answer = &answers->items[i];
@@ -75,13 +76,13 @@ void objectives_rows(const struct objective_answers *answers, const char *side, 
     }
 }
 
-const struct objective_answer *objectives_deciding(const struct objective_answers *answers)
+const struct objective_answer *first_unmet_objective(const struct objective_answers *answers)
 {
     const struct objective_answer *missed = objectives_find(answers, OBJECTIVE_MISSED);
     return missed ? missed : objectives_find(answers, OBJECTIVE_UNDECIDED);
 }
 
-const char *objectives_caution(const struct objective_answers *answers)
+const char *objectives_amber_reason(const struct objective_answers *answers)
 {
     if (objectives_find_beyond_limit(answers))
         return "a value is outside its objective";
@@ -98,7 +99,7 @@ enum light run_light(const struct run *run)
 {
     struct objective_answers answers = run_objectives(run);
     return light_of(objectives_verdict(&answers, run->verdict) == VERDICT_PASS,
-                    run->account.harms || objectives_caution(&answers));
+                    run->account.harms || objectives_amber_reason(&answers));
 }
 
 void objectives_hint(const struct expectation_result *findings, uint32_t count, struct doc *doc)

@@ -20,12 +20,13 @@ void objective_text(const struct objective_answer *answer, struct text *text);
  * HTML. `side` names the scenario, such as "B" in a comparison; it may be NULL. */
 void objectives_write(const struct objective_answers *answers, const char *side, struct doc *doc);
 /* Adds more rows to the table that objectives_write began. */
-void objectives_rows(const struct objective_answers *answers, const char *side, struct doc *doc);
+void objectives_append_rows(const struct objective_answers *answers, const char *side,
+                            struct doc *doc);
 /* Returns the first missed objective, or else the first that makes the verdict undecided, or
  * NULL. */
-const struct objective_answer *objectives_deciding(const struct objective_answers *answers);
+const struct objective_answer *first_unmet_objective(const struct objective_answers *answers);
 /* Returns why a passing result is not green, such as "an objective is undecided", or NULL. */
-const char *objectives_caution(const struct objective_answers *answers);
+const char *objectives_amber_reason(const struct objective_answers *answers);
 /* Returns the colour of a single run's verdict, including its objectives. */
 enum light run_light(const struct run *run);
 /* Suggests using "objectives" if a check failed only because there was no failover. */

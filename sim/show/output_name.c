@@ -45,7 +45,7 @@ static bool is_name_of_other_scenario(const char *name, const char *file)
     struct error error;
     bool reserved = scenario_find(name, &found, &error) && strstr(found, "scenarios/") &&
                     scenario_stem_size(found) < strlen(found) &&
-                    strcmp(path_last_name(found), path_last_name(file)) != 0;
+                    strcmp(path_basename(found), path_basename(file)) != 0;
     free(found);
     return reserved;
 }

@@ -344,7 +344,7 @@ static void print_wrapped_result_line(const char *label, const char *line, struc
     }
 }
 
-void results_lines(const struct results *results, struct doc *doc)
+void results_print(const struct results *results, struct doc *doc)
 {
     for (enum result_kind kind = 0; results->runs && kind < RESULT_KINDS; kind++) {
         if (doc->format != DOC_TEXT) {
@@ -360,7 +360,7 @@ void results_lines(const struct results *results, struct doc *doc)
         }
     }
     if (results->runs)
-        rates_lines(&results->rates, LABEL_COLUMN, doc);
+        rates_print(&results->rates, LABEL_COLUMN, doc);
 }
 
 /* ---- summary boxes of the HTML report ---- */
@@ -386,12 +386,12 @@ struct result_bounds result_count_bounds(struct result_count count, uint64_t run
     uint64_t extra = count.total - runs * count.least;
     uint64_t squares = count.squares - count.least * (count.total + extra);
     struct confidence bounds =
-        hits_interval_by_run(&(struct run_hits){runs, extra, runs, squares, extra, runs});
+        hit_total_interval(&(struct run_hits){runs, extra, runs, squares, extra, runs});
     return (struct result_bounds){true, (double)count.least + bounds.low / (double)runs,
                                   (double)count.least + bounds.high / (double)runs};
 }
 
-struct short_text results_figure(const struct results *results, enum result_kind kind)
+struct short_text results_main_value(const struct results *results, enum result_kind kind)
 {
     const struct result_cause *cause = results_main_failover(results);
     const struct result_times *converged = &results_main_convergence(results)->convergence;
@@ -430,7 +430,7 @@ static void convergence_caption(const struct results *results, struct text *text
 
 static void churn_caption(const struct results *results, struct text *text)
 {
-    text_add(text, "%s %s%s", results_figure(results, RESULT_CHURN).text,
+    text_add(text, "%s %s%s", results_main_value(results, RESULT_CHURN).text,
              results->topics ? "(partitions) " : "", results->runs > 1 ? "per run" : "in the run");
     if (results->topics) {
         text_add(text, "; %s", leader_prefix(results, &results->raft));

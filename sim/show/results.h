@@ -112,14 +112,14 @@ struct result_bounds result_count_bounds(struct result_count count, uint64_t run
 
 /* Prints convergence, term churn and failover. If the scenario has "measured", also compares the
  * rates of leader changes. Prints nothing if there are no runs. */
-void results_lines(const struct results *results, struct doc *doc);
+void results_print(const struct results *results, struct doc *doc);
 /* Adds the summary of one result (convergence, term churn or failover) as a single line, without
  * its heading. */
 void results_text(const struct results *results, enum result_kind kind, struct text *text);
 /* These give the two parts of a summary box in the HTML report: the main value, such as "1.13 s"
  * or "2.1 terms", and the caption below it, such as "p50 of 1,000 failovers (crash); p99 2.4 s,
  * longest 3.1 s". */
-struct short_text results_figure(const struct results *results, enum result_kind kind);
+struct short_text results_main_value(const struct results *results, enum result_kind kind);
 void results_caption(const struct results *results, enum result_kind kind, struct text *text);
 /* These give the title and caption of the report's summary box for client waits. results->waits
  * must not be empty. */

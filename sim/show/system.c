@@ -22,7 +22,7 @@ static bool add_start_problem(const struct scenario *scenario, const struct node
                               const char *node, struct text *text)
 {
     struct text why = {0};
-    enum system_start start = system_starts(scenario->preset, options, &why);
+    enum system_start start = system_start_verdict(scenario->preset, options, &why);
     if (start == SYSTEM_NEEDS_MORE && is_in_settings_file(scenario, text_of(&why)))
         start = SYSTEM_STARTS;
     if (start != SYSTEM_STARTS)

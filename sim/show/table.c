@@ -99,7 +99,7 @@ struct table_row *table_add(struct results_table *table, const struct results *r
     return row;
 }
 
-struct text *table_detail(struct table_row *row)
+struct text *table_begin_detail(struct table_row *row)
 {
     text_add(&row->details, "%s", row->details.count ? "; " : "");
     return &row->details;
@@ -164,7 +164,7 @@ void figure_cell(struct table_figure figure, bool is_time, struct doc *doc)
         text_add(&words, "%s-%s", low.text,
                  short_number(ceil(figure.bounds.high * scale / unit) / scale, decimals).text);
     text_add(&words, doc->format == DOC_MARKDOWN ? ")" : "");
-    doc_below(doc, text_of(&words));
+    doc_add_below_cell(doc, text_of(&words));
     text_close(&words);
 }
 
@@ -259,7 +259,7 @@ static void print_row(const struct results_table *table, const struct layout *la
     if (layout->change)
         doc_cell(doc, text_of(&row->change));
     else
-        doc_below(doc, text_of(&row->change));
+        doc_add_below_cell(doc, text_of(&row->change));
     for (size_t i = 0; i < countof(shown); i++)
         if (layout->figures[i])
             figure_cell(row->figures[shown[i].quantity][shown[i].figure],

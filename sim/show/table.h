@@ -70,7 +70,7 @@ struct results_table {
 struct table_row *table_add(struct results_table *table, const struct results *results,
                             const struct result_cause *failover);
 /* Adds a separator to the row's details if needed, and returns them for appending. */
-struct text *table_detail(struct table_row *row);
+struct text *table_begin_detail(struct table_row *row);
 /* Returns the display title of a key, such as "election-timeout (ms)". */
 const char *table_key_title(const struct results_table *table, uint32_t key);
 /* Prints the rows from `first` up to, but excluding, `end`. In HTML they can be sorted, and

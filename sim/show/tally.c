@@ -245,7 +245,7 @@ static struct tallied_run read_run_metrics(const struct run *run)
         .wait_ms = observed_value(run, &wait),
         .cold_wait_ms = cluster_knows(run->cluster, KNOWS_START) ? observed_value(run, &cold_wait)
                                                                  : (double)NAN,
-        .still_waits = harms_that_lengthen(wait.metric) & account_open_states(&run->account),
+        .still_waits = harms_that_lengthen(wait.metric) & account_ongoing_conditions(&run->account),
         .of_servers = !cluster_knows(run->cluster, KNOWS_START)};
     for (enum tallied_count i = 0; i < TALLIED_COUNTS; i++)
         metrics.counts[i] = run_metric(run, tallied_metric(i));
@@ -370,7 +370,7 @@ struct result_bounds result_quantile_bounds(struct sorted_values sorted, uint64_
                                             uint64_t percent)
 {
     struct ranks ranks;
-    if (!quantile_ranks_by_run(sorted.all, independent, percent, 100, &ranks) ||
+    if (!quantile_interval_ranks(sorted.all, independent, percent, 100, &ranks) ||
         ranks.low > sorted.count)
         return (struct result_bounds){.known = false};
     return (struct result_bounds){true, value_at_rank(sorted, ranks.low),
@@ -476,8 +476,9 @@ struct results results_finish(struct results_tally *tally)
     struct results results = tally->results;
     summarise_leader_results(tally, &tally->raft, &results.raft);
     summarise_leader_results(tally, &tally->partitions, &results.partitions);
-    set_crash_label(&results.raft, endings_name(endings_planned(tally->scenario, false)));
-    set_crash_label(&results.partitions, endings_name(endings_planned(tally->scenario, true)));
+    set_crash_label(&results.raft, endings_name(possible_leader_endings(tally->scenario, false)));
+    set_crash_label(&results.partitions,
+                    endings_name(possible_leader_endings(tally->scenario, true)));
     results.cold_starts = summarise_times(tally, &tally->cold_starts,
                                           tally->curves ? tally->curves->cold_start : NULL);
     results.only_cold_starts = !results.raft.convergence.count && results.cold_starts.count;

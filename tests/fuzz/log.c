@@ -49,7 +49,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (size < 2)
         return 0;
     if (data[0] % 2) /* for half of the inputs, read only a time range */
-        must(stamp_parse("20:24:05", &logs.since) && stamp_parse("20:24:30", &logs.until));
+        must(stamp_parse_user_time("20:24:05", &logs.since) &&
+             stamp_parse_user_time("20:24:30", &logs.until));
     size_t middle = 1 + (size - 1) * data[0] / 255;
     const struct input inputs[] = {write_temporary_log(1, data + 1, middle - 1),
                                    write_temporary_log(2, data + middle, size - middle)};

@@ -15,7 +15,7 @@ static bool check_and_track_line(void *context, struct log_entry *entry)
     must(strlen(entry->line) < LINE_SIZE && !strchr(entry->line, '\n'));
     must(strlen(entry->origin.label) < ORIGIN_SIZE && strlen(entry->origin.unit) < ORIGIN_SIZE);
     line_normalize(entry->line);
-    const struct track *track = tracks_add(context, entry);
+    const struct track *track = tracks_timestamp_entry(context, entry);
     must(!track || track->stamp.at_ns < NS_MAX);
     return entry->number % 2;
 }
@@ -29,7 +29,7 @@ static void split_file_into_lines(void *context, struct log_stream *stream)
                                         &tracks, unread_new(), fates};
     if (!split_stream(stream, &splitting, &why))
         must(*why.text && !strchr(why.text, '\n'));
-    unread_end(splitting.unread, &(size_t){0});
+    unread_take_groups(splitting.unread, &(size_t){0});
     tracks_close(&tracks);
 }
 
@@ -55,7 +55,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct log_bytes rest = {file, noise + size};
     struct log_stream stream = stream_of_bytes("input", &rest);
     struct error error = {""};
-    if (!container_open(
+    if (!container_walk_stream(
             &stream, &(struct container_visitor){split_file_into_lines, check_skipped_file, sieve},
             &error))
         must(*error.text);

@@ -11,6 +11,6 @@ TEST(a_build_without_libuv_and_openssl_names_the_packages_to_install)
     struct error error;
     puts("skipped: the tests of live nodes need libuv1-dev and libssl-dev");
     fflush(stdout);
-    ck_assert(!member_is_built(&error));
+    ck_assert(!builtin_nodes_are_available(&error));
     ck_assert_ptr_nonnull(strstr(error.text, "libuv1-dev and libssl-dev"));
 }

@@ -286,7 +286,7 @@ TEST(each_planted_mistake_is_reported_at_its_line_and_nothing_else_is)
     enum { ROUNDS = 3 };
     struct paths files = {0};
     struct error error;
-    ck_assert(scenarios_below(&files, "scenarios", &error) && files.count > 100);
+    ck_assert(list_scenarios_below(&files, "scenarios", &error) && files.count > 100);
     for (size_t i = 0; i < files.count; i++) {
         struct scenario scenario;
         ck_assert_msg(scenario_read(&scenario, files.items[i], NULL, &error), "%s", error.text);

@@ -48,7 +48,7 @@ static void read_settings_file(struct file file, struct outcome *outcome)
     assert_quietly(json_open(&json, "mine.json", scenario->data, scenario->count, &error) &&
                    settings_apply(&json, &settings, &error));
     struct deployed_file found = {.summary = outcome->output};
-    outcome->read = deployed_read(&json, &found, &error);
+    outcome->read = settings_file_apply(&json, &found, &error);
     outcome->output = found.summary;
     if (!outcome->read)
         text_add(&outcome->output, "%s", error.text);

@@ -74,7 +74,7 @@ TEST(each_unit_of_a_tail_axis_has_nine_tenths_of_what_is_left)
 {
     static const double shares[] = {0, .9, .99, .999, .9999};
     for (size_t i = 0; i < countof(shares); i++)
-        ck_assert(fabs(tail_place(shares[i]) - (double)i) < 1e-9);
+        ck_assert(fabs(tail_axis_position(shares[i]) - (double)i) < 1e-9);
 }
 
 /* The last point of the line, the second of the two series. */

@@ -296,21 +296,21 @@ TEST(a_node_has_its_roles_and_the_timeouts_of_the_scenario)
         "\"topics\": [{\"name\": \"t\", \"partitions\": 1}], \"elector\": {\"rules\": \"kraft\", "
         "\"timeout\": \"3s\", \"heartbeat\": \"250ms\", \"rebalance\": \"0s\"}");
     struct node_options options = first_node_options(&scenario);
-    kafka_member_settings(&text, &scenario, 1, &options);
+    kafka_format_server_properties(&text, &scenario, 1, &options);
     HAS(&text, "node.id=1", "process.roles=broker", "listeners=PLAINTEXT://10.77.0.1:9092",
         "controller.quorum.voters=2@10.77.0.2:9093,3@10.77.0.3:9093",
         "broker.heartbeat.interval.ms=250", "replica.lag.time.max.ms=30000");
-    kafka_member_settings(&text, &scenario, 2, &options);
+    kafka_format_server_properties(&text, &scenario, 2, &options);
     HAS(&text, "process.roles=broker,controller",
         "listeners=PLAINTEXT://10.77.0.2:9092,CONTROLLER://10.77.0.2:9093");
-    kafka_member_settings(&text, &scenario, 3, &options);
+    kafka_format_server_properties(&text, &scenario, 3, &options);
     HAS(&text, "process.roles=controller", "controller.quorum.fetch.timeout.ms=4000",
         "controller.quorum.election.timeout.ms=700", "broker.session.timeout.ms=3000",
         "auto.leader.rebalance.enable=false");
     scenario_close(&scenario);
 
     parse_scenario(&scenario, CLUSTER(KRAFT_4));
-    kafka_member_settings(&text, &scenario, 1, &options);
+    kafka_format_server_properties(&text, &scenario, 1, &options);
     HAS(&text, "process.roles=controller");
     scenario_close(&scenario);
     text_close(&text);
@@ -323,13 +323,13 @@ TEST(topic_and_producer_settings_match_the_scenario)
     parse_scenario(&scenario,
                    BROKERS("") ", \"clients\": [{\"produce\": {\"topic\": \"orders\", \"every\": "
                                "\"1s\", \"acks\": 1, \"give_up\": \"2s\"}}]");
-    kafka_topics(&text, &scenario);
+    kafka_format_topics(&text, &scenario);
     ck_assert_str_eq(
         text_of(&text),
         "t0 min.insync.replicas=1,unclean.leader.election.enable=true,flush.messages=1 1,2\n"
         "t1 min.insync.replicas=2,unclean.leader.election.enable=false 2,3,1 3,1,2\n");
     text_clear(&text);
-    kafka_client_settings(&text, &scenario, &scenario.clients[0]);
+    kafka_format_client_properties(&text, &scenario, &scenario.clients[0]);
     HAS(&text, "bootstrap.servers=10.77.0.1:9092,10.77.0.2:9092,10.77.0.3:9092", "acks=1",
         "request.timeout.ms=2000", "delivery.timeout.ms=2005", "buffer.memory=33554432");
     text_close(&text);
@@ -344,10 +344,10 @@ TEST(a_consumer_gets_its_group_and_the_offsets_topic_keeps_its_name)
         &scenario,
         BROKERS("") ", \"clients\": [{\"produce\": {\"topic\": \"orders\", \"every\": "
                     "\"1s\"}}, {\"consume\": {\"topic\": \"orders\", \"group\": \"g\"}}]");
-    kafka_topics(&text, &scenario);
+    kafka_format_topics(&text, &scenario);
     ck_assert_ptr_nonnull(strstr(text_of(&text), "\n__consumer_offsets min.insync.replicas=1,"));
     text_clear(&text);
-    kafka_client_settings(&text, &scenario, &scenario.clients[1]);
+    kafka_format_client_properties(&text, &scenario, &scenario.clients[1]);
     HAS(&text, "group.id=g", "request.timeout.ms=30000");
     text_close(&text);
     scenario_close(&scenario);

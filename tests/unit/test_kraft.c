@@ -389,7 +389,7 @@ TEST(the_second_of_two_successors_waits_half_a_second)
 
 TEST(a_leader_that_restarts_has_resigned)
 {
-    const struct raft_entry log[] = {{4, kraft_leader_change(1)}};
+    const struct raft_entry log[] = {{4, kraft_leader_change_id(1)}};
     struct bench bench;
     start_node(&bench, RAFT_KRAFT_3_9, 3,
                (struct raft_durable){.term = 4, .vote = 1, .count = 1, .entries = log});

@@ -578,7 +578,7 @@ static void wipe_a_folder(struct story *story)
     struct error error;
     run_shell(story, "mkdir log && : >log/1");
     run_shell(story, "printf %s */*");
-    must(lab_empty_folder(story->lab, 1, &error));
+    must(lab_clear_folder(story->lab, 1, &error));
     run_shell(story, "printf %s *; : >left");
 }
 
@@ -614,7 +614,7 @@ static void measure_lateness(struct story *story)
     for (uint64_t end_ns = wall_ns() + PATIENCE_NS; !lateness.max_ns && wall_ns() < end_ns;) {
         uint64_t until_ns = wall_ns() + 20 * NS_PER_MS;
         must(lab_wait(story->lab, until_ns).at_ns >= until_ns);
-        lateness = lab_lateness(story->lab);
+        lateness = lab_take_scheduling_delays(story->lab);
     }
     log_whether_holds(story, lateness.max_ns && lateness.p99_ns <= lateness.max_ns, "measured");
 }

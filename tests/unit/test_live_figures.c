@@ -148,12 +148,12 @@ TEST_EACH(the_verdict_names_the_phase_that_is_farthest_off, 0, countof(verdicts)
         {"failover.vote_ms", 2, 2, verdicts[_i].vote_later},
         {"failover.outage_ms", 1002, 902, verdicts[_i].detect_later + verdicts[_i].vote_later}};
     for (size_t i = 0; i < countof(rows); i++) {
-        size_t at = figure_named(rows[i].name);
+        size_t at = figure_index_by_name(rows[i].name);
         study.real[at] =
             evenly_spaced_samples(verdicts[_i].runs, rows[i].from + rows[i].later, rows[i].width);
         study.simulated[at] = evenly_spaced_samples(1000, rows[i].from, rows[i].width);
     }
-    size_t waits = figure_named("client.outage_ms"); /* its 100 samples are not failovers */
+    size_t waits = figure_index_by_name("client.outage_ms"); /* its 100 samples are not failovers */
     study.real[waits] = evenly_spaced_samples(100, 1000, 900);
     study.simulated[waits] = evenly_spaced_samples(1000, 1000, 900);
     live_study_judge(&study);
@@ -176,10 +176,10 @@ TEST(a_run_gives_one_sample_per_failover_and_none_for_the_cold_start)
     stage_run(&stage);
     figures_pack(stage.run, NULL, &packed);
     figures_unpack(&packed, study.real);
-    const struct figure_samples *elected = &study.real[figure_named("failover.elected_ms")];
+    const struct figure_samples *elected = &study.real[figure_index_by_name("failover.elected_ms")];
     ck_assert_uint_eq(elected->count, 2);
     ck_assert(isfinite(elected->items[0]) && isinf(elected->items[1]));
-    ck_assert_double_eq(study.real[figure_named("elections")].items[0], 1);
+    ck_assert_double_eq(study.real[figure_index_by_name("elections")].items[0], 1);
     free(packed.data);
     live_study_close(&study);
     stage_close(&stage);
@@ -197,7 +197,7 @@ TEST(partitions_that_lose_one_broker_give_one_sample)
     stage_run(&stage);
     figures_pack(stage.run, NULL, &packed);
     figures_unpack(&packed, study.real);
-    const struct figure_samples *total = &study.real[figure_named("partition.total_ms")];
+    const struct figure_samples *total = &study.real[figure_index_by_name("partition.total_ms")];
     ck_assert_uint_eq(total->count, 1);
     ck_assert_double_eq(total->items[0], run_metric(stage.run, "partition.total_ms"));
     free(packed.data);
@@ -214,7 +214,7 @@ static struct text compare_scaled_failovers(size_t runs, double factor, bool sli
     stage_open(&stage, "'duration': '1s', 'cluster': {'nodes': 3, 'raft': {'preset': 'etcd-3.6'}}");
     struct server server = {.system = &system_etcd};
     struct live_study study = {.plan.server = &server, .scenario = &stage.scenario, .done = runs};
-    size_t at = figure_named("failover.outage_ms");
+    size_t at = figure_index_by_name("failover.outage_ms");
     study.real[at] = evenly_spaced_samples(runs, 1000 * factor, 20 * factor);
     study.simulated[at] = evenly_spaced_samples(1000, 1000, 20);
     live_study_judge(&study);
@@ -338,7 +338,7 @@ TEST(a_membership_change_that_the_real_server_never_makes_is_a_difference)
     add_samples_from_runs(&stages[1], 1, 20, study.real);
     live_study_judge(&study);
     ck_assert_int_eq(study.agreement, AGREEMENT_DIFFERS);
-    ck_assert_uint_eq(study.culprit, figure_named("changed_members"));
+    ck_assert_uint_eq(study.culprit, figure_index_by_name("changed_members"));
     live_study_close(&study);
     stage_close(&stages[0]);
     stage_close(&stages[1]);
@@ -353,7 +353,7 @@ TEST(failovers_that_never_finish_are_kept_but_prove_no_agreement)
     add_samples_from_runs(&stage, 1, 20, study.simulated);
     add_samples_from_runs(&stage, 1, 20, study.real);
     live_study_judge(&study);
-    ck_assert_uint_eq(study.real[figure_named("failover.convergence_ms")].count, 20);
+    ck_assert_uint_eq(study.real[figure_index_by_name("failover.convergence_ms")].count, 20);
     ck_assert_int_eq(study.agreement, AGREEMENT_TOO_FEW);
     live_study_close(&study);
     stage_close(&stage);
@@ -369,7 +369,8 @@ TEST(the_wait_for_the_first_leader_does_not_hide_a_shorter_one)
             "0s") "'timeline': [{'at': '20s', 'do': 'pause', 'node': 'leader', 'for': '700ms'}]");
     add_samples_from_runs(&stage, 1, 1, study.real);
     ck_assert_double_gt(run_metric(stage.run, "client.outage_ms"), 4000);
-    ck_assert_double_eq_tol(study.real[figure_named("client.outage_ms")].items[0], 700, 250);
+    ck_assert_double_eq_tol(study.real[figure_index_by_name("client.outage_ms")].items[0], 700,
+                            250);
     live_study_close(&study);
     stage_close(&stage);
 }
@@ -396,11 +397,11 @@ TEST_EACH(outages_are_not_compared_if_the_server_would_not_show_their_beginning,
     add_samples_from_runs(&stage, 1, 20, study.simulated);
     add_samples_from_runs(&stage, 1, 20, study.real);
     live_study_judge(&study);
-    ck_assert_int_eq(live_study_has_figure(&study, figure_named("outage.total_ms")),
+    ck_assert_int_eq(live_study_has_figure(&study, figure_index_by_name("outage.total_ms")),
                      rows[_i].compared);
-    ck_assert_int_eq(live_study_has_figure(&study, figure_named("elected_after_fault_ms")),
+    ck_assert_int_eq(live_study_has_figure(&study, figure_index_by_name("elected_after_fault_ms")),
                      !rows[_i].compared);
-    ck_assert(live_study_has_figure(&study, figure_named("elections")));
+    ck_assert(live_study_has_figure(&study, figure_index_by_name("elections")));
     live_study_close(&study);
     stage_close(&stage);
 }

@@ -62,7 +62,7 @@ static void read_samples(const char *path, struct figure_samples *real)
         const cJSON *late = json_member(figure, "late_ms")->child;
         for (const cJSON *one = json_member(figure, "samples")->child; one;
              one = one->next, late = late->next)
-            figure_samples_add(&real[figure_named(figure->string)], one->valuedouble,
+            figure_samples_add(&real[figure_index_by_name(figure->string)], one->valuedouble,
                                late->valuedouble);
     }
     cJSON_Delete(root);
@@ -136,7 +136,7 @@ TEST(steal_time_counts_as_load)
 {
     struct live_pace pace = live_pace_open(16, 2);
     struct system_load load = {.ticks = 100, .idle_ticks = 70, .free_bytes = UINT64_MAX};
-    ck_assert(live_pace_admits(&pace, 1, (struct system_load){0}, load));
+    ck_assert(live_pace_allows_run(&pace, 1, (struct system_load){0}, load));
     load.steal_ticks = 15;
-    ck_assert(!live_pace_admits(&pace, 1, (struct system_load){0}, load));
+    ck_assert(!live_pace_allows_run(&pace, 1, (struct system_load){0}, load));
 }

@@ -54,7 +54,7 @@ static void assert_unpacks_to(const struct text *file, size_t size, const char *
     struct error error;
     struct log_bytes rest = {file->data, size};
     struct log_stream stream = stream_of_bytes("a", &rest);
-    if (!container_open(
+    if (!container_walk_stream(
             &stream, &(struct container_visitor){append_file_contents, append_skip_reason, &output},
             &error))
         text_add(&output, "%s", error.text);
@@ -174,7 +174,7 @@ static void assert_splits_into(const char *file, const char *wanted)
     const struct splitting splitting = {sieve,   today,        append_unless_comment,
                                         &output, unread_new(), fates};
     ck_assert(split_stream(&stream, &splitting, &(struct error){""}));
-    unread_end(splitting.unread, &(size_t){0});
+    unread_take_groups(splitting.unread, &(size_t){0});
     ck_assert_str_eq(text_of(&output), wanted);
     text_close(&output);
     sieve_free(sieve);
@@ -229,9 +229,9 @@ TEST(every_known_log_message_passes_the_filter_at_any_offset)
                 text_add(&line, "%*s", place, "");
                 for (const char *at = text->text; *at; at++)
                     text_add(&line, "%s%c", *at == '"' && place >= 4 ? "\\" : "", *at);
-                assert_quietly(sieve_next(sieve, line.data, line.data + line.count));
+                assert_quietly(sieve_next_candidate(sieve, line.data, line.data + line.count));
             }
-    ck_assert(!sieve_next(sieve, LINE, &LINE[sizeof LINE - 1]));
+    ck_assert(!sieve_next_candidate(sieve, LINE, &LINE[sizeof LINE - 1]));
     text_close(&line);
     sieve_free(sieve);
 }
@@ -256,7 +256,7 @@ static const struct track *track_log_line(struct tracks *tracks, const char *lin
     struct log_entry entry = {0};
     snprintf(entry.line, LINE_SIZE, "%s", line);
     envelope_strip(&entry, &today);
-    return tracks_add(tracks, &entry);
+    return tracks_timestamp_entry(tracks, &entry);
 }
 
 TEST(lines_from_one_origin_are_read_in_the_same_time_zone)
@@ -313,7 +313,7 @@ static void assert_lines_assigned_to(const char *facts, const char *wanted)
                                       .kind = facts[i] == 'N' ? FACT_NAME : FACT_SYNC_SLOW,
                                       .line = i,
                                       .text = copy_text("")};
-    owners_find(&logs);
+    logs_assign_writers(&logs);
     for (size_t i = 0; i < logs.count; i++)
         got[logs.facts[i].line] = (char)('0' + logs.facts[i].node);
     ck_assert_str_eq(got, wanted);

@@ -196,7 +196,7 @@ static void start_node(uint32_t id)
         for (int standard = 0; standard <= STDERR_FILENO; standard++)
             dup2(pair[1], standard);
         dup2(node->listener, plan.listener);
-        system_close_from(plan.listener + 1);
+        system_close_fds_from(plan.listener + 1);
         member_run(&plan);
     }
     ck_assert_int_gt(node->pid, 0);

@@ -22,21 +22,21 @@ static void expect_same_interval(struct confidence got, struct confidence wanted
 TEST(with_one_case_per_run_a_share_has_wilsons_interval)
 {
     struct run_hits sums = make_run_hits(100, 13, 1, 1);
-    expect_same_interval(share_interval_by_run(&sums), rate_interval(13, 100));
+    expect_same_interval(hit_rate_interval(&sums), rate_interval(13, 100));
 }
 
 TEST(cases_that_agree_within_each_run_count_as_one)
 {
     struct run_hits sums = make_run_hits(100, 13, 50, 50);
-    expect_same_interval(share_interval_by_run(&sums), rate_interval(13, 100));
+    expect_same_interval(hit_rate_interval(&sums), rate_interval(13, 100));
     sums = make_run_hits(100, 0, 0, 50);
-    expect_same_interval(share_interval_by_run(&sums), rate_interval(0, 100));
+    expect_same_interval(hit_rate_interval(&sums), rate_interval(0, 100));
 }
 
 TEST(every_case_counts_as_independent_if_all_runs_have_the_same_share)
 {
     struct run_hits sums = make_run_hits(20, 20, 5, 50);
-    expect_same_interval(share_interval_by_run(&sums), rate_interval(100, 1000));
+    expect_same_interval(hit_rate_interval(&sums), rate_interval(100, 1000));
 }
 
 TEST(a_burst_counts_as_one_event)
@@ -44,8 +44,8 @@ TEST(a_burst_counts_as_one_event)
     struct run_hits single = make_run_hits(1000, 4, 1, 1);
     struct run_hits bursts = make_run_hits(1000, 4, 10, 1);
     struct confidence four = count_interval(4);
-    expect_same_interval(hits_interval_by_run(&single), four);
-    expect_same_interval(hits_interval_by_run(&bursts),
+    expect_same_interval(hit_total_interval(&single), four);
+    expect_same_interval(hit_total_interval(&bursts),
                          (struct confidence){10 * four.low, 10 * four.high});
 }
 
@@ -75,9 +75,9 @@ TEST(correlated_values_give_a_wider_quantile_interval_or_none)
 {
     struct ranks all;
     struct ranks few;
-    ck_assert(quantile_ranks_by_run(VALUES, VALUES, 1, 2, &all));
-    ck_assert(quantile_ranks_by_run(VALUES, RUNS, 1, 2, &few));
+    ck_assert(quantile_interval_ranks(VALUES, VALUES, 1, 2, &all));
+    ck_assert(quantile_interval_ranks(VALUES, RUNS, 1, 2, &few));
     ck_assert(few.low < all.low && all.high < few.high && few.high <= VALUES);
-    ck_assert(quantile_ranks_by_run(VALUES, VALUES, 99, 100, &all));
-    ck_assert(!quantile_ranks_by_run(VALUES, RUNS, 99, 100, &few));
+    ck_assert(quantile_interval_ranks(VALUES, VALUES, 99, 100, &all));
+    ck_assert(!quantile_interval_ranks(VALUES, RUNS, 99, 100, &few));
 }

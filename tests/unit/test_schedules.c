@@ -127,7 +127,7 @@ TEST(a_storm_lets_a_spare_node_disrupt_after_an_uncommitted_addition)
 
 static bool may_lose_last_leader(const cJSON *storm, const struct scenario *cluster)
 {
-    return storm_compacts(cluster) && cluster->nodes[1].options.pre_vote &&
+    return cluster_compacts_logs(cluster) && cluster->nodes[1].options.pre_vote &&
            follows_last_heal(storm, "crash", true) &&
            !json_member(json_member(storm, "expect"), "availability@calm");
 }

@@ -136,7 +136,8 @@ TEST(a_program_that_does_not_finish_is_killed)
     struct fake fake = create_fake_server("endless", "while :; do echo more; done");
     struct text output = {0};
     struct error error = {""};
-    ck_assert(!program_output((char *[]){fake.path, NULL}, 50 * NS_PER_MS, &output, &error));
+    ck_assert(
+        !program_run_and_capture((char *[]){fake.path, NULL}, 50 * NS_PER_MS, &output, &error));
     assert_contains(error.text, "did not finish within 50 ms");
     ck_assert_uint_le(output.count, 65536);
     text_close(&output);
@@ -148,7 +149,8 @@ TEST(a_child_that_keeps_the_output_open_does_not_hold_up_the_result)
     struct fake fake = create_fake_server("wrapper", "sleep 600 & echo done");
     struct text output = {0};
     struct error error = {""};
-    ck_assert(program_output((char *[]){fake.path, NULL}, 500 * NS_PER_S, &output, &error));
+    ck_assert(
+        program_run_and_capture((char *[]){fake.path, NULL}, 500 * NS_PER_S, &output, &error));
     ck_assert_str_eq(text_of(&output), "done\n");
     text_close(&output);
     remove_fake_server(&fake);

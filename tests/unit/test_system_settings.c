@@ -17,7 +17,7 @@ static struct raft_options raft_options_of_preset(const char *preset)
 TEST(every_preset_declares_the_settings_that_its_users_can_change)
 {
     for (size_t i = 0; i < preset_count(); i++)
-        ck_assert_msg(system_known(preset_at(i)->name),
+        ck_assert_msg(system_settings_are_known(preset_at(i)->name),
                       "%s: add what its users can set to its file in sim/scenario/systems",
                       preset_at(i)->name);
 }
@@ -49,7 +49,7 @@ TEST(timers_have_the_names_that_a_system_gives_them)
     };
     for (size_t i = 0; i < countof(rows); i++) {
         struct text names = {0};
-        system_add_settings(rows[i].preset, NULL, &rows[i].timers, &names);
+        system_describe_raft_changes(rows[i].preset, NULL, &rows[i].timers, &names);
         ck_assert_str_eq(text_of(&names), rows[i].names);
         text_close(&names);
     }
@@ -101,10 +101,11 @@ TEST(a_change_is_offered_only_if_the_system_has_a_setting_for_it)
         struct text names = {0};
         to.check_quorum = changes[i].check_quorum;
         to.pre_vote = changes[i].pre_vote;
-        bool can = !changes[i].times ||
-                   system_scale_elections(changes[i].preset, &to, changes[i].times, changes[i].of);
-        can = can && system_can_set(changes[i].preset, &from, &to);
-        system_add_settings(changes[i].preset, &from, &to, &names);
+        bool can =
+            !changes[i].times ||
+            system_scale_election_timeouts(changes[i].preset, &to, changes[i].times, changes[i].of);
+        can = can && system_can_change_raft_options(changes[i].preset, &from, &to);
+        system_describe_raft_changes(changes[i].preset, &from, &to, &names);
         ck_assert_msg(can == (changes[i].names != NULL), "%s, row %zu", changes[i].preset, i);
         if (can)
             ck_assert_str_eq(text_of(&names), changes[i].names);
@@ -116,18 +117,18 @@ TEST(changing_back_to_a_presets_default_is_always_possible)
 {
     struct raft_options was = raft_options_of_preset("consul"), older = was;
     older.pre_vote = false;
-    ck_assert(system_can_set("consul", &older, &was));
-    ck_assert(!system_can_set("consul", &was, &older));
+    ck_assert(system_can_change_raft_options("consul", &older, &was));
+    ck_assert(!system_can_change_raft_options("consul", &was, &older));
 }
 
 TEST(a_setting_is_not_advised_for_a_version_on_which_it_was_not_verified)
 {
     struct raft_options from = raft_options_of_preset("cockroachdb-22.2"), to = from;
     to.tick_ns /= 2;
-    ck_assert(!system_can_set("cockroachdb-22.2", &from, &to));
+    ck_assert(!system_can_change_raft_options("cockroachdb-22.2", &from, &to));
     from = to = raft_options_of_preset("cockroachdb-23.1");
     to.tick_ns /= 2;
-    ck_assert(system_can_set("cockroachdb-23.1", &from, &to));
+    ck_assert(system_can_change_raft_options("cockroachdb-23.1", &from, &to));
 }
 
 /* Applies a real system's settings to its preset. `words` has the form "name=value, name=value", or
@@ -152,7 +153,7 @@ static bool apply_settings(const char *preset, const char *words, struct system_
             values[i] = (struct system_value){.given = GIVEN, .number = strtod(value, NULL)};
         at += size;
     }
-    return system_set_up(preset, values, setup, error);
+    return system_resolve_settings(preset, values, setup, error);
 }
 
 TEST(an_invalid_setting_is_refused_with_the_rule_that_it_breaks)
@@ -198,7 +199,7 @@ TEST(an_invalid_setting_is_refused_with_the_rule_that_it_breaks)
         struct error error = {""};
         ck_assert_msg(!apply_settings(rows[i].preset, rows[i].words, &setup, &error), "row %zu", i);
         ck_assert_msg(strstr(error.text, rows[i].why), "row %zu: %s", i, error.text);
-        ck_assert_str_eq(system_setting_at(rows[i].preset, setup.blamed), rows[i].blamed);
+        ck_assert_str_eq(system_setting_name(rows[i].preset, setup.blamed), rows[i].blamed);
     }
 }
 
@@ -258,7 +259,7 @@ TEST(every_preset_is_valid_and_matches_the_default_settings_of_its_system)
         const struct raft_options *a = &options.raft;
         struct system_setup setup;
         struct error error = {""};
-        ck_assert_msg(system_starts(preset, &options, NULL) == SYSTEM_STARTS, "%s", preset);
+        ck_assert_msg(system_start_verdict(preset, &options, NULL) == SYSTEM_STARTS, "%s", preset);
         ck_assert_msg(apply_settings(preset, "", &setup, &error), "%s", error.text);
         const struct raft_options *b = &setup.options.raft;
         ck_assert_msg(
@@ -277,13 +278,13 @@ TEST(applying_the_advised_settings_gives_the_advised_timers)
         const char *preset = preset_at(i / countof(sixteenths))->name;
         struct raft_options from = raft_options_of_preset(preset), to = from;
         if (system_allows_any_option(preset) ||
-            !system_scale_elections(preset, &to, sixteenths[i % countof(sixteenths)], 16) ||
-            to.heartbeat >= to.election_min || !system_can_set(preset, &from, &to))
+            !system_scale_election_timeouts(preset, &to, sixteenths[i % countof(sixteenths)], 16) ||
+            to.heartbeat >= to.election_min || !system_can_change_raft_options(preset, &from, &to))
             continue;
         struct text names = {0};
         struct system_setup setup;
         struct error error = {""};
-        system_add_settings(preset, &from, &to, &names);
+        system_describe_raft_changes(preset, &from, &to, &names);
         ck_assert_msg(apply_settings(preset, text_of(&names), &setup, &error), "%s: %s: %s", preset,
                       text_of(&names), error.text);
         const struct raft_options *got = &setup.options.raft;

@@ -19,7 +19,7 @@ _Static_assert(3 + 1 + PHASE_COUNT <= GATED_MAX, "the default gates fit");
 
 void baseline_gates(const struct scenario *plan, uint64_t seed, struct baseline *baseline)
 {
-    struct usual_episodes usual = usual_episodes_find(plan, seed);
+    struct usual_episodes usual = typical_failover_metrics_find(plan, seed);
     const char *total = text_of(&usual.raft);
     if (usual.partitions.count)
         baseline->gated[baseline->gated_count++] = copy_text(text_of(&usual.partitions));
@@ -34,7 +34,7 @@ void baseline_gates(const struct scenario *plan, uint64_t seed, struct baseline 
         text_add(&phase, "%s_ms", phase_name(i));
         baseline->gated[baseline->gated_count++] = phase.data;
     }
-    usual_episodes_close(&usual);
+    typical_failover_metrics_close(&usual);
 }
 
 /* `gated` is what baseline_gates made, which ends with a total and its phases, and then the extra
@@ -68,7 +68,7 @@ void baseline_criteria(const struct baseline *baseline, struct runs *runs,
         criteria_add_named(criteria, runs, extra);
     if (usual.raft.count)
         criteria_add_table(criteria, runs, &usual);
-    usual_episodes_close(&usual);
+    typical_failover_metrics_close(&usual);
 }
 
 void baseline_close(struct baseline *baseline)

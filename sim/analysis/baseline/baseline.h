@@ -97,7 +97,7 @@ struct baseline_check {
     struct change_verdict change;
     double tolerance;
     uint64_t pairs;       /* of the first gated metric, or else the seeds */
-    uint64_t added_seeds; /* beyond the saved ones; see baseline_check_settle */
+    uint64_t added_seeds; /* beyond the saved ones; see baseline_check_retry_undecided */
     bool same_runs;       /* every run has the hash and the metrics that it had */
     enum verdict verdict; /* EXPECTATION: worse than the baseline */
     const char *why;      /* undecided: the reason */
@@ -114,7 +114,7 @@ bool baseline_check_open(struct baseline_check *check, struct error *error);
 void baseline_check_judge(struct baseline_check *check, double tolerance);
 /* After all checks of a suite: judges again if another one exercised a setting of this check.
  * If only seeds are lacking, it runs more, and `runs` then has the sides `saved` and `now`. */
-void baseline_check_settle(struct baseline_check *check);
+void baseline_check_retry_undecided(struct baseline_check *check);
 /* Judges the current objectives on the check's seeds, or as `test` does if those are too few. */
 void baseline_check_objectives(struct baseline_check *check);
 /* Adds the sentences of the veto, if there is one. It changes no exit status. */
@@ -136,7 +136,7 @@ void baseline_excuse_sweep(const struct baseline_check *check, const struct seed
 /* Harms, settings that were not judged, and the criteria that decided; indented by 4. */
 void baseline_write_changes(const struct baseline_check *check, struct doc *doc);
 /* Adds the name of the harm, or the metric and its statistic, that became worse. */
-void baseline_add_worst(const struct baseline_check *check, struct text *text);
+void baseline_name_worst_regression(const struct baseline_check *check, struct text *text);
 /* Adds the flags that `baseline save` needs to keep the extra metric and at least as many seeds. */
 void baseline_add_save_flags(const struct baseline_check *check, struct text *command);
 
@@ -145,6 +145,6 @@ void baseline_add_save_flags(const struct baseline_check *check, struct text *co
 /* Adds "light", and the lists "harms" and "missed", as `compare` has them. */
 void baseline_add_harms(struct cJSON *object, const struct harm_comparison *harms, bool passed);
 /* The caller owns the result. */
-struct cJSON *baseline_check_tree(const struct baseline_check *check);
+struct cJSON *baseline_check_to_json(const struct baseline_check *check);
 
 #endif

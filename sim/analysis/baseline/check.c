@@ -278,7 +278,7 @@ static const char *why_undecided(const struct baseline_check *check)
                    ? "the model or a sample file changed; save the baseline again"
                    : "the model changed; save the baseline again";
     if (harms->verdict == RATING_UNSURE)
-        return harms->rows[harms_leading_row(harms)].unseen
+        return harms->rows[harms_headline_row(harms)].unseen
                    ? "cannot tell: the saved runs stopped too early for a comparison"
                    : "cannot tell: too few runs have the new harm; save more seeds without the "
                      "change";
@@ -369,7 +369,7 @@ static void adjust_for_objectives(struct baseline_check *check)
 
 static void judge_change(struct baseline_check *check, uint32_t before)
 {
-    criteria_find_listed(&check->criteria, check->runs);
+    criteria_choose_printed(&check->criteria, check->runs);
     check->change = change_judge(check->runs, &check->criteria, before, NOW, check->tolerance);
     check->pairs = check->runs->done;
     for (uint32_t i = 0; i < check->change.count; i++) {
@@ -446,7 +446,7 @@ static void judge_on_more_seeds(struct baseline_check *check, uint64_t seeds)
         check->why = why_undecided(check);
 }
 
-void baseline_check_settle(struct baseline_check *check)
+void baseline_check_retry_undecided(struct baseline_check *check)
 {
     if (exercised_elsewhere(check->runs, NOW, &check->change.unexercised)) {
         change_close(&check->change);
@@ -455,7 +455,7 @@ void baseline_check_settle(struct baseline_check *check)
     if (!check->may_add_seeds || check->verdict != VERDICT_UNDECIDED || check->model_changed ||
         check->runs->side_count <= SAVED_AGAIN)
         return;
-    uint64_t seeds = change_seeds_to_settle(&check->change);
+    uint64_t seeds = change_seeds_for_retry(&check->change);
     if (seeds > check->runs->done)
         judge_on_more_seeds(check, seeds);
 }

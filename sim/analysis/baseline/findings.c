@@ -48,7 +48,7 @@ static void write_changes(const struct baseline_check *check, enum rating rating
     char label[16];
     snprintf(label, sizeof label, "    %s", rating == RATING_SAME ? "harm" : rating_name(rating));
     for (uint32_t place = 0, implied = 0; place < HARM_ROWS; place++) {
-        uint32_t row = harms_row_at(harms, place);
+        uint32_t row = harms_row_by_seriousness(harms, place);
         const struct harm_change *change = &harms->rows[row];
         if (change->rating != rating || (rating == RATING_SAME && !change->runs[1]) ||
             implied >> row & 1)
@@ -116,12 +116,12 @@ void baseline_write_changes(const struct baseline_check *check, struct doc *doc)
     write_missing_data_note(check, doc);
 }
 
-void baseline_add_worst(const struct baseline_check *check, struct text *text)
+void baseline_name_worst_regression(const struct baseline_check *check, struct text *text)
 {
     const struct harm_comparison *harms = &check->change.harms;
     const struct comparison *c = check->change.deciding;
     if (harms->verdict == RATING_WORSE) {
-        text_add(text, "%s", harm_row_name(harms_leading_row(harms)));
+        text_add(text, "%s", harm_row_name(harms_headline_row(harms)));
         return;
     }
     if (check->change.reason > REASON_TRADED_HARMS) {

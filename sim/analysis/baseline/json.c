@@ -13,10 +13,10 @@ void baseline_add_harms(cJSON *object, const struct harm_comparison *harms, bool
     cJSON *list = cJSON_AddArrayToObject(object, "harms");
     for (uint32_t left = harms->harms[0] | harms->harms[1]; left;)
         cJSON_AddItemToArray(
-            list, tree_of_harm_change(harms, harms_pop_most_serious(&left, harms->outweighed)));
+            list, harm_change_to_json(harms, harms_pop_most_serious(&left, harms->outweighed)));
     list = cJSON_AddArrayToObject(object, "missed");
     if (harms->rows[ROW_MISSED].runs[0] || harms->rows[ROW_MISSED].runs[1])
-        cJSON_AddItemToArray(list, tree_of_harm_change(harms, ROW_MISSED));
+        cJSON_AddItemToArray(list, harm_change_to_json(harms, ROW_MISSED));
 }
 
 /* Adds a significant change to the list, with its size as a fraction of the saved value.
@@ -90,7 +90,7 @@ static void add_changes(cJSON *list, const struct change_verdict *verdict)
     }
 }
 
-cJSON *baseline_check_tree(const struct baseline_check *check)
+cJSON *baseline_check_to_json(const struct baseline_check *check)
 {
     const struct change_verdict *change = &check->change;
     enum verdict verdict = objectives_verdict(&check->objectives, check->verdict);
@@ -110,7 +110,7 @@ cJSON *baseline_check_tree(const struct baseline_check *check)
     baseline_add_harms(object, &change->harms, passed);
     notes_add_json(object, check->given);
     tree_add_text(object, "veto", change->veto.count ? text_of(&change->veto) : NULL);
-    if (passed && (change_has_caveat(change) || objectives_caution(&check->objectives)))
+    if (passed && (change_has_caveat(change) || objectives_amber_reason(&check->objectives)))
         cJSON_ReplaceItemInObjectCaseSensitive(object, "light",
                                                cJSON_CreateString(light_name(LIGHT_AMBER)));
     unexercised_add_json(object, &change->unexercised, NULL);

@@ -26,7 +26,7 @@ void deposals_add(struct deposals *deposals, uint32_t before, uint32_t after)
  * different seeds. Pairs of runs can therefore differ in both directions by chance. If many pairs
  * improved, reject the change only for a significant excess of worse pairs. Otherwise one worse
  * pair is enough. */
-bool deposals_forbid(const struct deposals *deposals)
+bool deposals_have_increased(const struct deposals *deposals)
 {
     enum { MANY_PAIRS = 10 };
     double more = (double)deposals->more, fewer = (double)deposals->fewer;

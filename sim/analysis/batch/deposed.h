@@ -18,6 +18,6 @@ struct deposals {
 void deposals_add(struct deposals *deposals, uint32_t before, uint32_t after);
 /* Returns true if the change deposes more leaders than chance explains. `tune` uses this test
  * because it compares many settings; `explain` is stricter and allows no worse pair. */
-bool deposals_forbid(const struct deposals *deposals);
+bool deposals_have_increased(const struct deposals *deposals);
 
 #endif

@@ -291,7 +291,7 @@ double worst_loss_bound_per_day(const struct scenario *scenario)
     return most;
 }
 
-uint64_t slow_message_ns(const struct scenario *scenario)
+uint64_t slowest_link_p99_ns(const struct scenario *scenario)
 {
     const struct raft_set *voters = &scenario->members.voters;
     uint64_t slowest = 0;

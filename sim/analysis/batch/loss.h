@@ -36,6 +36,6 @@ bool loss_is_heavy(const struct item *item);
  * the leader. */
 bool refuses_pre_votes(const struct raft_options *options);
 /* Returns the p99 latency of the slowest link between voters. */
-uint64_t slow_message_ns(const struct scenario *scenario);
+uint64_t slowest_link_p99_ns(const struct scenario *scenario);
 
 #endif

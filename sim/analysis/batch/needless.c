@@ -113,7 +113,7 @@ static void count_loss_elections(const struct needless_request *request, struct 
 
 static struct confidence counted_rate_interval(const struct needless *needless)
 {
-    struct confidence count = hits_interval_by_run(&needless->seen);
+    struct confidence count = hit_total_interval(&needless->seen);
     return needless->days > 0
                ? (struct confidence){count.low / needless->days, count.high / needless->days}
                : (struct confidence){0, INFINITY};
@@ -272,8 +272,8 @@ bool needless_may_differ(const struct scenario *was, const struct scenario *is)
     struct scenario before, after;
     if (strcmp(was->text, is->text) == 0)
         return false;
-    bool read = quiet_read(was, &plan, &before);
-    read = quiet_read(is, &plan, &after) && read;
+    bool read = crash_free_scenario_read(was, &plan, &before);
+    read = crash_free_scenario_read(is, &plan, &after) && read;
     bool differs = read && strcmp(before.text, after.text) != 0 &&
                    can_have_rare_elections(&after, needless_limit(is));
     scenario_close(&before);
@@ -288,7 +288,7 @@ struct needless needless_estimate(const struct needless_request *request)
     struct needless needless = {.bounds.high = INFINITY,
                                 .obstacle = "the scenario cannot run without its faults"};
     struct scenario quiet;
-    if (!quiet_read(request->scenario, &plan, &quiet)) {
+    if (!crash_free_scenario_read(request->scenario, &plan, &quiet)) {
         scenario_close(&quiet);
         return needless;
     }

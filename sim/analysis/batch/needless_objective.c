@@ -16,13 +16,14 @@ static const char *why_unprovable(const struct scenario *scenario)
 
 double needless_limit(const struct scenario *scenario)
 {
-    double limit = objectives_needless_limit(scenario);
+    double limit = objectives_election_rate_limit(scenario);
     return limit > 0 ? limit / DAYS_A_MONTH : NEEDLESS_PER_DAY;
 }
 
 bool needless_drop_unproven_bound(struct needless *found, const struct scenario *scenario)
 {
-    const char *reason = objectives_needless_limit(scenario) > 0 ? why_unprovable(scenario) : NULL;
+    const char *reason =
+        objectives_election_rate_limit(scenario) > 0 ? why_unprovable(scenario) : NULL;
     if (!reason)
         return false;
     found->method = NEEDLESS_UNKNOWN;
@@ -34,7 +35,7 @@ bool needless_drop_unproven_bound(struct needless *found, const struct scenario 
 void needless_evaluate_objective(struct objective_answers *answers, const struct scenario *scenario,
                                  uint32_t jobs)
 {
-    if (objectives_needless_limit(scenario) == 0)
+    if (objectives_election_rate_limit(scenario) == 0)
         return;
     struct needless found = needless_estimate(
         &(struct needless_request){scenario, scenario->elector != NULL, needless_limit(scenario),
@@ -42,7 +43,7 @@ void needless_evaluate_objective(struct objective_answers *answers, const struct
     const char *reason = needless_drop_unproven_bound(&found, scenario) ? found.obstacle : NULL;
     struct text figure = {0};
     needless_rate_text(&found, &figure);
-    objectives_answer_needless(
+    objectives_judge_election_rate(
         answers, (struct value){needless_is_measured(&found), found.rate * DAYS_A_MONTH},
         (struct confidence){found.bounds.low * DAYS_A_MONTH, found.bounds.high * DAYS_A_MONTH},
         text_of(&figure));

@@ -56,7 +56,7 @@ static bool is_recurring_slowdown(const struct item *item)
  * causes is not needless. */
 #define SHORT_CUT_NS (10 * NS_PER_S)
 
-bool item_is_everyday(const struct scenario *scenario, const struct item *item)
+bool is_everyday_fault(const struct scenario *scenario, const struct item *item)
 {
     if (!item->chaos)
         return item_is_permanent_slowdown(scenario, item);
@@ -71,7 +71,7 @@ const struct item *fault_omitted_from_estimate(const struct scenario *scenario)
                        EFFECT(SILENCES_BROKER);
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *item = &scenario->items[i];
-        if (item->chaos && item_does(item, deposes) && !item_is_everyday(scenario, item))
+        if (item->chaos && item_does(item, deposes) && !is_everyday_fault(scenario, item))
             return item;
         if (item_does(item, EFFECTS_ON_SOME_LINKS) && item_never_ends(scenario, item) &&
             (!item_does(item, EFFECT(CUTS_LINKS)) || ends_partly_connected(scenario)))
@@ -134,7 +134,7 @@ static void keep_slowdowns(const struct scenario *scenario, bool standing, cJSON
         cJSON *list = item->chaos ? chaos : timeline;
         int at = item->chaos ? i - first_chaos : i;
         cJSON *tree = cJSON_GetArrayItem(list, at);
-        if (standing ? !item_is_everyday(scenario, item) : !is_recurring_slowdown(item)) {
+        if (standing ? !is_everyday_fault(scenario, item) : !is_recurring_slowdown(item)) {
             cJSON_DeleteItemFromArray(list, at);
             continue;
         }
@@ -207,7 +207,7 @@ static void skip_irrelevant_observers(struct scenario *quiet)
         quiet->client_count || distribution_high(&quiet->step_time))
         return;
     for (uint32_t i = 0; i < quiet->item_count; i++)
-        if (item_is_everyday(quiet, &quiet->items[i]))
+        if (is_everyday_fault(quiet, &quiet->items[i]))
             return;
     for (uint32_t id = 1; id <= quiet->node_count; id++)
         if (!raft_set_has(&quiet->members.voters, id))
@@ -252,8 +252,8 @@ static bool build_crash_free_scenario(const struct scenario *scenario,
     return ok;
 }
 
-bool quiet_read(const struct scenario *scenario, const struct quiet_plan *plan,
-                struct scenario *quiet)
+bool crash_free_scenario_read(const struct scenario *scenario, const struct quiet_plan *plan,
+                              struct scenario *quiet)
 {
     bool topics = scenario->elector && (plan->topics || partition_load_can_slow_voters(scenario));
     bool ok = build_crash_free_scenario(scenario, plan, topics, quiet);

@@ -24,7 +24,7 @@ struct quiet_plan {
 bool item_is_permanent_slowdown(const struct scenario *scenario, const struct item *item);
 /* Returns true if the fault is part of normal operation: a permanent or recurring slowdown, or a
  * brief recurring link cut. The estimate of needless elections includes only such faults. */
-bool item_is_everyday(const struct scenario *scenario, const struct item *item);
+bool is_everyday_fault(const struct scenario *scenario, const struct item *item);
 /* Returns a fault that the estimate omits although it can keep deposing leaders, or NULL. */
 const struct item *fault_omitted_from_estimate(const struct scenario *scenario);
 /* Returns how many instances of a recurring fault can be active at once, ignoring overlaps that
@@ -34,7 +34,7 @@ uint32_t item_max_overlaps(const struct item *item);
 uint64_t last_node_start_ns(const struct scenario *scenario);
 /* Builds a copy of `scenario` without crashes, outages and operator actions. Returns false if
  * `plan->changes` are invalid. The caller closes `quiet` either way. */
-bool quiet_read(const struct scenario *scenario, const struct quiet_plan *plan,
-                struct scenario *quiet);
+bool crash_free_scenario_read(const struct scenario *scenario, const struct quiet_plan *plan,
+                              struct scenario *quiet);
 
 #endif

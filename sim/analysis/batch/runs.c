@@ -176,7 +176,7 @@ static void take_verdict(const struct run *run, struct judged *judged)
     judged->account.harms = account->harms;
     judged->account.expected = account->expected;
     judged->account.outweighed = account->outweighed;
-    judged->account.open = account_open_states(account);
+    judged->account.open = account_ongoing_conditions(account);
     for (uint32_t left = account->open_at_end; left; left &= left - 1) {
         enum harm_id id = harms_first_in_table(left);
         uint64_t length_ns = account->signs[id].length_ns + account->lasted_on_ns[id];

@@ -58,7 +58,7 @@ enum { RISK_SLOTS = 32 };
 /* A run as `raftsim run` judges it, without a yardstick. Only the amounts are measured with one. */
 struct run_account {
     uint32_t harms, expected, outweighed; /* as in struct account */
-    uint32_t open;                        /* account_open_states */
+    uint32_t open;                        /* account_ongoing_conditions */
     uint64_t missed;                      /* expectations by their position, without "strict" */
     uint64_t gone;                        /* failed checks whose symptom is gone: see checks.h */
     uint64_t too_bad;                     /* the checks whose values are too bad, or never ended */

@@ -124,7 +124,8 @@ bool shortens_timeouts(const struct scenario *was, const struct scenario *is)
 
 /* ---- the system's recommended minimum ---- */
 
-bool timeout_is_below_floor(const struct scenario *scenario, uint64_t timeout_ns, struct text *why)
+bool timeout_is_below_recommended(const struct scenario *scenario, uint64_t timeout_ns,
+                                  struct text *why)
 {
     const struct raft_set *voters = &scenario->members.voters;
     uint32_t trips = preset_least_round_trips(scenario->preset), ends[2] = {0};
@@ -205,7 +206,8 @@ uint64_t tolerated_pause_ns(const struct scenario *scenario, const struct raft_o
 {
     uint64_t unit_ns = timer_unit_ns(timers);
     uint64_t least_ns = timer_least_ns(timers, timers->election_min);
-    return least_ns - min_u64(least_ns, timers->heartbeat * unit_ns + slow_message_ns(scenario));
+    return least_ns -
+           min_u64(least_ns, timers->heartbeat * unit_ns + slowest_link_p99_ns(scenario));
 }
 
 bool tightens_timers(const struct scenario *was, const struct scenario *is)
@@ -217,7 +219,7 @@ bool tightens_timers(const struct scenario *was, const struct scenario *is)
 bool timers_are_too_tight(const struct scenario *scenario, const struct scenario *relaxed,
                           struct text *why)
 {
-    if (timeout_is_below_floor(scenario, voter_timeout_ns(scenario), why))
+    if (timeout_is_below_recommended(scenario, voter_timeout_ns(scenario), why))
         return true;
     const struct needless found = estimate_needless_rate(scenario, false);
     enum needless_verdict verdict = needless_verdict(&found, needless_limit(scenario));
@@ -302,7 +304,7 @@ enum needless_trend needless_compare(const struct scenario *was, const struct sc
 
 bool timeouts_suffice(const struct scenario *scenario)
 {
-    if (timeout_is_below_floor(scenario, voter_timeout_ns(scenario), NULL))
+    if (timeout_is_below_recommended(scenario, voter_timeout_ns(scenario), NULL))
         return false;
     const struct needless found = estimate_needless_rate(scenario, false);
     return (needless_is_measured(&found) ? found.rate : found.bounds.high) <=
@@ -377,7 +379,7 @@ static struct day run_without_crashes(const struct scenario *scenario,
 {
     struct scenario quiet;
     struct day day = {0};
-    if (quiet_read(scenario, plan, &quiet)) {
+    if (crash_free_scenario_read(scenario, plan, &quiet)) {
         struct run *run = run_new();
         run_execute(run, &quiet, LONG_SEED,
                     &(struct run_options){.event_limit = events, .stops_at_duration = true});
@@ -426,13 +428,14 @@ static bool long_run_shows_new_harm(const struct scenario *was, const struct sce
 
 /* ---- the veto ---- */
 
-bool shorter_is_forbidden(const struct scenario *was, const struct scenario *is, struct text *why)
+bool shorter_fails_quick_checks(const struct scenario *was, const struct scenario *is,
+                                struct text *why)
 {
     const struct reduced_timeout reduced = shortest_reduced_timeout(was, is);
     if (!reduced.timeout_ns)
         return false;
     if (!delays_are_placeholders(was))
-        return timeout_is_below_floor(is, reduced.timeout_ns, why) ||
+        return timeout_is_below_recommended(is, reduced.timeout_ns, why) ||
                fault_outlasts_timeout(was, &reduced, why);
     if (why)
         placeholders_text(was, why);
@@ -443,7 +446,7 @@ bool shorter_is_ruled_out(const struct scenario *was, const struct scenario *is,
 {
     if (!shortens_timeouts(was, is))
         return false;
-    if (shorter_is_forbidden(was, is, why))
+    if (shorter_fails_quick_checks(was, is, why))
         return true;
     const struct needless found = estimate_needless_rate(is, shortens_elector_timeout(was, is));
     return found.bounds.high > needless_limit(is) &&

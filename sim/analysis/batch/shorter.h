@@ -26,7 +26,8 @@ bool shorter_is_ruled_out(const struct scenario *was, const struct scenario *is,
 /* Runs only the quick checks. Returns true if `is` shortens a timeout although the delays were
  * not measured, or shortens it below the system's recommended minimum or below a silence that a
  * fault causes. */
-bool shorter_is_forbidden(const struct scenario *was, const struct scenario *is, struct text *why);
+bool shorter_fails_quick_checks(const struct scenario *was, const struct scenario *is,
+                                struct text *why);
 
 /* Any host may pause for this long, for example for a garbage collection. */
 #define USUAL_PAUSE_NS (100 * NS_PER_MS)
@@ -66,6 +67,7 @@ bool timeouts_suffice(const struct scenario *scenario);
 bool timeouts_are_excessive(const struct scenario *was, const struct scenario *is);
 /* Returns true if the election timeout is below the minimum number of round trips that the
  * simulated system recommends. */
-bool timeout_is_below_floor(const struct scenario *scenario, uint64_t timeout_ns, struct text *why);
+bool timeout_is_below_recommended(const struct scenario *scenario, uint64_t timeout_ns,
+                                  struct text *why);
 
 #endif

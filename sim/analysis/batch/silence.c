@@ -112,7 +112,7 @@ struct fault_silence silence_find(const struct scenario *scenario, struct silenc
         const struct item *item = &scenario->items[i];
         search.watched[i] = action_is_lasting_fault(item->action) &&
                             !action_does(item->action, EFFECTS_ENDING_PROCESS) &&
-                            !item_is_everyday(scenario, item);
+                            !is_everyday_fault(scenario, item);
         any |= search.watched[i];
     }
     const struct fault_silence found =

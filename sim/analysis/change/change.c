@@ -88,7 +88,7 @@ static void adjust_for_harms(struct change_verdict *verdict)
     uint32_t lessened = reduced_harms(harms);
     verdict->rating = rating_worst(harms->verdict, verdict->of_criteria);
     if (harms->verdict == RATING_WORSE && lessened) {
-        uint32_t added = harms_leading_row(harms);
+        uint32_t added = harms_headline_row(harms);
         uint32_t first = harms_most_serious(lessened | 1U << added, harms->outweighed);
         if (first != added) {
             verdict->rating = RATING_MIXED;
@@ -195,7 +195,7 @@ struct change_trial *change_try(const struct scenario *const plans[2], uint64_t 
         runs_add_side(runs, plans[1]);
     criteria_add_defaults(&criteria, runs);
     runs_execute(runs, jobs, "seeds with and without a change");
-    criteria_find_listed(&criteria, runs);
+    criteria_choose_printed(&criteria, runs);
     runs->sides[0].lacks = 1U << ROW_MISSED;
     trial->verdict = judge_without_veto(runs, &criteria, 0, runs->side_count - 1, tolerance);
     return trial;
@@ -243,7 +243,7 @@ enum verdict change_gate(const struct change_verdict *verdict)
 
 /* Asks for twice the estimated number of seeds, because the estimate suffices only about half of
  * the time. */
-uint64_t change_seeds_to_settle(const struct change_verdict *verdict)
+uint64_t change_seeds_for_retry(const struct change_verdict *verdict)
 {
     enum { TIMES_MAX = 10, SEEDS_MAX = 10000 };
     const struct runs *runs = verdict->harms.runs;

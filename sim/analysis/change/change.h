@@ -59,7 +59,7 @@ void objectives_setting(const struct scenario *scenario, struct text *setting);
 enum verdict change_gate(const struct change_verdict *verdict);
 /* Returns the number of seeds with which an undecided gate should retry, or 0 if no affordable
  * number would help. */
-uint64_t change_seeds_to_settle(const struct change_verdict *verdict);
+uint64_t change_seeds_for_retry(const struct change_verdict *verdict);
 /* Returns true if runs broke safety and B is also slower. A run that breaks safety ends early,
  * so a faster B would prove nothing, but a slower B must not pass. */
 bool change_is_unsafe_and_slower(const struct change_verdict *verdict);

@@ -18,7 +18,7 @@ _Static_assert(countof(table) < CRITERIA_MAX, "the table and a named metric fit"
 
 /* ---- the most common cause of failover ---- */
 
-struct usual_episodes usual_episodes_find(const struct scenario *scenario, uint64_t seed)
+struct usual_episodes typical_failover_metrics_find(const struct scenario *scenario, uint64_t seed)
 {
     enum { TRIES = 8 };
     uint64_t losses[CAUSE_COUNT] = {0};
@@ -53,7 +53,7 @@ struct usual_episodes usual_episodes_find(const struct scenario *scenario, uint6
     return usual;
 }
 
-void usual_episodes_close(struct usual_episodes *usual)
+void typical_failover_metrics_close(struct usual_episodes *usual)
 {
     text_close(&usual->raft);
     text_close(&usual->partitions);
@@ -185,14 +185,14 @@ void criteria_add_table(struct criteria *criteria, struct runs *runs,
 
 void criteria_add_defaults(struct criteria *criteria, struct runs *runs)
 {
-    struct usual_episodes usual = usual_episodes_find(runs->sides[0].plan, runs->first);
+    struct usual_episodes usual = typical_failover_metrics_find(runs->sides[0].plan, runs->first);
     criteria_add_table(criteria, runs, &usual);
-    usual_episodes_close(&usual);
+    typical_failover_metrics_close(&usual);
 }
 
 /* ---- after the runs ---- */
 
-void criteria_find_listed(struct criteria *criteria, struct runs *runs)
+void criteria_choose_printed(struct criteria *criteria, struct runs *runs)
 {
     bool any = false;
     for (uint32_t i = 0; i < criteria->count; i++) {
@@ -285,7 +285,7 @@ struct tolerance criteria_tolerance(const struct criteria *criteria,
     return tolerance;
 }
 
-double criterion_least_ms(const char *metric, double usual_ms, double share)
+double criterion_min_change_ms(const char *metric, double usual_ms, double share)
 {
     size_t at = 0;
     while (at < countof(table) && strcmp(table[at].metric, metric) != 0)

@@ -33,7 +33,7 @@ struct criteria {
     struct chosen_criterion {
         const struct criterion *row; /* NULL if the user named the metric */
         uint32_t metric;             /* index into runs->metrics */
-        uint32_t listed;             /* the row's `listed`, or 0; set by criteria_find_listed */
+        uint32_t listed;             /* the row's `listed`, or 0; set by criteria_choose_printed */
     } items[CRITERIA_MAX];
     uint32_t count;
     bool ignores_start_times; /* only the time after a fault is judged */
@@ -45,8 +45,8 @@ struct usual_episodes {
     struct text raft;       /* such as "failover[crash].total_ms" or "startup.total_ms" */
     struct text partitions; /* such as "partition[crash].total_ms"; empty if no leader changed */
 };
-struct usual_episodes usual_episodes_find(const struct scenario *scenario, uint64_t seed);
-void usual_episodes_close(struct usual_episodes *usual);
+struct usual_episodes typical_failover_metrics_find(const struct scenario *scenario, uint64_t seed);
+void typical_failover_metrics_close(struct usual_episodes *usual);
 
 /* criteria_add_named adds one metric to compare by; criteria_add_table adds all default metrics
  * (criteria.def) that apply. Call them after adding all scenarios and before the runs. */
@@ -57,7 +57,7 @@ void criteria_add_table(struct criteria *criteria, struct runs *runs,
 void criteria_add_defaults(struct criteria *criteria, struct runs *runs);
 /* Decides which metrics `compare` prints a table for, and marks them as compared. Call it after
  * the runs. */
-void criteria_find_listed(struct criteria *criteria, struct runs *runs);
+void criteria_choose_printed(struct criteria *criteria, struct runs *runs);
 /* Returns the tolerance for one criterion. `share` is the user's tolerance as a fraction. */
 struct tolerance criteria_tolerance(const struct criteria *criteria,
                                     const struct chosen_criterion *chosen, const struct runs *runs,
@@ -73,6 +73,6 @@ bool sums_are_comparable(const char *metric, const struct scenario *before,
                          const struct scenario *after);
 /* Returns the smallest change that matters in a metric of criteria.def whose usual value is
  * `usual_ms`. */
-double criterion_least_ms(const char *metric, double usual_ms, double share);
+double criterion_min_change_ms(const char *metric, double usual_ms, double share);
 
 #endif

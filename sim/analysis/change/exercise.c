@@ -87,7 +87,7 @@ static bool is_known_exercised(const struct paths *exercised, const struct scena
                                const struct key_difference *difference)
 {
     char *identity = change_identity(changed, difference);
-    bool listed = paths_have(exercised, identity);
+    bool listed = paths_contain(exercised, identity);
     free(identity);
     return listed;
 }
@@ -125,9 +125,9 @@ static struct key_effect test_changed_key(const struct runs *runs, uint32_t befo
         .only_respelled = valid && scenarios_have_same_settings(&undone, changed),
         .lacks_evidence = lacks_evidence(runs, &runs->sides[before], signs) &&
                           lacks_evidence(runs, &runs->sides[after], signs),
-        .setting = valid && exercise ? difference_system_setting(&undone, changed) : NULL};
+        .setting = valid && exercise ? system_setting_for_difference(&undone, changed) : NULL};
     char *identity = change_identity(changed, difference);
-    if (!effect.only_respelled && !effect.lacks_evidence && !paths_have(exercised, identity) &&
+    if (!effect.only_respelled && !effect.lacks_evidence && !paths_contain(exercised, identity) &&
         !runs_are_identical(runs, before, after) &&
         (!valid || any_run_differs(runs, after, &undone)))
         paths_add(exercised, identity);
@@ -208,7 +208,7 @@ static void add_unexercised_give_ups(const struct runs *runs, uint32_t before, u
         char *identity = change_identity(second, &difference);
         if (runs_largest(runs, "client.wait_ms") >= value_ms(needed_ns).number)
             paths_add(exercised, identity);
-        if (paths_have(exercised, identity)) {
+        if (paths_contain(exercised, identity)) {
             difference_close(&difference);
         } else {
             found->items =

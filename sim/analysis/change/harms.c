@@ -320,7 +320,7 @@ bool harms_remain(const struct harm_comparison *comparison)
     return comparison->harms[1] || comparison->rows[ROW_MISSED].runs[1];
 }
 
-uint32_t harms_row_at(const struct harm_comparison *comparison, uint32_t place)
+uint32_t harms_row_by_seriousness(const struct harm_comparison *comparison, uint32_t place)
 {
     uint32_t rows = (1U << HARM_ROWS) - 1;
     while (place-- > 0)
@@ -328,10 +328,10 @@ uint32_t harms_row_at(const struct harm_comparison *comparison, uint32_t place)
     return harms_pop_most_serious(&rows, comparison->outweighed);
 }
 
-uint32_t harms_leading_row(const struct harm_comparison *comparison)
+uint32_t harms_headline_row(const struct harm_comparison *comparison)
 {
     for (uint32_t place = 0; place < HARM_ROWS; place++) {
-        uint32_t row = harms_row_at(comparison, place);
+        uint32_t row = harms_row_by_seriousness(comparison, place);
         if (comparison->verdict == RATING_SAME
                 ? comparison->rows[row].runs[1] > 0
                 : comparison->rows[row].rating == comparison->verdict)
@@ -380,7 +380,7 @@ void harm_change_text(const struct harm_comparison *comparison, uint32_t row, co
     int worse = change->rating != RATING_BETTER;
     const char *predicate = row == ROW_MISSED
                                 ? "failed a check"
-                                : harm_predicate(row, runs_failed_library(comparison->runs));
+                                : harm_summary_phrase(row, runs_failed_library(comparison->runs));
     if (change->rating == RATING_BETTER && change->runs[0] &&
         !change->runs[1]) { /* avoids "no run ended without a leader" */
         text_add(text, "%s %s %s, and none did after the change",
@@ -405,7 +405,7 @@ void harm_change_text(const struct harm_comparison *comparison, uint32_t row, co
         text_add(text, " (see --metric %s)", harm_at(row)->metric);
 }
 
-cJSON *tree_of_harm_change(const struct harm_comparison *comparison, uint32_t row)
+cJSON *harm_change_to_json(const struct harm_comparison *comparison, uint32_t row)
 {
     const struct harm_change *change = &comparison->rows[row];
     cJSON *object = row == ROW_MISSED ? cJSON_CreateObject()

@@ -60,11 +60,11 @@ const char *harm_row_title(uint32_t row);
 bool harms_remain(const struct harm_comparison *comparison);
 /* Returns the index in `rows` of the harm ranked `place` by seriousness; 0 is the most
  * serious. */
-uint32_t harms_row_at(const struct harm_comparison *comparison, uint32_t place);
+uint32_t harms_row_by_seriousness(const struct harm_comparison *comparison, uint32_t place);
 /* Returns the index in `rows` of the harm to name in a headline, or HARM_ROWS if there is none.
  * It is the most serious harm whose rating equals the verdict. If the verdict is SAME, it is B's
  * most serious harm. */
-uint32_t harms_leading_row(const struct harm_comparison *comparison);
+uint32_t harms_headline_row(const struct harm_comparison *comparison);
 /* Appends a clause such as "16 of 200 runs lost acknowledged data, compared with none under A". In
  * this example, `before` is "under A". */
 void harm_change_text(const struct harm_comparison *comparison, uint32_t row, const char *before,
@@ -72,6 +72,6 @@ void harm_change_text(const struct harm_comparison *comparison, uint32_t row, co
 /* Adds a sentence if B misses a check only because its symptom is gone. */
 void harms_symptom_gone_text(const struct harm_comparison *comparison, struct text *text);
 /* Returns the comparison of one harm as JSON. The caller owns the result. */
-struct cJSON *tree_of_harm_change(const struct harm_comparison *comparison, uint32_t row);
+struct cJSON *harm_change_to_json(const struct harm_comparison *comparison, uint32_t row);
 
 #endif

@@ -394,13 +394,13 @@ void change_reason_text(const struct change_verdict *verdict, const char *before
         return;
     bool by_harm = verdict->rating == RATING_MIXED && harms->verdict != RATING_SAME;
     /* A time says more than the name of a failed check. */
-    if ((!by_harm || harms_leading_row(harms) == ROW_MISSED) &&
+    if ((!by_harm || harms_headline_row(harms) == ROW_MISSED) &&
         add_but(verdict, weaker || verdict->rating == RATING_WORSE ? RATING_BETTER : RATING_WORSE,
                 text))
         return;
     if (by_harm) {
         text_add(text, "; but ");
-        harm_change_text(harms, harms_leading_row(harms), before, text);
+        harm_change_text(harms, harms_headline_row(harms), before, text);
     }
 }
 
@@ -409,7 +409,7 @@ void change_loss_text(const struct change_verdict *verdict, const char *before, 
     if (verdict->reason)
         change_reason_text(verdict, before, text);
     else if (verdict->harms.verdict == RATING_WORSE)
-        harm_change_text(&verdict->harms, harms_leading_row(&verdict->harms), before, text);
+        harm_change_text(&verdict->harms, harms_headline_row(&verdict->harms), before, text);
     else
         compare_text(verdict->deciding, text);
 }

@@ -5,7 +5,7 @@
 
 #include "sim/analysis/compare/report.h"
 
-void compare_csv_ask(struct runs *runs)
+void compare_csv_request_metrics(struct runs *runs)
 {
     static const char *const metrics[] = {"terms.begun", "terms.failed", "outage.longest_ms"};
     for (size_t i = 0; i < countof(metrics); i++)

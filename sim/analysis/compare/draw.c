@@ -28,7 +28,7 @@ struct drawn_samples samples_to_draw(const struct sample *sample)
     return samples;
 }
 
-const struct comparison *compare_charted(const struct compare_report *report)
+const struct comparison *comparison_to_chart(const struct compare_report *report)
 {
     const struct comparison *c = report->variants[1].change.deciding;
     return c->samples[0].count + c->samples[1].count ? c : report_comparison(report, 1, 0);
@@ -42,8 +42,8 @@ void add_side_name(const struct compare_report *report, uint32_t side, struct te
     struct text words = {0};
     for (uint32_t i = report->both; i < variant->settings.count; i++)
         text_add(&words, "%s%s", words.count ? ", " : "",
-                 names_deployed(variant->items[i]) ? strchr(variant->items[i], '=') + 1
-                                                   : variant->items[i]);
+                 is_deployed_config_setting(variant->items[i]) ? strchr(variant->items[i], '=') + 1
+                                                               : variant->items[i]);
     if (!words.count)
         text_add(&words, "%s",
                  side && strcmp(variant->file, report->variants[0].file) != 0 ? variant->file
@@ -55,7 +55,7 @@ void add_side_name(const struct compare_report *report, uint32_t side, struct te
 
 static void add_tail_curves(const struct compare_report *report, struct diagram *diagram)
 {
-    const struct comparison *c = compare_charted(report);
+    const struct comparison *c = comparison_to_chart(report);
     tail_axis(&diagram->y);
     bool time = c->runs->metrics[c->metric].ref.metric->unit == UNIT_MS;
     diagram->x = (struct axis){.label = chart_metric_name(c), .time = time};
@@ -95,7 +95,7 @@ static void add_percentile_marks(const struct comparison *c, struct diagram *dia
 
 static void add_percentile_curves(const struct compare_report *report, struct diagram *diagram)
 {
-    const struct comparison *c = compare_charted(report);
+    const struct comparison *c = comparison_to_chart(report);
     diagram->x = (struct axis){.label = chart_metric_name(c),
                                .time = c->runs->metrics[c->metric].ref.metric->unit == UNIT_MS};
     diagram->y = (struct axis){.label = "percentile (%)", .to = 100};
@@ -169,7 +169,7 @@ enum drawn compare_draw(const struct compare_report *report, const char *folder,
     add_tail_curves(report, &quantiles);
     if (!quantiles.count)
         fprintf(stderr, "note: no run has a value for %s, so there is nothing to draw\n",
-                report->runs->metrics[compare_charted(report)->metric].name);
+                report->runs->metrics[comparison_to_chart(report)->metric].name);
     enum drawn first = draw_and_close_diagram(&curves, folder, text_of(&curves_name), error);
     enum drawn second = draw_and_close_diagram(&quantiles, folder, name, error);
     text_close(&curves_name);

@@ -44,7 +44,7 @@ static uint32_t describe_failed_scenarios(const struct compare_report *report, e
     return shown;
 }
 
-void compare_failures(const struct compare_report *report, struct doc *doc)
+void compare_print_failures(const struct compare_report *report, struct doc *doc)
 {
     const struct {
         enum verdict verdict;

@@ -55,8 +55,8 @@ static bool find_changed_settings(struct fault_comparison *all, struct error *er
     must(!all->faults[0].row.why_not); /* Any cluster can have the first fault, a crash. */
     bool ok = build_pair_with_same_topology(&report, all, all->faults, error);
     if (ok)
-        edits_text(&report.variants[0].scenario, &report.variants[1].scenario,
-                   &(struct settings){0}, &all->edits);
+        describe_scenario_changes(&report.variants[0].scenario, &report.variants[1].scenario,
+                                  &(struct settings){0}, &all->edits);
     sides_close(&report);
     return ok;
 }
@@ -64,7 +64,7 @@ static bool find_changed_settings(struct fault_comparison *all, struct error *er
 static const char *why_not_applicable(const struct starter *cluster, const char *name)
 {
     struct starter_row rows[STARTER_ROWS_MAX];
-    for (size_t i = 0, count = starter_rows(cluster, rows); i < count; i++)
+    for (size_t i = 0, count = starter_list_faults(cluster, rows); i < count; i++)
         if (strcmp(rows[i].name, name) == 0 && !rows[i].why_not)
             return NULL;
     return "does not apply to A";
@@ -73,7 +73,7 @@ static const char *why_not_applicable(const struct starter *cluster, const char 
 bool fault_comparison_read(struct fault_comparison *all, struct error *error)
 {
     struct starter_row rows[STARTER_ROWS_MAX];
-    all->count = starter_rows(all->clusters[1], rows);
+    all->count = starter_list_faults(all->clusters[1], rows);
     for (size_t i = 0; i < all->count; i++) {
         struct compared_fault *fault = &all->faults[i];
         fault->row = rows[i];
@@ -137,7 +137,7 @@ static bool has_more_redundancy(const struct starter *a, const struct starter *b
 
 static uint64_t default_seed_count(const struct fault_comparison *all)
 {
-    return starter_table_seeds(all->clusters[0]);
+    return starter_seeds_per_fault(all->clusters[0]);
 }
 
 /* Returns true if the comparison is inconclusive only because times vary widely: it ran at least
@@ -319,7 +319,7 @@ static bool is_more_serious(const struct compared_fault *one, const struct compa
     const struct harm_comparison *own = &one->report.variants[1].change.harms;
     const struct harm_comparison *others = &other->report.variants[1].change.harms;
     return own->verdict == one->rating &&
-           (others->verdict != one->rating || harms_leading_row(own) < harms_leading_row(others));
+           (others->verdict != one->rating || harms_headline_row(own) < harms_headline_row(others));
 }
 
 static void combine_verdicts(struct fault_comparison *all)
@@ -329,7 +329,7 @@ static void combine_verdicts(struct fault_comparison *all)
     for (size_t i = 0; i < all->count; i++)
         if (all->faults[i].report.runs)
             answers[count++] = &all->faults[i].report.variants[1].objectives;
-    starter_settle_objectives(answers, count);
+    pass_objectives_of_rare_events(answers, count);
     for (struct compared_fault *fault = all->faults; fault < all->faults + all->count; fault++) {
         if (!fault->report.runs)
             continue;

@@ -54,6 +54,6 @@ void fault_comparison_close(struct fault_comparison *all);
 /* Prints text or Markdown. */
 void fault_comparison_print(const struct fault_comparison *all, struct doc *doc);
 /* Returns the comparison as JSON. The caller owns the result. */
-struct cJSON *fault_comparison_tree(const struct fault_comparison *all);
+struct cJSON *fault_comparison_to_json(const struct fault_comparison *all);
 
 #endif

@@ -56,7 +56,7 @@ static uint64_t seed_to_explain(const struct compared_fault *fault)
     const struct variant *b = &fault->report.variants[1];
     const struct harm_comparison *harms = &b->change.harms;
     const struct objective_answer *missed = objectives_find(&b->objectives, OBJECTIVE_MISSED);
-    uint32_t row = harms_leading_row(harms);
+    uint32_t row = harms_headline_row(harms);
     if (fault->gate == VERDICT_SAFETY)
         return side_failure(harms->runs, 1, VERDICT_SAFETY).seed;
     if (missed && missed->has_seed)
@@ -153,8 +153,8 @@ static void add_headline(const struct fault_comparison *all, struct text *text)
 static void list_cluster_differences(const struct fault_comparison *all, struct text *lines)
 {
     struct starter_fact a[STARTER_PROPERTIES], b[STARTER_PROPERTIES];
-    starter_facts(all->clusters[0], a);
-    for (size_t i = 0, count = starter_facts(all->clusters[1], b); i < count; i++)
+    starter_list_properties(all->clusters[0], a);
+    for (size_t i = 0, count = starter_list_properties(all->clusters[1], b); i < count; i++)
         if (b[i].property != STARTER_TIMERS && strcmp(a[i].value, b[i].value) != 0)
             text_add(lines, "%s: %s%s → %s%s\n", b[i].name, a[i].value,
                      a[i].origin.kind == STARTER_ASSUMED ? " (assumed)" : "", b[i].value,
@@ -188,7 +188,7 @@ static void print_assumed_settings(const struct fault_comparison *all, struct do
     struct starter_fact facts[STARTER_PROPERTIES];
     struct text *text = doc_paragraph(doc, "Assumed", 9);
     const char *start = doc->format == DOC_TEXT ? "" : "Assumed: ";
-    for (size_t i = 0, count = starter_facts(all->clusters[1], facts); i < count; i++)
+    for (size_t i = 0, count = starter_list_properties(all->clusters[1], facts); i < count; i++)
         if (facts[i].origin.kind == STARTER_ASSUMED && facts[i].property != STARTER_TIMERS)
             text_add(text, "%s%s: %s", text->count ? "; " : start, facts[i].name, facts[i].value);
 }
@@ -314,7 +314,7 @@ static cJSON *fault_to_json(const struct fault_comparison *all, const struct com
     return object;
 }
 
-cJSON *fault_comparison_tree(const struct fault_comparison *all)
+cJSON *fault_comparison_to_json(const struct fault_comparison *all)
 {
     struct text text = {0};
     cJSON *object = cJSON_CreateObject();

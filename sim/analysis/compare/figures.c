@@ -164,7 +164,7 @@ bool compare_missed_limit_comes_first(const struct compare_report *report)
 struct pair_figure value_pair_of_headline(const struct compare_report *report)
 {
     const struct change_verdict *change = &report->variants[1].change;
-    const struct objective_answer *answer = objectives_deciding(&report->variants[1].objectives);
+    const struct objective_answer *answer = first_unmet_objective(&report->variants[1].objectives);
     if (answer && compare_missed_limit_comes_first(report))
         return value_pair_of_objective(report, answer);
     const struct objective_answers *answers = &report->variants[1].objectives;
@@ -182,7 +182,7 @@ struct pair_figure value_pair_of_headline(const struct compare_report *report)
         return value_pair_of_needless_rates(change);
     struct compare_findings findings = findings_in_order(report);
     struct compare_finding first = findings.items[0];
-    uint32_t row = harms_leading_row(&change->harms);
+    uint32_t row = harms_headline_row(&change->harms);
     free(findings.items);
     if (first.kind == FOUND_HARMS && row != HARM_ROWS)
         return value_pair_of_harm(&change->harms, row);

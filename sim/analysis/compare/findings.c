@@ -14,7 +14,7 @@ enum rating compare_verdict(const struct compare_report *report)
     return verdict;
 }
 
-enum verdict side_gate(const struct variant *variant)
+enum verdict scenario_gate_verdict(const struct variant *variant)
 {
     return objectives_verdict(&variant->objectives, change_gate(&variant->change));
 }
@@ -29,9 +29,10 @@ enum light compare_light(const struct compare_report *report)
             continue;
         const struct variant *variant = &report->variants[side];
         const struct change_verdict *change = &variant->change;
-        passed = passed && side_gate(variant) == VERDICT_PASS && change->rating != RATING_UNSAFE;
+        passed = passed && scenario_gate_verdict(variant) == VERDICT_PASS &&
+                 change->rating != RATING_UNSAFE;
         harmed = harmed || change_has_caveat(change) || *variant->missed.name ||
-                 objectives_caution(&variant->objectives);
+                 objectives_amber_reason(&variant->objectives);
     }
     return light_of(passed, harmed);
 }
@@ -131,7 +132,7 @@ void compare_judge(struct compare_report *report, double tolerance)
 
 /* ---- in words ---- */
 
-void side_limit_sentence(const struct variant *variant, struct text *text)
+void missed_limit_sentence(const struct variant *variant, struct text *text)
 {
     const struct objective_answer *undecided =
         objectives_find(&variant->objectives, OBJECTIVE_UNDECIDED);
@@ -201,7 +202,7 @@ static void add_why_unsure(const struct harm_change *change, struct text *text)
 static void describe_harms(const struct variant *variant, struct text *text)
 {
     const struct harm_comparison *harms = &variant->change.harms;
-    uint32_t row = harms_leading_row(harms);
+    uint32_t row = harms_headline_row(harms);
     if (row == HARM_ROWS) {
         text_add(text, "Harm occurred only under A, but that does not show that B is better.");
         return;
@@ -274,7 +275,7 @@ void compare_harms_table(const struct compare_report *report, uint32_t side, str
     const struct harm_comparison *harms = &report->variants[side].change.harms;
     doc_table(doc, columns);
     for (uint32_t place = 0; place < HARM_ROWS; place++) {
-        uint32_t row = harms_row_at(harms, place);
+        uint32_t row = harms_row_by_seriousness(harms, place);
         const struct harm_change *change = &harms->rows[row];
         if (!change->runs[0] && !change->runs[1])
             continue;
@@ -288,7 +289,7 @@ void compare_harms_table(const struct compare_report *report, uint32_t side, str
 bool add_harm_command(const struct compare_report *report, uint32_t side, struct text *text)
 {
     const struct harm_comparison *harms = &report->variants[side].change.harms;
-    uint32_t row = harms_leading_row(harms);
+    uint32_t row = harms_headline_row(harms);
     if (row == HARM_ROWS || (!harms->rows[row].runs[1] && harms->verdict == RATING_BETTER))
         return false;
     add_seed_command(report, side, harms->rows[row].seed, text);

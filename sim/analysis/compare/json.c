@@ -89,7 +89,7 @@ static cJSON *tree_of_rates(const struct comparison *c)
             cJSON *side = cJSON_AddObjectToObject(one, which ? "b" : "a");
             tree_add_count(side, "hits", rate->sides[which].hits);
             tree_add_count(side, "count", rate->sides[which].count);
-            add_bounds(side, "", true, share_interval_by_run(&rate->sides[which]));
+            add_bounds(side, "", true, hit_rate_interval(&rate->sides[which]));
             tree_add_count(side, "alone", rate->only[which]);
         }
         cJSON_AddStringToObject(one, "worth_99", rating_name(rate->sure));
@@ -147,7 +147,7 @@ static cJSON *tree_of_comparison(const struct compare_report *report, const stru
     cJSON_AddItemToObject(object, "lost", tree_of_movers(c, &c->lost));
     cJSON_AddItemToObject(object, "rates", tree_of_rates(c));
     for (int which = 0; which < 2 && !c->until_failover; which++) {
-        struct confidence bounds = hits_interval_by_run(&c->unplanned[which]);
+        struct confidence bounds = hit_total_interval(&c->unplanned[which]);
         double days = c->simulated_days[which];
         cJSON *one = cJSON_AddObjectToObject(object, which ? "b_unplanned" : "a_unplanned");
         tree_add_count(one, "count", c->unplanned[which].hits);
@@ -197,7 +197,7 @@ static void add_harm_row(cJSON *list, const struct compare_report *report, uint3
         const struct harm_comparison *harms = &report->variants[side].change.harms;
         if (!harms->rows[row].runs[0] && !harms->rows[row].runs[1])
             continue;
-        cJSON *one = tree_of_harm_change(harms, row);
+        cJSON *one = harm_change_to_json(harms, row);
         cJSON_AddStringToObject(one, "b", side_id(report, side).text);
         cJSON_AddItemToArray(list, one);
     }

@@ -25,11 +25,12 @@ void bar_add(struct diagram *diagram, double top, struct value value, enum colou
              const char *words)
 {
     if (value.known && isfinite(value.number)) {
-        series_row(diagram_add(diagram, SERIES_BOXES, colour, NULL),
-                   (double[]){0, value.number, top - .85, top - .5}, 4);
+        series_add_row(diagram_add(diagram, SERIES_BOXES, colour, NULL),
+                       (double[]){0, value.number, top - .85, top - .5}, 4);
         diagram->x.to = fmax(diagram->x.to, value.number);
     }
-    series_words(diagram_add(diagram, SERIES_WORDS, BLACK, NULL), (double[]){0, top - .26}, words);
+    series_add_label(diagram_add(diagram, SERIES_WORDS, BLACK, NULL), (double[]){0, top - .26},
+                     words);
 }
 
 static void add_setting_bar(struct diagram *diagram, const struct objective_answer *answer,
@@ -39,8 +40,8 @@ static void add_setting_bar(struct diagram *diagram, const struct objective_answ
         [OBJECTIVE_MET] = GREEN, [OBJECTIVE_UNDECIDED] = ORANGE, [OBJECTIVE_MISSED] = VERMILION};
     struct text words = {0};
     if (text_width(name) > NAME_COLUMNS)
-        series_words(diagram_add(diagram, SERIES_WORDS, BLACK, NULL), (double[]){0, top + .12},
-                     name);
+        series_add_label(diagram_add(diagram, SERIES_WORDS, BLACK, NULL), (double[]){0, top + .12},
+                         name);
     else
         text_add(&words, "%s: ", name);
     text_add(&words, "%s, %s", answer->value_text, objective_state_name(answer->state));
@@ -98,7 +99,7 @@ bool limit_charts_draw(const struct judged_settings *settings, const char *folde
     return drawn;
 }
 
-void limit_charts_declare(struct out_folder *folder, const char *name)
+void limit_charts_declare_files(struct out_folder *folder, const char *name)
 {
     for (uint32_t i = 1; i <= OBJECTIVES_MAX; i++)
         draw_file_names(&folder->declared, FILE_NAME, name, i);

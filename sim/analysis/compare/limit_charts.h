@@ -21,7 +21,7 @@ const struct objective_answer *find_matching_objective(const struct objective_an
  * failed. */
 bool limit_charts_draw(const struct judged_settings *settings, const char *folder, const char *name,
                        struct doc *page, struct error *error);
-void limit_charts_declare(struct out_folder *folder, const char *name);
+void limit_charts_declare_files(struct out_folder *folder, const char *name);
 /* Adds a labelled horizontal bar just below the y position `top`, and widens the x axis to fit
  * it. */
 void bar_add(struct diagram *diagram, double top, struct value value, enum colour colour,

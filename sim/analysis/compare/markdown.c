@@ -15,15 +15,15 @@ static void add_scenario_bullet(const struct compare_report *report, uint32_t si
 {
     const struct variant *variant = &report->variants[side];
     text_add(text, "- **%s**: ", side_name(report, side).text);
-    markdown_cell(text, variant->file);
+    markdown_escape_inline(text, variant->file);
     for (uint32_t i = 0; i < variant->settings.count; i++)
-        if (!names_deployed(variant->items[i])) {
+        if (!is_deployed_config_setting(variant->items[i])) {
             text_add(text, " ");
-            markdown_cell(text, variant->items[i]);
+            markdown_escape_inline(text, variant->items[i]);
         }
     if (variant->scenario.deployed) {
         text_add(text, " with ");
-        markdown_cell(text, variant->scenario.deployed);
+        markdown_escape_inline(text, variant->scenario.deployed);
     }
     text_add(text, "\n");
 }
@@ -49,7 +49,7 @@ static void add_comparison(const struct compare_report *report, const struct com
 static void add_bold_line(const char *words, struct doc *doc)
 {
     doc_print(doc, "\n**");
-    markdown_cell(doc_text(doc), words);
+    markdown_escape_inline(doc_text(doc), words);
     doc_print(doc, "**\n");
 }
 
@@ -87,7 +87,7 @@ static void add_changes_and_objectives(const struct compare_report *report, stru
 {
     const struct variant *a = &report->variants[0], *b = &report->variants[1];
     struct text lines = {0};
-    edits_text(&a->scenario, &b->scenario, &b->settings, &lines);
+    describe_scenario_changes(&a->scenario, &b->scenario, &b->settings, &lines);
     if (!lines.count)
         doc_print(doc, "\nNo setting that raftsim simulates has changed.\n");
     comment_list(doc, "Changed from A to B", &lines);
@@ -129,7 +129,7 @@ static void add_summary_table(const struct compare_report *report, struct doc *d
     if (change->harms.acks.rating != RATING_SAME)
         add_row_once(value_pair_of_acks(&change->harms), &titles, doc);
     for (uint32_t place = 0; place < HARM_ROWS; place++) {
-        uint32_t row = harms_row_at(&change->harms, place);
+        uint32_t row = harms_row_by_seriousness(&change->harms, place);
         if (change->harms.rows[row].runs[0] || change->harms.rows[row].runs[1])
             add_row_once(value_pair_of_harm(&change->harms, row), &titles, doc);
     }
@@ -165,9 +165,9 @@ void compare_markdown(const struct compare_report *report, FILE *out)
     doc_print(&doc, "## raftsim: ");
     if (compare_is_unsafe(runs))
         doc_print(&doc, "%s in ", runs_unsafe_headline(runs));
-    markdown_cell(doc_text(&doc), report->variants[0].scenario.name);
+    markdown_escape_inline(doc_text(&doc), report->variants[0].scenario.name);
     doc_print(&doc, "\n");
-    compare_failures(report, &doc);
+    compare_print_failures(report, &doc);
     compare_headline(report, &headline);
     add_bold_line(text_of(&headline), &doc);
     compare_notes(report, &doc);
@@ -176,7 +176,7 @@ void compare_markdown(const struct compare_report *report, FILE *out)
     add_warnings(report, text_of(&headline), &doc);
     text_close(&headline);
     comment_fold(&doc, "Details");
-    compare_results(report, &doc);
+    compare_print_results(report, &doc);
     doc_print(&doc, "\n");
     for (uint32_t side = 0; side < runs->side_count; side++)
         add_scenario_bullet(report, side, doc_text(&doc));

@@ -32,7 +32,7 @@ static void add_side(struct text *text, const struct compare_report *report, uin
         settings_words(&variant->scenario, text);
     }
     for (uint32_t i = side ? report->both : 0; i < variant->settings.count; i++) {
-        if (names_deployed(variant->items[i]))
+        if (is_deployed_config_setting(variant->items[i]))
             continue;
         text_add(text, "%s", i || other_file || side == 0 ? " " : "");
         text_shell(text, variant->items[i]);
@@ -317,8 +317,8 @@ static void rate_cell(const struct rate *rate, int which, struct doc *doc)
     else
         text_add(doc_cell(doc, percent(share * 10000).text),
                  doc_is_narrow(doc) ? " %%" : " %% [%s, %s]",
-                 percent(floor(share_interval_by_run(&rate->sides[which]).low * 10000)).text,
-                 percent(ceil(share_interval_by_run(&rate->sides[which]).high * 10000)).text);
+                 percent(floor(hit_rate_interval(&rate->sides[which]).low * 10000)).text,
+                 percent(ceil(hit_rate_interval(&rate->sides[which]).high * 10000)).text);
 }
 
 /* Only the first rate depends on the metric: the others are printed once, `with_runs`. */
@@ -357,7 +357,7 @@ static struct short_text daily_text(const struct comparison *c, int which)
     struct short_text text;
     uint64_t count = c->unplanned[which].hits;
     double days = c->simulated_days[which];
-    struct confidence bounds = hits_interval_by_run(&c->unplanned[which]);
+    struct confidence bounds = hit_total_interval(&c->unplanned[which]);
     if (count == 0)
         snprintf(text.text, sizeof text.text, "0 (below %.12s)",
                  short_rate(count_below(0) / days).text);
@@ -521,9 +521,10 @@ static void print_harms(const struct compare_report *report, const struct compar
 void compare_objectives(const struct compare_report *report, struct doc *doc)
 {
     const struct objective_answers *first = &report->variants[0].objectives;
-    if (!is_brief(report, doc) || objectives_deciding(first))
+    if (!is_brief(report, doc) || first_unmet_objective(first))
         objectives_write(first, "A", doc);
-    (first->count ? objectives_rows : objectives_write)(&report->variants[1].objectives, "B", doc);
+    (first->count ? objectives_append_rows : objectives_write)(&report->variants[1].objectives, "B",
+                                                               doc);
 }
 
 void compare_headline(const struct compare_report *report, struct text *text)
@@ -532,7 +533,7 @@ void compare_headline(const struct compare_report *report, struct text *text)
     must(findings.count > 0);
     size_t start = text->count;
     if (compare_missed_limit_comes_first(report))
-        side_limit_sentence(&report->variants[1], text);
+        missed_limit_sentence(&report->variants[1], text);
     bool follows = text->count > start;
     text_add(text, "%s", follows ? " " : "");
     start = text->count;
@@ -653,12 +654,12 @@ void compare_page(const struct compare_report *report, FILE *out)
 {
     struct doc doc = doc_terminal();
     doc.colour = report->colour;
-    compare_failures(report, &doc);
+    compare_print_failures(report, &doc);
     compare_headline(report, doc_paragraph(&doc, "", 0));
     doc_paint(&doc, light_paint(compare_light(report)));
     compare_objectives(report, &doc);
     compare_notes(report, &doc);
-    compare_results(report, &doc);
+    compare_print_results(report, &doc);
     doc_print(&doc, "\n");
     compare_settings(report, &doc);
     (report->verbose ? compare_details : print_brief_details)(report, &doc);

@@ -68,7 +68,7 @@ bool sides_plan(struct compare_report *report, const struct sides_request *reque
 bool sides_read(struct compare_report *report, const struct sides_request *request,
                 struct error *error);
 /* Returns the scenario whose errors made sides_read fail, or NULL. */
-const struct scenario *sides_refused(const struct compare_report *report);
+const struct scenario *first_invalid_scenario(const struct compare_report *report);
 /* Sets `runs`, in which the caller may ask for metrics. */
 struct runs *sides_open_runs(struct compare_report *report, uint64_t first, uint64_t last);
 /* Runs the seeds, and judges each side by its own objectives and checks. */
@@ -86,7 +86,7 @@ void sides_compare(struct compare_report *report, const struct comparison_reques
 uint64_t sides_default_runs(const struct compare_report *report);
 void sides_close(struct compare_report *report);
 /* Which value of a parameter a row of a study has. The last parameter changes fastest. */
-uint32_t row_index(const struct compare_report *report, uint32_t row, uint32_t axis);
+uint32_t parameter_value_index(const struct compare_report *report, uint32_t row, uint32_t axis);
 /* In JSON and CSV: "A", "B"; in a study "A", "1", "2" .. */
 struct short_text side_id(const struct compare_report *report, uint32_t side);
 /* For people: the same, but a row of a study is named by its values. */
@@ -99,7 +99,7 @@ void compare_warnings(const struct compare_report *report, struct text *text);
 /* The notes of each side. */
 void compare_notes(const struct compare_report *report, struct doc *doc);
 /* Does it only name the file whose settings are shown in full (scenario.deployed)? */
-bool names_deployed(const char *setting);
+bool is_deployed_config_setting(const char *setting);
 /* Adds the command that explains a seed on one side. */
 void add_seed_command(const struct compare_report *report, uint32_t side, uint64_t seed,
                       struct text *text);
@@ -115,16 +115,16 @@ struct side_failure side_failure(const struct runs *runs, uint32_t side, enum ve
 bool compare_is_unsafe(const struct runs *runs);
 /* A paragraph for each way in which runs failed, most serious first, with a command that shows it.
  */
-void compare_failures(const struct compare_report *report, struct doc *doc);
+void compare_print_failures(const struct compare_report *report, struct doc *doc);
 
 /* ---- findings.c ---- */
 
 /* Judges each side, and chooses the metrics to print. */
 void compare_judge(struct compare_report *report, double tolerance);
 /* The verdict of a gate on one side: its change against A, and its objectives. */
-enum verdict side_gate(const struct variant *variant);
+enum verdict scenario_gate_verdict(const struct variant *variant);
 /* Adds a sentence if the side misses an objective or a check, or an objective is undecided. */
-void side_limit_sentence(const struct variant *variant, struct text *text);
+void missed_limit_sentence(const struct variant *variant, struct text *text);
 /* The worst of all sides. */
 enum rating compare_verdict(const struct compare_report *report);
 enum light compare_light(const struct compare_report *report);
@@ -173,15 +173,15 @@ struct cJSON *compare_tree(const struct compare_report *report);
 /* The same in short, as a comment on a pull request. */
 void compare_markdown(const struct compare_report *report, FILE *out);
 /* Before the runs: asks for the metrics that only the CSV has. */
-void compare_csv_ask(struct runs *runs);
+void compare_csv_request_metrics(struct runs *runs);
 /* A row for each run. */
 void compare_csv(const struct compare_report *report, FILE *out);
 /* Convergence, term churn and failover of all sides, in results.c: a part of every page. */
-void compare_results(const struct compare_report *report, struct doc *doc);
+void compare_print_results(const struct compare_report *report, struct doc *doc);
 #define CURVES_SUFFIX "-curves"
 #define BARS_SUFFIX "-verdict"
 /* The deciding criterion, or the first printed one if that has no values. */
-const struct comparison *compare_charted(const struct compare_report *report);
+const struct comparison *comparison_to_chart(const struct compare_report *report);
 /* Draws that metric into the folder. NAME.svg has the tails of A and B, and NAME-curves.svg their
  * whole curves. If a harm or another amount decides, NAME-verdict.svg has its two bars. */
 enum drawn compare_draw(const struct compare_report *report, const char *folder, const char *name,

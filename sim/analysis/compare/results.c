@@ -213,11 +213,11 @@ static void print_row_per_scenario(const struct compare_report *report, struct d
     for (uint32_t side = 0; side < report->runs->side_count; side++) {
         doc_row(doc, side_name(report, side).text);
         for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
-            doc_cell(doc, results_figure(&report->runs->sides[side].results, kind).text);
+            doc_cell(doc, results_main_value(&report->runs->sides[side].results, kind).text);
     }
 }
 
-void compare_results(const struct compare_report *report, struct doc *doc)
+void compare_print_results(const struct compare_report *report, struct doc *doc)
 {
     must(report->runs->with_results);
     if (!report->runs->done)

@@ -55,7 +55,7 @@ bool sides_plan(struct compare_report *report, const struct sides_request *reque
            refuse(error, "--matrix allows at most %d combinations", SIDES_MAX - 1);
 }
 
-uint32_t row_index(const struct compare_report *report, uint32_t row, uint32_t axis)
+uint32_t parameter_value_index(const struct compare_report *report, uint32_t row, uint32_t axis)
 {
     for (uint32_t later = axis + 1; later < report->axis_count; later++)
         row /= report->axes[later].count;
@@ -105,7 +105,7 @@ static bool read_compared_scenario(struct compare_report *report,
         variant->items[variant->settings.count++] = deployed->items[is_b ? deployed->count - 1 : 0];
     for (uint32_t i = 0; side >= report->first_row && i < report->axis_count; i++) {
         const struct parameter *axis = &report->axes[i];
-        uint32_t index = row_index(report, side - report->first_row, i);
+        uint32_t index = parameter_value_index(report, side - report->first_row, i);
         variant->values[i] = parameter_value(axis, index);
         if (axis->of_files)
             variant->file = variant->values[i];
@@ -137,7 +137,7 @@ static bool has_millisecond_values(const struct parameter *axis, const char *pre
     return is_time_setting(preset, axis->path) || ends_with(axis->path, ".ms");
 }
 
-const struct scenario *sides_refused(const struct compare_report *report)
+const struct scenario *first_invalid_scenario(const struct compare_report *report)
 {
     for (uint32_t side = 0; report->variants && side < report->side_count; side++)
         if (report->variants[side].scenario.errors.count)
@@ -225,9 +225,9 @@ void sides_compare(struct compare_report *report, const struct comparison_reques
     if (!report->criteria.count)
         criteria_add_defaults(&report->criteria, runs);
     if (request->for_csv)
-        compare_csv_ask(runs);
+        compare_csv_request_metrics(runs);
     sides_execute(report, request->jobs);
-    criteria_find_listed(&report->criteria, runs);
+    criteria_choose_printed(&report->criteria, runs);
     compare_judge(report, request->tolerance);
 }
 
@@ -286,7 +286,7 @@ struct short_text side_name(const struct compare_report *report, uint32_t side)
     return name;
 }
 
-bool names_deployed(const char *setting)
+bool is_deployed_config_setting(const char *setting)
 {
     return setting_has_key(setting, DEPLOYED_KEY);
 }

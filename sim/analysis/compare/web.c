@@ -17,7 +17,7 @@ static void add_verdict(const struct compare_report *report, struct doc *doc)
     text_close(&sentence);
     compare_objectives(report, doc);
     compare_notes(report, doc);
-    compare_failures(report, doc);
+    compare_print_failures(report, doc);
 }
 
 static void add_headline_tile(struct pair_figure lead, struct doc *doc)
@@ -41,7 +41,7 @@ static void add_tiles(const struct compare_report *report, struct doc *doc)
         struct web_tile tile = {.title = result_name(kind)};
         for (uint32_t i = 0; i < 2; i++) {
             const struct results *results = &report->runs->sides[i].results;
-            figures[i] = results_figure(results, kind);
+            figures[i] = results_main_value(results, kind);
             names[i] = side_name(report, i);
             tile.numbers[i] = (struct web_number){figures[i].text, names[i].text};
             results_caption(results, kind, &captions[i]);
@@ -74,7 +74,7 @@ static void add_headline_bar_chart(const struct pair_figure *lead, const char *f
 static void add_distribution_charts(const struct compare_report *report, const char *folder,
                                     const char *name, struct doc *doc)
 {
-    const char *metric = chart_metric_name(compare_charted(report));
+    const char *metric = chart_metric_name(comparison_to_chart(report));
     struct text curves = {0};
     text_add(&curves, "%s" CURVES_SUFFIX, name);
     doc_print(doc, "<div class=\"figures\">\n");
@@ -122,7 +122,7 @@ static bool write_page(const struct compare_report *report, const char *folder, 
     if (lead.kind == FIGURE_OF_OBJECTIVE)
         add_distribution_charts(report, folder, name, &doc);
     web_section(&doc, "results", "Convergence, term churn and failover");
-    compare_results(report, &doc);
+    compare_print_results(report, &doc);
     web_section(&doc, "changes", "What changed");
     compare_details(report, &doc);
     web_section(&doc, "sides", "What was compared");
@@ -146,7 +146,7 @@ static bool write_page(const struct compare_report *report, const char *folder, 
 void compare_declare_files(struct out_folder *folder, const char *name)
 {
     out_folder_declare(folder, "index.html");
-    limit_charts_declare(folder, name);
+    limit_charts_declare_files(folder, name);
     draw_file_names(&folder->declared, "%s", name);
     draw_file_names(&folder->declared, "%s" CURVES_SUFFIX, name);
     draw_file_names(&folder->declared, "%s" BARS_SUFFIX, name);

@@ -62,17 +62,17 @@ static struct simulation simulate_fix(const struct incident *incident, enum lost
     uint64_t stalled = longest_stall_ns(incident, cause) / incident->election_ns;
     if (stalled <= STALLED_MAX && replay_scenario(incident, &logged)) {
         if (cause == LOST_REJOIN)
-            variant_set(&fix, "cluster.raft.pre_vote=true");
+            variant_add_override(&fix, "cluster.raft.pre_vote=true");
         else if (cause == LOST_STARTER)
-            variant_set(&fix, "cluster.raft.skip_first_ticks=false");
+            variant_add_override(&fix, "cluster.raft.skip_first_ticks=false");
         else
             scale_timeouts(&fix, &logged, stalled + 2, 1);
     }
-    if (fix.count && variant_scenario(&fix, &logged, &changed)) {
-        const struct raft_options *was = &usual_node(&logged)->options,
-                                  *is = &usual_node(&changed)->options;
-        system_add_settings(logged.preset, was, is, &simulation.setting);
-        if (system_can_set(logged.preset, was, is))
+    if (fix.count && apply_variant(&fix, &logged, &changed)) {
+        const struct raft_options *was = &typical_node(&logged)->options,
+                                  *is = &typical_node(&changed)->options;
+        system_describe_raft_changes(logged.preset, was, is, &simulation.setting);
+        if (system_can_change_raft_options(logged.preset, was, is))
             run_before_and_after(&logged, &fix, seeds, &simulation);
     }
     variant_close(&fix);

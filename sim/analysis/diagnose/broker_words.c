@@ -183,7 +183,8 @@ static void handover_logs_to_collect_text(const struct logged_brokers *brokers,
             text_add(text, " (node %" PRIu64 ")", active - 1);
         text_add(text, " to see whether and why a broker was fenced.");
     } else if (handover->cause == HANDOVER_SILENT ||
-               logs_cover(incident->logs, member_of_broker(handover->broker), at_ns, at_ns)) {
+               member_log_covers(incident->logs, member_of_broker(handover->broker), at_ns,
+                                 at_ns)) {
         text_add(text,
                  "Check the system journal and the GC log on broker %" PRId32
                  " to see whether its process exited or hung.",

@@ -56,7 +56,7 @@ static struct instant whole_second_containing(uint64_t at_ns)
     return (struct instant){at_ns, at_ns + NS_PER_S - 1};
 }
 
-struct short_text days_text(const struct logs *logs)
+struct short_text date_range_text(const struct logs *logs)
 {
     struct instant span = logged_time_span(logs);
     struct short_text first = date_text(whole_second_containing(span.low_ns)), both;
@@ -65,7 +65,7 @@ struct short_text days_text(const struct logs *logs)
     return spans_days(logs) ? both : first;
 }
 
-void window_text(const struct logs *logs, struct text *text)
+void since_until_text(const struct logs *logs, struct text *text)
 {
     struct instant since = whole_second_containing(logs->since.at_ns),
                    until = whole_second_containing(logs->until.at_ns);

@@ -58,7 +58,7 @@ const struct fact *loopback_listener(const struct incident *incident, const stru
                                                              KIND(PRECANDIDATE)
                                                        : KIND(BOOT) | KIND(ADDRESS) | KIND(KAFKA),
                                   .node = member->id,
-                                  .to = search_end(logs, incident->end.at_ns)};
+                                  .to = search_position_after(logs, incident->end.at_ns)};
     const bool has_remote = has_remote_peer(logs, member);
     if (is_own_name)
         return has_remote && is_loopback(member->address) ? search_first(logs, &search) : NULL;

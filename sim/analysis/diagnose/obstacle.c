@@ -252,8 +252,8 @@ static void describe_broken_links(const struct incident *incident, const struct 
         link_peer_text(logs, link, &peer);
         names_add(&nodes, name_text(logs, link->node).text);
         names_add(&peers, text_of(&peer));
-        all_run &= link->peer &&
-                   logs_cover(logs, link->peer, link->last_ns - NS_PER_S, link->last_ns - NS_PER_S);
+        all_run &= link->peer && member_log_covers(logs, link->peer, link->last_ns - NS_PER_S,
+                                                   link->last_ns - NS_PER_S);
     }
     add_who_cannot_reach(&nodes, &peers, failure->reason, text);
     text_add(text, ", because ");

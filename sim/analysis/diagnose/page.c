@@ -147,7 +147,7 @@ void analysed_logs_text(const struct incident *incident, bool verbose, struct te
             text_add(text, "%s %s", named++ ? "," : " from",
                      name_text(logs, logs->members[i].id).text);
     if (logs->count)
-        text_add(text, " (%s, times %s)", days_text(logs).text,
+        text_add(text, " (%s, times %s)", date_range_text(logs).text,
                  logs->has_zone ? "in UTC" : "as logged");
     text_add(text, ".");
     if (verbose)

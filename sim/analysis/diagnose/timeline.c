@@ -28,14 +28,14 @@ static void draw_lane(struct lanes *lanes, const struct incident *incident,
     uint8_t columns[COLUMNS_MOST] = {LOOK_UNKNOWN};
     fill_lane(&lanes->scope, &lane, columns);
     free(lane.items);
-    lanes_name(lanes, member_name(incident->logs, member->id).text);
+    lanes_begin_lane(lanes, member_name(incident->logs, member->id).text);
     /* As on the HTML page, a lane ends one election timeout after the logs do. */
     uint64_t last_ns =
         max_u64(incident->end.at_ns, incident->logs->facts[incident->logs->count - 1].high_ns) +
         incident->election_ns;
     for (uint32_t i = 0; i < lanes->scope.columns && scope_ns(&lanes->scope, i) <= last_ns; i++)
-        lanes_glyph(lanes, lanes_rank(columns[i]), logged_glyph(columns[i]));
-    lanes_words(lanes, member->has_log ? "\n" : " (no log)\n");
+        lanes_glyph(lanes, lanes_legend_position(columns[i]), logged_glyph(columns[i]));
+    lanes_add_text(lanes, member->has_log ? "\n" : " (no log)\n");
 }
 
 static void draw_axis(struct lanes *lanes)
@@ -60,7 +60,7 @@ static void draw_terms(struct lanes *lanes, const struct incident *incident)
             continue;
         highest = campaign->term;
         if (at_ns >= lanes->scope.from_ns)
-            lanes_number(lanes, at_ns, highest);
+            lanes_try_add_number(lanes, at_ns, highest);
     }
     doc_print(&lanes->body, "\n");
 }

@@ -22,7 +22,7 @@ static bool has_unanswered_vote_requests(const struct incident *incident, uint64
                                      .node = node,
                                      .peer = peer,
                                      .from = (size_t)(asker->since - logs->facts),
-                                     .to = search_end(logs, incident->end.at_ns)};
+                                     .to = search_position_after(logs, incident->end.at_ns)};
     uint32_t requests = 0;
     for (const struct fact *fact = search_first(logs, &exchanges); fact;
          fact = search_next(logs, &exchanges, fact))
@@ -161,7 +161,7 @@ static void build_recovery_steps(const struct incident *incident, struct ladder 
     trouble.stays_away = incident->declared_gone && obstacle.kind != OBSTACLE_NONE &&
                          !shows_member_exists(obstacle.reason) && trouble.majority != MAJORITY_LOST;
     trouble.unsure = why_not_force_new_cluster(incident, &trouble);
-    ladder_add_trouble(ladder, &trouble);
+    add_cluster_recovery_steps(ladder, &trouble);
     text_close(&absent);
 }
 
@@ -212,6 +212,6 @@ void remedies_json(cJSON *end, const struct incident *incident)
         tree_add_text(end, names[i], texts[i].count ? text_of(&texts[i]) : NULL);
         text_close(&texts[i]);
     }
-    cJSON_AddItemToObject(end, "steps", tree_of_ladder(&ladder));
+    cJSON_AddItemToObject(end, "steps", recovery_steps_json(&ladder));
     ladder_close(&ladder);
 }

@@ -155,7 +155,7 @@ static void add_member_name(const struct incident *incident, uint64_t id, struct
 static void add_cause_phrase(const struct incident *incident, const struct logged_outage *outage,
                              enum lost_cause cause, struct text *text)
 {
-    bool is_logged = logs_cover(incident->logs, outage->before->leader, outage->high_ns, 0);
+    bool is_logged = member_log_covers(incident->logs, outage->before->leader, outage->high_ns, 0);
     const char *sentence = lost_sentence(cause), *at = strchr(sentence, '@');
     if (cause == LOST_EXIT && (!is_logged || outage->may_hide_shutdown))
         sentence = "crashed, was killed or was shut down";
@@ -210,7 +210,7 @@ static void describe_forced_step_down(const struct incident *incident, const str
     const struct search silence = {.kinds = KIND(DISCONNECTED) | KIND(UNANSWERED),
                                    .node = reply->node,
                                    .peer = reply->peer,
-                                   .from = search_end(logs, reply->low_ns - recent_ns),
+                                   .from = search_position_after(logs, reply->low_ns - recent_ns),
                                    .to = (size_t)(reply - logs->facts)};
     text_add(text, "was deposed when ");
     add_member_name(incident, reply->peer, text);
@@ -347,11 +347,11 @@ static uint64_t evidence_kinds_of(enum lost_cause cause)
 static uint64_t kinds_with_distinct_phrases(const struct log_format *format, uint64_t kinds)
 {
     for (enum fact_kind kind = 0; kind < FACT_COUNT; kind++) {
-        struct short_text phrase = log_phrase(format, kind);
+        struct short_text phrase = log_search_phrase(format, kind);
         bool known = !*phrase.text;
         for (enum fact_kind before = 0; before < kind; before++)
-            known |=
-                kinds >> before & 1 && strcmp(log_phrase(format, before).text, phrase.text) == 0;
+            known |= kinds >> before & 1 &&
+                     strcmp(log_search_phrase(format, before).text, phrase.text) == 0;
         if (known)
             kinds &= ~(UINT64_C(1) << kind);
     }
@@ -365,7 +365,7 @@ static void add_search_phrases(const struct incident *incident, uint64_t wanted,
     for (enum fact_kind kind = 0; kind < FACT_COUNT; kind++)
         count += (uint32_t)(kinds >> kind & 1);
     for (enum fact_kind kind = 0; kind < FACT_COUNT; kind++) {
-        struct short_text phrase = log_phrase(incident->logs->format, kind);
+        struct short_text phrase = log_search_phrase(incident->logs->format, kind);
         if (!(kinds >> kind & 1))
             continue;
         struct text quoted = {0};
@@ -435,7 +435,7 @@ void logs_to_collect_text(const struct incident *incident, const struct logged_o
         outage->evidence_count && incident->logs->facts[outage->evidence[0]].node == leader;
     if (!leader || (member && member->has_log &&
                     (has_leader_evidence || logs->facts[outage->before->at].node == leader ||
-                     logs_cover(logs, leader, outage->low_ns, outage->low_ns)))) {
+                     member_log_covers(logs, leader, outage->low_ns, outage->low_ns)))) {
         if (add_missing_logs_request(incident, to.high_ns, text))
             text_add(text, " from %s to %s to see %s.", time_text(logs, from).text,
                      time_text(logs, to).text,
@@ -515,7 +515,7 @@ void end_logs_to_collect_text(const struct incident *incident, struct text *text
     }
     text_add(text, ". Look for ");
     add_search_phrases(incident, KIND(VOTED) | KIND(REJECTED) | KIND(IGNORED), text);
-    text_add(text, *log_phrase(incident->logs->format, FACT_VOTED).text
+    text_add(text, *log_search_phrase(incident->logs->format, FACT_VOTED).text
                        ? ". If there are no such lines, the vote requests never arrived."
                        : ".");
 }
@@ -585,7 +585,7 @@ void answer_text(const struct incident *incident, struct text *text)
     const struct logs *logs = incident->logs;
     if (spans_days(logs) && (logs->since.grain_ns || logs->until.grain_ns)) {
         text_add(text, "This diagnosis covers the period");
-        window_text(logs, text);
+        since_until_text(logs, text);
         text_add(text, ". ");
     }
     /* Report partition problems first, unless the controller is missing: without one, no partition

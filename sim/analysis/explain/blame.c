@@ -41,7 +41,7 @@ static bool has_dropped(const struct explain *explain, const struct deed *deed,
     for (size_t i = 0; i < seen->drop_count && seen->drops[i].at_ns < end_ns; i++) {
         const struct record *lost = &seen->drops[i];
         if (lost->at_ns >= deed->began_ns && query->kinds >> lost->message & 1 &&
-            deed_applies_to_kinds(deed, UINT64_C(1) << lost->message) &&
+            fault_applies_to_kinds(deed, UINT64_C(1) << lost->message) &&
             (!lost->node || lost->node == query->from) && (!lost->peer || lost->peer == query->to))
             return true;
     }

@@ -33,7 +33,8 @@ static enum request_outcome of_loss(const struct watched_vote *ballot)
     return answers[ballot->lost - 1];
 }
 
-enum request_outcome answer_of(const struct campaign *campaign, const struct watched_vote *ballot)
+enum request_outcome vote_request_outcome(const struct campaign *campaign,
+                                          const struct watched_vote *ballot)
 {
     bool heard = ballot->heard_ns != NONE_NS;
     if (heard && ballot->granted)
@@ -96,7 +97,7 @@ struct raft_set votes_of(const struct explain *explain, uint32_t at)
     if (!campaign->prevote || !scenario_is_kraft(explain->page.scenario))
         return votes;
     for (uint32_t i = start->first; i < start->first + start->count; i++)
-        if (answer_of(campaign, &explain->watch->ballots[i]) != ANSWER_GRANTED)
+        if (vote_request_outcome(campaign, &explain->watch->ballots[i]) != ANSWER_GRANTED)
             raft_set_remove(&votes, explain->watch->ballots[i].voter);
     return votes;
 }
@@ -106,7 +107,7 @@ void answers_add(const struct explain *explain, uint32_t campaign, struct answer
     const struct campaign_start *start = &explain->watch->starts[campaign];
     for (uint32_t i = 0; i < start->count; i++) {
         const struct watched_vote *ballot = &explain->watch->ballots[start->first + i];
-        answers->count[answer_of(&explain->page.campaigns[campaign], ballot)]++;
+        answers->count[vote_request_outcome(&explain->page.campaigns[campaign], ballot)]++;
         answers->all++;
     }
 }
@@ -149,7 +150,7 @@ void answers_text(const struct explain *explain, const struct answers *answers, 
 
 /* ---- why it asked ---- */
 
-const struct campaign *first_of_term(const struct explain *explain, uint64_t term)
+const struct campaign *first_campaign_of_term(const struct explain *explain, uint64_t term)
 {
     for (uint32_t i = 0; i < explain->page.campaign_count; i++) {
         const struct campaign *campaign = &explain->page.campaigns[i];
@@ -192,8 +193,9 @@ static void restart_text(const struct explain *explain, uint32_t campaign, struc
                  name_of(explain, restart->who), at);
         return;
     case RESTART_TERM:
-        text_add_terms(text, explain->page.scenario,
-                       " had entered a new term at %s and had not heard from a leader since.", at);
+        text_add_translated(text, explain->page.scenario,
+                            " had entered a new term at %s and had not heard from a leader since.",
+                            at);
         return;
     case RESTART_STEPPED_DOWN:
         text_add(text,
@@ -215,7 +217,7 @@ static void forced_text(const struct explain *explain, const struct campaign *ca
                                       .effects = EFFECT(FORCES_CAMPAIGN)};
     const struct deed *deed = fault_next(explain->cluster, &query, NULL);
     if (deed)
-        item_text(explain, deed->item + 1, text);
+        scenario_line_text(explain, deed->item + 1, text);
 }
 
 /* The longest fault of the node that campaigns, from a time up to the campaign. */
@@ -253,15 +255,15 @@ void separating_fault_text(const struct explain *explain, uint32_t at, struct te
                                       .kinds = raft_message_kinds() & ~votes};
     const struct deed *deed =
         longest_fault(explain, query, (campaign->at_ns - start->restart.at_ns) / 2);
-    if (!deed || is_repeated(explain, deed))
+    if (!deed || is_fault_already_named(explain, deed))
         return;
     text_add(text, " Traffic between %s and %s was affected by ", name_of(explain, campaign->node),
              name_of(explain, start->leader));
-    deed_words(explain, deed, text);
+    fault_phrase_text(explain, deed, text);
     text_add(text, ".");
 }
 
-bool timer_ran_as_drawn(const struct explain *explain, uint32_t at)
+bool timer_expired_on_schedule(const struct explain *explain, uint32_t at)
 {
     enum { SLACK = 32 };
     const struct campaign_start *start = &explain->watch->starts[at];
@@ -284,7 +286,7 @@ static void deviation_text(const struct explain *explain, uint32_t at, struct te
                  short_at(min_u64(start->blocked_to_ns, explain->page.campaigns[at].at_ns)).text);
         deed = fault_of_candidate(explain, at, start->blocked_from_ns, 0,
                                   EFFECT(PAUSES) | EFFECT(SLOWS_STEPS) | EFFECTS_DELAYING_WRITES);
-    } else if (timer_ran_as_drawn(explain, at)) {
+    } else if (timer_expired_on_schedule(explain, at)) {
         return;
     } else if (start->skipped) {
         text_add(text,
@@ -297,7 +299,7 @@ static void deviation_text(const struct explain *explain, uint32_t at, struct te
     } else {
         return;
     }
-    because_text(explain, deed, text);
+    because_of_fault_text(explain, deed, text);
     text_add(text, ".");
 }
 
@@ -339,13 +341,13 @@ void timeout_text(const struct explain *explain, uint32_t at, struct text *text)
     deviation_text(explain, at, &deviation);
     text_add(text, "%s reached its %s at %s", node, timeout_name(start),
              short_at(campaign->at_ns).text);
-    if (deviation.count || timer_ran_as_drawn(explain, at) || start->polled) {
+    if (deviation.count || timer_expired_on_schedule(explain, at) || start->polled) {
         text_add(text, ". That timeout was ");
         drawn_text(start, text);
     }
     text_add(text, ".");
     timer_duration_text(explain, at, text);
-    if (start->polled && !deviation.count && !timer_ran_as_drawn(explain, at))
+    if (start->polled && !deviation.count && !timer_expired_on_schedule(explain, at))
         text_add(text, " This timer fires periodically, and heartbeats do not reset it.");
     text_close(&deviation);
 }
@@ -358,18 +360,18 @@ static void reason_text(const struct explain *explain, uint32_t at,
                         struct text *text)
 {
     const struct campaign_start *start = &explain->watch->starts[at];
-    enum request_outcome answer = answer_of(&explain->page.campaigns[at], ballot);
+    enum request_outcome answer = vote_request_outcome(&explain->page.campaigns[at], ballot);
     bool alone = raft_set_count(group) == 1;
     if (answer == ANSWER_VOTED)
         text_add(text, " for %s",
                  alone && ballot->a == ballot->voter ? "itself"
                                                      : name_of(explain, (uint32_t)ballot->a));
     else if (answer == ANSWER_LOG)
-        text_add_terms(text, explain->page.scenario,
-                       " (index %" PRIu64 ", term %" PRIu64 ") than %s (index %" PRIu64
-                       ", term %" PRIu64 ")",
-                       ballot->b, ballot->a, name_of(explain, explain->page.campaigns[at].node),
-                       start->log_last, start->log_term);
+        text_add_translated(
+            text, explain->page.scenario,
+            " (index %" PRIu64 ", term %" PRIu64 ") than %s (index %" PRIu64 ", term %" PRIu64 ")",
+            ballot->b, ballot->a, name_of(explain, explain->page.campaigns[at].node),
+            start->log_last, start->log_term);
     else if ((answer == ANSWER_LEASE || answer == ANSWER_LEADER) && ballot->a)
         text_add(text, " %s", name_of(explain, (uint32_t)ballot->a));
     else if (answer == ANSWER_STALE && ballot->a)
@@ -390,12 +392,13 @@ static void group_text(const struct explain *explain, uint32_t at, const struct 
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
     const struct campaign_start *start = &explain->watch->starts[at];
-    enum request_outcome answer = answer_of(campaign, first);
+    enum request_outcome answer = vote_request_outcome(campaign, first);
     struct raft_set group = {{0}};
     for (uint32_t i = 0; i < start->count; i++) {
         const struct watched_vote *ballot = &explain->watch->ballots[start->first + i];
         bool alike = ballot->a == first->a && (answer == ANSWER_LEASE || ballot->b == first->b);
-        if (answer_of(campaign, ballot) != answer || !alike || raft_set_has(said, ballot->voter) ||
+        if (vote_request_outcome(campaign, ballot) != answer || !alike ||
+            raft_set_has(said, ballot->voter) ||
             leads_itself(answer, ballot) != leads_itself(answer, first))
             continue;
         raft_set_add(&group, ballot->voter);
@@ -411,7 +414,7 @@ static void group_text(const struct explain *explain, uint32_t at, const struct 
     reason_text(explain, at, first, &group, text);
     text_add(text, ".");
     if (answer != ANSWER_CUT && answer != ANSWER_DOWN)
-        ballot_wait_text(explain, at, first, text);
+        delayed_vote_text(explain, at, first, text);
 }
 
 static void refusals_text(const struct explain *explain, uint32_t at, struct text *text)
@@ -421,7 +424,8 @@ static void refusals_text(const struct explain *explain, uint32_t at, struct tex
     struct raft_set said = votes_of(explain, at);
     for (uint32_t i = 0; i < start->count; i++) {
         const struct watched_vote *ballot = &explain->watch->ballots[start->first + i];
-        if (!raft_set_has(&said, ballot->voter) && answer_of(campaign, ballot) != ANSWER_GRANTED)
+        if (!raft_set_has(&said, ballot->voter) &&
+            vote_request_outcome(campaign, ballot) != ANSWER_GRANTED)
             group_text(explain, at, ballot, &said, text);
     }
 }
@@ -530,7 +534,7 @@ static void deciding_text(const struct explain *explain, uint32_t at, struct tex
     for (uint32_t i = 0; i < start->count; i++) {
         const struct watched_vote *ballot = &explain->watch->ballots[start->first + i];
         if (ballot->heard_ns == explain->page.campaigns[at].ended_ns) {
-            ballot_wait_text(explain, at, ballot, text);
+            delayed_vote_text(explain, at, ballot, text);
             return;
         }
     }

@@ -60,7 +60,8 @@ struct answers {
     uint64_t count[ANSWER_COUNT], all;
 };
 
-enum request_outcome answer_of(const struct campaign *campaign, const struct watched_vote *ballot);
+enum request_outcome vote_request_outcome(const struct campaign *campaign,
+                                          const struct watched_vote *ballot);
 const char *answer_name(enum request_outcome answer);
 /* Returns the voters whose votes counted for the campaign, including the candidate. */
 struct raft_set votes_of(const struct explain *explain, uint32_t campaign);
@@ -71,7 +72,7 @@ void answers_add(const struct explain *explain, uint32_t campaign, struct answer
 void answers_text(const struct explain *explain, const struct answers *answers, struct text *text);
 
 /* Returns the campaign that started the term, or NULL. */
-const struct campaign *first_of_term(const struct explain *explain, uint64_t term);
+const struct campaign *first_campaign_of_term(const struct explain *explain, uint64_t term);
 /* Returns when the leader elected in the outage first committed, or 0 if that is unknown. */
 uint64_t first_commit_ns(const struct explain *explain, const struct episode *episode);
 /* Returns a clause that says why a campaign or term failed, such as "the vote was split". */
@@ -87,13 +88,13 @@ void timeout_text(const struct explain *explain, uint32_t campaign, struct text 
 void timer_duration_text(const struct explain *explain, uint32_t campaign, struct text *text);
 /* Returns true if a timeout started the campaign, and the timer expired neither earlier nor later
  * than its randomly chosen duration. */
-bool timer_ran_as_drawn(const struct explain *explain, uint32_t campaign);
+bool timer_expired_on_schedule(const struct explain *explain, uint32_t campaign);
 /* Returns the first campaign that the same timer expiry started. For example, for a vote it returns
  * the pre-vote that preceded the vote. */
 uint32_t first_campaign_of_timeout(const struct explain *explain, uint32_t campaign);
 /* Explains that KRaft's vote was split in outage `at` because two fetch timeouts expired together.
  * Adds nothing and returns false if that did not happen. */
-bool split_text(const struct explain *explain, uint32_t at, struct text *text);
+bool split_vote_text(const struct explain *explain, uint32_t at, struct text *text);
 /* Describes the votes that a campaign got and missed, and how it ended. */
 void campaign_text(const struct explain *explain, uint32_t campaign, struct text *text);
 /* Adds a sentence about the link fault that separated the candidate from its leader. */

@@ -109,7 +109,7 @@ static uint32_t count_events_in_outage(const struct explain *explain, const stru
 {
     uint32_t count = 0;
     for (uint64_t i = 0; i < explain->watch->seen_count; i++) {
-        const struct seen *seen = watch_seen(explain->watch, i);
+        const struct seen *seen = trace_event_at(explain->watch, i);
         count += seen && seen->record.kind == kind && seen->record.at_ns >= episode->begin_ns &&
                  seen->record.at_ns <= episode->end_ns;
     }
@@ -165,7 +165,7 @@ static const struct deed *fault_dropping_transfer_message(const struct explain *
                                   RAFT_MSG_BIT(HEARTBEAT_REPLY)};
     for (size_t step = 0; step < countof(steps); step++)
         for (uint64_t i = 0; i < explain->watch->seen_count; i++) {
-            const struct seen *seen = watch_seen(explain->watch, i);
+            const struct seen *seen = trace_event_at(explain->watch, i);
             const struct record *lost = seen ? &seen->record : NULL;
             if (!lost || lost->kind != RECORD_LOST || lost->detail != LOSS_PLAN ||
                 !(steps[step] >> lost->message & 1) || lost->at_ns < episode->begin_ns ||
@@ -201,7 +201,7 @@ static const struct deed *obstacle_to_transfer(const struct explain *explain,
     return certain ? certain : fault_find(cluster, query);
 }
 
-void transferee_text(const struct explain *explain, uint32_t at, struct text *text)
+void failed_transfer_text(const struct explain *explain, uint32_t at, struct text *text)
 {
     const struct episode *episode = &explain->page.episodes[at];
     if (episode->cause != CAUSE_TRANSFER)
@@ -212,7 +212,7 @@ void transferee_text(const struct explain *explain, uint32_t at, struct text *te
     const struct deed *deed = obstacle_to_transfer(explain, episode, transferee);
     if (deed) {
         text_add(text, " %s could not take over because of ", name_of(explain, transferee));
-        deed_words(explain, deed, text);
+        fault_phrase_text(explain, deed, text);
         text_add(text, ".");
     }
     uint32_t dropped = count_events_in_outage(explain, episode, RECORD_PROPOSAL_DROPPED);
@@ -250,14 +250,15 @@ static const char *follower_failure_phrase(const struct episode *episode,
                                            const struct deed *deed)
 {
     if (deed_has_effect(deed, EFFECT(KILLS)))
-        return ending_words(ending_by(deed))->past;
+        return ending_words(process_ending_of_fault(deed))->past;
     if (deed && deed->action->cause == CAUSE_ISOLATE)
         return "was cut off";
     if (episode->awaited && former->by_up && deed)
         return deed->action->cause == CAUSE_DISK ? "waited for its disk" : "stopped responding";
     if (!former->by_up)
-        return deed_has_effect(deed, EFFECT(FAILS_WRITES)) ? "could not write to its disk"
-                                                           : ending_words(ending_by(deed))->past;
+        return deed_has_effect(deed, EFFECT(FAILS_WRITES))
+                   ? "could not write to its disk"
+                   : ending_words(process_ending_of_fault(deed))->past;
     return former->by_held ? "stopped responding" : "could not write to its disk";
 }
 
@@ -284,14 +285,15 @@ static void leader_down_text(const struct explain *explain, const struct episode
     else if (episode->cause == CAUSE_REMOVAL)
         text_add(text, "%s was removed and exited", lost);
     else
-        text_add(text, "%s %s", lost, ending_words(ending_by(deed))->past);
+        text_add(text, "%s %s", lost, ending_words(process_ending_of_fault(deed))->past);
 }
 
-void wiped_text(const struct explain *explain, uint32_t at, struct text *text)
+void wiped_disks_text(const struct explain *explain, uint32_t at, struct text *text)
 {
     const struct episode *episode = &explain->page.episodes[at];
     const struct fault_query query = {
-        .during = timespan(episode->begin_ns, episode->begin_ns + lasted_ns(explain->run, episode)),
+        .during = timespan(episode->begin_ns,
+                           episode->begin_ns + outage_duration_ns(explain->run, episode)),
         .effects = EFFECT(ERASES_DISK)};
     struct raft_set wiped = {{0}}, spared = explain->cluster->members.voters;
     for (const struct deed *deed = NULL; at && (deed = fault_next(explain->cluster, &query, deed));)
@@ -375,18 +377,18 @@ void cause_text(const struct explain *explain, uint32_t at, struct text *text)
                  leader_failure_phrase(episode, former));
 }
 
-bool is_still_heard(const struct explain *explain, uint32_t at)
+bool is_stalled_leader_still_heard(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
     const struct lost_leader *former = &explain->watch->lost_leaders[at];
     return at && former->leads && !episode->campaign_count && episode->awaited != AWAITED_ANSWERS &&
-           former->heard_ns >= episode->begin_ns + lasted_ns(explain->run, episode) / 2;
+           former->heard_ns >= episode->begin_ns + outage_duration_ns(explain->run, episode) / 2;
 }
 
 uint32_t deposing_campaign(const struct explain *explain, uint32_t at)
 {
     const struct campaign *first =
-        at ? first_of_term(explain, explain->watch->lost_leaders[at].deposing_term) : NULL;
+        at ? first_campaign_of_term(explain, explain->watch->lost_leaders[at].deposing_term) : NULL;
     return first && first->at_ns <= explain->page.episodes[at].noticed_ns
                ? (uint32_t)(first - explain->page.campaigns)
                : NO_CAMPAIGN;
@@ -416,9 +418,9 @@ void challenger_text(const struct explain *explain, uint32_t at, struct text *te
         return;
     const struct campaign *campaign = &explain->page.campaigns[deposing];
     uint32_t first = first_campaign_since_contact(explain, deposing);
-    text_add_terms(text, explain->page.scenario, " %s started term %" PRIu64 " at %s",
-                   name_of(explain, campaign->node), campaign->term,
-                   short_at(campaign->at_ns).text);
+    text_add_translated(text, explain->page.scenario, " %s started term %" PRIu64 " at %s",
+                        name_of(explain, campaign->node), campaign->term,
+                        short_at(campaign->at_ns).text);
     if (is_forced(campaign)) {
         text_add(text, campaign->trigger == TRIGGER_FORCED
                            ? " because the scenario forced it to campaign."
@@ -435,7 +437,7 @@ void challenger_text(const struct explain *explain, uint32_t at, struct text *te
 
 /* ---- all outages ---- */
 
-void causes_text(const struct explain *explain, struct text *text)
+void most_frequent_cause_text(const struct explain *explain, struct text *text)
 {
     enum { MANY = 3 };
     uint32_t counts[CAUSE_COUNT] = {0}, most = CAUSE_START;

@@ -10,16 +10,16 @@
  * follower or transfer target if one was involved. */
 void cause_text(const struct explain *explain, uint32_t episode, struct text *text);
 /* Adds a sentence if several disks were wiped during the outage. */
-void wiped_text(const struct explain *explain, uint32_t episode, struct text *text);
+void wiped_disks_text(const struct explain *explain, uint32_t episode, struct text *text);
 /* Returns true if the leader had stopped working, but its heartbeats kept followers from
  * campaigning. */
-bool is_still_heard(const struct explain *explain, uint32_t episode);
+bool is_stalled_leader_still_heard(const struct explain *explain, uint32_t episode);
 /* Returns the campaign that started the term that deposed the leader, or NO_CAMPAIGN. */
 uint32_t deposing_campaign(const struct explain *explain, uint32_t episode);
 /* Describes which node deposed a working leader, and why that node campaigned. */
 void challenger_text(const struct explain *explain, uint32_t episode, struct text *text);
 /* Describes why a leadership transfer failed, and how many commands were dropped. */
-void transferee_text(const struct explain *explain, uint32_t episode, struct text *text);
+void failed_transfer_text(const struct explain *explain, uint32_t episode, struct text *text);
 /* Describes the simulated bugs, if any, in the application that hosts the node's Raft library. */
 void host_bugs_text(const struct explain *explain, uint32_t node, struct text *text);
 /* Returns the injected fault or operator action that caused this outage, or NULL. */
@@ -29,13 +29,13 @@ const struct deed *fault_causing_outage(const struct explain *explain,
 void episode_fault_text(const struct explain *explain, const struct episode *episode,
                         struct text *text);
 /* Adds a sentence about the most frequent cause of outages, if it occurred three times or more. */
-void causes_text(const struct explain *explain, struct text *text);
+void most_frequent_cause_text(const struct explain *explain, struct text *text);
 
 /* ---- missed latency expectations (latency.c) ---- */
 
 /* Returns the index in run->findings of the first failed latency check. Returns UINT32_MAX if no
  * latency check failed, or if any other kind of check also failed. */
-uint32_t latency_missed(const struct run *run);
+uint32_t find_failed_latency_check(const struct run *run);
 /* Explains a failed latency check: gives the leader's round-trip times to the clients and to a
  * quorum. */
 void latency_text(const struct explain *explain, uint32_t finding, struct text *text);
@@ -43,7 +43,7 @@ void latency_text(const struct explain *explain, uint32_t finding, struct text *
 /* ---- too few voters (quorum.c) ---- */
 
 /* Returns the period without a quorum that best explains the outage, or NULL. */
-const struct no_quorum *quorum_missing(const struct explain *explain, uint32_t episode);
+const struct no_quorum *quorum_loss_explaining(const struct explain *explain, uint32_t episode);
 /* Returns the current period without a quorum, or NULL if a quorum is connected. */
 const struct no_quorum *quorum_missing_now(const struct explain *explain);
 /* Returns true if the quorum was missing only because of an unfinished membership change: a
@@ -74,7 +74,7 @@ bool find_lost_durable_state(const struct explain *explain, struct forgotten *fo
 /* Adds a warning if a voter restarted without its stored entries, although no safety rule has been
  * broken. Returns false if it adds no warning. */
 bool warn_of_lost_entries(const struct explain *explain, struct lines *lines);
-void memory_text(const struct explain *explain, const struct forgotten *forgotten,
-                 struct text *text);
+void lost_durable_state_text(const struct explain *explain, const struct forgotten *forgotten,
+                             struct text *text);
 
 #endif

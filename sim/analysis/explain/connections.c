@@ -56,7 +56,8 @@ void delay_phrase_text(const struct explain *explain, const struct message_wait 
         text_add(text, " when its connection closed");
 }
 
-void wait_text(const struct explain *explain, const struct message_wait *wait, struct text *text)
+void delayed_message_text(const struct explain *explain, const struct message_wait *wait,
+                          struct text *text)
 {
     if (!wait)
         return;
@@ -88,7 +89,7 @@ const struct message_wait *unless_partitioned(const struct explain *explain,
 
 /* On a request/response channel, a delayed heartbeat reply also delays the next heartbeat, so
  * search the replies too. */
-const struct message_wait *wait_before_campaign(const struct explain *explain, uint32_t campaign)
+const struct message_wait *delay_causing_campaign(const struct explain *explain, uint32_t campaign)
 {
     const struct connections *connections = &explain->page.scenario->connections;
     const struct campaign *begun = &explain->page.campaigns[campaign];
@@ -109,8 +110,8 @@ const struct message_wait *wait_before_campaign(const struct explain *explain, u
     return heartbeat ? heartbeat : find_delay_in_exchange(&explain->watch->waits, exchange);
 }
 
-const struct message_wait *wait_of_ballot(const struct explain *explain, uint32_t campaign,
-                                          const struct watched_vote *ballot)
+const struct message_wait *delay_blocking_vote(const struct explain *explain, uint32_t campaign,
+                                               const struct watched_vote *ballot)
 {
     const struct campaign *begun = &explain->page.campaigns[campaign];
     uint64_t end_ns = begun->ended ? begun->ended_ns : explain->cluster->now_ns;
@@ -129,12 +130,12 @@ const struct message_wait *wait_of_ballot(const struct explain *explain, uint32_
 
 /* When several messages are stuck together, only the oldest is stored, and it may predate this
  * campaign. In that case, describe the stuck link instead of the message. */
-void ballot_wait_text(const struct explain *explain, uint32_t campaign,
-                      const struct watched_vote *ballot, struct text *text)
+void delayed_vote_text(const struct explain *explain, uint32_t campaign,
+                       const struct watched_vote *ballot, struct text *text)
 {
-    const struct message_wait *wait = wait_of_ballot(explain, campaign, ballot);
+    const struct message_wait *wait = delay_blocking_vote(explain, campaign, ballot);
     if (!wait || wait_sent_ns(wait) >= explain->page.campaigns[campaign].at_ns) {
-        wait_text(explain, wait, text);
+        delayed_message_text(explain, wait, text);
         return;
     }
     text_add(text, " Messages from %s to %s had been held up since %s",
@@ -172,7 +173,7 @@ static struct found delays_between_leader_and_voters(const struct explain *expla
 static struct found delays_of_lost_leader(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
-    uint64_t length_ns = lasted_ns(explain->run, episode);
+    uint64_t length_ns = outage_duration_ns(explain->run, episode);
     if (!at || !explain->watch->lost_leaders[at].runs)
         return (struct found){0};
     if (episode->outcome != OUTCOME_RESUMED)
@@ -194,10 +195,11 @@ static struct found delays_of_new_leader(const struct explain *explain, uint32_t
 static void add_delay_lines(const struct explain *explain, struct found found, struct lines *lines)
 {
     for (uint32_t i = 0; i < found.count; i++)
-        wait_text(explain, found.items[i], lines_add(lines, i ? "" : "held up"));
+        delayed_message_text(explain, found.items[i], lines_add(lines, i ? "" : "held up"));
 }
 
-void lost_leader_waits(const struct explain *explain, uint32_t episode, struct lines *lines)
+void add_old_leader_delay_lines(const struct explain *explain, uint32_t episode,
+                                struct lines *lines)
 {
     struct found all = delays_of_lost_leader(explain, episode), kept = {0};
     uint64_t end_ns = explain->page.episodes[episode].end_ns;
@@ -207,7 +209,8 @@ void lost_leader_waits(const struct explain *explain, uint32_t episode, struct l
     add_delay_lines(explain, kept, lines);
 }
 
-void new_leader_waits(const struct explain *explain, uint32_t episode, struct lines *lines)
+void add_new_leader_delay_lines(const struct explain *explain, uint32_t episode,
+                                struct lines *lines)
 {
     add_delay_lines(explain, delays_of_new_leader(explain, episode), lines);
 }
@@ -253,7 +256,7 @@ static bool dial_fault_text(const struct explain *explain, const struct message_
     nodes_or_all_text(explain, &deed->to, "any other node", text);
     text_add(text, "%s because %s", deed->both ? ", or vice versa," : "",
              dial_failure_phrase(deed));
-    item_text(explain, deed->item + 1, text);
+    scenario_line_text(explain, deed->item + 1, text);
     text_add(text, ".");
     return true;
 }
@@ -267,20 +270,20 @@ void connections_summary(const struct explain *explain, uint32_t episode, struct
         const struct campaign_start *start = &explain->watch->starts[i];
         for (uint32_t k = 0; k < start->count && !explain->page.campaigns[i].won; k++) {
             const struct message_wait *wait =
-                wait_of_ballot(explain, i, &explain->watch->ballots[start->first + k]);
+                delay_blocking_vote(explain, i, &explain->watch->ballots[start->first + k]);
             if (dial_fault_text(explain, wait, text))
                 return;
             vote = longer_wait(vote, unless_partitioned(explain, wait, outage->end_ns));
         }
     }
     if (outage->campaign_count)
-        first = wait_before_campaign(explain, outage->campaign_first);
+        first = delay_causing_campaign(explain, outage->campaign_first);
     first = first ? first : delays_of_lost_leader(explain, episode).items[0];
     first = first ? first : delays_of_new_leader(explain, episode).items[0];
     if (!dial_fault_text(explain, first, text))
-        wait_text(explain, unless_partitioned(explain, first, outage->end_ns), text);
+        delayed_message_text(explain, unless_partitioned(explain, first, outage->end_ns), text);
     if (!first || (vote && outage->terms > 1 && vote->stall.value > first->stall.value))
-        wait_text(explain, vote, text);
+        delayed_message_text(explain, vote, text);
 }
 
 /* ---- connection problems of the whole run, or at one instant ---- */
@@ -327,7 +330,7 @@ static void connection_failure_lines(const struct explain *explain, bool dials, 
     }
     if (count > WAITS_SHOWN)
         text_add(lines_add(lines, ".."), "The list omits %s.",
-                 short_others(count - WAITS_SHOWN, "failure").text);
+                 format_count_of_others(count - WAITS_SHOWN, "failure").text);
     map_close(&reported);
 }
 
@@ -341,10 +344,10 @@ void connection_lines(const struct explain *explain, struct lines *lines)
         for (size_t k = 0; k < waits->lists[i].count; k++)
             longest = longer_wait(longest, &waits->lists[i].items[k]);
     if (longest && longest->stall.value > 0)
-        wait_text(explain, longest, lines_add(lines, "longest"));
+        delayed_message_text(explain, longest, lines_add(lines, "longest"));
 }
 
-void waiting_lines(const struct explain *explain, struct lines *lines)
+void add_current_delay_lines(const struct explain *explain, struct lines *lines)
 {
     enum { LINKS_SHOWN = 6 };
     const struct cluster_state *cluster = explain->cluster;
@@ -356,12 +359,12 @@ void waiting_lines(const struct explain *explain, struct lines *lines)
                                     UINT64_MAX, &wait))
                 continue;
             if (count < LINKS_SHOWN)
-                wait_text(explain, &wait, lines_add(lines, count ? "" : "held up"));
+                delayed_message_text(explain, &wait, lines_add(lines, count ? "" : "held up"));
             count++;
         }
     }
     if (count > LINKS_SHOWN)
         text_add(lines_add(lines, ".."), "Messages are waiting on %s.",
-                 short_others(count - LINKS_SHOWN, "link").text);
+                 format_count_of_others(count - LINKS_SHOWN, "link").text);
     connection_failure_lines(explain, true, lines);
 }

@@ -7,12 +7,12 @@
 
 /* Returns the delayed message that explains why the candidate had not heard from its leader, or
  * NULL if no connection was to blame. */
-const struct message_wait *wait_before_campaign(const struct explain *explain, uint32_t campaign);
+const struct message_wait *delay_causing_campaign(const struct explain *explain, uint32_t campaign);
 /* Returns the delayed request or reply that explains a missing vote, or NULL. */
-const struct message_wait *wait_of_ballot(const struct explain *explain, uint32_t campaign,
-                                          const struct watched_vote *ballot);
-void ballot_wait_text(const struct explain *explain, uint32_t campaign,
-                      const struct watched_vote *ballot, struct text *text);
+const struct message_wait *delay_blocking_vote(const struct explain *explain, uint32_t campaign,
+                                               const struct watched_vote *ballot);
+void delayed_vote_text(const struct explain *explain, uint32_t campaign,
+                       const struct watched_vote *ballot, struct text *text);
 
 /* Filters out a message delay that needs no explanation: returns NULL if a network partition
  * blocked the message until `until_ns`, and `wait` otherwise. */
@@ -23,7 +23,8 @@ const struct message_wait *unless_partitioned(const struct explain *explain,
 void delay_phrase_text(const struct explain *explain, const struct message_wait *wait,
                        struct text *text);
 /* Adds a full sentence about the delayed message. Does nothing if `wait` is NULL. */
-void wait_text(const struct explain *explain, const struct message_wait *wait, struct text *text);
+void delayed_message_text(const struct explain *explain, const struct message_wait *wait,
+                          struct text *text);
 
 /* Explains how TCP affected the outage: describes the failed connection attempts, or else the most
  * relevant message delay. */
@@ -31,10 +32,12 @@ void connections_summary(const struct explain *explain, uint32_t episode, struct
 /* Both functions add one line per delayed message. The first lists the delays that cut the old
  * leader off from its followers. The second lists those that kept the new leader from
  * committing. */
-void lost_leader_waits(const struct explain *explain, uint32_t episode, struct lines *lines);
-void new_leader_waits(const struct explain *explain, uint32_t episode, struct lines *lines);
+void add_old_leader_delay_lines(const struct explain *explain, uint32_t episode,
+                                struct lines *lines);
+void add_new_leader_delay_lines(const struct explain *explain, uint32_t episode,
+                                struct lines *lines);
 /* Lists the messages that are currently delayed, and the dials that have failed so far. */
-void waiting_lines(const struct explain *explain, struct lines *lines);
+void add_current_delay_lines(const struct explain *explain, struct lines *lines);
 /* Lists the dials and connections that failed during the run, and the longest message delay. */
 void connection_lines(const struct explain *explain, struct lines *lines);
 

@@ -14,7 +14,7 @@
 static struct explain make_explain(const struct explained_run *told)
 {
     struct explain explain = explain_of(told->report, told->watch, NULL);
-    explain_episodes(&explain);
+    reload_outages_and_campaigns(&explain);
     return explain;
 }
 
@@ -31,11 +31,11 @@ void describe_episode_cause(const struct explained_run *told, uint32_t episode, 
         return;
     const struct lost_leader *former = &told->watch->lost_leaders[episode];
     const struct campaign *first =
-        first_of_term(&explain, former->rival ? former->rival_term : former->term);
+        first_campaign_of_term(&explain, former->rival ? former->rival_term : former->term);
     cause_text(&explain, episode, text);
     if (explain.page.episodes[episode].cause == CAUSE_UNPLANNED && !former->leads && first)
-        text_add_terms(text, explain.page.scenario, ": %s campaigned in term %" PRIu64,
-                       name_of(&explain, first->node), first->term);
+        text_add_translated(text, explain.page.scenario, ": %s campaigned in term %" PRIu64,
+                            name_of(&explain, first->node), first->term);
 }
 
 void describe_campaign(const struct explained_run *told, uint32_t campaign, struct text *text)
@@ -63,7 +63,7 @@ void describe_delayed_heartbeat(const struct explained_run *told, uint32_t campa
                                 struct text *text)
 {
     struct explain explain = make_explain(told);
-    const struct message_wait *wait = wait_before_campaign(&explain, campaign);
+    const struct message_wait *wait = delay_causing_campaign(&explain, campaign);
     if (!wait)
         return;
     text_add(text, "the %s ", message_noun(wait->stall.message).text);
@@ -74,7 +74,7 @@ void describe_run_record(const struct explained_run *told, const struct record *
                          struct text *text)
 {
     struct explain explain = make_explain(told);
-    record_sentence_text(&explain, record, text);
+    trace_event_text(&explain, record, text);
 }
 
 size_t find_violation_evidence(const struct explained_run *told, struct record found[EVIDENCE_MAX])
@@ -88,7 +88,7 @@ cJSON *episode_paragraphs(const struct explained_run *told, uint32_t episode)
     struct explain explain = make_explain(told);
     struct lines lines = {0};
     episode_lines(&explain, episode, &lines);
-    return tree_of_lines(&lines);
+    return lines_to_json(&lines);
 }
 
 cJSON *violation_paragraphs(const struct explained_run *told)
@@ -96,7 +96,7 @@ cJSON *violation_paragraphs(const struct explained_run *told)
     struct explain explain = make_explain(told);
     struct lines lines = {0};
     violation_lines(&explain, &lines);
-    return tree_of_lines(&lines);
+    return lines_to_json(&lines);
 }
 
 cJSON *partition_paragraphs(const struct explained_run *told)
@@ -104,13 +104,13 @@ cJSON *partition_paragraphs(const struct explained_run *told)
     struct explain explain = make_explain(told);
     struct lines lines = {0};
     partition_lines(&explain, &lines);
-    return tree_of_lines(&lines);
+    return lines_to_json(&lines);
 }
 
 static void append_outage_paragraphs(void *list, const char *title, struct lines *lines)
 {
     (void)title;
-    cJSON_AddItemToArray(list, tree_of_lines(lines));
+    cJSON_AddItemToArray(list, lines_to_json(lines));
 }
 
 cJSON *partition_outage_paragraphs(const struct explained_run *told)

@@ -28,30 +28,30 @@ static bool had_asked(const struct explain *explain, const struct campaign *camp
 static void rival_text(const struct explain *explain, const struct episode *episode,
                        const struct lost_leader *former, struct text *text)
 {
-    const struct campaign *first = first_of_term(explain, former->rival_term);
+    const struct campaign *first = first_campaign_of_term(explain, former->rival_term);
     const char *rival = name_of(explain, former->rival);
     if (first && had_asked(explain, first, former->rival, episode->noticed_ns))
-        text_add_terms(text, explain->page.scenario,
-                       " %s had asked %s for a vote in term %" PRIu64 " at %s, so %s",
-                       name_of(explain, first->node), rival, former->rival_term,
-                       short_at(first->at_ns).text, rival);
+        text_add_translated(text, explain->page.scenario,
+                            " %s had asked %s for a vote in term %" PRIu64 " at %s, so %s",
+                            name_of(explain, first->node), rival, former->rival_term,
+                            short_at(first->at_ns).text, rival);
     else if (first && first->node == former->rival && first->at_ns <= episode->noticed_ns)
-        text_add_terms(text, explain->page.scenario,
-                       " %s had started term %" PRIu64 " at %s, so it", rival, former->rival_term,
-                       short_at(first->at_ns).text);
+        text_add_translated(text, explain->page.scenario,
+                            " %s had started term %" PRIu64 " at %s, so it", rival,
+                            former->rival_term, short_at(first->at_ns).text);
     else
-        text_add_terms(text, explain->page.scenario, " %s was in term %" PRIu64 ", so it", rival,
-                       former->rival_term);
-    text_add_terms(text, explain->page.scenario,
-                   " no longer accepted the leader of term %" PRIu64 ".", former->led_term);
+        text_add_translated(text, explain->page.scenario, " %s was in term %" PRIu64 ", so it",
+                            rival, former->rival_term);
+    text_add_translated(text, explain->page.scenario,
+                        " no longer accepted the leader of term %" PRIu64 ".", former->led_term);
 }
 
 static void deposed_text(const struct explain *explain, const struct episode *episode,
                          const struct lost_leader *former, struct text *text)
 {
-    const struct campaign *first = first_of_term(explain, former->term);
-    text_add_terms(text, explain->page.scenario, " %s saw the higher term %" PRIu64,
-                   name_of(explain, episode->lost), former->term);
+    const struct campaign *first = first_campaign_of_term(explain, former->term);
+    text_add_translated(text, explain->page.scenario, " %s saw the higher term %" PRIu64,
+                        name_of(explain, episode->lost), former->term);
     if (first && first->node != episode->lost && first->at_ns <= episode->noticed_ns)
         text_add(text, ", which %s had started,", name_of(explain, first->node));
     text_add(text, " and stepped down.");
@@ -103,7 +103,7 @@ static void lost_leader_text(const struct explain *explain, uint32_t at, struct 
     uint64_t quorum_ns = options->quorum_timeout * timer_unit_ns(options);
     const char *clock = clock_was_changed(explain, episode, quorum_ns) ? " by its own clock" : "";
     const char *lost = name_of(explain, episode->lost);
-    if (is_still_heard(explain, at))
+    if (is_stalled_leader_still_heard(explain, at))
         text_add(text, " %s kept sending %s, so no follower campaigned.", lost,
                  leader_heartbeat_noun(explain));
     else if (former->quit && scenario_is_kraft(explain->page.scenario))
@@ -132,7 +132,7 @@ static uint64_t served_from(const struct explain *explain, uint32_t episode)
 static void lost_line(const struct explain *explain, uint32_t at, struct lines *lines)
 {
     const struct episode *episode = &explain->page.episodes[at];
-    const struct no_quorum *missing = quorum_missing(explain, at);
+    const struct no_quorum *missing = quorum_loss_explaining(explain, at);
     struct text *text = lines_add(lines, at ? "lost" : "at first");
     if (!at) {
         text_add(text, "The cluster started without a leader.");
@@ -146,7 +146,7 @@ static void lost_line(const struct explain *explain, uint32_t at, struct lines *
         episode_fault_text(explain, episode, text);
         if (!missing)
             lost_leader_text(explain, at, text);
-        transferee_text(explain, at, text);
+        failed_transfer_text(explain, at, text);
     }
     if (missing)
         quorum_text(explain, missing, at, lines_add(lines, "quorum"));
@@ -176,10 +176,10 @@ static void faults_line(const struct explain *explain, uint32_t at, struct lines
         if (!overlaps || deed->item + 1 == episode->item || count++ >= TOLD)
             continue;
         text_add(&said, "%s", count > 1 ? " and " : "");
-        deed_timed_words(explain, deed, &query, &said);
+        fault_with_times_text(explain, deed, &query, &said);
     }
     if (count > TOLD)
-        text_add(&said, ", and %s", short_others(count - TOLD, "fault").text);
+        text_add(&said, ", and %s", format_count_of_others(count - TOLD, "fault").text);
     if (count)
         text_add(lines_add(lines, "faults"), "This happened around the time of %s.",
                  text_of(&said));
@@ -242,7 +242,7 @@ static void earlier_line(const struct explain *explain, uint32_t at, struct line
              name_of(explain, node), short_times(count).text, count > 1 ? "starting " : "",
              short_at(campaign->at_ns).text);
     if (!campaign->prevote && count > 1)
-        text_add_terms(text, explain->page.scenario, ", each time in a higher term");
+        text_add_translated(text, explain->page.scenario, ", each time in a higher term");
     text_add(text, ".");
     answers_text(explain, &answers, text);
 }
@@ -265,13 +265,13 @@ static void noticed_line(const struct explain *explain, uint32_t at, struct line
     if (at && !before)
         text_add(text, " The campaign began %s after the leader was lost.",
                  short_span(campaign->at_ns - episode->begin_ns).text);
-    wait_text(explain,
-              unless_partitioned(explain, wait_before_campaign(explain, first), episode->end_ns),
-              text);
+    delayed_message_text(
+        explain,
+        unless_partitioned(explain, delay_causing_campaign(explain, first), episode->end_ns), text);
     if (before)
         separating_fault_text(explain, first, text);
     if (deposed)
-        text_add_terms(
+        text_add_translated(
             text, explain->page.scenario,
             " %s %sstarted a new term, and any node that sees a higher term stops following "
             "its leader.",
@@ -312,7 +312,7 @@ static void rest_line(const struct explain *explain, const uint32_t *told, uint3
     text_add(text, "%s more %s%s followed", short_count(count).text, term ? "campaign" : "pre-vote",
              count == 1 ? "" : "s");
     if (term)
-        text_add_terms(text, explain->page.scenario, ", up to term %" PRIu64, term);
+        text_add_translated(text, explain->page.scenario, ", up to term %" PRIu64, term);
     text_add(text, ".");
     for (uint32_t i = 0; i < FAILURE_COUNT; i++)
         if (failures[i])
@@ -356,7 +356,7 @@ static void campaign_lines(const struct explain *explain, uint32_t at, struct li
         rest_line(explain, rest, count, lines);
     free(rest);
     struct text split = {0};
-    if (split_text(explain, at, &split))
+    if (split_vote_text(explain, at, &split))
         text_add(lines_add(lines, "split"), "%s", text_of(&split));
     text_close(&split);
 }
@@ -368,8 +368,8 @@ static void campaign_row(const struct explain *explain, uint32_t at)
     struct doc *doc = explain->page.doc;
     doc_row(doc, short_at(campaign->at_ns).text);
     doc_cell(doc, page_node(&explain->page, campaign->node).text);
-    text_add_terms(doc_cell(doc, ""), explain->page.scenario,
-                   campaign->prevote ? "pre-vote" : "term %" PRIu64, campaign->term);
+    text_add_translated(doc_cell(doc, ""), explain->page.scenario,
+                        campaign->prevote ? "pre-vote" : "term %" PRIu64, campaign->term);
     text_add(doc_cell(doc, ""), "%u of %u", raft_set_count(&votes), campaign->voters);
     if (campaign->won)
         text_add(doc_cell(doc, ""), "won after %s",
@@ -411,7 +411,7 @@ void campaign_table(const struct explain *explain, uint32_t at)
     }
     if (omitted)
         text_add(doc_paragraph(explain->page.doc, "", 2), "The table omits %s.",
-                 short_others(omitted, "round").text);
+                 format_count_of_others(omitted, "round").text);
 }
 
 /* Which votes each candidate missed. */
@@ -452,9 +452,9 @@ static void elected_text(const struct explain *explain, const struct episode *ep
                          struct text *text)
 {
     uint64_t committed_ns = first_commit_ns(explain, episode);
-    text_add_terms(text, explain->page.scenario, "%s was elected in term %" PRIu64 " at %s",
-                   name_of(explain, episode->leader), episode->term,
-                   short_at(episode->elected_ns).text);
+    text_add_translated(text, explain->page.scenario, "%s was elected in term %" PRIu64 " at %s",
+                        name_of(explain, episode->leader), episode->term,
+                        short_at(episode->elected_ns).text);
     if (committed_ns)
         text_add(text, ", and committed its first entry at %s", short_at(committed_ns).text);
     text_add(text, ".");
@@ -525,8 +525,8 @@ static void time_line(const struct explain *explain, uint32_t at, struct lines *
                  short_span(episode->prevote_ns - episode->detect_ns).text);
     text_add(text, " + %s for voting", short_span(episode->elected_ns - episode->prevote_ns).text);
     if (failed_ns)
-        text_add_terms(text, explain->page.scenario, " (including %s in failed terms)",
-                       short_span(failed_ns).text);
+        text_add_translated(text, explain->page.scenario, " (including %s in failed terms)",
+                            short_span(failed_ns).text);
     text_add(text, " + %s until %s.", short_span(episode->end_ns - episode->elected_ns).text,
              first_commit_ns(explain, episode) == episode->end_ns ? "the first commit"
                                                                   : "the leader was working");
@@ -536,14 +536,14 @@ void episode_lines(const struct explain *explain, uint32_t at, struct lines *lin
 {
     lost_line(explain, at, lines);
     faults_line(explain, at, lines);
-    lost_leader_waits(explain, at, lines);
+    add_old_leader_delay_lines(explain, at, lines);
     earlier_line(explain, at, lines);
     noticed_line(explain, at, lines);
     campaign_lines(explain, at, lines);
     if (explain->page.episodes[at].outcome == OUTCOME_OPEN)
         missing_lines(explain, explain->page.episodes[at].campaign_first,
                       explain->page.episodes[at].campaign_count, lines);
-    new_leader_waits(explain, at, lines);
+    add_new_leader_delay_lines(explain, at, lines);
     ended_line(explain, at, lines);
     time_line(explain, at, lines);
 }
@@ -562,7 +562,7 @@ void idle_campaign_lines(const struct explain *explain, struct lines *lines)
             const struct campaign *campaign = &explain->page.campaigns[i];
             if (campaign->node != id || campaign->episode != UINT32_MAX || campaign->won)
                 continue;
-            wait = wait ? wait : wait_before_campaign(explain, i);
+            wait = wait ? wait : delay_causing_campaign(explain, i);
             from_ns = count++ ? from_ns : campaign->at_ns;
             to_ns = campaign->at_ns;
             last_term = campaign->prevote ? last_term : campaign->term;
@@ -579,12 +579,12 @@ void idle_campaign_lines(const struct explain *explain, struct lines *lines)
         else
             text_add(text, ", from %s to %s", short_at(from_ns).text, short_at(to_ns).text);
         if (first_term < last_term)
-            text_add_terms(text, explain->page.scenario, ", in terms %" PRIu64 " to %" PRIu64,
-                           first_term, last_term);
+            text_add_translated(text, explain->page.scenario, ", in terms %" PRIu64 " to %" PRIu64,
+                                first_term, last_term);
         else if (last_term)
-            text_add_terms(text, explain->page.scenario, ", in term %" PRIu64, last_term);
+            text_add_translated(text, explain->page.scenario, ", in term %" PRIu64, last_term);
         text_add(text, ".");
         answers_text(explain, &answers, text);
-        wait_text(explain, wait, text);
+        delayed_message_text(explain, wait, text);
     }
 }

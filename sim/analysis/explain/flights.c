@@ -20,7 +20,7 @@ static void drop_finished_messages(struct flights *flights)
     flights->ended = 0;
 }
 
-void flights_watch(struct flights *flights, const struct record *record)
+void track_message_in_flight(struct flights *flights, const struct record *record)
 {
     if (!record->node || !record->peer)
         return;

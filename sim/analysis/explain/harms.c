@@ -18,13 +18,13 @@ static void coinciding_faults_text(const struct explain *explain, struct fault_q
     uint32_t count = 0;
     query.lasting = true;
     for (const struct deed *deed = NULL; (deed = fault_previous(explain->cluster, &query, deed));) {
-        if (is_repeated(explain, deed) || count++ >= FAULTS_NAMED_MAX)
+        if (is_fault_already_named(explain, deed) || count++ >= FAULTS_NAMED_MAX)
             continue;
         text_add(text, count == 1 ? "The problem coincided with " : " and ");
-        deed_timed_words(explain, deed, &query, text);
+        fault_with_times_text(explain, deed, &query, text);
     }
     if (count > FAULTS_NAMED_MAX)
-        text_add(text, ", plus %s", short_others(count - FAULTS_NAMED_MAX, "fault").text);
+        text_add(text, ", plus %s", format_count_of_others(count - FAULTS_NAMED_MAX, "fault").text);
     if (count)
         text_add(text, ".");
     else
@@ -257,7 +257,8 @@ static void apply_stall_text(const struct explain *explain, enum harm_id id, str
         "Heartbeats continue during such a stall, so it does not trigger an election.",
         short_at(stalls.from_ns).text, short_at(stalls.from_ns + stalls.length_ns).text,
         name_of(explain, stalls.node));
-    if (run_long_wait(explain->run)) /* the long wait's own text already names the faults */
+    if (longest_unexplained_wait(
+            explain->run)) /* the long wait's own text already names the faults */
         return;
     text_add(text, " ");
     coinciding_faults_text(explain, (struct fault_query){.during = during}, text);
@@ -292,7 +293,7 @@ static void fault_not_fired_text(const struct explain *explain, enum harm_id id,
     uint32_t at = explain->run->account.signs[id].subject;
     const struct item *item = &explain->page.scenario->items[at];
     text_add(text, "The action \"%s\"", item->action->name);
-    item_text(explain, at + 1, text);
+    scenario_line_text(explain, at + 1, text);
     if (item->chaos || fault_find(explain->run->cluster, (struct fault_query){.item = at + 1}))
         text_add(text, " was not tested because it had nothing to act on.");
     else
@@ -315,9 +316,9 @@ static bool is_explained_elsewhere(const struct explain *explain, enum harm_id i
 {
     const uint32_t always = HARM_BIT(safety) | HARM_BIT(no_leader) | HARM_BIT(partitions_down) |
                             HARM_BIT(long_outage) | HARM_BIT(not_survived);
-    const struct catch_up *catch_up = troubled_catch_up(explain->run);
+    const struct catch_up *catch_up = worst_failing_catch_up(explain->run);
     if (id == HARM_client_outage)
-        return run_long_wait(explain->run) || measures_of_topics(explain->run->measures);
+        return longest_unexplained_wait(explain->run) || measures_of_topics(explain->run->measures);
     if (id == HARM_data_lost)
         return stream_find_loss(explain->cluster->stream) ||
                records_lost_summary(explain, NULL) > 0;

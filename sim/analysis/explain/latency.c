@@ -14,7 +14,7 @@ static bool is_latency_metric(const char *metric)
     return false;
 }
 
-uint32_t latency_missed(const struct run *run)
+uint32_t find_failed_latency_check(const struct run *run)
 {
     uint32_t found = UINT32_MAX;
     for (uint32_t i = 0; i < run->finding_count; i++) {

@@ -54,7 +54,7 @@ void lines_print(const struct page *page, const struct lines *lines)
     }
 }
 
-cJSON *tree_of_lines(struct lines *lines)
+cJSON *lines_to_json(struct lines *lines)
 {
     cJSON *list = cJSON_CreateArray();
     for (uint32_t i = 0; i < lines->count; i++) {

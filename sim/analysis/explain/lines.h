@@ -24,6 +24,6 @@ struct text *lines_add(struct lines *lines, const char *label);
 void lines_close(struct lines *lines);
 void lines_print(const struct page *page, const struct lines *lines);
 /* Moves the lines into a JSON array of {what, text} objects, which the caller owns. */
-cJSON *tree_of_lines(struct lines *lines);
+cJSON *lines_to_json(struct lines *lines);
 
 #endif

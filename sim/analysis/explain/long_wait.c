@@ -32,7 +32,7 @@ static bool is_wait_unexplained(const struct run *run, const struct service_wait
     return length_ns - usual_ns >= leaderless_ns + max_u64(leaderless_ns, LONG_WAIT_NS);
 }
 
-const struct service_wait *run_long_wait(const struct run *run)
+const struct service_wait *longest_unexplained_wait(const struct run *run)
 {
     const struct service *service = measures_service(run->measures);
     const struct service_wait *longest = NULL;

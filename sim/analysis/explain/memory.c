@@ -10,8 +10,8 @@
 
 /* ---- what nodes acknowledged and granted ---- */
 
-void memory_watch(struct watch *watch, const struct cluster_state *cluster,
-                  const struct record *record)
+void track_durable_state(struct watch *watch, const struct cluster_state *cluster,
+                         const struct record *record)
 {
     for (uint32_t id = 1; record->kind == RECORD_MEMBERS && id <= cluster->scenario->node_count;
          id++)
@@ -155,7 +155,7 @@ static void durability_advice_text(const struct explain *explain, const struct m
     text_add(text, " Raft requires that votes and stored entries survive a restart");
     if (deed) {
         text_add(text, ", but they were lost because of ");
-        deed_words(explain, deed, text);
+        fault_phrase_text(explain, deed, text);
     }
     text_add(text, ".");
 }
@@ -179,8 +179,8 @@ bool warn_of_lost_entries(const struct explain *explain, struct lines *lines)
     return false;
 }
 
-void memory_text(const struct explain *explain, const struct forgotten *forgotten,
-                 struct text *text)
+void lost_durable_state_text(const struct explain *explain, const struct forgotten *forgotten,
+                             struct text *text)
 {
     const struct memory_loss *loss = forgotten->loss;
     const struct deed *deed = fault_before_restart(explain, loss, 0, EFFECTS_ENDING_PROCESS);
@@ -188,23 +188,24 @@ void memory_text(const struct explain *explain, const struct forgotten *forgotte
     if (forgotten->entry)
         text_add(text, "%s had stored entry %" PRIu64, node, forgotten->entry);
     else
-        text_add_terms(text, explain->page.scenario, "%s had voted in term %" PRIu64, node,
-                       loss->before.term);
+        text_add_translated(text, explain->page.scenario, "%s had voted in term %" PRIu64, node,
+                            loss->before.term);
     text_add(text, ", but restarted without that %s at %s", forgotten->entry ? "entry" : "vote",
              short_at(loss->at_ns).text);
     if (deed) {
         text_add(text, ", after ");
-        deed_words(explain, deed, text);
+        fault_phrase_text(explain, deed, text);
     }
     if (forgotten->leader == loss->node && !forgotten->entry)
-        text_add_terms(text, explain->page.scenario, ". So it voted for itself in the same term.");
+        text_add_translated(text, explain->page.scenario,
+                            ". So it voted for itself in the same term.");
     else if (forgotten->leader == loss->node)
-        text_add_terms(text, explain->page.scenario,
-                       ". It then became the leader of term %" PRIu64 ".", forgotten->term);
+        text_add_translated(text, explain->page.scenario,
+                            ". It then became the leader of term %" PRIu64 ".", forgotten->term);
     else if (forgotten->entry)
         text_add(text, ". So it voted for %s, which also lacked that entry.", leader);
     else
-        text_add_terms(text, explain->page.scenario, ". So it voted for %s in the same term.",
-                       leader);
+        text_add_translated(text, explain->page.scenario, ". So it voted for %s in the same term.",
+                            leader);
     durability_advice_text(explain, loss, text);
 }

@@ -93,7 +93,8 @@ static void missing_heartbeat_text(const struct outage_context *ctx, uint32_t br
     const struct explain *explain = ctx->explain;
     const struct message_wait *wait =
         find_delay_in_exchange(&explain->watch->waits, heartbeats_before(ctx, broker, at_ns));
-    wait_text(explain, is_brief(explain) ? unless_partitioned(explain, wait, at_ns) : wait, text);
+    delayed_message_text(explain,
+                         is_brief(explain) ? unless_partitioned(explain, wait, at_ns) : wait, text);
 }
 
 /* ---- the ISR ---- */
@@ -164,7 +165,8 @@ static void out_of_sync_replicas_text(struct outage_context *ctx, const struct i
         else if (left->reason == METADATA_ISR_SHRINK)
             missed = replication_exchange(broker, left->agreed,
                                           timespan(left->at_ns - lag_ns, left->at_ns));
-        wait_text(ctx->explain, find_delay_in_exchange(&ctx->explain->watch->waits, missed), text);
+        delayed_message_text(ctx->explain,
+                             find_delay_in_exchange(&ctx->explain->watch->waits, missed), text);
         blame_fault_once(ctx, fault_delaying_exchange(ctx->explain, missed), text);
     }
 }
@@ -238,11 +240,12 @@ static void shutdown_text(const struct outage_context *ctx, struct text *text)
 {
     const struct explain *explain = ctx->explain;
     const struct partition_episode *episode = ctx->outage->episode, *all;
-    const struct deed *stop = deed_ending(explain->cluster, episode->lost, episode->begin_ns);
+    const struct deed *stop =
+        fault_that_ended_process(explain->cluster, episode->lost, episode->begin_ns);
     uint32_t count = measures_partitions(explain->run->measures, &all), led = 0, moved = 0;
     for (uint32_t i = 0; i < count; i++) {
         if (all[i].lost != episode->lost || all[i].cause == PARTITION_LOST_START ||
-            deed_ending(explain->cluster, all[i].lost, all[i].begin_ns) != stop)
+            fault_that_ended_process(explain->cluster, all[i].lost, all[i].begin_ns) != stop)
             continue;
         led++;
         moved += was_handed_over_on_shutdown(explain, &all[i]);
@@ -342,7 +345,7 @@ static void lost_leader_line(struct outage_context *ctx, struct lines *lines)
                            timespan_at(episode->begin_ns)));
     if (episode->cause == PARTITION_LOST_CRASH || episode->cause == PARTITION_LOST_STOP)
         fault = (struct node_fault){
-            .deed = deed_ending(explain->cluster, episode->lost, episode->begin_ns),
+            .deed = fault_that_ended_process(explain->cluster, episode->lost, episode->begin_ns),
             .query = {.node = episode->lost}};
     if (fault.deed && episode->cause == PARTITION_LOST_CRASH) {
         ctx->last_named = fault.deed;
@@ -781,7 +784,7 @@ static void fetch_delay_text(const struct outage_context *ctx, const struct outa
             longest, find_delay_in_exchange(
                          &ctx->explain->watch->waits,
                          replica_fetch_exchange(ctx, stretch, (uint32_t)__builtin_ctz(set))));
-    wait_text(ctx->explain, longest, text);
+    delayed_message_text(ctx->explain, longest, text);
 }
 
 static void hung_disk_text(const struct outage_context *ctx, const struct outage_stretch *stretch,
@@ -960,7 +963,7 @@ static void partition_names_text(const struct explain *explain,
 {
     text_add(text, "%s", partition_name(explain->page.scenario, outage->partition).text);
     if (outage->alike)
-        text_add(text, " and %s", short_others(outage->alike, "partition").text);
+        text_add(text, " and %s", format_count_of_others(outage->alike, "partition").text);
 }
 
 /* Adds a title for the outage, such as "orders/3 had no leader for 7.96 s". */

@@ -4,7 +4,7 @@
 #include "sim/observe/judge/partition_health.h"
 #include "sim/observe/judge/promise.h"
 
-uint32_t partitions_led(const struct cluster_state *cluster, uint32_t id)
+uint32_t count_partitions_led(const struct cluster_state *cluster, uint32_t id)
 {
     if (!cluster->brokers || !cluster->nodes[id]->running)
         return 0;
@@ -44,7 +44,7 @@ static void list_troubled_partition(struct troubled *troubled, uint32_t partitio
         troubled->partitions[troubled->named++] = partition;
 }
 
-struct troubled partitions_troubled(const struct cluster_state *cluster)
+struct troubled find_unhealthy_partitions(const struct cluster_state *cluster)
 {
     struct troubled troubled = {.named = 0}, rest = {.named = 0};
     if (!cluster->brokers)
@@ -68,8 +68,8 @@ struct troubled partitions_troubled(const struct cluster_state *cluster)
     return troubled;
 }
 
-void troubled_text(const struct cluster_state *cluster, const struct troubled *troubled,
-                   struct text *text)
+void unhealthy_partitions_text(const struct cluster_state *cluster, const struct troubled *troubled,
+                               struct text *text)
 {
     text_add(text, "The cluster has %s: %u leaderless and %u under-replicated.",
              short_counted(data_partition_count(cluster->scenario), "partition").text,

@@ -17,13 +17,13 @@ struct troubled {
 };
 
 /* Returns the number of partitions for which the node acts as leader. */
-uint32_t partitions_led(const struct cluster_state *cluster, uint32_t id);
+uint32_t count_partitions_led(const struct cluster_state *cluster, uint32_t id);
 /* Finds the leaderless and under-replicated partitions in the newest metadata that any node has
  * applied. */
-struct troubled partitions_troubled(const struct cluster_state *cluster);
+struct troubled find_unhealthy_partitions(const struct cluster_state *cluster);
 /* Adds a sentence with the numbers of leaderless and under-replicated partitions. */
-void troubled_text(const struct cluster_state *cluster, const struct troubled *troubled,
-                   struct text *text);
+void unhealthy_partitions_text(const struct cluster_state *cluster, const struct troubled *troubled,
+                               struct text *text);
 /* Describes one partition, as in "orders/1 is led by n2. The ISR is n2, n3, n1." */
 void partition_state_text(const struct cluster_state *cluster, uint32_t partition,
                           struct text *text);

@@ -121,7 +121,7 @@ static void lost_text(const struct explain *explain, const struct group *group, 
         text_add(text, " The leader was %s.", name_of(explain, one->lost));
     if (group->count > 1 && group->from_ns == group->to_ns)
         text_add(text, " The same happened to %s.",
-                 short_others(group->count - 1, "partition").text);
+                 format_count_of_others(group->count - 1, "partition").text);
     else if (group->count > 1)
         text_add(text, " There were %s such cases between %s and %s.",
                  short_count(group->count).text, short_at(group->from_ns).text,
@@ -226,7 +226,7 @@ void partition_lines(const struct explain *explain, struct lines *lines)
     }
     if (untold)
         text_add(lines_add(lines, ".."), "The list omits %s.",
-                 short_others(untold, "election").text);
+                 format_count_of_others(untold, "election").text);
 }
 
 /* The longest stall that has nothing to do with the outage that the summary describes. */

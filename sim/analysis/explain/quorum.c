@@ -90,8 +90,8 @@ static void track_membership_changes(struct watch *watch, const struct cluster_s
     }
 }
 
-void quorum_watch(struct watch *watch, const struct cluster_state *cluster,
-                  const struct record *record)
+void observe_quorum_event(struct watch *watch, const struct cluster_state *cluster,
+                          const struct record *record)
 {
     track_membership_changes(watch, cluster);
     const struct disk *disk = &cluster->nodes[record->node]->disk;
@@ -142,7 +142,7 @@ static uint64_t episode_overlap_ns(const struct explain *explain, uint32_t at, u
 {
     const struct episode *episode = &explain->page.episodes[at];
     from_ns = max_u64(from_ns, episode->begin_ns);
-    to_ns = min_u64(to_ns, episode->begin_ns + lasted_ns(explain->run, episode));
+    to_ns = min_u64(to_ns, episode->begin_ns + outage_duration_ns(explain->run, episode));
     return to_ns > from_ns ? to_ns - from_ns : 0;
 }
 
@@ -187,7 +187,7 @@ static const struct no_quorum *longest_quorum_loss(const struct explain *explain
 /* If the outage never ended, returns the final state of the voters, provided that it lasted an
  * election timeout. Otherwise returns their longest state, provided that the quorum was missing for
  * at least a quarter of the outage. */
-const struct no_quorum *quorum_missing(const struct explain *explain, uint32_t at)
+const struct no_quorum *quorum_loss_explaining(const struct explain *explain, uint32_t at)
 {
     enum { PART = 4 };
     const struct episode *episode = &explain->page.episodes[at];
@@ -196,7 +196,8 @@ const struct no_quorum *quorum_missing(const struct explain *explain, uint32_t a
         episode_overlap_ns(explain, at, now->since_ns, NONE_NS) >=
             longest_timeout_ns(explain->page.scenario))
         return now;
-    bool explains = quorum_missing_ns(explain, at) * PART >= lasted_ns(explain->run, episode);
+    bool explains =
+        quorum_missing_ns(explain, at) * PART >= outage_duration_ns(explain->run, episode);
     return explains ? longest_quorum_loss(explain, at) : NULL;
 }
 
@@ -270,7 +271,7 @@ static void removal_reason_text(const struct explain *explain, const struct memb
     } else if (deed) {
         text_add(text, ", when an operator %s",
                  removal->member ? "made it a learner" : "removed it");
-        item_text(explain, deed->item + 1, text);
+        scenario_line_text(explain, deed->item + 1, text);
     }
 }
 
@@ -419,9 +420,9 @@ static void absent_voters_text(const struct explain *explain, const struct no_qu
         if (absence.how == ABSENT_CUT && missing->hub)
             text_add(text, " from %s", all_apart ? "each other" : name_of(explain, missing->hub));
         if (absence.how == ABSENT_DOWN || absence.how == ABSENT_CUT)
-            because_text(explain, absence.deed, text);
+            because_of_fault_text(explain, absence.deed, text);
         else if (absence.deed)
-            item_text(explain, absence.deed->item + 1, text);
+            scenario_line_text(explain, absence.deed->item + 1, text);
         text_add(text, ".");
     }
 }

@@ -183,5 +183,5 @@ void records_lost_lines(const struct explain *explain, struct lines *lines)
     }
     if (more)
         text_add(lines_add(lines, ".."), "The list omits %s.",
-                 short_others(more, "lost record").text);
+                 format_count_of_others(more, "lost record").text);
 }

@@ -14,13 +14,13 @@ void ended_line(const struct explain *explain, uint32_t at, struct lines *lines)
 void idle_campaign_lines(const struct explain *explain, struct lines *lines);
 /* Lists the steps that an operator can take to recover from a lasting quorum loss, or from
  * partitions that have no replica left to lead them (trouble.c). */
-void recovery_ladder(const struct explain *explain, struct ladder *ladder);
+void list_recovery_steps(const struct explain *explain, struct ladder *ladder);
 const char *recovery_title(const struct explain *explain);
 /* Lists the trace events that broke the safety rule, and the earlier events that caused them. */
 void violation_lines(const struct explain *explain, struct lines *lines);
 /* Describes one trace event in a sentence. */
-void record_sentence_text(const struct explain *explain, const struct record *record,
-                          struct text *text);
+void trace_event_text(const struct explain *explain, const struct record *record,
+                      struct text *text);
 /* Describes the current state of each node, and why there is no working leader. */
 void state_lines(const struct explain *explain, struct lines *lines);
 /* Describes the next campaign and the next working leader. Call it after the run has ended, and

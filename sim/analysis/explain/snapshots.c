@@ -99,7 +99,7 @@ void blocked_heartbeats_text(const struct explain *explain, uint32_t at, struct 
 
 /* ---- snapshots that are out of date ---- */
 
-const struct catch_up *troubled_catch_up(const struct run *run)
+const struct catch_up *worst_failing_catch_up(const struct run *run)
 {
     const struct catch_up *worst = catch_ups_worst(measures_catch_ups(run->measures));
     return worst && (worst->end == CATCH_UP_OPEN || worst->outdated) ? worst : NULL;
@@ -128,7 +128,7 @@ const struct snapshot_transfer *most_outdated_snapshot(const struct catch_ups *a
 void catch_up_summary(const struct explain *explain, struct text *text)
 {
     const struct run *run = explain->run;
-    const struct catch_up *one = troubled_catch_up(run);
+    const struct catch_up *one = worst_failing_catch_up(run);
     if (!one)
         return;
     const struct snapshot_transfer *outdated = most_outdated_snapshot(catch_ups_of(explain), one);

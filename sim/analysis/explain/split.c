@@ -11,7 +11,8 @@ static uint32_t fetch_timeout_campaign(const struct explain *explain, const stru
     for (uint32_t i = 0; i < episode->campaign_count; i++) {
         uint32_t at = episode->campaign_first + i;
         if (explain->page.campaigns[at].node == node)
-            return explain->watch->starts[at].fetch_timeout && timer_ran_as_drawn(explain, at)
+            return explain->watch->starts[at].fetch_timeout &&
+                           timer_expired_on_schedule(explain, at)
                        ? at
                        : NO_CAMPAIGN;
     }
@@ -33,7 +34,7 @@ static bool find_split_vote_campaigns(const struct explain *explain, const struc
            (rivals[0]->failure == FAILURE_SPLIT || rivals[1]->failure == FAILURE_SPLIT);
 }
 
-bool split_text(const struct explain *explain, uint32_t at, struct text *text)
+bool split_vote_text(const struct explain *explain, uint32_t at, struct text *text)
 {
     const struct episode *episode = &explain->page.episodes[at];
     const struct campaign *campaigns = explain->page.campaigns, *rivals[2];

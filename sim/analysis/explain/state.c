@@ -47,7 +47,7 @@ static void stopped_text(const struct explain *explain, uint32_t id, struct text
              cluster->nodes[id]->running ? "blocked" : "down");
     if (since_ns != NONE_NS)
         text_add(text, " since %s", short_at(since_ns).text);
-    because_text(explain, deed, text);
+    because_of_fault_text(explain, deed, text);
     text_add(text, ".");
 }
 
@@ -64,9 +64,9 @@ static void log_text(const struct explain *explain, const struct node_state *nod
                      struct text *text)
 {
     if (node->view->last)
-        text_add_terms(text, explain->page.scenario,
-                       " Its log ends at index %" PRIu64 " (term %" PRIu64 ").", node->view->last,
-                       node_entry(node, node->view->last).term);
+        text_add_translated(text, explain->page.scenario,
+                            " Its log ends at index %" PRIu64 " (term %" PRIu64 ").",
+                            node->view->last, node_entry(node, node->view->last).term);
     else
         text_add(text, " Its log is empty.");
 }
@@ -116,13 +116,13 @@ static void node_text(const struct explain *explain, uint32_t id, struct text *t
     if (!node_runs(cluster, id)) {
         stopped_text(explain, id, text);
         if (node->running)
-            text_add_terms(text, explain->page.scenario, " It was a %s in term %" PRIu64 ".",
-                           raft_role_name(node->view->role), node->view->term);
+            text_add_translated(text, explain->page.scenario, " It was a %s in term %" PRIu64 ".",
+                                raft_role_name(node->view->role), node->view->term);
         return;
     }
-    text_add_terms(text, explain->page.scenario, "is %s %s in term %" PRIu64,
-                   node->view->role == RAFT_LEADER ? "the" : "a", raft_role_name(node->view->role),
-                   node->view->term);
+    text_add_translated(text, explain->page.scenario, "is %s %s in term %" PRIu64,
+                        node->view->role == RAFT_LEADER ? "the" : "a",
+                        raft_role_name(node->view->role), node->view->term);
     if (node->view->role == RAFT_FOLLOWER)
         follower_text(explain, id, text);
     else
@@ -139,9 +139,9 @@ static void node_text(const struct explain *explain, uint32_t id, struct text *t
     log_text(explain, node, text);
     if (node->disk.count)
         text_add(text, " It has %s pending.", short_counted(node->disk.count, "disk write").text);
-    if (partitions_led(cluster, id))
+    if (count_partitions_led(cluster, id))
         text_add(text, " It leads %s.",
-                 short_counted(partitions_led(cluster, id), "partition").text);
+                 short_counted(count_partitions_led(cluster, id), "partition").text);
 }
 
 /* ---- what is under way ---- */
@@ -182,7 +182,7 @@ static void under_way_line(const struct explain *explain, struct lines *lines)
             if (!fault_matches(cluster, deed, &(struct fault_query){.running = true, .node = id}))
                 raft_set_remove(&rest.hit, id);
         text_add(&said, "%s", said.count ? ", and by " : "The cluster has been affected by ");
-        deed_words(explain, &rest, &said);
+        fault_phrase_text(explain, &rest, &said);
         text_add(&said, " since %s", short_at(deed->began_ns).text);
     }
     if (said.count)
@@ -234,7 +234,7 @@ static void idle_leader_text(const struct explain *explain, uint32_t leader, str
                  name_of(explain, node->view->transferee));
         if (deed) {
             text_add(text, ", which cannot take over because of ");
-            deed_words(explain, deed, text);
+            fault_phrase_text(explain, deed, text);
         }
         text_add(text, ".");
     } else if (node->disk.hung && node->options.leader_writes_first) {
@@ -254,7 +254,7 @@ static void idle_leader_text(const struct explain *explain, uint32_t leader, str
                      : "has had no answers from a quorum since %s.",
                  short_at(health_of(explain->cluster)->serving_since_ns).text);
     } else {
-        text_add_terms(text, explain->page.scenario, "no entry of its term is committed yet.");
+        text_add_translated(text, explain->page.scenario, "no entry of its term is committed yet.");
     }
 }
 
@@ -295,10 +295,10 @@ static void why_text(const struct explain *explain, struct text *text)
 
 static void partition_lines(const struct explain *explain, struct lines *lines)
 {
-    struct troubled troubled = partitions_troubled(explain->cluster);
+    struct troubled troubled = find_unhealthy_partitions(explain->cluster);
     if (!explain->page.scenario->layout.partition_count)
         return;
-    troubled_text(explain->cluster, &troubled, lines_add(lines, "partitions"));
+    unhealthy_partitions_text(explain->cluster, &troubled, lines_add(lines, "partitions"));
     for (uint32_t i = 0; i < troubled.named; i++)
         partition_state_text(explain->cluster, troubled.partitions[i], lines_add(lines, ""));
 }
@@ -312,10 +312,10 @@ void state_lines(const struct explain *explain, struct lines *lines)
         node_text(explain, id, lines_add(lines, scenario->nodes[id].name));
     if (scenario->node_count > NODES_TOLD)
         text_add(lines_add(lines, ".."), "The list omits %s.",
-                 short_others(scenario->node_count - NODES_TOLD, "node").text);
+                 format_count_of_others(scenario->node_count - NODES_TOLD, "node").text);
     partition_lines(explain, lines);
     messages_line(explain, lines);
-    waiting_lines(explain, lines);
+    add_current_delay_lines(explain, lines);
     under_way_line(explain, lines);
 }
 
@@ -344,7 +344,7 @@ void next_lines(const struct explain *explain, struct lines *lines)
         if (campaign->at_ns < at_ns)
             continue;
         text = lines_add(lines, "next");
-        text_add_terms(
+        text_add_translated(
             text, explain->page.scenario, "%s will ask for %s at %s, %s term %" PRIu64 ".",
             name_of(explain, campaign->node), campaign->prevote ? "pre-votes" : "votes",
             short_at(campaign->at_ns).text, campaign->prevote ? "for" : "in", campaign->term);

@@ -14,7 +14,7 @@
 #include "sim/observe/run/account.h"
 #include "sim/scenario/epochs.h"
 
-uint32_t worst_episode(const struct explain *explain)
+uint32_t worst_outage_index(const struct explain *explain)
 {
     const struct run *run = explain->run;
     const struct episode *episodes = explain->page.episodes;
@@ -28,17 +28,18 @@ uint32_t worst_episode(const struct explain *explain)
                       !run->account.signs[HARM_long_outage].subject;
     uint32_t best = with_start ? 0 : 1;
     for (uint32_t i = 1; i <= last; i++)
-        if (lasted_ns(run, &episodes[i]) > lasted_ns(run, &episodes[best]))
+        if (outage_duration_ns(run, &episodes[i]) > outage_duration_ns(run, &episodes[best]))
             best = i;
-    uint64_t last_ns = lasted_ns(run, &episodes[last]) + run->account.lasted_on_ns[HARM_no_leader];
-    return ends_leaderless && last_ns > lasted_ns(run, &episodes[best]) ? last : best;
+    uint64_t last_ns =
+        outage_duration_ns(run, &episodes[last]) + run->account.lasted_on_ns[HARM_no_leader];
+    return ends_leaderless && last_ns > outage_duration_ns(run, &episodes[best]) ? last : best;
 }
 
 static uint64_t without_ns(const struct explain *explain)
 {
     uint64_t sum_ns = 0;
     for (uint32_t i = 1; i < explain->page.episode_count; i++)
-        sum_ns += lasted_ns(explain->run, &explain->page.episodes[i]);
+        sum_ns += outage_duration_ns(explain->run, &explain->page.episodes[i]);
     return sum_ns;
 }
 
@@ -68,7 +69,7 @@ bool partitions_are_worst(const struct explain *explain)
 bool catch_up_is_worst(const struct explain *explain)
 {
     const struct run *run = explain->run;
-    const struct catch_up *one = troubled_catch_up(run);
+    const struct catch_up *one = worst_failing_catch_up(run);
     for (uint32_t i = 0; one && i < explain->page.episode_count; i++)
         if (explain->page.episodes[i].outcome == OUTCOME_OPEN ||
             snapshot_blocking_heartbeats(explain, i))
@@ -83,7 +84,7 @@ static void harmless_headline(const struct explain *explain, struct text *text)
     const struct run *run = explain->run;
     uint32_t count = explain->page.episode_count - 1;
     bool open = explain->page.episodes[count].outcome == OUTCOME_OPEN;
-    const struct service_wait *wait = run_long_wait(run);
+    const struct service_wait *wait = longest_unexplained_wait(run);
     if (open && !count)
         text_add(text, "the run ended before there was a working %s",
                  has_controller(run) ? "controller" : "leader");
@@ -91,7 +92,7 @@ static void harmless_headline(const struct explain *explain, struct text *text)
              !partition_headline(explain, wait->to_ns - wait->from_ns, NULL))
         long_wait_headline(explain, wait, text);
     else if (catch_up_is_worst(explain))
-        catch_up_text(run->cluster, troubled_catch_up(run), text);
+        catch_up_text(run->cluster, worst_failing_catch_up(run), text);
     else if (partition_headline(explain, raft_harm_ns(explain), text))
         return;
     else if (count)
@@ -110,22 +111,23 @@ void headline_text(const struct explain *explain, struct text *text)
     const struct run *run = explain->run;
     const struct judge *judge = &run->cluster->stream->judge;
     const char *gap = run->account.harms ? "; " : "";
-    uint32_t latency = latency_missed(run);
+    uint32_t latency = find_failed_latency_check(run);
     if (judge->broken) {
         text_add(text, "%s at %s: %s", rule_headline(explain->run->scenario, judge->rule),
                  short_instant(judge->at_ns).text, judge->rule);
         return;
     }
     /* The wait is that harm, and its own words have the cause. */
-    if (account_most_serious(&run->account) == HARM_client_outage && run_long_wait(run) &&
-        run->account.signs[HARM_client_outage].count == 1 && latency == UINT32_MAX) {
-        long_wait_headline(explain, run_long_wait(run), text);
+    if (account_most_serious(&run->account) == HARM_client_outage &&
+        longest_unexplained_wait(run) && run->account.signs[HARM_client_outage].count == 1 &&
+        latency == UINT32_MAX) {
+        long_wait_headline(explain, longest_unexplained_wait(run), text);
         return;
     }
-    if (account_most_serious(&run->account) == HARM_not_survived && run_long_wait(run) &&
+    if (account_most_serious(&run->account) == HARM_not_survived && longest_unexplained_wait(run) &&
         !run->liveness_absent && latency == UINT32_MAX) {
         text_add(text, "the cluster %s; ", harm_at(HARM_not_survived)->predicate);
-        long_wait_headline(explain, run_long_wait(run), text);
+        long_wait_headline(explain, longest_unexplained_wait(run), text);
         return;
     }
     if (run->account.harms)
@@ -137,10 +139,10 @@ void headline_text(const struct explain *explain, struct text *text)
                  run->findings[latency].got_text);
     else if (!run->account.harms)
         harmless_headline(explain, text);
-    if (run->account.harms && run_long_wait(run) &&
+    if (run->account.harms && longest_unexplained_wait(run) &&
         account_most_serious(&run->account) != HARM_client_outage) {
         text_add(text, "; ");
-        long_wait_text(run, run_long_wait(run), text);
+        long_wait_text(run, longest_unexplained_wait(run), text);
     }
 }
 
@@ -228,7 +230,7 @@ static void detection_text(const struct explain *explain, uint32_t at, struct te
                          (struct fault_query){.node = node, .effects = EFFECT(SETS_TIMEOUT)}))
         text_add(text, " because %s's first %s after its restart was %u times as long as usual.",
                  name_of(explain, node), timeout, factor);
-    else if (timer_ran_as_drawn(explain, campaign))
+    else if (timer_expired_on_schedule(explain, campaign))
         text_add(text, " because %s's %s did not start until %s.", name_of(explain, node), timeout,
                  short_at(start->restart.at_ns).text);
     else if (start->polled && start->blocked_to_ns <= start->restart.at_ns)
@@ -283,13 +285,13 @@ static void episode_text(const struct explain *explain, uint32_t at, struct text
     else if (episode->outcome == OUTCOME_RESUMED)
         text_add(text, ". %s resumed as leader %s later, without an election.",
                  name_of(explain, episode->leader),
-                 short_span(lasted_ns(explain->run, episode)).text);
+                 short_span(outage_duration_ns(explain->run, episode)).text);
     else if (at)
         text_add(text, ". %s %s %s later.", name_of(explain, episode->leader),
                  episode->leader == episode->lost ? "became leader again" : "took over",
-                 short_span(lasted_ns(explain->run, episode)).text);
-    wiped_text(explain, at, text);
-    const struct no_quorum *missing = quorum_missing(explain, at);
+                 short_span(outage_duration_ns(explain->run, episode)).text);
+    wiped_disks_text(explain, at, text);
+    const struct no_quorum *missing = quorum_loss_explaining(explain, at);
     if (missing) {
         text_add(text, " ");
         quorum_text(explain, missing, at, text);
@@ -300,13 +302,13 @@ static void episode_text(const struct explain *explain, uint32_t at, struct text
     }
     challenger_text(explain, at, text);
     blocked_heartbeats_text(explain, at, text);
-    if (is_still_heard(explain, at))
+    if (is_stalled_leader_still_heard(explain, at))
         text_add(text, " %s kept sending %s, so no follower campaigned.",
                  name_of(explain, episode->lost), leader_heartbeat_noun(explain));
-    transferee_text(explain, at, text);
+    failed_transfer_text(explain, at, text);
     phase_text(explain, at, text);
     struct text split = {0};
-    if (split_text(explain, at, &split))
+    if (split_vote_text(explain, at, &split))
         text_add(text, " %s", text_of(&split));
     text_close(&split);
     connections_summary(explain, at, text);
@@ -343,7 +345,7 @@ static void read_text(const struct explain *explain, struct text *text)
         text_add(text, "%s answered the read from its local state, without asking any other node. ",
                  name_of(explain, node));
     else if (leader && leader != node)
-        text_add_terms(
+        text_add_translated(
             text, explain->page.scenario,
             "%s answered the read under its leader lease for term %" PRIu64
             ", although %s had led term %" PRIu64 " since %s. ",
@@ -372,7 +374,7 @@ static void broken_text(const struct explain *explain, struct text *text)
     text_add(text, "%s. ", explain->cluster->stream->judge.sentence);
     read_text(explain, text);
     if (find_lost_durable_state(explain, &forgotten)) {
-        memory_text(explain, &forgotten, text);
+        lost_durable_state_text(explain, &forgotten, text);
         text_add(text, " ");
     }
     if (measures_of_topics(explain->run->measures))
@@ -391,7 +393,7 @@ static void liveness_reason_text(const struct run *run, struct text *text)
 void summary_text(const struct explain *explain, struct text *text)
 {
     const struct run *run = explain->run;
-    uint32_t at = worst_episode(explain), count = explain->page.episode_count - 1;
+    uint32_t at = worst_outage_index(explain), count = explain->page.episode_count - 1;
     const struct episode *first = &explain->page.episodes[0];
     if (run->cluster->stream->judge.broken) {
         broken_text(explain, text);
@@ -399,11 +401,11 @@ void summary_text(const struct explain *explain, struct text *text)
     }
     consumers_summary(explain, text);
     worst_harm_summary(explain, text);
-    const struct service_wait *wait = run_long_wait(run);
+    const struct service_wait *wait = longest_unexplained_wait(run);
     if (wait)
         long_wait_summary(explain, wait, text);
-    if (latency_missed(run) != UINT32_MAX) {
-        latency_text(explain, latency_missed(run), text);
+    if (find_failed_latency_check(run) != UINT32_MAX) {
+        latency_text(explain, find_failed_latency_check(run), text);
         text_add(text, " ");
     }
     if (run->liveness_absent)
@@ -422,7 +424,7 @@ void summary_text(const struct explain *explain, struct text *text)
                        worst->leader != worst->lost;
     if (count && at == 0)
         text_add(text, "The election at startup took %s, which was the longest outage.",
-                 short_span(lasted_ns(run, first)).text);
+                 short_span(outage_duration_ns(run, first)).text);
     else if (count == 1)
         text_add(text, "The %s %s once: ", office ? "controller" : "leader",
                  handed_over ? "changed" : "was lost");
@@ -433,8 +435,8 @@ void summary_text(const struct explain *explain, struct text *text)
                  short_span(without_ns(explain)).text, short_span(run->simulated_ns).text);
         if (!is_brief(explain) || harms_have(run->account.harms, HARM_long_outage))
             text_add(text, "In addition, the election at startup took %s. ",
-                     short_span(lasted_ns(run, first)).text);
-        causes_text(explain, text);
+                     short_span(outage_duration_ns(run, first)).text);
+        most_frequent_cause_text(explain, text);
         text_add(text, "The %s outage began ", worst->outcome == OUTCOME_OPEN ? "last" : "longest");
     } else if (first->outcome == OUTCOME_OPEN)
         text_add(text, "The cluster never had a working leader.");
@@ -445,7 +447,8 @@ void summary_text(const struct explain *explain, struct text *text)
             : run->end == RUN_LIMIT
                 ? "%s became leader %s after the start and stayed leader until the run was cut off."
                 : "%s became leader %s after the start and stayed leader to the end.",
-            name_of(explain, first->leader), short_span(lasted_ns(explain->run, first)).text);
+            name_of(explain, first->leader),
+            short_span(outage_duration_ns(explain->run, first)).text);
     if (count || first->outcome == OUTCOME_OPEN) {
         episode_text(explain, at, text);
     } else if (!skips_start) {
@@ -465,7 +468,7 @@ void summary_text(const struct explain *explain, struct text *text)
     lesser_harms_summary(explain, text);
 }
 
-void cut_off_text(const struct explain *explain, struct text *text)
+void stopped_early_text(const struct explain *explain, struct text *text)
 {
     if (explain->run->end == RUN_LIMIT && explain->run->verdict == VERDICT_UNDECIDED)
         text_add(text, "This run is incomplete and undecided: %s.", explain->run->why);

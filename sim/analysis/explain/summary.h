@@ -22,9 +22,9 @@ bool catch_up_is_worst(const struct explain *explain);
  * rerun comes first. Otherwise the longest outage is chosen, including its time in that rerun. The
  * startup election is chosen only if there is no other outage, or if it is part of a long
  * outage. */
-uint32_t worst_episode(const struct explain *explain);
+uint32_t worst_outage_index(const struct explain *explain);
 
 /* Adds a sentence if a limit stopped the run early. */
-void cut_off_text(const struct explain *explain, struct text *text);
+void stopped_early_text(const struct explain *explain, struct text *text);
 
 #endif

@@ -19,15 +19,15 @@ static const struct no_quorum *lasting_quorum_loss(const struct explain *explain
     const struct page *page = &explain->page;
     uint32_t last = page->episode_count - 1;
     bool open = page->episodes[last].outcome == OUTCOME_OPEN;
-    uint32_t at = open ? last : worst_episode(explain);
-    const struct no_quorum *missing = quorum_missing(explain, at);
+    uint32_t at = open ? last : worst_outage_index(explain);
+    const struct no_quorum *missing = quorum_loss_explaining(explain, at);
     /* An outage that lasts to the end of the run needs recovery steps however short it is, unless
      * its voters are back by then. Slow disks block voters only intermittently, so they go through
      * the duration test below. */
     if (open && !(missing && quorum_slowest_write_ns(explain, missing)))
         return quorum_missing_now(explain);
     uint64_t least_ns = TIMEOUTS * longest_timeout_ns(page->scenario);
-    bool lasts = lasted_ns(page->report->run, &page->episodes[at]) >= least_ns;
+    bool lasts = outage_duration_ns(page->report->run, &page->episodes[at]) >= least_ns;
     return lasts && (open || quorum_missing_ns(explain, at) * 2 >= least_ns) ? missing : NULL;
 }
 
@@ -50,7 +50,7 @@ static uint32_t count_common(const struct raft_set *set, const struct raft_set *
 
 static void add_hung_disk_step(const struct explain *explain, struct ladder *ladder)
 {
-    uint32_t at = worst_episode(explain);
+    uint32_t at = worst_outage_index(explain);
     const struct lost_leader *former = &explain->watch->lost_leaders[at];
     if (!at || !former->leads || raft_set_count(&former->hung) < 2)
         return;
@@ -120,7 +120,7 @@ static void add_absent_voter_steps(const struct explain *explain, const struct n
         .majority = is_over                                   ? MAJORITY_UNKNOWN
                     : are_too_few_up(missing) && missing->hub ? MAJORITY_LOST
                                                               : MAJORITY_MISSING};
-    ladder_add_trouble(ladder, &trouble);
+    add_cluster_recovery_steps(ladder, &trouble);
     text_close(&erased_names);
     text_close(&names);
 }
@@ -225,7 +225,7 @@ static void add_partition_steps(const struct explain *explain, struct ladder *la
     names_text(explain, &erased, &erased_names);
     text_add(&names, "%s", partition_name(scenario, offline.first).text);
     if (offline.count > 1)
-        text_add(&names, " and %s", short_others(offline.count - 1, "partition").text);
+        text_add(&names, " and %s", format_count_of_others(offline.count - 1, "partition").text);
     names_text(explain, &offline.eligible, &in_sync);
     names_text(explain, &offline.others, &others);
     const struct raft_set in_sync_running = running_nodes(explain, offline.eligible);
@@ -255,7 +255,7 @@ static void add_partition_steps(const struct explain *explain, struct ladder *la
     text_close(&erased_names);
 }
 
-void recovery_ladder(const struct explain *explain, struct ladder *ladder)
+void list_recovery_steps(const struct explain *explain, struct ladder *ladder)
 {
     add_quorum_steps(explain, ladder);
     add_partition_steps(explain, ladder);

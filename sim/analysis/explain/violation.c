@@ -30,7 +30,7 @@ static uint64_t find_back(const struct watch *watch, uint64_t from,
                           const struct record *wanted)
 {
     for (uint64_t i = from; i-- > least_kept(watch);)
-        if (fits(&watch_seen(watch, i)->record, wanted))
+        if (fits(&trace_event_at(watch, i)->record, wanted))
             return i;
     return NOWHERE;
 }
@@ -58,14 +58,14 @@ static bool starts_a_step(const struct record *record)
  * before it is durable, all else follows from what its step began with. */
 static uint64_t cause_of(const struct watch *watch, uint64_t at)
 {
-    const struct seen *seen = watch_seen(watch, at);
+    const struct seen *seen = trace_event_at(watch, at);
     const struct record *record = &seen->record;
     if (record->kind == RECORD_DELIVERED)
         return find_back(watch, at, is_sending, record);
     if (record->kind == RECORD_DURABLE)
         return find_back(watch, at, is_writing, record);
     for (uint64_t i = at; i-- > least_kept(watch);) {
-        const struct seen *before = watch_seen(watch, i);
+        const struct seen *before = trace_event_at(watch, i);
         if (before->step != seen->step)
             break;
         if (starts_a_step(&before->record) &&
@@ -101,7 +101,7 @@ static void add_crashes(const struct explain *explain, uint64_t from, uint64_t t
 {
     const struct raft_set *nodes = &explain->cluster->stream->judge.nodes;
     for (uint64_t i = from; i < to; i++) {
-        const struct record *record = &watch_seen(explain->watch, i)->record;
+        const struct record *record = &trace_event_at(explain->watch, i)->record;
         bool tells = record->kind == RECORD_CRASHED || record->kind == RECORD_WRITE_LOST ||
                      record->kind == RECORD_STARTED;
         if (tells && raft_set_has(nodes, record->node))
@@ -127,23 +127,22 @@ static void message_text(const struct explain *explain, const struct record *rec
     text_add(text, arrives ? "%s receives the %s from %s" : "%s sends its %s to %s", node,
              noun.text, peer);
     if (record->term)
-        text_add_terms(text, explain->page.scenario, " in term %" PRIu64, record->term);
+        text_add_translated(text, explain->page.scenario, " in term %" PRIu64, record->term);
     if (vote)
         text_add(text, record->reject ? " (refused)" : " (granted)");
 }
 
-void record_sentence_text(const struct explain *explain, const struct record *record,
-                          struct text *text)
+void trace_event_text(const struct explain *explain, const struct record *record, struct text *text)
 {
     const char *node = name_of(explain, record->node);
     if (kinds_have(KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST), record->kind)) {
         message_text(explain, record, text);
     } else if (record->kind == RECORD_CAMPAIGN) {
-        text_add_terms(text, explain->page.scenario, "%s asks for %s term %" PRIu64 " (%s)", node,
-                       record->prevote ? "pre-votes for" : "votes in", record->term,
-                       record_detail_name(record));
+        text_add_translated(text, explain->page.scenario, "%s asks for %s term %" PRIu64 " (%s)",
+                            node, record->prevote ? "pre-votes for" : "votes in", record->term,
+                            record_detail_name(record));
     } else if (record->kind == RECORD_ACTION_BEGIN || record->kind == RECORD_ACTION_END) {
-        deed_words(explain, &explain->cluster->deeds[record->value], text);
+        fault_phrase_text(explain, &explain->cluster->deeds[record->value], text);
         text_add(text, record->kind == RECORD_ACTION_END ? " ends" : " begins");
     } else if (record->kind == RECORD_WRITE) {
         text_add(text, "%s starts disk write #%" PRIu64, node, record->value);
@@ -152,11 +151,12 @@ void record_sentence_text(const struct explain *explain, const struct record *re
     } else if (record->kind == RECORD_WRITE_LOST) {
         text_add(text, "%s loses write #%" PRIu64 ", which was not durable", node, record->value);
     } else if (record->kind == RECORD_CRASHED) {
-        const struct deed *deed = deed_ending(explain->cluster, record->node, record->at_ns);
-        text_add(text, "%s %s", node, ending_words(ending_by(deed))->present);
+        const struct deed *deed =
+            fault_that_ended_process(explain->cluster, record->node, record->at_ns);
+        text_add(text, "%s %s", node, ending_words(process_ending_of_fault(deed))->present);
     } else if (record->kind == RECORD_STARTED) {
-        text_add_terms(text, explain->page.scenario, "%s starts in term %" PRIu64, node,
-                       record->term);
+        text_add_translated(text, explain->page.scenario, "%s starts in term %" PRIu64, node,
+                            record->term);
     } else if (record->kind == RECORD_PROPOSED) {
         text_add(text, "a client's command reaches %s", node);
     } else {
@@ -168,22 +168,22 @@ void record_sentence_text(const struct explain *explain, const struct record *re
 static void write_text(const struct explain *explain, uint64_t at, struct text *text)
 {
     const struct watch *watch = explain->watch;
-    const struct seen *seen = watch_seen(watch, at);
+    const struct seen *seen = trace_event_at(watch, at);
     uint64_t write = 0, i = at;
     if (seen->record.kind != RECORD_VOTED && seen->record.kind != RECORD_LOG)
         return;
-    for (; !write && i < watch->seen_count && watch_seen(watch, i)->step == seen->step; i++)
-        if (watch_seen(watch, i)->record.kind == RECORD_WRITE &&
-            watch_seen(watch, i)->record.node == seen->record.node)
-            write = watch_seen(watch, i)->record.value;
+    for (; !write && i < watch->seen_count && trace_event_at(watch, i)->step == seen->step; i++)
+        if (trace_event_at(watch, i)->record.kind == RECORD_WRITE &&
+            trace_event_at(watch, i)->record.node == seen->record.node)
+            write = trace_event_at(watch, i)->record.value;
     if (!write)
         return;
     for (; i < watch->seen_count; i++)
-        if (watch_seen(watch, i)->record.kind == RECORD_DURABLE &&
-            watch_seen(watch, i)->record.node == seen->record.node &&
-            watch_seen(watch, i)->record.value == write) {
+        if (trace_event_at(watch, i)->record.kind == RECORD_DURABLE &&
+            trace_event_at(watch, i)->record.node == seen->record.node &&
+            trace_event_at(watch, i)->record.value == write) {
             text_add(text, " (write #%" PRIu64 ", durable at %s)", write,
-                     short_instant(watch_seen(watch, i)->record.at_ns).text);
+                     short_instant(trace_event_at(watch, i)->record.at_ns).text);
             return;
         }
     text_add(text, " (write #%" PRIu64 ", not yet durable)", write);
@@ -201,10 +201,10 @@ static void tell(const struct explain *explain, const struct chain *chain,
                  const struct record *found, size_t count, struct lines *lines)
 {
     for (uint32_t i = 0; i < chain->count; i++) {
-        const struct record *record = &watch_seen(explain->watch, chain->items[i])->record;
+        const struct record *record = &trace_event_at(explain->watch, chain->items[i])->record;
         bool evidence = is_evidence(found, count, record);
         struct text *text = lines_add(lines, short_instant(record->at_ns).text);
-        record_sentence_text(explain, record, text);
+        trace_event_text(explain, record, text);
         if (!evidence)
             continue;
         write_text(explain, chain->items[i], text);
@@ -247,7 +247,7 @@ static uint64_t find_on(const struct watch *watch, uint64_t from,
                         const struct record *wanted)
 {
     for (uint64_t i = from; i < watch->seen_count; i++)
-        if (fits(&watch_seen(watch, i)->record, wanted))
+        if (fits(&trace_event_at(watch, i)->record, wanted))
             return i;
     return NOWHERE;
 }
@@ -267,22 +267,22 @@ static void forgotten_lines(const struct explain *explain, const struct forgotte
     uint64_t at = least_kept(explain->watch);
     for (size_t i = 0; i < countof(steps); i++) {
         uint64_t found = find_on(explain->watch, at, steps[i], &wanted);
-        if (found == NOWHERE ||
-            watch_seen(explain->watch, found)->record.at_ns > explain->cluster->stream->judge.at_ns)
+        if (found == NOWHERE || trace_event_at(explain->watch, found)->record.at_ns >
+                                    explain->cluster->stream->judge.at_ns)
             continue;
         at = found;
-        const struct record *record = &watch_seen(explain->watch, at)->record;
+        const struct record *record = &trace_event_at(explain->watch, at)->record;
         struct text *text = lines_add(lines, short_instant(record->at_ns).text);
-        record_sentence_text(explain, record, text);
+        trace_event_text(explain, record, text);
         if (steps[i] == stores_entry)
             text_add(text, ", so entry %" PRIu64 " is stored", forgotten->entry);
         else if (steps[i] == starts_again && forgotten->entry)
             text_add(text, ", and its log ends at index %" PRIu64 " <- conflicting event",
                      loss->after.last);
         else if (steps[i] == starts_again)
-            text_add_terms(text, explain->page.scenario,
-                           "; it had voted in term %" PRIu64 " <- conflicting event",
-                           loss->before.term);
+            text_add_translated(text, explain->page.scenario,
+                                "; it had voted in term %" PRIu64 " <- conflicting event",
+                                loss->before.term);
     }
     if (lines->count)
         text_add(&lines->items[lines->count - 1].text, " <- broken here");

@@ -76,7 +76,8 @@ static void store_wait(struct waits *waits, struct message_wait wait)
 bool find_current_delay(const struct waits *waits, const struct cluster_state *cluster,
                         const uint32_t link[2], uint64_t kinds, struct message_wait *wait)
 {
-    const struct packet *oldest = transport_oldest(world_of(cluster), link[0], link[1], kinds);
+    const struct packet *oldest =
+        transport_oldest_undelivered(world_of(cluster), link[0], link[1], kinds);
     if (!oldest || oldest->stall.reason == STALL_NONE ||
         cluster->now_ns - oldest->sent_ns < cluster->shortest_timeout_ns / 10)
         return false;
@@ -91,7 +92,7 @@ static void poll_link(struct waits *waits, const struct cluster_state *cluster, 
 {
     const uint32_t link[] = {from, to};
     struct message_wait wait;
-    if (from == to || !transport_oldest(world_of(cluster), from, to, UINT64_MAX))
+    if (from == to || !transport_oldest_undelivered(world_of(cluster), from, to, UINT64_MAX))
         return;
     for (uint32_t kind = 0; kind < RAFT_MSG_KINDS; kind++)
         if (find_current_delay(waits, cluster, link, UINT64_C(1) << kind, &wait))

@@ -34,7 +34,7 @@ void watch_free(struct watch *watch)
     free(watch);
 }
 
-const struct seen *watch_seen(const struct watch *watch, uint64_t position)
+const struct seen *trace_event_at(const struct watch *watch, uint64_t position)
 {
     bool kept = position < watch->seen_count && position + SEEN_MAX >= watch->seen_count;
     return kept ? &watch->seen[position % SEEN_MAX] : NULL;
@@ -473,7 +473,7 @@ static bool is_kept(const struct record *record)
 static void observe_message(struct watch *watch, const struct cluster_state *cluster,
                             const struct record *record)
 {
-    flights_watch(&watch->flights, record);
+    track_message_in_flight(&watch->flights, record);
     if (is_request(record) || record->message == RAFT_MSG_VOTE_REPLY ||
         record->message == RAFT_MSG_PREVOTE_REPLY)
         watch_ballot(watch, cluster, record);
@@ -489,13 +489,13 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     if (is_kept(record))
         watch->seen[watch->seen_count++ % SEEN_MAX] = (struct seen){*record, watch->step};
     if (record->node) {
-        memory_watch(watch, cluster, record);
+        track_durable_state(watch, cluster, record);
         end_write(watch, record);
         amend_lost_leader(watch, record);
         watch_process(&watch->nodes[record->node], record);
         watch_stop(watch, cluster, record);
     }
-    quorum_watch(watch, cluster, record);
+    observe_quorum_event(watch, cluster, record);
     if (record->kind == RECORD_WRITE || record->kind == RECORD_DURABLE)
         watch_vote(watch, record);
     if (record->kind <= RECORD_LOST)

@@ -220,12 +220,12 @@ static inline bool node_is_paused(const struct node_state *node)
 }
 
 /* Returns the run's trace event number `position`, or NULL if it is not in the ring buffer. */
-const struct seen *watch_seen(const struct watch *watch, uint64_t position);
-void quorum_watch(struct watch *watch, const struct cluster_state *cluster,
-                  const struct record *record);
+const struct seen *trace_event_at(const struct watch *watch, uint64_t position);
+void observe_quorum_event(struct watch *watch, const struct cluster_state *cluster,
+                          const struct record *record);
 /* Updates the periods without a quorum. Call it after each step. */
 void quorum_update(struct watch *watch, const struct cluster_state *cluster);
-void memory_watch(struct watch *watch, const struct cluster_state *cluster,
-                  const struct record *record);
+void track_durable_state(struct watch *watch, const struct cluster_state *cluster,
+                         const struct record *record);
 
 #endif

@@ -37,7 +37,7 @@ void names_text(const struct explain *explain, const struct raft_set *set, struc
                  name_of(explain, id));
 }
 
-void item_text(const struct explain *explain, uint32_t item, struct text *text)
+void scenario_line_text(const struct explain *explain, uint32_t item, struct text *text)
 {
     if (!item)
         return;
@@ -48,7 +48,7 @@ void item_text(const struct explain *explain, uint32_t item, struct text *text)
         text_add(text, " (%s)", place->path);
 }
 
-struct short_text short_others(uint64_t count, const char *noun)
+struct short_text format_count_of_others(uint64_t count, const char *noun)
 {
     struct short_text result;
     snprintf(result.text, sizeof result.text, "%.18s other %.12s%s", short_count(count).text, noun,
@@ -117,7 +117,7 @@ static struct fault_name fault_name_of(const struct deed *deed)
     if (deed->side_count)
         return (struct fault_name){
             0, "a ", deed->both ? "network partition" : "one-way network partition", NULL};
-    if (ending_by(deed) == ENDING_POWER)
+    if (process_ending_of_fault(deed) == ENDING_POWER)
         return (struct fault_name){0, "a ", "power loss", "on"};
     for (size_t i = 0; i < countof(names); i++)
         if ((deed->action->effects & names[i].effects) == names[i].effects)
@@ -185,7 +185,7 @@ const char *dial_failure_phrase(const struct deed *deed)
     return dial_obstacle(deed);
 }
 
-void deed_words(const struct explain *explain, const struct deed *deed, struct text *text)
+void fault_phrase_text(const struct explain *explain, const struct deed *deed, struct text *text)
 {
     const struct scenario *scenario = explain->page.scenario;
     const struct fault_name name = fault_name_of(deed);
@@ -211,16 +211,16 @@ void deed_words(const struct explain *explain, const struct deed *deed, struct t
     }
     if (is_brief(explain) && action_does(deed->action, EFFECT(BLOCKS_DIALS)) && dial_obstacle(deed))
         text_add(text, " because %s", dial_failure_phrase(deed));
-    item_text(explain, deed->item + 1, text);
+    scenario_line_text(explain, deed->item + 1, text);
     if (explain->named)
         map_put(explain->named, deed->began_ns, deed->item + 1, 1);
 }
 
-void deed_timed_words(const struct explain *explain, const struct deed *deed,
-                      const struct fault_query *query, struct text *text)
+void fault_with_times_text(const struct explain *explain, const struct deed *deed,
+                           const struct fault_query *query, struct text *text)
 {
     bool lasts = deed_is_lasting(deed);
-    deed_words(explain, deed, text);
+    fault_phrase_text(explain, deed, text);
     drop_trailing_char(text, ')');
     text_add(text, ", %s %s", lasts ? "from" : "at", short_at(deed->began_ns).text);
     uint64_t end_ns = lasts ? fault_end_for_ns(explain->cluster, deed, query) : NS_MAX;
@@ -234,7 +234,7 @@ void deed_timed_words(const struct explain *explain, const struct deed *deed,
 
 /* With -v and several faults in the run, this is always false, so that each outage names its own
  * fault. */
-bool is_repeated(const struct explain *explain, const struct deed *deed)
+bool is_fault_already_named(const struct explain *explain, const struct deed *deed)
 {
     return explain->named && (is_brief(explain) || explain->cluster->deed_count == 1) &&
            map_find(explain->named, deed->began_ns, deed->item + 1);
@@ -243,28 +243,29 @@ bool is_repeated(const struct explain *explain, const struct deed *deed)
 void likely_cause_text(const struct explain *explain, const struct deed *deed,
                        const struct fault_query *query, struct text *text)
 {
-    if (is_repeated(explain, deed))
+    if (is_fault_already_named(explain, deed))
         return;
     text_add(text, " The likely cause was ");
     if (query)
-        deed_timed_words(explain, deed, query, text);
+        fault_with_times_text(explain, deed, query, text);
     else
-        deed_words(explain, deed, text);
+        fault_phrase_text(explain, deed, text);
     text_add(text, ".");
 }
 
-void because_text(const struct explain *explain, const struct deed *deed, struct text *text)
+void because_of_fault_text(const struct explain *explain, const struct deed *deed,
+                           struct text *text)
 {
-    if (!deed || (is_brief(explain) && is_repeated(explain, deed)))
+    if (!deed || (is_brief(explain) && is_fault_already_named(explain, deed)))
         return;
     text_add(text, " because of %s%s", fault_name_of(deed).article, fault_noun(deed));
-    item_text(explain, deed->item + 1, text);
+    scenario_line_text(explain, deed->item + 1, text);
 }
 
 void cite_fault_line(const struct explain *explain, const struct deed *deed, struct text *text)
 {
     drop_trailing_char(text, '.');
-    item_text(explain, deed->item + 1, text);
+    scenario_line_text(explain, deed->item + 1, text);
     text_add(text, ".");
 }
 
@@ -294,7 +295,7 @@ bool is_permanently_down(const struct explain *explain, uint32_t node)
     return false;
 }
 
-uint64_t lasted_ns(const struct run *run, const struct episode *episode)
+uint64_t outage_duration_ns(const struct run *run, const struct episode *episode)
 {
     bool open = episode->outcome == OUTCOME_OPEN;
     return (open ? run->simulated_ns : episode->end_ns) - episode->begin_ns;
@@ -310,7 +311,7 @@ struct explain explain_of(const struct report *report, const struct watch *watch
     return explain;
 }
 
-void explain_episodes(struct explain *explain)
+void reload_outages_and_campaigns(struct explain *explain)
 {
     struct page *page = &explain->page;
     page->episode_count = measures_episodes(page->report->run->measures, &page->episodes);

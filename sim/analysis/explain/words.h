@@ -29,7 +29,7 @@ static inline bool is_brief(const struct explain *explain)
 struct explain explain_of(const struct report *report, const struct watch *watch,
                           const struct explain_options *options);
 /* Reloads the lists of outages and campaigns from the run's measurements. */
-void explain_episodes(struct explain *explain);
+void reload_outages_and_campaigns(struct explain *explain);
 
 /* Lists the names of the nodes, as in "n1, n2 and n3". */
 void names_text(const struct explain *explain, const struct raft_set *set, struct text *text);
@@ -40,9 +40,9 @@ const char *leader_heartbeat_noun(const struct explain *explain);
 const char *timeout_name(const struct campaign_start *start);
 /* Adds where a timeline entry is in the scenario file, such as " (line 24)". `item` is 1 + the
  * entry's index; 0 adds nothing. */
-void item_text(const struct explain *explain, uint32_t item, struct text *text);
+void scenario_line_text(const struct explain *explain, uint32_t item, struct text *text);
 /* Formats a count of other things, such as "3 other partitions". */
-struct short_text short_others(uint64_t count, const char *noun);
+struct short_text format_count_of_others(uint64_t count, const char *noun);
 /* Removes the last character of the text if it equals `last`. */
 void drop_trailing_char(struct text *text, char last);
 /* Returns a noun for the fault, such as "crash" or "packet loss". */
@@ -50,20 +50,21 @@ const char *fault_noun(const struct deed *deed);
 /* Returns why the fault makes new connections fail, such as "the certificate was rejected". */
 const char *dial_failure_phrase(const struct deed *deed);
 /* Names the fault with its nodes and location, as in "the crash of n1 (line 24)". */
-void deed_words(const struct explain *explain, const struct deed *deed, struct text *text);
+void fault_phrase_text(const struct explain *explain, const struct deed *deed, struct text *text);
 /* Names the fault with its nodes and scenario line, and says when it was in effect on the query's
  * node or link. */
-void deed_timed_words(const struct explain *explain, const struct deed *deed,
-                      const struct fault_query *query, struct text *text);
+void fault_with_times_text(const struct explain *explain, const struct deed *deed,
+                           const struct fault_query *query, struct text *text);
 /* Returns true if the page has already named the fault and should not name it again. */
-bool is_repeated(const struct explain *explain, const struct deed *deed);
+bool is_fault_already_named(const struct explain *explain, const struct deed *deed);
 /* Adds a sentence that blames the fault, unless the page has already named it. If `query` is not
  * NULL, the sentence includes the fault's times. */
 void likely_cause_text(const struct explain *explain, const struct deed *deed,
                        const struct fault_query *query, struct text *text);
 /* Adds a clause such as " because of a crash (line 24)" to a sentence that already names the node.
  * Does nothing if `deed` is NULL. */
-void because_text(const struct explain *explain, const struct deed *deed, struct text *text);
+void because_of_fault_text(const struct explain *explain, const struct deed *deed,
+                           struct text *text);
 /* Appends the fault's scenario line, such as "(line 24)", to the previous sentence. Use it when
  * that sentence has already described the fault. */
 void cite_fault_line(const struct explain *explain, const struct deed *deed, struct text *text);
@@ -74,6 +75,6 @@ const struct deed *longest_fault(const struct explain *explain, struct fault_que
 /* Returns true if the node is down and nothing in the scenario restarts it. */
 bool is_permanently_down(const struct explain *explain, uint32_t node);
 /* Returns the duration of an outage. An open outage counts up to the end of the run. */
-uint64_t lasted_ns(const struct run *run, const struct episode *episode);
+uint64_t outage_duration_ns(const struct run *run, const struct episode *episode);
 
 #endif

@@ -135,7 +135,7 @@ static bool looks_unharmed(const struct run *run, uint64_t rest_ns)
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         struct harm_sign sign = harm_detect(id, &view);
         if (sign.count && sign.length_ns >= min_u64(sign.ordinary_ns, rest_ns) &&
-            !schedule_excuses(&ended, id, &sign))
+            !schedule_excuses_harm(&ended, id, &sign))
             return false;
     }
     return true;
@@ -315,7 +315,7 @@ static bool must_stay(const struct testbed *bed, const cJSON *schedule, const cJ
 {
     if (trial->end == EXPLORE_EXPECTATION ||
         (bed->style == STYLE_RECOVERY && bed->aim < HARM_COUNT))
-        return !storm_item_is_temporary(member);
+        return !is_self_ending_fault(member);
     return bed->aim < HARM_COUNT && member == swarm_heal(schedule);
 }
 
@@ -459,7 +459,7 @@ static bool passes_briefly(struct testbed *bed, const struct swarm *swarm, uint6
     struct scenario scenario;
     struct error error;
     cJSON *storm =
-        storm_tries_brief(swarm, seed) ? storm_generate(swarm, seed, true, &error) : NULL;
+        storm_allows_brief_run(swarm, seed) ? storm_generate(swarm, seed, true, &error) : NULL;
     if (!storm)
         return false;
     swarm_read(bed->file, storm, &scenario);

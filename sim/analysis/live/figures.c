@@ -227,7 +227,7 @@ const struct figure *figure_at(size_t index)
     return &figures[index];
 }
 
-size_t figure_named(const char *name)
+size_t figure_index_by_name(const char *name)
 {
     size_t at = 0;
     while (strcmp(figure_at(at)->name, name) != 0)

@@ -44,7 +44,7 @@ struct figure {
 
 enum { FIGURES = 27 };
 const struct figure *figure_at(size_t index);
-size_t figure_named(const char *name);
+size_t figure_index_by_name(const char *name);
 
 /* The samples of one metric. A zeroed struct is empty. */
 struct figure_samples {

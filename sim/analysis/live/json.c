@@ -105,7 +105,7 @@ void live_study_json(const struct live_study *study, FILE *out)
     tree_add_text(object, "schema", "raftsim-live/1");
     tree_add_text(object, "scenario", study->scenario->given_name);
     tree_add_text(object, "preset", study->scenario->preset);
-    cJSON_AddItemToObject(object, "server", tree_of_server(study->plan.server));
+    cJSON_AddItemToObject(object, "server", server_to_json(study->plan.server));
     tree_add_text(object, "verdict", agreement_name(study->agreement));
     cJSON_AddNumberToObject(object, "exit_status", agreement_status(study->agreement));
     sweep_add_harms(object, &study->all, agreement_status(study->agreement));

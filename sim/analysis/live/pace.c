@@ -11,8 +11,8 @@ struct live_pace live_pace_open(uint32_t jobs, uint32_t processors)
 
 /* Admits a run only if half of the CPU time is spare. A hypervisor steals time only from a guest
  * that wants to run, so assume that it would take the same fraction of the idle time. */
-bool live_pace_admits(const struct live_pace *pace, uint32_t running, struct system_load before,
-                      struct system_load now)
+bool live_pace_allows_run(const struct live_pace *pace, uint32_t running, struct system_load before,
+                          struct system_load now)
 {
     uint64_t all = now.ticks - before.ticks, idle = now.idle_ticks - before.idle_ticks;
     uint64_t stolen = now.steal_ticks - before.steal_ticks;

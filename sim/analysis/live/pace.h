@@ -15,8 +15,8 @@ struct live_pace {
 struct live_pace live_pace_open(uint32_t jobs, uint32_t processors);
 /* Returns true if one more run may begin. `before` and `now` are two readings of the machine's
  * load. */
-bool live_pace_admits(const struct live_pace *pace, uint32_t running, struct system_load before,
-                      struct system_load now);
+bool live_pace_allows_run(const struct live_pace *pace, uint32_t running, struct system_load before,
+                          struct system_load now);
 /* Adapts the limit after a run has ended. `number` is the value of `begun` when that run began.
  * `running` still includes the run. */
 void live_pace_update(struct live_pace *pace, uint64_t number, uint32_t running, bool disturbed);

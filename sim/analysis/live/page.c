@@ -106,7 +106,7 @@ static void add_detectable_difference(const struct live_study *study, struct tex
         const struct figure *figure = figure_at(i);
         double resolution = study->distances[i].resolution;
         if (!live_study_judges_figure(study, i) || isinf(resolution) ||
-            (figure->kind != FIGURE_WHOLE && i != figure_named("client.outage_ms")))
+            (figure->kind != FIGURE_WHOLE && i != figure_index_by_name("client.outage_ms")))
             continue;
         text_add(text, "%s %s in %s",
                  any ? " or" : "these runs could have detected a difference of",
@@ -222,13 +222,13 @@ static void add_run_summary(const struct live_study *study, struct text *text)
         text_add(text, ". Up to %u ran in parallel; ", study->most_at_once);
     else
         text_add(text, ". They ran one at a time; ");
-    lateness_words(&study->lateness, text);
+    describe_scheduling_delays(&study->lateness, text);
     text_add(text, ". Steal time was %.0f %%.", 100 * study->steal_share);
     if (study->spoiled && study->spoiled < study->done)
         text_add(text, " The results exclude %s with even longer scheduling delays.",
                  short_counted(study->spoiled, "run").text);
-    unchecked_harms_words(study->unchecked_harms, text);
-    live_changes_words(&study->plan.changes, text);
+    describe_unchecked_harms(study->unchecked_harms, text);
+    describe_live_overrides(&study->plan.changes, text);
 }
 
 /* Prints the verdict. Also prints any harm seen in the real runs, because the real and the
@@ -267,7 +267,7 @@ void live_study_page(const struct live_study *study, struct doc *doc)
     if (study->done < study->runs)
         text_add(text, " of %s", short_count(study->runs).text);
     text_add(text, " real run%s of ", study->runs == 1 ? "" : "s");
-    server_words(study->plan.server, text);
+    describe_server(study->plan.server, text);
     text_add(text, ", compared with %s simulated runs", short_count(study->simulated_runs).text);
     settings_words(study->scenario, doc_paragraph(doc, "", 0));
     add_verdict(study, doc);

@@ -183,7 +183,7 @@ static bool can_start_run(struct pool *pool)
     struct system_load before = pool->load;
     pool->load = system_load();
     pool->load_read_ns = wall_ns();
-    return pool->count == 0 || live_pace_admits(&pool->pace, pool->count, before, pool->load);
+    return pool->count == 0 || live_pace_allows_run(&pool->pace, pool->count, before, pool->load);
 }
 
 /* For servers that start slowly, runs are grouped into batches. This starts the batch's next
@@ -224,12 +224,12 @@ static bool was_disturbed(const struct live_study *study, const struct run_summa
      * concurrent. */
     if (study->plan.server->system->starts_slowly)
         return outcome->spoiled;
-    size_t calm = figure_named("calm_wait_ms");
+    size_t calm = figure_index_by_name("calm_wait_ms");
     double noise_ms = value_ms(outcome->lateness.max_ns).number;
     if (study->real[calm].count > calm_before && study->simulated[calm].count)
         noise_ms = fmax(noise_ms, study->real[calm].items[calm_before] -
                                       figure_quantile(&study->simulated[calm], 99).value);
-    return outcome->spoiled || noise_ms > criterion_least_ms("client.wait_ms", 0, 0);
+    return outcome->spoiled || noise_ms > criterion_min_change_ms("client.wait_ms", 0, 0);
 }
 
 static void add_finished_run(struct pool *pool, const struct child *child,
@@ -238,7 +238,7 @@ static void add_finished_run(struct pool *pool, const struct child *child,
     struct live_study *study = pool->study;
     struct lateness *worst = &study->lateness;
     bool none_counts = study->spoiled == study->done;
-    size_t calm_before = study->real[figure_named("calm_wait_ms")].count;
+    size_t calm_before = study->real[figure_index_by_name("calm_wait_ms")].count;
     size_t row_at = sizeof *outcome + outcome->text_size, samples_at = row_at + outcome->row_size;
     const struct bytes packed = {.data = child->sent.data + row_at, .size = outcome->row_size};
     const struct bytes samples = {.data = child->sent.data + samples_at,

@@ -63,7 +63,7 @@ enum live_end live_study_run(struct live_study *study)
                                            .context = study,
                                            .work = simulate_one_seed,
                                            .take = add_simulated_run});
-    figure_samples_sort(&study->simulated[figure_named("calm_wait_ms")]);
+    figure_samples_sort(&study->simulated[figure_index_by_name("calm_wait_ms")]);
     return live_study_run_real(study);
 }
 
@@ -104,7 +104,7 @@ const char *live_study_figure_verdict(const struct live_study *study, size_t at)
  * first fault is short, so all runs are pooled and a high percentile is used. */
 static double extra_wait_without_faults_ms(const struct live_study *study)
 {
-    size_t at = figure_named("calm_wait_ms");
+    size_t at = figure_index_by_name("calm_wait_ms");
     if (!live_study_has_figure(study, at))
         return 0;
     return fmax(0, figure_quantile(&study->real[at], CALM_PERCENT).value -
@@ -113,7 +113,7 @@ static double extra_wait_without_faults_ms(const struct live_study *study)
 
 static double share_of_unlogged_stalls(const struct live_study *study)
 {
-    const struct figure_samples *runs = &study->simulated[figure_named("unseen_stalls")];
+    const struct figure_samples *runs = &study->simulated[figure_index_by_name("unseen_stalls")];
     double share =
         runs->count && !server_reports_steps(study->plan.server) ? figure_mean(runs).value : 0;
     return share >= UNSEEN_STALLS_MIN ? share : 0;
@@ -172,7 +172,7 @@ static double probe_write_allowance_ms(const struct live_study *study, size_t at
     const struct scenario *scenario = study->scenario;
     if (study->plan.server->system->shows_commits || figure_at(at)->probed == PROBED_NEVER)
         return 0;
-    const struct figure_samples *elections = &study->real[figure_named("elections")];
+    const struct figure_samples *elections = &study->real[figure_index_by_name("elections")];
     const struct raft_set *voters = &scenario->members.voters;
     uint64_t probe_ns = 2 * (quorum_trip_ns(scenario, voters, raft_set_next(voters, 0)) +
                              distribution_median(&scenario->fsync));
@@ -197,10 +197,10 @@ static struct figure_tolerance tolerance_of(const struct live_study *study, size
     size_t whole = at;
     while (figure_at(whole)->kind == FIGURE_PHASE)
         whole--;
-    double least_ms =
-        figure->criterion
-            ? criterion_least_ms(figure->criterion, simulated_median(study, at), BASELINE_TOLERANCE)
-            : 0;
+    double least_ms = figure->criterion
+                          ? criterion_min_change_ms(figure->criterion, simulated_median(study, at),
+                                                    BASELINE_TOLERANCE)
+                          : 0;
     return (struct figure_tolerance){
         .slack = fmax(least_ms, study->slack_ms + probe_write_allowance_ms(study, at)),
         .whole = whole < at ? simulated_median(study, whole) : 0,

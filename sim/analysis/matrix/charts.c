@@ -176,7 +176,8 @@ struct line {
 
 static double x_position_of_row(const struct canvas *canvas, uint32_t row)
 {
-    return canvas->matrix->scales[canvas->along].at[row_index(canvas->report, row, canvas->along)];
+    return canvas->matrix->scales[canvas->along]
+        .at[parameter_value_index(canvas->report, row, canvas->along)];
 }
 
 static struct line line_starting_at_row(const struct canvas *canvas, uint32_t first)
@@ -231,9 +232,9 @@ static void add_confidence_band(struct diagram *diagram, const struct point *poi
         count = 2;
     }
     for (size_t i = 0; i < count; i++)
-        series_row(band, (double[]){points[i].x, points[i].low}, 2);
+        series_add_row(band, (double[]){points[i].x, points[i].low}, 2);
     for (size_t i = count; i-- > 0;)
-        series_row(band, (double[]){points[i].x, fmin(points[i].high, diagram->y.to)}, 2);
+        series_add_row(band, (double[]){points[i].x, fmin(points[i].high, diagram->y.to)}, 2);
 }
 
 struct stroke {
@@ -254,7 +255,7 @@ static void add_line(struct canvas *canvas, const struct line *line, struct stro
         if (figure.at_least) {
             floors =
                 floors ? floors : diagram_add(&canvas->diagram, SERIES_FLOORS, stroke.colour, NULL);
-            series_row(floors, (double[]){point.x, point.y}, 2);
+            series_add_row(floors, (double[]){point.x, point.y}, 2);
         } else if (figure.known) {
             points[count++] = point;
         }
@@ -268,7 +269,7 @@ static void add_line(struct canvas *canvas, const struct line *line, struct stro
     struct series *series =
         count ? diagram_add(&canvas->diagram, SERIES_CURVE, stroke.colour, stroke.name) : NULL;
     for (const struct point *point = points; point < points + count; point++)
-        series_row(series, (double[]){point->x, point->y, point->low, point->high}, 4);
+        series_add_row(series, (double[]){point->x, point->y, point->low, point->high}, 4);
 }
 
 /* Adds a line for each statistic from `first` to `last`, such as p50 and p99, and for each
@@ -283,7 +284,7 @@ static void fill_line_chart(struct canvas *canvas, const struct result_series *r
     diagram->x = parameter_axis(canvas);
     diagram->y = result_axis(canvas, result, first, last);
     for (uint32_t row = 0; row < rows; row++) {
-        if (row_index(canvas->report, row, canvas->along) > 0)
+        if (parameter_value_index(canvas->report, row, canvas->along) > 0)
             continue;
         struct line line = line_starting_at_row(canvas, row);
         for (int figure = first; figure <= last; figure++)
@@ -297,9 +298,9 @@ static void fill_line_chart(struct canvas *canvas, const struct result_series *r
         if (!has_harm_or_failure(canvas, row) || !result->figures[row][first].known)
             continue;
         rings = rings ? rings : diagram_add(diagram, SERIES_RINGS, BLACK, HARM_KEY);
-        series_row(rings,
-                   (double[]){x_position_of_row(canvas, row), result->figures[row][first].value},
-                   2);
+        series_add_row(
+            rings, (double[]){x_position_of_row(canvas, row), result->figures[row][first].value},
+            2);
     }
 }
 
@@ -322,7 +323,7 @@ static void add_bars(struct canvas *canvas, const struct result_series *result, 
         if (!series)
             series = diagram_add(diagram, at_least ? SERIES_FLOORS : SERIES_SPANS,
                                  (enum colour)figure, at_least ? NULL : result->names[figure]);
-        series_row(
+        series_add_row(
             series,
             (double[]){point.y, point.x, point.low, point.high, fmin(point.low, point.y), right},
             at_least ? 2 : 6);
@@ -353,7 +354,7 @@ static void fill_lane_chart(struct canvas *canvas, const struct result_series *r
         struct text name = {0};
         text_add(&name, "%s", matrix_row_name(canvas->matrix, row).text);
         if (two_lines) {
-            series_words(names, (double[]){diagram->x.from, rows - row - .14}, text_of(&name));
+            series_add_label(names, (double[]){diagram->x.from, rows - row - .14}, text_of(&name));
             text_clear(&name);
         }
         if (own->light == LIGHT_AMBER && canvas->matrix->outcomes[row].harmed)
@@ -362,8 +363,9 @@ static void fill_lane_chart(struct canvas *canvas, const struct result_series *r
         else if (has_harm_or_failure(canvas, row))
             text_add(&name, " (%s)", text_of(&own->verdict));
         if (name.count)
-            series_words(names, (double[]){diagram->x.from, rows - row - (two_lines ? .36 : .24)},
-                         text_of(&name));
+            series_add_label(names,
+                             (double[]){diagram->x.from, rows - row - (two_lines ? .36 : .24)},
+                             text_of(&name));
         text_close(&name);
     }
 }
@@ -428,7 +430,7 @@ static void draw_distributions(struct canvas *canvas)
         struct series *series = diagram_add(diagram, SERIES_LINE, (enum colour)i,
                                             matrix_row_name(canvas->matrix, row).text);
         for (size_t percent = 0; percent < CURVE_POINTS && isfinite(curve[percent]); percent++) {
-            series_row(series, (double[]){curve[percent], (double)percent}, 2);
+            series_add_row(series, (double[]){curve[percent], (double)percent}, 2);
             extend_to_include(&extent, curve[percent]);
         }
     }
@@ -489,21 +491,21 @@ static void add_heat_map_cells(struct canvas *canvas, const struct result_series
     for (uint32_t row = 0; row < canvas->matrix->table.count; row++) {
         struct table_figure figure = result->figures[row][FIGURE_TYPICAL];
         double shown = figure.value / unit;
-        double cell[] = {row_index(canvas->report, row, across),
-                         row_index(canvas->report, row, !across), figure.value,
-                         heat_colour(axis_share(&values, figure.value))};
+        double cell[] = {parameter_value_index(canvas->report, row, across),
+                         parameter_value_index(canvas->report, row, !across), figure.value,
+                         heat_colour(axis_relative_position(&values, figure.value))};
         int decimals = (shown < 1 ? 3 : shown < 10 ? 2 : shown < 100 ? 1 : 0) - crowded;
         struct text words = {0};
         text_add(&words, "%s%s", figure.at_least ? ">=" : "",
                  figure.known ? short_number(shown, decimals > 0 ? decimals : 0).text : "-");
         if (figure.known)
-            series_row(&diagram->series[0], cell, countof(cell));
-        series_words(&diagram->series[1], cell, text_of(&words));
+            series_add_row(&diagram->series[0], cell, countof(cell));
+        series_add_label(&diagram->series[1], cell, text_of(&words));
         text_close(&words);
         if (!has_harm_or_failure(canvas, row))
             continue;
         frames = frames ? frames : diagram_add(diagram, SERIES_FRAMES, BLACK, HARM_KEY);
-        series_row(frames, cell, 2);
+        series_add_row(frames, cell, 2);
     }
 }
 

@@ -9,8 +9,8 @@
 static bool has_lower_values(const struct matrix *matrix, uint32_t first, uint32_t second)
 {
     for (uint32_t axis = 0; axis < matrix->report->axis_count; axis++) {
-        double one = matrix->scales[axis].at[row_index(matrix->report, first, axis)];
-        double other = matrix->scales[axis].at[row_index(matrix->report, second, axis)];
+        double one = matrix->scales[axis].at[parameter_value_index(matrix->report, first, axis)];
+        double other = matrix->scales[axis].at[parameter_value_index(matrix->report, second, axis)];
         if (one != other)
             return one < other;
     }
@@ -131,7 +131,7 @@ static void describe_harm(const struct matrix *matrix, enum harm_id harm, struct
                  short_counted(runs->done, "run").text);
     else
         text_add(text, "%s", runs_subject(most, runs->done).text);
-    text_add(text, " %s", harm_predicate(harm, runs_failed_library(runs)));
+    text_add(text, " %s", harm_summary_phrase(harm, runs_failed_library(runs)));
     if (rows != matrix->harmed) {
         text_add(text, " (");
         matrix_describe_rows(matrix, rows, text);

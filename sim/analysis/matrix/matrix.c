@@ -73,7 +73,7 @@ static void describe_outcome(struct table_row *row, const struct row_outcome *ou
                  matrix_first_failed_check(outcome, &report->variants[side].scenario));
     for (uint32_t left = outcome->harms; left;) {
         enum harm_id id = harms_pop_most_serious(&left, outcome->outweighed);
-        text_add(table_detail(row), "%s in %s", harm_at(id)->title,
+        text_add(table_begin_detail(row), "%s in %s", harm_at(id)->title,
                  short_counted(outcome->with_harm[id].runs, "run").text);
     }
     if (!passed || outcome->harms)
@@ -94,10 +94,11 @@ static void describe_missed_limits(struct table_row *row, const struct row_outco
     const struct objective_answer *missed = objectives_find(&variant->objectives, OBJECTIVE_MISSED);
     bool fails = objectives_verdict(&variant->objectives, VERDICT_PASS) < outcome->verdict;
     if (outcome->misses)
-        text_add(table_detail(row), "misses %s (%s)", variant->missed.name, variant->missed.value);
+        text_add(table_begin_detail(row), "misses %s (%s)", variant->missed.name,
+                 variant->missed.value);
     if (missed && missed->has_seed && !row->command.count)
         add_seed_command(report, side, missed->seed, &row->command);
-    bool warns = outcome->misses || objectives_caution(&variant->objectives);
+    bool warns = outcome->misses || objectives_amber_reason(&variant->objectives);
     if (!row->runs || !(fails || (warns && row->light == LIGHT_GREEN)))
         return;
     row->light = fails ? LIGHT_RED : LIGHT_AMBER;
@@ -225,11 +226,12 @@ void matrix_add_criteria(struct compare_report *report, const char *const *metri
     for (uint32_t i = 0; i < count; i++)
         criteria_add_named(&report->criteria, runs, metrics[i]);
     for (uint32_t side = 0; !report->criteria.count; side++) {
-        struct usual_episodes usual = usual_episodes_find(runs->sides[side].plan, runs->first);
+        struct usual_episodes usual =
+            typical_failover_metrics_find(runs->sides[side].plan, runs->first);
         if (usual.partitions.count || starts_with(text_of(&usual.raft), "failover") ||
             side + 1 == runs->side_count)
             criteria_add_table(&report->criteria, runs, &usual);
-        usual_episodes_close(&usual);
+        typical_failover_metrics_close(&usual);
     }
 }
 

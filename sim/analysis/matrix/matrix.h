@@ -148,7 +148,7 @@ static inline struct short_text matrix_row_name(const struct matrix *matrix, uin
 }
 static inline uint32_t matrix_value_rank(const struct matrix *matrix, uint32_t row, uint32_t axis)
 {
-    return matrix->scales[axis].places[row_index(matrix->report, row, axis)];
+    return matrix->scales[axis].places[parameter_value_index(matrix->report, row, axis)];
 }
 /* Returns the most serious verdict of any run or objective of any row. */
 enum verdict matrix_verdict(const struct matrix *matrix);
@@ -224,7 +224,7 @@ void matrix_declare_files(struct out_folder *folder, const char *name, const cha
 void matrix_print(const struct matrix *matrix, struct doc *doc);
 void matrix_markdown(const struct matrix *matrix, FILE *out);
 /* Returns the study as JSON. The caller owns the result. */
-struct cJSON *matrix_tree(const struct matrix *matrix);
+struct cJSON *matrix_to_json(const struct matrix *matrix);
 /* Writes index.html, the charts, results.csv and results.json. `matrix` points to a struct
  * matrix. */
 enum drawn matrix_web(const void *matrix, const char *folder, const char *name,

@@ -81,7 +81,7 @@ static void print_comparison_with_original(const struct compare_report *report, 
     text_add(text, "Rows are compared with A, %s, which has a median %s of %s. ",
              report->first_row ? "the original scenario" : "the first row",
              kind == RESULT_FAILOVER ? "failover" : "convergence",
-             results_figure(results, kind).text);
+             results_main_value(results, kind).text);
     if (worse)
         text_add(text, "%u of %s %s worse than A.", worse,
                  short_counted(report->side_count - 1, "row").text, worse == 1 ? "is" : "are");
@@ -109,7 +109,7 @@ static void print_gate_result(const struct compare_report *report, struct doc *d
     free(findings.items);
     if (report->first_row && (runs_verdict(report->runs, 0) != VERDICT_PASS ||
                               side_failure(report->runs, 0, VERDICT_SAFETY).runs))
-        compare_failures(report, doc);
+        compare_print_failures(report, doc);
 }
 
 static void print_result_per_row(const struct matrix *matrix, const struct result_series *result,
@@ -268,7 +268,7 @@ void matrix_markdown(const struct matrix *matrix, FILE *out)
 {
     struct doc doc = {.format = DOC_MARKDOWN};
     doc_print(&doc, "## raftsim: ");
-    markdown_cell(doc_text(&doc), matrix->report->variants[0].scenario.name);
+    markdown_escape_inline(doc_text(&doc), matrix->report->variants[0].scenario.name);
     doc_print(&doc, "\n");
     matrix_print(matrix, &doc);
     doc_write(&doc, out);
@@ -279,7 +279,7 @@ void matrix_markdown(const struct matrix *matrix, FILE *out)
 static cJSON *study_row_to_json(const struct matrix *matrix, uint32_t row)
 {
     const struct row_outcome *outcome = &matrix->outcomes[row];
-    cJSON *object = tree_of_table_row(&matrix->table, &matrix->table.rows[row]);
+    cJSON *object = table_row_to_json(&matrix->table, &matrix->table.rows[row]);
     objectives_add_json(object, &matrix_row_scenario(matrix, row)->objectives);
     cJSON *harms = cJSON_AddObjectToObject(object, "harm_runs");
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
@@ -298,7 +298,7 @@ static cJSON *study_row_to_json(const struct matrix *matrix, uint32_t row)
     return object;
 }
 
-cJSON *matrix_tree(const struct matrix *matrix)
+cJSON *matrix_to_json(const struct matrix *matrix)
 {
     cJSON *object = cJSON_CreateObject();
     struct text headline = {0};
@@ -385,7 +385,7 @@ enum drawn matrix_web(const void *of, const char *folder, const char *name, stru
     text_add(&words, "%s/index.html", folder);
     struct web_page page = {text_of(&words), "study", scenario->name, scenario->description};
     bool written = web_write(&page, &doc, error) &&
-                   web_write_table(folder, &matrix->table, matrix_tree(matrix), error);
+                   web_write_table(folder, &matrix->table, matrix_to_json(matrix), error);
     text_close(&words);
     return written ? drawn : DRAWN_FAILED;
 }

@@ -163,7 +163,7 @@ static void add_harm_series(struct matrix *matrix, bool events)
         struct result_series *result = begin_series(matrix, "", JUDGED_BY_HARM, id);
         bool occurs = false;
         snprintf(result->title, sizeof result->title, "number of runs that %s",
-                 harm_predicate(id, runs_failed_library(matrix->report->runs)));
+                 harm_summary_phrase(id, runs_failed_library(matrix->report->runs)));
         result->key = harm_at(id)->name;
         result->names[FIGURE_TYPICAL] = "count";
         for (size_t row = 0; row < matrix->table.count; row++) {

@@ -129,7 +129,8 @@ bool rows_differ_only_in_parameter(const struct matrix *matrix, uint32_t first, 
 {
     const struct compare_report *report = matrix->report;
     for (uint32_t other = 0; other < report->axis_count; other++)
-        if (other != axis && row_index(report, first, other) != row_index(report, second, other))
+        if (other != axis && parameter_value_index(report, first, other) !=
+                                 parameter_value_index(report, second, other))
             return false;
     return true;
 }

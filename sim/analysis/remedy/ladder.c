@@ -307,7 +307,7 @@ static void add_do_not_force_step(struct ladder *ladder, const struct advice_con
     add_sentence(text, advice->trouble->unsure);
 }
 
-void ladder_add_trouble(struct ladder *ladder, const struct trouble *trouble)
+void add_cluster_recovery_steps(struct ladder *ladder, const struct trouble *trouble)
 {
     struct advice_context advice = {.trouble = trouble};
     for (enum how how = 0; how < HOW_COUNT; how++) {
@@ -401,7 +401,7 @@ static cJSON *backquoted_commands_json(const char *text)
     return list;
 }
 
-cJSON *tree_of_ladder(const struct ladder *ladder)
+cJSON *recovery_steps_json(const struct ladder *ladder)
 {
     static const char *const rungs[] = {[RUNG_LOOK] = "look",
                                         [RUNG_START] = "start",

@@ -56,7 +56,7 @@ struct trouble {
     bool stays_away;    /* some voters may never come back */
     const char *unsure; /* a sentence on why no steps for a lost majority are offered, or NULL */
 };
-void ladder_add_trouble(struct ladder *ladder, const struct trouble *trouble);
+void add_cluster_recovery_steps(struct ladder *ladder, const struct trouble *trouble);
 
 /* Partitions that have no replica left to lead. */
 struct offline_partitions {
@@ -79,7 +79,7 @@ void add_partition_recovery_steps(struct ladder *ladder, const struct offline_pa
 struct text *add_recovery_step(struct ladder *ladder, enum rung rung, const char *what);
 /* Returns the steps as a JSON array of {what, rung, destructive, text, commands}. The caller owns
  * it. */
-cJSON *tree_of_ladder(const struct ladder *ladder);
+cJSON *recovery_steps_json(const struct ladder *ladder);
 void ladder_close(struct ladder *ladder);
 
 #endif

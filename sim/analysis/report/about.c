@@ -18,7 +18,7 @@ void part_cluster(const struct report_page *report_page, struct doc *doc)
     struct text words = {0};
     settings_words(&report_page->study->own.scenario, &words);
     doc_print(doc, "<p class=\"lead\" style=\"font-size: .82rem\">");
-    html_escaped(doc_text(doc), text_of(&words));
+    html_add_escaped(doc_text(doc), text_of(&words));
     doc_print(doc, "</p>\n");
     text_close(&words);
 }

@@ -12,7 +12,7 @@
 static bool is_store_named_in_page(const char *folder, const char *path)
 {
     char *page = file_text(path_join(folder, "index.html").text), stated[32];
-    snprintf(stated, sizeof stated, "<code>%016" PRIx64, store_file_runs_hash(path));
+    snprintf(stated, sizeof stated, "<code>%016" PRIx64, hash_of_stored_runs(path));
     bool belongs = page && strstr(page, stated);
     free(page);
     return belongs;

@@ -64,7 +64,7 @@ void chart_faults(const struct study *study, struct diagram *diagram)
                 to = fmax(to, value_ms(min_u64(spans[i].end_ns, run->simulated_ns)).number);
         const double corners[][2] = {{from, 0}, {from, top}, {to, top}, {to, 0}};
         for (size_t k = 0; k < countof(corners); k++)
-            series_row(bands, corners[k], 2);
+            series_add_row(bands, corners[k], 2);
     }
 }
 

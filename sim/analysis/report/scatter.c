@@ -33,7 +33,7 @@ static const char *choose_y_axis_sql(const struct sweep *sweep, const char **lab
 
 static size_t grid_cell_of(const struct axis *axis, double value, size_t cells)
 {
-    double share = axis_share(axis, value);
+    double share = axis_relative_position(axis, value);
     return share > 0 ? (size_t)fmin(share * (double)cells, (double)cells - 1) : 0;
 }
 

@@ -13,7 +13,7 @@
 
 const char *shown_path(const char *path)
 {
-    return *path == '/' ? path_last_name(path) : path;
+    return *path == '/' ? path_basename(path) : path;
 }
 
 /* What the store keeps of the scenario is as it was given; from then on it is shown. */
@@ -51,7 +51,7 @@ static bool restore_elector(struct source *source, struct error *error)
 enum store_end source_open(struct source *source, const char *path, struct error *error)
 {
     const struct store_plan *plan = &source->plan;
-    const char *name = path_last_name(path), *end = strstr(name, ".db");
+    const char *name = path_basename(path), *end = strstr(name, ".db");
     text_bytes(&source->name, name, end ? (size_t)(end - name) : strlen(name));
     if (!store_plan_read(&source->plan, path, error) ||
         !scenario_parse(&source->scenario, plan->file, plan->plan, strlen(plan->plan), error) ||

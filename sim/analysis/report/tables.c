@@ -12,7 +12,7 @@ void part_tiles(const struct report_page *report_page, struct doc *doc)
     const struct results *results = &report_page->study->sweep.results;
     doc_print(doc, "<div class=\"tiles\">\n");
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
-        struct short_text figure = results_figure(results, kind);
+        struct short_text figure = results_main_value(results, kind);
         struct text caption = {0};
         results_caption(results, kind, &caption);
         web_tile(doc,
@@ -43,7 +43,7 @@ static void add_result(const struct study *study, enum result_kind kind, struct 
 static void add_outage_lines(const struct study *study, struct doc *doc)
 {
     struct doc lines = {.columns = COLUMNS_USUAL};
-    sweep_outages_lines(&study->sweep, &lines);
+    sweep_print_outages(&study->sweep, &lines);
     char *text = doc_take(&lines);
     if (*text)
         html_element(doc_text(doc), "pre", text);
@@ -72,7 +72,7 @@ static void add_sentence(const struct group *group, struct doc *doc)
 {
     const struct summary *total = group->total;
     doc_print(doc, "<p>%s ", group->what);
-    html_escaped(doc_text(doc), group->words);
+    html_add_escaped(doc_text(doc), group->words);
     if (total->count == 0)
         doc_print(doc, ": n = %s, all unfinished at the end of the run.</p>\n",
                   short_count(group->count).text);
@@ -107,7 +107,7 @@ void part_times(const struct report_page *report_page, struct doc *doc)
 
 static void add_rate(struct doc *doc, const struct run_hits *sums)
 {
-    struct confidence rate = share_interval_by_run(sums);
+    struct confidence rate = hit_rate_interval(sums);
     text_add(doc_cell(doc, ""), "%s %%",
              short_number(100 * (double)sums->hits / (double)sums->count, 2).text);
     doc_interval(doc, short_number(100 * rate.low, 2).text, short_number(100 * rate.high, 2).text);

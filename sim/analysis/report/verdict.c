@@ -57,7 +57,7 @@ static void add_expectations(const struct study *study, enum light light, struct
     add_unmet(unmet.in_doubt, "could not be judged", words);
     if (failures.count)
         text_add(words, " Of %s, %s.", runs.text, text_of(&failures));
-    else if (objectives_deciding(&sweep->objectives))
+    else if (first_unmet_objective(&sweep->objectives))
         text_add(words, " No run failed a check of its own.");
     else if (sweep->runs == 1)
         text_add(words, " The run passed its checks.");
@@ -76,7 +76,7 @@ static enum light add_headline(const struct study *study, struct text *words)
     const struct sweep *sweep = &study->sweep;
     struct text harms = {0}, lost = {0}, incomplete = {0};
     enum light light = sweep_light(sweep, status_of(study));
-    sweep_lost_text(sweep, &lost);
+    sweep_describe_lost_records(sweep, &lost);
     sweep_incomplete_text(sweep, &incomplete);
     bool whole = !incomplete.count, says_but = light == LIGHT_AMBER && whole;
     (says_but ? sweep_amber_text : sweep_harms_text)(sweep, &harms);
@@ -89,7 +89,7 @@ static enum light add_headline(const struct study *study, struct text *words)
                  status_of(study) == verdict_status(VERDICT_UNDECIDED) ? "Undecided." : "Failed.");
     if (sweep->verdicts[VERDICT_SAFETY])
         text_add(words, " %s.", sweep_unsafe_headline(sweep));
-    const struct objective_answer *answer = objectives_deciding(&sweep->objectives);
+    const struct objective_answer *answer = first_unmet_objective(&sweep->objectives);
     if (answer)
         text_add(words, " The objective %s %s.", answer->objective->text,
                  answer->state == OBJECTIVE_MISSED ? "was missed" : "is undecided");
@@ -100,7 +100,7 @@ static enum light add_headline(const struct study *study, struct text *words)
     if (lost.count)
         text_add(words, " Lost: %s.", text_of(&lost));
     add_expectations(study, light, words);
-    sweep_judged_text(sweep, words);
+    sweep_describe_liveness_checks(sweep, words);
     text_close(&incomplete);
     text_close(&lost);
     text_close(&harms);
@@ -129,7 +129,7 @@ static void add_harm(const struct report_page *report_page, enum harm_id id, str
     doc_print(doc, "<li>");
     add_seed(report_page, seed, doc);
     doc_print(doc, ": ");
-    html_escaped(doc_text(doc), text_of(&words));
+    html_add_escaped(doc_text(doc), text_of(&words));
     sweep_seed_command(&study->report, "run", seed, doc_command(doc, "", 0));
     doc_print(doc, "</li>\n");
     text_close(&words);

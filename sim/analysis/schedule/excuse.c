@@ -102,8 +102,8 @@ static bool harm_ends_with_its_fault(const struct cluster_state *cluster, enum h
 /* Excuses four kinds of harm: those that are always excused; those caused by a fault that began
  * after the heal; unserved clients that stopped before they could retry; and lagging followers that
  * were never healed. */
-bool schedule_excuses(const struct cluster_state *cluster, enum harm_id id,
-                      const struct harm_sign *sign)
+bool schedule_excuses_harm(const struct cluster_state *cluster, enum harm_id id,
+                           const struct harm_sign *sign)
 {
     return is_always_excused(id) ||
            (harm_ends_with_its_fault(cluster, id) && fault_began_after_heal(cluster)) ||
@@ -119,8 +119,9 @@ uint32_t schedule_unexcused_harms(const struct run *run)
     if (broker_stays_broken(run->cluster) && !run_stuck_partition(run))
         harms &= ~(HARM_BIT(partitions_down) | HARM_BIT(clients_unserved));
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
-        if (harms_have(harms, id) && ((leaderless && harm_ends_with_its_fault(run->cluster, id)) ||
-                                      schedule_excuses(run->cluster, id, &run->account.signs[id])))
+        if (harms_have(harms, id) &&
+            ((leaderless && harm_ends_with_its_fault(run->cluster, id)) ||
+             schedule_excuses_harm(run->cluster, id, &run->account.signs[id])))
             harms &= ~(1U << id);
     return harms;
 }

@@ -8,8 +8,8 @@
 #include "sim/observe/run/state.h"
 
 /* Returns true if the schedule itself explains this harm in the cluster's current state. */
-bool schedule_excuses(const struct cluster_state *cluster, enum harm_id id,
-                      const struct harm_sign *sign);
+bool schedule_excuses_harm(const struct cluster_state *cluster, enum harm_id id,
+                           const struct harm_sign *sign);
 /* Returns the set of the run's harms that its schedule does not excuse. */
 uint32_t schedule_unexcused_harms(const struct run *run);
 /* Sets "expected_harms" in a generated fault scenario, so that it can be replayed like any

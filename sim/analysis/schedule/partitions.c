@@ -183,8 +183,8 @@ static void add_expectations(struct draft *draft, cJSON *plan, enum loss loss, b
                                     (may_stay_leaderless || is_varied ? HARM_BIT(data_lost) : 0));
 }
 
-cJSON *partitions_storm(struct draft *draft, const struct swarm *swarm, uint64_t seed,
-                        struct error *error)
+cJSON *generate_partition_storm(struct draft *draft, const struct swarm *swarm, uint64_t seed,
+                                struct error *error)
 {
     const struct settings *settings = swarm->settings ? swarm->settings : &(struct settings){0};
     draft->plan = phrase_value(draft, (struct phrase){.text = phrase_choose(draft, &clusters)});
@@ -203,19 +203,23 @@ cJSON *partitions_storm(struct draft *draft, const struct swarm *swarm, uint64_t
     tree_add_count(plan, "seed", seed);
     set_key_from_phrase(draft, plan, "duration", (struct phrase){"+0", end_ns, 0});
     for (const struct row *row = faults; row < faults + countof(faults); row++)
-        storm_add(draft, plan, "chaos", (struct phrase){phrase_choose(draft, row), heal_ns, 0});
+        storm_append_entries(draft, plan, "chaos",
+                             (struct phrase){phrase_choose(draft, row), heal_ns, 0});
     if (swarm->elector) {
         for (const struct row *row = elector_faults; row < elector_faults + countof(elector_faults);
              row++)
-            storm_add(draft, plan, "chaos", (struct phrase){phrase_choose(draft, row), heal_ns, 0});
+            storm_append_entries(draft, plan, "chaos",
+                                 (struct phrase){phrase_choose(draft, row), heal_ns, 0});
         const char *request = phrase_choose(draft, &requests);
         if (!draft->cluster.elector->ignores_operators && draft->cluster.elector->epochs)
-            storm_add(draft, plan, "chaos", (struct phrase){request, heal_ns + 3 * session_ns, 0});
+            storm_append_entries(draft, plan, "chaos",
+                                 (struct phrase){request, heal_ns + 3 * session_ns, 0});
     }
-    storm_add(draft, plan, "timeline", (struct phrase){"{'at': +0, 'do': 'heal'}", heal_ns, 0});
+    storm_append_entries(draft, plan, "timeline",
+                         (struct phrase){"{'at': +0, 'do': 'heal'}", heal_ns, 0});
     if (loss != LOSS_NONE)
-        storm_add(draft, plan, "timeline",
-                  (struct phrase){phrase_choose(draft, &losses), last_ns, 0});
+        storm_append_entries(draft, plan, "timeline",
+                             (struct phrase){phrase_choose(draft, &losses), last_ns, 0});
     set_key_from_phrase(
         draft, plan, "windows",
         (struct phrase){"{'calm': [+0, +190]}", end_ns - JUDGED_SESSIONS * session_ns, 0});

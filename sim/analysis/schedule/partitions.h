@@ -9,7 +9,7 @@
 
 /* Generates a cluster into the empty `draft`, and returns a random fault scenario for it, which
  * the caller owns. Returns NULL if the user's settings are invalid for that cluster. */
-cJSON *partitions_storm(struct draft *draft, const struct swarm *swarm, uint64_t seed,
-                        struct error *error);
+cJSON *generate_partition_storm(struct draft *draft, const struct swarm *swarm, uint64_t seed,
+                                struct error *error);
 
 #endif

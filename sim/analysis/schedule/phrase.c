@@ -53,7 +53,7 @@ static cJSON *expand_phrase(struct draft *draft, struct phrase phrase)
     return values;
 }
 
-bool storm_compacts(const struct scenario *cluster)
+bool cluster_compacts_logs(const struct scenario *cluster)
 {
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
         uint64_t every = cluster->nodes[id].host.snapshot.every;
@@ -72,7 +72,7 @@ static bool backend_supports_action(const struct scenario *cluster, const cJSON 
     uint32_t lacks = cluster->nodes[1].backend.lacks |
                      (scenario_is_kraft(cluster) ? 1U << ABILITY_JOINT_CHANGES : 0);
     return !(what && lacks & action_find(what->valuestring)->inputs) &&
-           !(json_member(item, "demote") && storm_compacts(cluster));
+           !(json_member(item, "demote") && cluster_compacts_logs(cluster));
 }
 
 /* Replaces the Raft message kinds that a fault names by their KRaft counterparts. KRaft's
@@ -90,7 +90,7 @@ static void use_kraft_message_kinds(cJSON *item)
                 cJSON_ReplaceItemInArray(kinds, at, cJSON_CreateString(counterparts[i][1]));
 }
 
-void storm_add(struct draft *draft, cJSON *plan, const char *list, struct phrase phrase)
+void storm_append_entries(struct draft *draft, cJSON *plan, const char *list, struct phrase phrase)
 {
     cJSON *items = expand_phrase(draft, phrase), *all = json_member(plan, list);
     all = all ? all : cJSON_AddArrayToObject(plan, list);

@@ -30,9 +30,9 @@ cJSON *phrase_value(struct draft *draft, struct phrase phrase);
 void phrase_try_set(struct draft *draft, cJSON *object, const char *key, const struct row *row);
 /* Expands the phrase and appends its entries to the scenario's list named `list`, such as
  * "timeline". Skips entries that the backend does not support. */
-void storm_add(struct draft *draft, cJSON *plan, const char *list, struct phrase phrase);
+void storm_append_entries(struct draft *draft, cJSON *plan, const char *list, struct phrase phrase);
 /* Returns true if some node takes snapshots often enough to compact its log during a schedule. */
-bool storm_compacts(const struct scenario *cluster);
+bool cluster_compacts_logs(const struct scenario *cluster);
 
 #define OFFER(object, key, ...) phrase_try_set(draft, object, key, &(struct row){{__VA_ARGS__}})
 

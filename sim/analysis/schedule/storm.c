@@ -86,15 +86,15 @@ static bool has_pre_vote(const struct scenario *cluster)
 static void append_from_template(const struct schedule *schedule, const char *list,
                                  const char *text, uint32_t node)
 {
-    storm_add(schedule->draft, schedule->plan, list,
-              (struct phrase){text, schedule->faults_ns, node});
+    storm_append_entries(schedule->draft, schedule->plan, list,
+                         (struct phrase){text, schedule->faults_ns, node});
 }
 
 /* Returns how many of the first nodes must stay voters to form a majority of the whole cluster.
  * Returns 0 if one of those nodes is not a voter. */
 static uint32_t count_permanent_voters(const struct scenario *cluster)
 {
-    uint32_t count = (cluster->node_count - (storm_newcomer(cluster) != 0)) / 2 + 1;
+    uint32_t count = (cluster->node_count - (storm_joining_node(cluster) != 0)) / 2 + 1;
     for (uint32_t id = 1; id <= count; id++)
         if (!raft_set_has(&cluster->members.voters, id))
             return 0;
@@ -127,7 +127,7 @@ static void stop_removed_nodes(struct schedule *schedule)
     schedule->stopped =
         !has_pre_vote(cluster) && scenario_has_effect(schedule->plan, EFFECT(REMOVES_MEMBER));
     for (uint32_t id = schedule->anchors + 1; schedule->stopped && id <= cluster->node_count; id++)
-        if (id != storm_newcomer(cluster))
+        if (id != storm_joining_node(cluster))
             append_from_template(schedule, "timeline",
                                  "{'at': +0, 'do': 'crash', 'node': $, 'optional': true}", id);
 }
@@ -140,7 +140,7 @@ static void maybe_add_node_loss(struct schedule *schedule, uint64_t at_ns)
     bool tolerates_loss = raft_set_count(&draft->cluster.members.voters) > 2 ||
                           scenario_has_effect(schedule->plan, EFFECT(ADDS_MEMBER));
     schedule->loses_nodes = tolerates_loss && dice_once_in(&draft->dice, 3) && !schedule->stopped &&
-                            !storm_newcomer(&draft->cluster) && draft->cluster.node_count > 2;
+                            !storm_joining_node(&draft->cluster) && draft->cluster.node_count > 2;
     if (schedule->loses_nodes)
         storm_add_node_loss(draft, schedule->plan, at_ns);
 }
@@ -159,7 +159,7 @@ static void add_heal_and_aftermath(struct schedule *schedule)
         stop_removed_nodes(schedule);
     if (dice_once_in(&draft->dice, 3)) {
         uint64_t request_ns = schedule->faults_ns + 3 * timeout_ns / 2;
-        bool changes = !schedule->anchors && !storm_newcomer(&draft->cluster) &&
+        bool changes = !schedule->anchors && !storm_joining_node(&draft->cluster) &&
                        !dice_once_in(&draft->dice, 4);
         storm_add_last_request(draft, schedule->plan, request_ns, changes);
         if (!dice_once_in(&draft->dice, 4))
@@ -177,7 +177,7 @@ static void add_recurring_faults(struct schedule *schedule)
     struct draft *draft = schedule->draft;
     uint64_t length = lengths[dice_between(&draft->dice, 0, countof(lengths) - 1)];
     bool changes = dice_once_in(&draft->dice, 2), anchored = dice_once_in(&draft->dice, 2);
-    bool newcomer = storm_newcomer(&draft->cluster) != 0;
+    bool newcomer = storm_joining_node(&draft->cluster) != 0;
     if (schedule->small && (anchored || newcomer))
         schedule->anchors = count_permanent_voters(&draft->cluster);
     schedule->faults_ns +=
@@ -203,7 +203,7 @@ static void add_recovery_requests(struct schedule *schedule, bool silent)
     const struct scenario *cluster = &schedule->draft->cluster;
     uint64_t kind = dice_between(&schedule->draft->dice, 0, 3);
     schedule->writes = !silent;
-    schedule->joins = schedule->anchors && storm_newcomer(cluster);
+    schedule->joins = schedule->anchors && storm_joining_node(cluster);
     schedule->reads = kind <= 1 && !(cluster->nodes[1].backend.lacks & NEEDS(RAFT_READ));
     schedule->transfers = kind == 2 && !(cluster->nodes[1].backend.lacks & NEEDS(RAFT_TRANSFER)) &&
                           schedule->anchors > 1 && !schedule->loses_nodes && !schedule->joins;
@@ -228,7 +228,7 @@ static void add_recovery_requests(struct schedule *schedule, bool silent)
             schedule, "timeline",
             "{'at': +200, 'do': 'add-node', 'node': $, 'as': 'learner', 'for': @2000},"
             "{'at': +300, 'do': 'add-node', 'node': $, 'for': @2000}",
-            storm_newcomer(cluster));
+            storm_joining_node(cluster));
 }
 
 /* Adds a few proposals after the faults if the cluster may have learners. In a library without
@@ -275,7 +275,7 @@ static bool apply_raft_settings(struct draft *draft, const struct settings *sett
     struct settings early = {.count = 0, .items = items};
     for (uint32_t i = 0; i < settings->count; i++)
         if (setting_affects(settings->items[i], "cluster.raft") ||
-            deployed_is_system_setting(&changed, settings->items[i]))
+            assigns_system_setting(&changed, settings->items[i]))
             items[early.count++] = settings->items[i];
     json_close(&changed);
     bool fits = early.count == 0 || draft_apply(draft, &early, error);
@@ -381,7 +381,7 @@ static void add_window(cJSON *windows, const char *name, uint64_t from_ns, uint6
  * lost. The library's own server would have stored the entry first. */
 static bool may_stay_joint(const struct scenario *cluster)
 {
-    return has_ability(cluster, ABILITY_JOINT_CHANGES) && storm_compacts(cluster);
+    return has_ability(cluster, ABILITY_JOINT_CHANGES) && cluster_compacts_logs(cluster);
 }
 
 static void expect_recovery(const struct schedule *schedule, cJSON *expected)
@@ -391,7 +391,7 @@ static void expect_recovery(const struct schedule *schedule, cJSON *expected)
         !schedule->loses_nodes && !may_remove_member(schedule) && !has_non_member_node(cluster);
     /* Expect followers to catch up, unless losing the last leader can cut off a snapshot
      * transfer. */
-    if (must_have_leader(schedule) || !schedule->loses_nodes || !storm_compacts(cluster))
+    if (must_have_leader(schedule) || !schedule->loses_nodes || !cluster_compacts_logs(cluster))
         cJSON_AddStringToObject(expected, "followers.behind", "== 0");
     if (!spare_may_disrupt(schedule))
         cJSON_AddStringToObject(expected, "leaders.disrupted@calm", "== 0");
@@ -577,7 +577,7 @@ cJSON *storm_generate(const struct swarm *swarm, uint64_t seed, bool brief, stru
         struct draft draft = {.dice = {chance_draw(chance_draw(seed, 0), attempt), 0},
                               .file = swarm->file};
         if (storm_tests_partitions(swarm, seed))
-            plan = partitions_storm(&draft, swarm, seed, error);
+            plan = generate_partition_storm(&draft, swarm, seed, error);
         else if (generate_cluster(&draft, swarm->backend ? swarm->backend : core, small, settings,
                                   error) &&
                  (attempt >= QUICK_ATTEMPTS || draft_is_quick(&draft)))
@@ -592,12 +592,12 @@ cJSON *storm_generate(const struct swarm *swarm, uint64_t seed, bool brief, stru
     return plan;
 }
 
-bool storm_tries_brief(const struct swarm *swarm, uint64_t seed)
+bool storm_allows_brief_run(const struct swarm *swarm, uint64_t seed)
 {
     return !swarm->base && !storm_tests_partitions(swarm, seed) && seed % FULL_EVERY != 0;
 }
 
-bool storm_item_is_temporary(const cJSON *item)
+bool is_self_ending_fault(const cJSON *item)
 {
     return json_member(item, "for") && !entry_has_effect(item, EFFECTS_ON_MEMBERS);
 }

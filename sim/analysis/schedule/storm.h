@@ -13,13 +13,13 @@
 cJSON *storm_generate(const struct swarm *swarm, uint64_t seed, bool brief, struct error *error);
 /* Returns true if this seed may first run in shortened form, and skip the full run if that
  * passes. */
-bool storm_tries_brief(const struct swarm *swarm, uint64_t seed);
+bool storm_allows_brief_run(const struct swarm *swarm, uint64_t seed);
 /* Returns true if this seed's scenario has topics, and so tests the election of partition
  * leaders. */
 bool storm_tests_partitions(const struct swarm *swarm, uint64_t seed);
 /* Returns true if the timeline entry is a fault that ends by itself. When a failure to recover
  * is shrunk, only such entries may be removed: without its heal or its requests, even a correct
  * cluster would fail the check. */
-bool storm_item_is_temporary(const cJSON *item);
+bool is_self_ending_fault(const cJSON *item);
 
 #endif

@@ -12,13 +12,13 @@ enum { TRIGGERS_MAX = 4 };
 
 static uint32_t random_node(struct draft *draft)
 {
-    uint32_t count = draft->cluster.node_count - (storm_newcomer(&draft->cluster) != 0);
+    uint32_t count = draft->cluster.node_count - (storm_joining_node(&draft->cluster) != 0);
     return (uint32_t)dice_between(&draft->dice, 1, max_u64(count, 1));
 }
 
 /* ---- small clusters ---- */
 
-uint32_t storm_newcomer(const struct scenario *cluster)
+uint32_t storm_joining_node(const struct scenario *cluster)
 {
     uint32_t last = cluster->node_count;
     return cluster->nodes[last].start == NODE_NEVER && !members_have(&cluster->members, last) ? last
@@ -187,17 +187,19 @@ void storm_add_faults(struct draft *draft, cJSON *plan, uint64_t until_ns)
     uint64_t kept = dice_once_in(&draft->dice, reads ? 2 : 4) ? 2 : countof(faults);
     for (int i = 0; reads && i < 2; i++) {
         const char *choice = phrase_choose(draft, &faults_for_reads);
-        storm_add(draft, plan, "timeline",
-                  (struct phrase){choice, late_ns >> i, cluster->node_count});
+        storm_append_entries(draft, plan, "timeline",
+                             (struct phrase){choice, late_ns >> i, cluster->node_count});
     }
     for (const struct row *row = faults; row < faults + countof(faults); row++) {
         const char *choice = phrase_choose(draft, row);
         if (dice_between(&draft->dice, 1, countof(faults)) <= kept)
-            storm_add(draft, plan, "chaos", (struct phrase){choice, until_ns, random_node(draft)});
+            storm_append_entries(draft, plan, "chaos",
+                                 (struct phrase){choice, until_ns, random_node(draft)});
     }
     for (uint64_t left = dice_between(&draft->dice, 0, TRIGGERS_MAX); left > 0; left--) {
         const char *choice = phrase_choose(draft, &triggers);
-        storm_add(draft, plan, "timeline", (struct phrase){choice, 0, random_node(draft)});
+        storm_append_entries(draft, plan, "timeline",
+                             (struct phrase){choice, 0, random_node(draft)});
     }
 }
 
@@ -211,7 +213,8 @@ void storm_add_upgrade(struct draft *draft, cJSON *plan, uint64_t until_ns)
 {
     static const char upgrade[] = WITHOUT_PRE_VOTE ", " ALONE ", " WITH_PRE_VOTE;
     uint64_t from_ns = until_ns - 3 * swarm_timeout_ns(&draft->cluster);
-    storm_add(draft, plan, "timeline", (struct phrase){upgrade, from_ns, random_node(draft)});
+    storm_append_entries(draft, plan, "timeline",
+                         (struct phrase){upgrade, from_ns, random_node(draft)});
 }
 
 #define CHANGE(percent, rest) EVERY(percent, rest ", 'for': @100")
@@ -230,7 +233,8 @@ void storm_add_membership_changes(struct draft *draft, cJSON *plan, uint64_t unt
         {{"", "", "", "", SWAP("'leader'"), SWAP("'random'"), REPLACE("'leader'"),
           REPLACE("'random'")}}};
     for (const struct row *row = changes; row < changes + countof(changes); row++)
-        storm_add(draft, plan, "chaos", (struct phrase){phrase_choose(draft, row), until_ns, 0});
+        storm_append_entries(draft, plan, "chaos",
+                             (struct phrase){phrase_choose(draft, row), until_ns, 0});
 }
 
 void storm_add_anchored_changes(struct draft *draft, cJSON *plan, uint64_t until_ns,
@@ -241,8 +245,8 @@ void storm_add_anchored_changes(struct draft *draft, cJSON *plan, uint64_t until
          ADD(130, "$") ", " DEMOTE("$") ", " REMOVE("$"), ADD(500, "$")}};
     const char *choice = phrase_choose(draft, &changes);
     for (uint32_t id = anchors + 1; id <= draft->cluster.node_count; id++)
-        if (id != storm_newcomer(&draft->cluster))
-            storm_add(draft, plan, "chaos", (struct phrase){choice, until_ns, id});
+        if (id != storm_joining_node(&draft->cluster))
+            storm_append_entries(draft, plan, "chaos", (struct phrase){choice, until_ns, id});
 }
 
 #define WRITE(percent) AT(percent, "'do': 'propose', 'count': ?3")
@@ -263,10 +267,11 @@ void storm_add_last_request(struct draft *draft, cJSON *plan, uint64_t at_ns, bo
          AT(0, "'do': 'cut', 'to': 'leader', 'for': @20"), AT(0, ON("isolate", "$") ", 'for': @35"),
          AT(6, ON("restart", "$"))}};
     uint32_t node = random_node(draft);
-    storm_add(draft, plan, "timeline",
-              (struct phrase){phrase_choose(draft, &short_faults), at_ns, node});
-    storm_add(draft, plan, "timeline",
-              (struct phrase){phrase_choose(draft, changes ? &members : &requests), at_ns, node});
+    storm_append_entries(draft, plan, "timeline",
+                         (struct phrase){phrase_choose(draft, &short_faults), at_ns, node});
+    storm_append_entries(
+        draft, plan, "timeline",
+        (struct phrase){phrase_choose(draft, changes ? &members : &requests), at_ns, node});
 }
 
 void storm_add_node_loss(struct draft *draft, cJSON *plan, uint64_t at_ns)
@@ -274,5 +279,6 @@ void storm_add_node_loss(struct draft *draft, cJSON *plan, uint64_t at_ns)
     static const struct row losses = {{AT(0, ON("crash", "'leader'")),
                                        AT(0, ON("isolate", "'leader'")),
                                        AT(0, ON("isolate", "'minority'"))}};
-    storm_add(draft, plan, "timeline", (struct phrase){phrase_choose(draft, &losses), at_ns, 0});
+    storm_append_entries(draft, plan, "timeline",
+                         (struct phrase){phrase_choose(draft, &losses), at_ns, 0});
 }

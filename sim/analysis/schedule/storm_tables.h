@@ -12,7 +12,7 @@ void storm_cluster_begin(struct draft *draft, const char *backend);
 void storm_cluster_finish(struct draft *draft);
 /* Returns the id of the node that stays down until it is added to the cluster, or 0 if there is
  * no such node. It is always the last node. */
-uint32_t storm_newcomer(const struct scenario *cluster);
+uint32_t storm_joining_node(const struct scenario *cluster);
 
 /* Adds faults that recur until `until_ns`. Also adds faults that are triggered by an election or
  * a membership change. */

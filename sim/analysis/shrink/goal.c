@@ -1,6 +1,6 @@
 #include "sim/analysis/shrink/goal.h"
 
-enum verdict shrink_failure(const struct shrink_trial *trial)
+enum verdict shrink_failure_kind(const struct shrink_trial *trial)
 {
     if (*trial->rule)
         return VERDICT_SAFETY;
@@ -11,7 +11,7 @@ enum verdict shrink_failure(const struct shrink_trial *trial)
     return *trial->key ? VERDICT_EXPECTATION : VERDICT_PASS;
 }
 
-enum harm_id shrink_harm_of(const struct shrink_trial *trial)
+enum harm_id shrink_main_harm(const struct shrink_trial *trial)
 {
     uint32_t unexpected = trial->harms & ~trial->expected;
     return harms_most_serious(unexpected ? unexpected : trial->harms, trial->outweighed);
@@ -34,7 +34,7 @@ static bool ends_with_same_outages(const struct shrink_trial *first,
     return !((first->harms ^ outcome->harms) & (HARM_BIT(no_leader) | HARM_BIT(partitions_down)));
 }
 
-bool goal_met(const struct shrink *shrink, const struct shrink_trial *outcome)
+bool reproduces_original_failure(const struct shrink *shrink, const struct shrink_trial *outcome)
 {
     const struct shrink_trial *first = &shrink->first;
     if (outcome->refused)
@@ -43,15 +43,15 @@ bool goal_met(const struct shrink *shrink, const struct shrink_trial *outcome)
                           outcome->simulated_ns < first->simulated_ns ||
                           harms_have(first->harms & ~outcome->harms, HARM_fault_not_fired)))
         return false;
-    if (first->of_objective && shrink_failure(first) == VERDICT_EXPECTATION &&
+    if (first->of_objective && shrink_failure_kind(first) == VERDICT_EXPECTATION &&
         !ends_with_same_outages(first, outcome))
         return false;
-    if (outcome->ends_well ||
-        (shrink_failure(first) == VERDICT_LIVENESS && outcome->absent_late && !shrink->may_be_late))
+    if (outcome->ends_well || (shrink_failure_kind(first) == VERDICT_LIVENESS &&
+                               outcome->absent_late && !shrink->may_be_late))
         return false;
     if (shrink->harm < HARM_COUNT && !has_same_harm(shrink, outcome))
         return false;
-    if (shrink_failure(first) == VERDICT_UNDECIDED)
+    if (shrink_failure_kind(first) == VERDICT_UNDECIDED)
         return outcome->verdict == VERDICT_UNDECIDED && outcome->end == first->end &&
                outcome->missed == first->missed &&
                (first->end != RUN_DURATION ||

@@ -5,11 +5,11 @@
 #include "sim/analysis/shrink/state.h"
 
 /* Returns how the run failed, even if its scenario expects that failure, or VERDICT_PASS. */
-enum verdict shrink_failure(const struct shrink_trial *trial);
+enum verdict shrink_failure_kind(const struct shrink_trial *trial);
 /* Returns true if the smaller scenario's run failed in the same way as the original. */
-bool goal_met(const struct shrink *shrink, const struct shrink_trial *outcome);
+bool reproduces_original_failure(const struct shrink *shrink, const struct shrink_trial *outcome);
 /* Returns the run's most serious unexpected harm. If all harms are expected, returns the most
  * serious of those. Returns HARM_COUNT if the run has no harm. */
-enum harm_id shrink_harm_of(const struct shrink_trial *trial);
+enum harm_id shrink_main_harm(const struct shrink_trial *trial);
 
 #endif

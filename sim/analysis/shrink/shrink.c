@@ -37,16 +37,16 @@ static void expect_failure(struct shrink *shrink)
         tree_put(expect, "safety", text_of(&broken));
     if (first->absent)
         tree_put(expect, "liveness", absent_word(shrink->plan));
-    if (shrink_failure(first) == VERDICT_EXPECTATION)
+    if (shrink_failure_kind(first) == VERDICT_EXPECTATION)
         tree_put(expect, first->key, first->turned);
     text_close(&broken);
     cJSON_DeleteItemFromObjectCaseSensitive(shrink->plan, "sweep");
     cJSON_DeleteItemFromObjectCaseSensitive(shrink->plan, STRICT_KEY);
-    if (shrink_failure(first) != VERDICT_PASS) /* they decide which waits are harms */
+    if (shrink_failure_kind(first) != VERDICT_PASS) /* they decide which waits are harms */
         cJSON_DeleteItemFromObjectCaseSensitive(shrink->plan, OBJECTIVES_KEY);
     if (shrink->harm < HARM_COUNT)
         cJSON_DeleteItemFromObjectCaseSensitive(shrink->plan, "expected_harms");
-    if (!expect->child || shrink_failure(first) == VERDICT_UNDECIDED) {
+    if (!expect->child || shrink_failure_kind(first) == VERDICT_UNDECIDED) {
         cJSON_Delete(expect);
         cJSON_DeleteItemFromObjectCaseSensitive(shrink->plan, "expect");
         return;
@@ -116,10 +116,10 @@ static struct shrink_trial probe_plan(struct shrink *shrink)
  * fired would not fire in an empty run either. */
 static bool is_wanting(struct shrink *shrink)
 {
-    if (shrink_harm_of(&shrink->first) == HARM_fault_not_fired &&
-        (shrink->harm < HARM_COUNT || shrink_failure(&shrink->first) == VERDICT_UNDECIDED))
+    if (shrink_main_harm(&shrink->first) == HARM_fault_not_fired &&
+        (shrink->harm < HARM_COUNT || shrink_failure_kind(&shrink->first) == VERDICT_UNDECIDED))
         return true;
-    if (shrink_failure(&shrink->first) != VERDICT_EXPECTATION || !shrink->first.below ||
+    if (shrink_failure_kind(&shrink->first) != VERDICT_EXPECTATION || !shrink->first.below ||
         items_count(shrink->plan) == 0)
         return false;
     cJSON *plan = shrink->plan;
@@ -129,7 +129,7 @@ static bool is_wanting(struct shrink *shrink)
     struct shrink_trial bare = probe_plan(shrink);
     cJSON_Delete(shrink->plan);
     shrink->plan = plan;
-    return goal_met(shrink, &bare);
+    return reproduces_original_failure(shrink, &bare);
 }
 
 /* The time that the run went on becomes a part of it, in which no chaos begins. */
@@ -149,14 +149,14 @@ static bool reach_goal(struct shrink *shrink)
 {
     const struct shrink_trial as_given = shrink->outcome = probe_plan(shrink);
     uint64_t ran_on_ns = max_u64(shrink->first.ran_on_ns, as_given.ran_on_ns);
-    if (goal_met(shrink, &as_given))
+    if (reproduces_original_failure(shrink, &as_given))
         return true;
     cJSON *given = shrink->plan;
     shrink->plan = cJSON_Duplicate(given, true);
     include_sequel(shrink->plan, shrink->first.simulated_ns, ran_on_ns);
     if (ran_on_ns)
         shrink->outcome = probe_plan(shrink);
-    if (goal_met(shrink, &shrink->outcome)) {
+    if (reproduces_original_failure(shrink, &shrink->outcome)) {
         cJSON_Delete(given);
         return true;
     }
@@ -164,7 +164,7 @@ static bool reach_goal(struct shrink *shrink)
     shrink->plan = given;
     shrink->outcome = as_given;
     shrink->may_be_late = true;
-    return goal_met(shrink, &as_given);
+    return reproduces_original_failure(shrink, &as_given);
 }
 
 static bool set_goal(struct shrink *shrink, struct error *error)
@@ -175,13 +175,13 @@ static bool set_goal(struct shrink *shrink, struct error *error)
         return refuse(error,
                       "%.300s: raftsim crashed on seed %" PRIu64 "; use raftsim run for details",
                       shrink->file, shrink->seed);
-    if (shrink_failure(first) == VERDICT_PASS && !first->harms)
+    if (shrink_failure_kind(first) == VERDICT_PASS && !first->harms)
         return refuse(error,
                       "%.300s: nothing fails with seed %" PRIu64 ", so there is nothing to shrink",
                       shrink->file, shrink->seed);
-    if (shrink_failure(first) == VERDICT_PASS ||
-        (shrink_failure(first) == VERDICT_EXPECTATION && first->strict_missed))
-        shrink->harm = shrink_harm_of(first);
+    if (shrink_failure_kind(first) == VERDICT_PASS ||
+        (shrink_failure_kind(first) == VERDICT_EXPECTATION && first->strict_missed))
+        shrink->harm = shrink_main_harm(first);
     schedule_write_ids(shrink->plan);
     expect_failure(shrink);
     bool reached = reach_goal(shrink);
@@ -195,7 +195,7 @@ static bool set_goal(struct shrink *shrink, struct error *error)
         return refuse(
             error, "%.300s: the failure of seed %" PRIu64 " cannot be expressed as an expectation",
             shrink->file, shrink->seed);
-    if (shrink_failure(first) != VERDICT_UNDECIDED)
+    if (shrink_failure_kind(first) != VERDICT_UNDECIDED)
         shrink->state->event_limit = shrink->outcome.popped * TIMES + SLACK;
     shrink->keeps = is_wanting(shrink);
     return true;
@@ -299,7 +299,7 @@ void shrink_run(struct shrink *shrink)
 void shrink_run_gently(struct shrink *shrink)
 {
     for (size_t i = items_count(shrink->plan); i-- > 0 && !shrink->keeps;) {
-        if (!storm_item_is_temporary(items_at(shrink->plan, i)))
+        if (!is_self_ending_fault(items_at(shrink->plan, i)))
             continue;
         cJSON *copy = cJSON_Duplicate(shrink->plan, true);
         items_remove(copy, i);
@@ -313,7 +313,7 @@ static void add_sentence(const struct shrink *shrink, struct text *text)
 {
     const struct shrink_trial *first = &shrink->first;
     text_add(text, SHRUNK_MARK "%" PRIu64 ": ", shrink->seed);
-    switch (shrink_failure(first)) {
+    switch (shrink_failure_kind(first)) {
     case VERDICT_SAFETY:
         text_add(text, "%s is broken.", first->rule);
         break;
@@ -364,7 +364,7 @@ char *shrink_failing_text(const struct shrink *shrink)
         tree_put(expect, "safety", "holds");
     if (first->absent)
         tree_put(expect, "liveness", strchr(absent_word(plan), ':') ? "holds:outsiders" : "holds");
-    if (shrink_failure(first) == VERDICT_EXPECTATION)
+    if (shrink_failure_kind(first) == VERDICT_EXPECTATION)
         tree_put(expect, first->key, first->wanted);
     cJSON_DeleteItemFromObjectCaseSensitive(plan, "description");
     tree_write_plan(plan, &text);
@@ -380,7 +380,7 @@ static bool expect_harms(struct shrink *shrink)
     shrink->plan = cJSON_Duplicate(before, true);
     tree_expect_harms(shrink->plan, shrink->outcome.harms);
     struct shrink_trial outcome = probe_plan(shrink);
-    if (!goal_met(shrink, &outcome)) {
+    if (!reproduces_original_failure(shrink, &outcome)) {
         cJSON_Delete(shrink->plan);
         shrink->plan = before;
         return false;
@@ -395,12 +395,12 @@ bool shrink_finish(struct shrink *shrink)
     const struct shrink_trial last = shrink->outcome;
     bool needs_harms =
         shrink->harm < HARM_COUNT || (last.harms && last.verdict == VERDICT_UNDECIDED &&
-                                      shrink_failure(&shrink->first) != VERDICT_UNDECIDED);
+                                      shrink_failure_kind(&shrink->first) != VERDICT_UNDECIDED);
     shrink->lists_harms = needs_harms && expect_harms(shrink);
     if (shrink->lists_harms)
         return true;
     struct shrink_trial again = probe_plan(shrink);
-    return goal_met(shrink, &again);
+    return reproduces_original_failure(shrink, &again);
 }
 
 struct shrink_size shrink_size_now(const struct shrink *shrink)

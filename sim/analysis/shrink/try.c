@@ -109,7 +109,7 @@ static void note_harms(const struct run *run, struct shrink_trial *outcome)
             outcome->late_harms |= 1U << harms_first_in_table(left);
     }
     if (account->harms)
-        account_harm_text(run, shrink_harm_of(outcome), &words);
+        account_harm_text(run, shrink_main_harm(outcome), &words);
     snprintf(outcome->harm_text, sizeof outcome->harm_text, "%s", text_of(&words));
     text_close(&words);
 }
@@ -178,8 +178,8 @@ static void work(void *context, void *state, uint64_t job, struct bytes *result)
         run_execute(run, &scenario, scenario.seed, &options);
         outcome.refused = options.event_limit && run->cluster->popped >= options.event_limit;
         note(run, &outcome);
-        if (shrink_failure(&trials->shrink->first) == VERDICT_EXPECTATION && outcome.all_held &&
-            run->account.open_at_end)
+        if (shrink_failure_kind(&trials->shrink->first) == VERDICT_EXPECTATION &&
+            outcome.all_held && run->account.open_at_end)
             outcome.ends_well = meets_original(trials, text, run);
     }
     scenario_close(&scenario);
@@ -259,7 +259,7 @@ static bool is_new(struct shrink *shrink, const char *text)
 static uint32_t first_good(const struct shrink *shrink, const struct trials *trials, uint32_t count)
 {
     for (uint32_t i = 0; i < count; i++)
-        if (trials->texts[i] && goal_met(shrink, &trials->outcomes[i]))
+        if (trials->texts[i] && reproduces_original_failure(shrink, &trials->outcomes[i]))
             return i;
     return count;
 }

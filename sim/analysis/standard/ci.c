@@ -14,7 +14,7 @@ void standard_write_markdown(const struct standard *standard, FILE *out)
     comment_headline(&doc, standard->cluster->preset->name, text_of(&headline));
     text_close(&headline);
     standard_print_findings(standard, &doc);
-    standard_print_facts(standard, &doc);
+    standard_print_cluster(standard, &doc);
     standard_print_table(standard, &doc);
     if (standard_light(standard) != LIGHT_GREEN) {
         comment_fold(&doc, "Details");

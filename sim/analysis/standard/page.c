@@ -103,7 +103,7 @@ static void add_details_section(const struct standard *standard, struct doc *doc
         if (!row->one)
             continue;
         doc_print(doc, "<details><summary>");
-        html_escaped(doc_text(doc), row->title);
+        html_add_escaped(doc_text(doc), row->title);
         doc_print(doc, ": %s</summary>\n", standard_verdict_name(row->verdict));
         standard_print_details(row, doc);
         doc_print(doc, "</details>\n");
@@ -126,12 +126,12 @@ static enum drawn write_report_folder(const void *of, const char *folder, const 
     web_table_links(&doc);
     enum drawn drawn = standard_draw_charts(standard, folder, &doc, error);
     web_section(&doc, "cluster", "The cluster");
-    standard_print_facts(standard, &doc);
+    standard_print_cluster(standard, &doc);
     add_details_section(standard, &doc);
     text_add(&path, "%s/index.html", folder);
     const struct web_page head = {text_of(&path), "test", name, "raftsim " RAFTSIM_VERSION};
     bool ok = web_write(&head, &doc, error) &&
-              web_write_table(folder, &standard->table, standard_tree(standard), error);
+              web_write_table(folder, &standard->table, standard_results_json(standard), error);
     text_close(&path);
     return ok ? drawn : DRAWN_FAILED;
 }

@@ -52,9 +52,9 @@ void standard_headline(const struct standard *standard, struct text *text)
 {
     const struct starter *cluster = standard->cluster;
     uint32_t tested = standard->suite->count;
-    uint32_t failed = standard_count(standard, STANDARD_FAILED);
-    uint32_t undecided = standard_count(standard, STANDARD_UNDECIDED);
-    uint32_t weak = standard_count(standard, STANDARD_WEAKNESS);
+    uint32_t failed = standard_count_verdict(standard, STANDARD_FAILED);
+    uint32_t undecided = standard_count_verdict(standard, STANDARD_UNDECIDED);
+    uint32_t weak = standard_count_verdict(standard, STANDARD_WEAKNESS);
     text_add(text, "%s: %s with ",
              failed      ? "FAILED"
              : undecided ? "UNDECIDED"
@@ -109,7 +109,7 @@ static void print_reasons(const struct standard *standard, enum standard_verdict
     for (const struct standard_row *row = standard->rows; row < end; row++)
         if (row->verdict == verdict && !count_same_cause(row, standard->rows, row))
             print_reason(row, count_same_cause(row, row + 1, end), doc);
-    if (verdict == STANDARD_WEAKNESS && standard_count(standard, verdict))
+    if (verdict == STANDARD_WEAKNESS && standard_count_verdict(standard, verdict))
         text_add(doc_paragraph(doc, "", LABEL_COLUMNS),
                  "A default cluster has the same harm. To fail on it, add --strict.");
 }
@@ -155,7 +155,7 @@ static void print_assumed_properties(const struct starter *cluster, struct doc *
 
 void standard_print_findings(const struct standard *standard, struct doc *doc)
 {
-    if (!standard_count(standard, STANDARD_FAILED))
+    if (!standard_count_verdict(standard, STANDARD_FAILED))
         print_assumed_properties(standard->cluster, doc);
     for (enum standard_verdict verdict = 0; verdict < STANDARD_SURVIVED; verdict++)
         print_reasons(standard, verdict, doc);
@@ -169,7 +169,7 @@ static void print_properties_by_origin(const struct starter *cluster, unsigned k
 {
     struct starter_fact facts[STARTER_PROPERTIES];
     struct text *text = NULL;
-    for (size_t i = 0, count = starter_facts(cluster, facts); i < count; i++) {
+    for (size_t i = 0, count = starter_list_properties(cluster, facts); i < count; i++) {
         /* Skip values from the settings file, because its summary already lists them. */
         if (facts[i].origin.kind != kind ||
             (cluster->file && facts[i].origin.source == cluster->file))
@@ -187,7 +187,7 @@ static void print_properties_by_origin(const struct starter *cluster, unsigned k
     }
 }
 
-void standard_print_facts(const struct standard *standard, struct doc *doc)
+void standard_print_cluster(const struct standard *standard, struct doc *doc)
 {
     const struct starter *cluster = standard->cluster;
     if (cluster->settings_summary)
@@ -277,7 +277,7 @@ static void print_explain_commands(const struct standard *standard, struct doc *
     enum standard_verdict worst = 0;
     uint32_t printed = 0;
     uint32_t not_survived = 0;
-    while (worst < STANDARD_WEAKNESS && !standard_count(standard, worst))
+    while (worst < STANDARD_WEAKNESS && !standard_count_verdict(standard, worst))
         worst++;
     for (uint32_t i = 0; i < standard->count; i++) {
         const struct standard_row *row = &standard->rows[i];
@@ -307,7 +307,7 @@ void standard_print(const struct standard *standard, bool verbose, struct doc *d
     doc_paint(doc, light_paint(standard_light(standard)));
     standard_print_findings(standard, doc);
     doc_print(doc, "\n");
-    standard_print_facts(standard, doc);
+    standard_print_cluster(standard, doc);
     doc_print(doc, "\n");
     standard_print_table(standard, doc);
     if (standard_light(standard) != LIGHT_RED)
@@ -329,7 +329,7 @@ static void add_cluster_properties_json(cJSON *list, const struct starter *clust
     static const char *const origins[] = {
         [STARTER_ASSUMED] = "assumed", [STARTER_FROM_FLAG] = "flag", [STARTER_FROM_FILE] = "file"};
     struct starter_fact facts[STARTER_PROPERTIES];
-    for (size_t i = 0, count = starter_facts(cluster, facts); i < count; i++) {
+    for (size_t i = 0, count = starter_list_properties(cluster, facts); i < count; i++) {
         cJSON *fact = cJSON_CreateObject();
         tree_add_text(fact, "name", facts[i].name);
         tree_add_text(fact, "value", facts[i].value);
@@ -359,7 +359,7 @@ static void add_run_results_json(cJSON *object, const struct standard_row *row)
         tree_add_results(object, &one->results);
 }
 
-cJSON *standard_tree(const struct standard *standard)
+cJSON *standard_results_json(const struct standard *standard)
 {
     cJSON *object = cJSON_CreateObject();
     struct text headline = {0};
@@ -374,7 +374,7 @@ cJSON *standard_tree(const struct standard *standard)
     notes_add_json(object, &standard->suite->cases->scenario);
     cJSON *rows = cJSON_AddArrayToObject(object, "rows");
     for (uint32_t i = 0; i < standard->count; i++) {
-        cJSON *row = tree_of_table_row(&standard->table, &standard->table.rows[i]);
+        cJSON *row = table_row_to_json(&standard->table, &standard->table.rows[i]);
         tree_add_text(row, "title", standard->rows[i].title);
         if (standard->rows[i].one)
             add_run_results_json(row, &standard->rows[i]);

@@ -83,7 +83,7 @@ static void explain_run_failure(struct standard_row *row, enum suite_kind first)
 void standard_find_reason(struct standard_row *row)
 {
     const struct suite_case *one = row->one;
-    const struct objective_answer *answer = objectives_deciding(&one->objectives);
+    const struct objective_answer *answer = first_unmet_objective(&one->objectives);
     bool undecided = row->verdict == STANDARD_UNDECIDED;
     uint32_t harms = undecided ? one->harms & HARMS_OF_SCENARIO : standard_harms(one);
     row->seed = one->scenario.seed;
@@ -148,7 +148,7 @@ static void describe_timeout_flaw(const struct starter *cluster, struct text *te
 
 void standard_describe_flaws(const struct standard *standard, struct text *text)
 {
-    if (!standard_count(standard, STANDARD_FAILED))
+    if (!standard_count_verdict(standard, STANDARD_FAILED))
         return;
     describe_quorum_flaw(standard->cluster, text);
     if (standard->cluster->brokers)

@@ -77,7 +77,7 @@ bool standard_open(struct standard *standard, const struct starter *cluster, str
 {
     *standard = (struct standard){
         .cluster = cluster, .suite = suite, .table = {.keys = {"fault"}, .key_count = 1}};
-    standard->count = (uint32_t)starter_rows(cluster, standard->faults);
+    standard->count = (uint32_t)starter_list_faults(cluster, standard->faults);
     standard->rows = allocate(standard->count, sizeof *standard->rows);
     if (!collect_setting_overrides(standard, error))
         return false;
@@ -90,7 +90,7 @@ bool standard_open(struct standard *standard, const struct starter *cluster, str
             text_add(&row->reason, "%s", fault->why_not);
         else if (!starter_write(&row->scenario, cluster, fault, STARTER_TO_TEST, error) ||
                  !suite_add_text(suite, fault->name, text_of(&row->scenario),
-                                 starter_table_seeds(cluster), error))
+                                 starter_seeds_per_fault(cluster), error))
             return false;
     }
     for (uint32_t i = 0, next = 0; i < standard->count; i++)
@@ -156,14 +156,14 @@ static void reference_close(struct reference *reference)
 static void judge_fault(struct standard *standard, uint32_t number, const struct suite_plan *plan)
 {
     struct standard_row *row = &standard->rows[number];
-    const struct starter sound = starter_reference(standard->cluster);
+    const struct starter sound = starter_reference_cluster(standard->cluster);
     struct reference usual = {0};
     struct reference reshaped = {0};
     struct standard_references references = {0};
     if (!standard->strict && standard_may_be_weakness(row->one))
         references.usual = run_reference(&usual, standard, number, &sound, plan);
     if (references.usual && starter_lacks_redundancy(standard->cluster)) {
-        struct starter larger = starter_with_shape(standard->cluster, &sound);
+        struct starter larger = starter_with_sizes_of(standard->cluster, &sound);
         references.larger = run_reference(&reshaped, standard, number, &larger, plan);
     }
     standard_judge(row, references);
@@ -205,7 +205,7 @@ void standard_run(struct standard *standard, const struct suite_plan *plan)
     struct objective_answers *answers[STARTER_ROWS_MAX];
     for (uint32_t i = 0; i < standard->suite->count; i++)
         answers[i] = &standard->suite->cases[i].objectives;
-    starter_settle_objectives(answers, standard->suite->count);
+    pass_objectives_of_rare_events(answers, standard->suite->count);
     for (uint32_t i = 0; i < standard->count; i++) {
         struct standard_row *row = &standard->rows[i];
         if (row->one) {

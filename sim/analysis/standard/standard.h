@@ -45,7 +45,7 @@ struct standard {
 
 /* Returns "survived", "weakness", "failed", "undecided" or "not tested". */
 const char *standard_verdict_name(enum standard_verdict verdict);
-uint32_t standard_count(const struct standard *standard, enum standard_verdict verdict);
+uint32_t standard_count_verdict(const struct standard *standard, enum standard_verdict verdict);
 enum light standard_light(const struct standard *standard);
 
 #endif

@@ -10,7 +10,7 @@ uint64_t starter_zone_voters(const struct starter *given, uint64_t zone)
     return zones ? (given->nodes + zones - 1 - zone) / zones : 0;
 }
 
-struct starter starter_reference(const struct starter *given)
+struct starter starter_reference_cluster(const struct starter *given)
 {
     struct starter sound = {
         .preset = given->preset,
@@ -34,12 +34,12 @@ struct starter starter_reference(const struct starter *given)
 
 bool starter_lacks_redundancy(const struct starter *given)
 {
-    const struct starter sound = starter_reference(given);
+    const struct starter sound = starter_reference_cluster(given);
     return given->nodes < sound.nodes || given->brokers < sound.brokers ||
            given->replicas < sound.replicas || given->offsets_replicas < sound.offsets_replicas;
 }
 
-struct starter starter_with_shape(const struct starter *given, const struct starter *shape)
+struct starter starter_with_sizes_of(const struct starter *given, const struct starter *shape)
 {
     struct starter reshaped = *given;
     reshaped.nodes = shape->nodes;
@@ -69,12 +69,13 @@ static void describe_round_trip(struct text *text, const struct starter *given)
 static void describe_timers(struct text *text, const struct starter *given)
 {
     if (given->origins[STARTER_TIMERS].kind != STARTER_ASSUMED)
-        system_add_changes(given->preset->name, NULL, &given->setup.options, text);
+        system_describe_changes(given->preset->name, NULL, &given->setup.options, text);
     if (!text->count)
         text_add(text, "the defaults of %s", given->preset->name);
 }
 
-size_t starter_facts(const struct starter *given, struct starter_fact facts[STARTER_PROPERTIES])
+size_t starter_list_properties(const struct starter *given,
+                               struct starter_fact facts[STARTER_PROPERTIES])
 {
     struct {
         const char *name;

@@ -43,20 +43,20 @@ static struct kafka_times kafka_times_of(const struct starter_plan *plan)
 {
     struct kafka_times at = {0};
     uint64_t trips_ns = 5 * plan->given->zones.longest_ns;
-    at.up_ns = max_u64(whole_seconds(5 * plan->timing.slowest_ns), 10 * NS_PER_S);
+    at.up_ns = max_u64(round_up_to_seconds(5 * plan->timing.slowest_ns), 10 * NS_PER_S);
     at.begin_ns = at.up_ns + plan->timing.broker_heartbeat_ns;
     at.failover_ns =
-        whole_seconds(plan->timing.session_ns + plan->timing.broker_heartbeat_ns + trips_ns);
+        round_up_to_seconds(plan->timing.session_ns + plan->timing.broker_heartbeat_ns + trips_ns);
     /* If the controller fails too, add its election: the new controller restarts every broker's
      * session timeout. */
     at.with_controller_ns = at.failover_ns + 5 * plan->timing.slowest_ns;
     if (has_combined_nodes(plan->given))
-        at.failover_ns = whole_seconds(at.with_controller_ns);
+        at.failover_ns = round_up_to_seconds(at.with_controller_ns);
     /* Allow for two request timeouts. The producer gives up on a silent broker only when its
      * request times out, and may then try that broker once more before new metadata arrives. */
     at.silent_ns = max_u64(REQUEST_NS, at.with_controller_ns) + REQUEST_NS + trips_ns + NS_PER_S;
     at.calm_ns = plan->timing.session_ns + trips_ns;
-    at.rejoin_ns = whole_seconds(4 * plan->timing.broker_heartbeat_ns + 2 * trips_ns);
+    at.rejoin_ns = round_up_to_seconds(4 * plan->timing.broker_heartbeat_ns + 2 * trips_ns);
     return at;
 }
 
@@ -149,7 +149,7 @@ static struct kafka_times add_workload_and_open_timeline(struct starter_plan *pl
 static struct kafka_times begin_fault(struct starter_plan *plan, const char *consumer_keys)
 {
     struct kafka_times at = add_workload_and_open_timeline(plan, consumer_keys);
-    plan_begin_item(&plan->keys, NULL, at.begin_ns, plan->timing.broker_heartbeat_ns);
+    plan_begin_timeline_entry(&plan->keys, NULL, at.begin_ns, plan->timing.broker_heartbeat_ns);
     return at;
 }
 
@@ -159,7 +159,7 @@ static struct kafka_times begin_fault(struct starter_plan *plan, const char *con
 static void end_fault(struct starter_plan *plan, uint64_t failover_ns, uint64_t wait_ns)
 {
     struct kafka_times at = kafka_times_of(plan);
-    uint64_t for_ns = whole_seconds(wait_ns + plan->timing.session_ns);
+    uint64_t for_ns = round_up_to_seconds(wait_ns + plan->timing.session_ns);
     text_add(&plan->keys, ", \"for\": \"%s\"}\n  ],\n", duration_write(for_ns).text);
     plan->limits = (struct starter_limits){failover_ns, wait_ns};
     plan->seeds = failover_ns ? SEEDS_WITH_FAILOVER : SEEDS_WITHOUT_FAILOVER;

@@ -15,7 +15,7 @@ static bool is_decided_under_some_fault(struct objective_answers *const *rows, s
 
 /* For example, packet loss may cause only two failovers in 400 runs, far too few for a p99. The
  * objective then counts as met, provided that those two failovers are within the limit. */
-void starter_settle_objectives(struct objective_answers *const *rows, size_t count)
+void pass_objectives_of_rare_events(struct objective_answers *const *rows, size_t count)
 {
     for (size_t row = 0; row < count; row++)
         for (uint32_t i = 0; i < rows[row]->count; i++) {

@@ -7,6 +7,6 @@
 
 /* Marks an undecided objective as met if the fault rarely or never causes the event that it
  * limits, such as a failover. `rows` has the objectives' results for each fault. */
-void starter_settle_objectives(struct objective_answers *const *rows, size_t count);
+void pass_objectives_of_rare_events(struct objective_answers *const *rows, size_t count);
 
 #endif

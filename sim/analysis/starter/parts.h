@@ -70,13 +70,14 @@ static inline bool starter_inlines_value(const struct starter *given,
 }
 
 /* Rounds up to a whole number of seconds. The result is in ns. */
-static inline uint64_t whole_seconds(uint64_t ns)
+static inline uint64_t round_up_to_seconds(uint64_t ns)
 {
     return (ns + NS_PER_S - 1) / NS_PER_S * NS_PER_S;
 }
 
 /* Begins a timeline entry at a random instant in [first_ns, first_ns + spread_ns]. The time
  * counts from the trigger `when`, or from the start of the run if `when` is NULL. */
-void plan_begin_item(struct text *text, const char *when, uint64_t first_ns, uint64_t spread_ns);
+void plan_begin_timeline_entry(struct text *text, const char *when, uint64_t first_ns,
+                               uint64_t spread_ns);
 
 #endif

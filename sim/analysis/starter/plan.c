@@ -39,7 +39,8 @@ static void extend_timing_for_cluster(struct starter_timing *timing, const struc
     raise_to(&timing->voters, given->nodes);
 }
 
-void plan_begin_item(struct text *text, const char *when, uint64_t first_ns, uint64_t spread_ns)
+void plan_begin_timeline_entry(struct text *text, const char *when, uint64_t first_ns,
+                               uint64_t spread_ns)
 {
     if (when)
         text_add(text, "    {\"when\": {%s}, \"after\": ", when);

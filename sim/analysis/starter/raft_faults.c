@@ -45,10 +45,10 @@ static void end_timeline(struct starter_plan *plan, uint64_t recovered_ns)
 static void plan_crash(struct starter_plan *plan)
 {
     const struct starter_timing *at = &plan->timing;
-    uint64_t for_ns = max_u64(whole_seconds(3 * at->slowest_ns), CRASH_MIN_NS);
+    uint64_t for_ns = max_u64(round_up_to_seconds(3 * at->slowest_ns), CRASH_MIN_NS);
     text_add(&plan->description, "the leader crashes at a random instant");
     begin_timeline(plan);
-    plan_begin_item(&plan->keys, SERVING, 3 * at->heartbeat_ns, at->phase_ns);
+    plan_begin_timeline_entry(&plan->keys, SERVING, 3 * at->heartbeat_ns, at->phase_ns);
     text_add(&plan->keys,
              "\"do\": \"crash\", \"node\": \"leader\", \"for\": \"%s\"},\n"
              "    {\"id\": \"return after the failover\", \"do\": \"heal\",\n"
@@ -57,7 +57,7 @@ static void plan_crash(struct starter_plan *plan)
     end_timeline(plan, at->first_ns);
     plan->limits.wait_ns =
         max_u64(plan->limits.failover_ns, 3 * at->slowest_ns + plan->timing.request_ns);
-    plan->end_ns = max_u64(whole_seconds(15 * at->slowest_ns), 3 * for_ns);
+    plan->end_ns = max_u64(round_up_to_seconds(15 * at->slowest_ns), 3 * for_ns);
     plan->seeds = 1000;
 }
 
@@ -66,7 +66,8 @@ static void plan_crash(struct starter_plan *plan)
 static void begin_fault(struct starter_plan *plan)
 {
     begin_timeline(plan);
-    plan_begin_item(&plan->keys, SERVING, 2 * plan->timing.slowest_ns, plan->timing.phase_ns);
+    plan_begin_timeline_entry(&plan->keys, SERVING, 2 * plan->timing.slowest_ns,
+                              plan->timing.phase_ns);
 }
 
 enum fault_reach { KEEPS_LINKS, CUTS_LINKS };
@@ -75,19 +76,21 @@ enum fault_reach { KEEPS_LINKS, CUTS_LINKS };
  * longest expected client wait, so that its end does not shorten that wait. */
 static void end_fault(struct starter_plan *plan, enum fault_reach reach)
 {
-    uint64_t for_ns = whole_seconds(plan->limits.wait_ns + plan->timing.slowest_ns) + NS_PER_S;
+    uint64_t for_ns =
+        round_up_to_seconds(plan->limits.wait_ns + plan->timing.slowest_ns) + NS_PER_S;
     for_ns = max_u64(for_ns, FAULT_MIN_NS);
     text_add(&plan->keys, ", \"for\": \"%s\"}", duration_write(for_ns).text);
     /* After a cut, keep running for as long as the cut lasted: TCP's retransmission backoff can
      * keep the link silent for that long. */
-    end_timeline(plan, reach == CUTS_LINKS
-                           ? for_ns
-                           : max_u64(whole_seconds(2 * plan->timing.slowest_ns), CRASH_MIN_NS));
+    end_timeline(plan,
+                 reach == CUTS_LINKS
+                     ? for_ns
+                     : max_u64(round_up_to_seconds(2 * plan->timing.slowest_ns), CRASH_MIN_NS));
     /* Expect term churn if the system has no pre-vote by default: a cut-off node then begins a
      * new term at each timeout. If the user turned pre-vote off, the churn is not excused. */
     plan->churns = reach == CUTS_LINKS && !plan->given->setup.options.raft.pre_vote &&
                    !preset_options(plan->given->preset).raft.pre_vote;
-    plan->end_ns = 2 * for_ns + whole_seconds(25 * plan->timing.slowest_ns);
+    plan->end_ns = 2 * for_ns + round_up_to_seconds(25 * plan->timing.slowest_ns);
 }
 
 static void plan_fault(struct starter_plan *plan, enum fault_reach reach, const char *description,
@@ -172,7 +175,8 @@ static void plan_zone_failure(struct starter_plan *plan)
                  "    {\"at\": \"%s\", \"do\": \"campaign\", \"node\": \"n%" PRIu64
                  "\", \"optional\": true},\n",
                  duration_write(3 * given->zones.longest_ns).text, plan->row->zone + 1);
-    plan_begin_item(&plan->keys, SERVING, 2 * plan->timing.slowest_ns, plan->timing.phase_ns);
+    plan_begin_timeline_entry(&plan->keys, SERVING, 2 * plan->timing.slowest_ns,
+                              plan->timing.phase_ns);
     text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"zone:%s\", \"power\": true", zone);
     /* Raise the wait limit: the client may time out once at each other node of the failed
      * zone. */
@@ -189,11 +193,11 @@ static void plan_zone_failure(struct starter_plan *plan)
  * catch up, and the cluster has time to elect a leader. */
 static void plan_rolling_restart(struct starter_plan *plan)
 {
-    uint64_t elect_ns = whole_seconds(3 * plan->timing.slowest_ns);
+    uint64_t elect_ns = round_up_to_seconds(3 * plan->timing.slowest_ns);
     uint64_t turn_ns = 2 * RESTART_NS + elect_ns;
     text_add(&plan->description, "each node in turn is stopped and started again, the leader last");
     begin_timeline(plan);
-    plan_begin_item(&plan->keys, SERVING, plan->timing.slowest_ns, plan->timing.phase_ns);
+    plan_begin_timeline_entry(&plan->keys, SERVING, plan->timing.slowest_ns, plan->timing.phase_ns);
     text_add(&plan->keys,
              "\"do\": \"stop\", \"node\": \"each:node\", \"every\": \"%s\", \"for\": \"%s\"}",
              duration_write(turn_ns).text, duration_write(RESTART_NS).text);
@@ -209,7 +213,7 @@ static void plan_rolling_restart(struct starter_plan *plan)
  * remove a dead member themselves. */
 static void plan_member_replacement(struct starter_plan *plan)
 {
-    uint64_t step_ns = max_u64(whole_seconds(2 * plan->timing.slowest_ns), CRASH_MIN_NS);
+    uint64_t step_ns = max_u64(round_up_to_seconds(2 * plan->timing.slowest_ns), CRASH_MIN_NS);
     text_add(&plan->description, "a follower fails for good; it is removed, and a new node joins");
     begin_fault(plan);
     text_add(&plan->keys,
@@ -220,9 +224,9 @@ static void plan_member_replacement(struct starter_plan *plan)
              "\"node\": \"n%" PRIu64 "\"}",
              duration_write(step_ns).text, duration_write(2 * step_ns).text,
              plan->given->nodes + 1);
-    end_timeline(plan, whole_seconds(plan->limits.wait_ns));
+    end_timeline(plan, round_up_to_seconds(plan->limits.wait_ns));
     plan->has_spare = true;
-    plan->end_ns = whole_seconds(plan->limits.wait_ns) + 12 * step_ns;
+    plan->end_ns = round_up_to_seconds(plan->limits.wait_ns) + 12 * step_ns;
 }
 
 /* ---- the table ---- */
@@ -279,7 +283,7 @@ static struct long_run choose_long_run_size(const struct starter *given,
         HEARTBEAT_EVENTS / (double)timing->heartbeat_ns + WRITE_EVENTS / (double)every_ns;
     uint64_t most_ns = (uint64_t)(EVENTS / (events_per_ns * (double)given->nodes));
     uint64_t end_ns = min_u64(max_u64(wanted_ns, 10 * minute_ns), most_ns);
-    end_ns = whole_seconds(max_u64(end_ns, 15 * timing->slowest_ns));
+    end_ns = round_up_to_seconds(max_u64(end_ns, 15 * timing->slowest_ns));
     if (end_ns > minute_ns)
         end_ns = round_down(end_ns / minute_ns, 2) * minute_ns;
     return (struct long_run){every_ns, end_ns,

@@ -38,13 +38,13 @@ static size_t list_fault_rows(const struct starter *given, bool untitled_too,
     return count;
 }
 
-size_t starter_rows(const struct starter *given, struct starter_row rows[STARTER_ROWS_MAX])
+size_t starter_list_faults(const struct starter *given, struct starter_row rows[STARTER_ROWS_MAX])
 {
     return list_fault_rows(given, false, rows);
 }
 
-bool starter_find_row(const struct starter *given, const char *name, struct starter_row *row,
-                      struct error *error)
+bool starter_find_fault(const struct starter *given, const char *name, struct starter_row *row,
+                        struct error *error)
 {
     struct starter_row rows[STARTER_ROWS_MAX];
     struct suggestion nearest = {.word = name};
@@ -58,7 +58,7 @@ bool starter_find_row(const struct starter *given, const char *name, struct star
                   name, suggest_hint(&nearest).text);
 }
 
-uint64_t starter_table_seeds(const struct starter *given)
+uint64_t starter_seeds_per_fault(const struct starter *given)
 {
     enum { RAFT_SEEDS = 100, KAFKA_SEEDS = 40 };
     return given->brokers ? KAFKA_SEEDS : RAFT_SEEDS;

@@ -72,7 +72,8 @@ struct starter_fact {
 };
 /* Lists the cluster's properties, such as voters and zones, with their values and origins.
  * Returns their number. */
-size_t starter_facts(const struct starter *given, struct starter_fact facts[STARTER_PROPERTIES]);
+size_t starter_list_properties(const struct starter *given,
+                               struct starter_fact facts[STARTER_PROPERTIES]);
 /* Adds where a value came from, such as "etcd.yaml:3", "--nodes" or "assumed". If the settings
  * file gave an unusable value, also adds why. */
 void starter_add_origin(struct text *text, const struct starter_origin *origin);
@@ -80,12 +81,12 @@ void starter_add_origin(struct text *text, const struct starter_origin *origin);
 /* Returns a cluster of the same system with default settings, the default network, and enough
  * voters, brokers and replicas. Every fault that applies to `given` applies to it too. It has no
  * objectives and no flags. */
-struct starter starter_reference(const struct starter *given);
+struct starter starter_reference_cluster(const struct starter *given);
 /* Returns true if the cluster has fewer than three voters, brokers or replicas, or too few
  * voters to survive the loss of one of three or more zones. */
 bool starter_lacks_redundancy(const struct starter *given);
 /* Returns `given` with the numbers of voters, brokers and replicas that `shape` has. */
-struct starter starter_with_shape(const struct starter *given, const struct starter *shape);
+struct starter starter_with_sizes_of(const struct starter *given, const struct starter *shape);
 /* Returns the number of voters in a zone. The first zone is the largest. */
 uint64_t starter_zone_voters(const struct starter *given, uint64_t zone);
 
@@ -102,13 +103,13 @@ struct starter_row {
 enum { STARTER_ROWS_MAX = 24 + ZONES_MAX };
 /* Lists the standard faults, including those that cannot be tested on this cluster. Returns
  * their number. */
-size_t starter_rows(const struct starter *given, struct starter_row rows[STARTER_ROWS_MAX]);
+size_t starter_list_faults(const struct starter *given, struct starter_row rows[STARTER_ROWS_MAX]);
 /* Finds the fault that --fault names. Fails if it is unknown or cannot be tested on this
  * cluster. */
-bool starter_find_row(const struct starter *given, const char *name, struct starter_row *row,
-                      struct error *error);
+bool starter_find_fault(const struct starter *given, const char *name, struct starter_row *row,
+                        struct error *error);
 /* Returns the default number of seeds per fault, for commands that run all standard faults. */
-uint64_t starter_table_seeds(const struct starter *given);
+uint64_t starter_seeds_per_fault(const struct starter *given);
 /* Adds "PROGRAM new --preset ... --fault NAME", quoted for a shell. */
 void starter_add_command(struct text *text, const char *program, const struct starter *given,
                          const struct starter_row *row);

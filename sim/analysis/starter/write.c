@@ -247,9 +247,9 @@ static void add_suggested_objectives(struct text *text, struct starter_limits li
     text_add(text, "  \"objectives\": {\n");
     if (limits.failover_ns)
         text_add(text, "    \"failover_ms\": \"<= %s\",\n",
-                 duration_write(whole_seconds(limits.failover_ns)).text);
+                 duration_write(round_up_to_seconds(limits.failover_ns)).text);
     text_add(text, "    \"client.wait_ms\": \"<= %s\"\n  },\n",
-             duration_write(whole_seconds(limits.wait_ns)).text);
+             duration_write(round_up_to_seconds(limits.wait_ns)).text);
 }
 
 /* Adds objectives and expectations. Time limits never go into "expect", because a limit there
@@ -345,5 +345,5 @@ uint64_t starter_failover_limit_ns(const struct starter *given, const struct sta
 {
     struct starter_plan plan = starter_plan_of(given, row);
     starter_plan_close(&plan);
-    return given->objectives ? 0 : whole_seconds(plan.limits.failover_ns);
+    return given->objectives ? 0 : round_up_to_seconds(plan.limits.failover_ns);
 }

@@ -157,7 +157,7 @@ bool store_add(struct store *store, const struct bytes *packed)
     bool ok = begin(store) && add_run(store, &result);
     for (uint32_t i = 0; i < result.episode_count; i++)
         ok = add_episode(store, result.seed, i) && ok;
-    uint32_t omitted = block_add_all(store, &result);
+    uint32_t omitted = store_partition_outages(store, &result);
     if (omitted)
         ok = add_asked(store, result.seed, -1, omitted, STARTS_OMITTED) && ok;
     for (uint32_t i = 0; i < result.asked_count; i++) {

@@ -107,7 +107,7 @@ static bool attached_db_has_column(struct store *store, const char *table, const
 /* Copies the partition outages from the attached results file. Older files lack convergence_ms
  * and failover_ms, so these are computed from the phase times. Each of their outages becomes its
  * own block, which works whether partition_episode is a view or, in the oldest files, a table. */
-bool block_copy(struct store *store, const char *where)
+bool copy_partition_blocks(struct store *store, const char *where)
 {
     if (attached_db_has_column(store, "partition_block", "convergence_ms_least"))
         return store_copy_table(store, "partition_block", where);
@@ -227,7 +227,7 @@ static void flush_block(struct store *store, struct block *block, uint64_t seed,
     block->count = 0;
 }
 
-uint32_t block_add_all(struct store *store, const struct result *run)
+uint32_t store_partition_outages(struct store *store, const struct result *run)
 {
     if (run->partition_count == 0)
         return 0;

@@ -303,7 +303,7 @@ void columns_pack(const struct columns *columns, struct run *run, struct bytes *
                             .harms = run->account.harms,
                             .expected = run->account.expected,
                             .outweighed = run->account.outweighed,
-                            .open = account_open_states(&run->account),
+                            .open = account_ongoing_conditions(&run->account),
                             .values = columns->values,
                             .rule = run->verdict == VERDICT_SAFETY ? judge->rule : "",
                             .later = text_of(&later),

@@ -113,10 +113,10 @@ static bool copy(struct store *store)
 {
     static const char *const tables[] = {"episode", "asked", "run"};
     const char *where = "WHERE NOT EXISTS (SELECT 1 FROM main.run m WHERE m.seed = p.seed)";
-    bool ok = store_exec(store, "BEGIN") && block_copy(store, where);
+    bool ok = store_exec(store, "BEGIN") && copy_partition_blocks(store, where);
     for (size_t i = 0; i < countof(tables) && ok; i++)
         ok = store_copy_table(store, tables[i], where);
-    return ok && store_fill_columns(store) && store_exec(store, "COMMIT");
+    return ok && store_backfill_columns(store) && store_exec(store, "COMMIT");
 }
 
 /* An empty store takes results of any version, and then only of that one. */

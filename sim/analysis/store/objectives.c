@@ -219,7 +219,7 @@ static void collect_run_samples(struct sampling *at, bool counts_faults)
     const struct expectation *objective = &scenario->objectives.items[at->position];
     uint32_t stored;
     bool sampled = stored_objective_find(at->unpacking.columns, objective, &stored);
-    if (objective_obstacle(scenario, objective, &at->ref)) {
+    if (why_objective_is_unmeasurable(scenario, objective, &at->ref)) {
         add_sample(at, SAMPLE_UNMEASURED, 0);
         if (objective_needs_answer(scenario, objective))
             add_sample(at, SAMPLE_CUT_OFF, 0);

@@ -171,7 +171,7 @@ static bool backfill_client_waits(struct store *store)
                scenario->layout.partition_count ? "produce.stall_ms" : "client.outage_ms");
 }
 
-bool store_fill_columns(struct store *store)
+bool store_backfill_columns(struct store *store)
 {
     return backfill_raft_outages(store) && backfill_partition_outages(store) &&
            backfill_end_state(store) && backfill_election_metrics(store) &&
@@ -214,13 +214,13 @@ bool store_import_older(struct store *store, const char *path)
     bool ok = store_attach(store, path) && store_exec(store, "BEGIN");
     for (size_t i = 0; i < countof(tables) && ok; i++)
         ok = store_copy_table(store, tables[i], "");
-    return ok && block_copy(store, "") && store_fill_columns(store) &&
+    return ok && copy_partition_blocks(store, "") && store_backfill_columns(store) &&
            store_exec(store, "UPDATE main.sweep SET (first_seed, last_seed) = "
                              "(SELECT first_seed, last_seed FROM part.sweep);"
                              "COMMIT; DETACH part");
 }
 
-uint64_t store_file_runs_hash(const char *path)
+uint64_t hash_of_stored_runs(const char *path)
 {
     static const char sql[] = "SELECT seed, hash FROM run, sweep WHERE seed BETWEEN first_seed AND "
                               "last_seed AND hash NOT NULL";

@@ -58,7 +58,7 @@ bool store_check_format(sqlite3 *handle, const char *path, struct error *error);
 /* Copies rows of the attached store `part`, column by column by their names. */
 bool store_copy_table(struct store *store, const char *table, const char *where);
 /* Runs of an older version get the columns that follow from their others and their episodes. */
-bool store_fill_columns(struct store *store);
+bool store_backfill_columns(struct store *store);
 /* Gives a run that was stored without its harms those that its columns show. */
 void store_derive_harms(const struct columns *columns, struct result *run);
 /* Fills an empty store with the results of another version's. */
@@ -70,10 +70,10 @@ bool store_import_older(struct store *store, const char *path);
 void block_schema(struct text *sql, const struct columns *columns);
 uint32_t block_columns(const struct columns *columns);
 /* Adds the run's episodes, which are next in store->unpacking. Returns how many it omitted. */
-uint32_t block_add_all(struct store *store, const struct result *run);
+uint32_t store_partition_outages(struct store *store, const struct result *run);
 /* Packs the episodes of a row of partition_block. Returns how many. */
 uint32_t block_read(const struct columns *columns, sqlite3_stmt *row, struct bytes *out);
 /* As store_copy_table, whether `part` has blocks or is older. */
-bool block_copy(struct store *store, const char *where);
+bool copy_partition_blocks(struct store *store, const char *where);
 
 #endif

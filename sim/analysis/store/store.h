@@ -68,6 +68,6 @@ bool store_absorb(struct store *store, const char *path, bool *two_runs, struct 
 /* Whether the path is a readable SQLite file. */
 bool store_file_exists(const char *path);
 /* The combined hash of the runs that were last asked for, as reports up to 0.5.0 print it. */
-uint64_t store_file_runs_hash(const char *path);
+uint64_t hash_of_stored_runs(const char *path);
 
 #endif

@@ -65,7 +65,7 @@ static uint64_t worst_seed(const struct baseline_check *check)
         return seed;
     }
     if (harms->verdict == RATING_WORSE || harms->verdict == RATING_UNSURE)
-        return harms->rows[harms_leading_row(harms)].seed;
+        return harms->rows[harms_headline_row(harms)].seed;
     const struct comparison *deciding = check->change.deciding;
     return deciding->worse == WORSE_LOWER ? deciding->fell.seed : deciding->rose.seed;
 }
@@ -82,7 +82,7 @@ static void describe_change_from_baseline(struct suite_case *one)
     if (change->reason)
         change_reason_text(change, "in the baseline", &one->change_words);
     else if (change->harms.verdict != RATING_SAME)
-        harm_change_text(&change->harms, harms_leading_row(&change->harms), "in the baseline",
+        harm_change_text(&change->harms, harms_headline_row(&change->harms), "in the baseline",
                          &one->change_words);
     else
         compare_text(change->deciding, &one->change_words);
@@ -125,7 +125,7 @@ static void add_failure_key(const struct baseline_check *check, struct text *key
     if (check->why)
         text_add(key, "%s", check->why);
     else if (check->verdict == VERDICT_EXPECTATION)
-        baseline_add_worst(check, key);
+        baseline_name_worst_regression(check, key);
 }
 
 bool suite_baseline_judge(const struct suite *suite, struct suite_case *one)
@@ -145,7 +145,7 @@ void suite_baseline_finish(struct suite *suite, struct suite_case *one)
     struct baseline_check *check = one->baseline;
     if (!check)
         return;
-    baseline_check_settle(check);
+    baseline_check_retry_undecided(check);
     suite_added_seeds_finish(suite, one);
     suite->jobs += one->added_seeds;
     suite->ended += one->added_seeds;

@@ -42,7 +42,7 @@ static void find_orphan_baselines(struct suite_files *files)
         free(folder);
     }
     for (size_t i = 0; i < all.count; i++)
-        if (is_baseline(all.items[i]) && !paths_have(&used, all.items[i]))
+        if (is_baseline(all.items[i]) && !paths_contain(&used, all.items[i]))
             paths_add(&files->orphans, all.items[i] + prefix);
     paths_close(&all);
     paths_close(&used);
@@ -87,8 +87,8 @@ bool suite_files_open(struct suite_files *files, struct error *error)
     files->is_folder = path_is_folder(files->path);
     if (!files->is_folder)
         paths_add(&files->scenarios, files->path);
-    else if (!folder_scenarios(files->path, files->settings, &files->scenarios, &files->misnamed,
-                               error))
+    else if (!list_folder_scenarios(files->path, files->settings, &files->scenarios,
+                                    &files->misnamed, error))
         return false;
     find_orphan_baselines(files);
     return files->scenarios.count > 0 || refuse_empty_folder(files, error);

@@ -111,7 +111,7 @@ static void add_file(struct suite *suite, const char *path, bool may_skip, bool 
     }
     struct scenario *scenario = &one->scenario;
     if (!variant_read(scenario, path, NULL, suite->settings, &error) ||
-        !deployed_check_found(scenario, &error)) {
+        !check_settings_file_not_empty(scenario, &error)) {
         bool skips = may_skip && scenario->unsupported[0];
         struct text errors = {0};
         if (!skips)

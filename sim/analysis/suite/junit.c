@@ -58,7 +58,7 @@ static void add_message(const struct suite_case *one, struct text *line)
         text_add(line, ": %s", one->refusal);
     } else if (one->kind == SUITE_OBJECTIVE) {
         text_add(line, ": ");
-        objective_text(objectives_deciding(&one->objectives), line);
+        objective_text(first_unmet_objective(&one->objectives), line);
     } else if (one->kind != SUITE_NOT_RUN) {
         text_add(line, "%s%s, ", *suite_failure_key(one) ? ": " : "", suite_failure_key(one));
         suite_describe_seeds(one, line);

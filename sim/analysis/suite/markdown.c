@@ -26,9 +26,9 @@ static void add_details(const struct suite *suite, const struct suite_case *one,
     struct text detail = {0};
     suite_detail(suite, one, &detail);
     text_add(text, "\n<details><summary>");
-    markdown_lines(text, suite_name(one));
+    markdown_escape_pre(text, suite_name(one));
     text_add(text, ": %s</summary>\n\n<pre>\n", suite_outcome_name(one));
-    markdown_lines(text, text_of(&detail));
+    markdown_escape_pre(text, text_of(&detail));
     text_add(text, "</pre>\n\n</details>\n");
     text_close(&detail);
 }
@@ -98,7 +98,7 @@ static void collect_edits(const struct suite *suite, const struct suite_case *on
     struct scenario earlier = {0};
     struct text lines = {0};
     if (read_earlier(suite, one, &earlier))
-        edits_text(&earlier, &one->scenario, suite->settings, &lines);
+        describe_scenario_changes(&earlier, &one->scenario, suite->settings, &lines);
     for (char *line = lines.data, *end; line && (end = strchr(line, '\n')); line = end + 1) {
         *end = 0;
         if (!json_member(edits, line))

@@ -36,7 +36,7 @@ void suite_objectives_finish(const struct suite *suite, struct suite_case *one, 
 {
     if (one->seeds && one->objectives.count)
         needless_evaluate_objective(&one->objectives, &one->scenario, workers);
-    const struct objective_answer *answer = objectives_deciding(&one->objectives);
+    const struct objective_answer *answer = first_unmet_objective(&one->objectives);
     if (answer)
         add_objective_failure(suite, one, answer);
 }
@@ -47,7 +47,7 @@ void suite_objectives_table(const struct suite *suite, const uint32_t *order, st
     uint32_t rows = 0;
     for (uint32_t i = 0; i < suite->count && rows < ROWS_MAX; i++) {
         const struct suite_case *one = &suite->cases[order[i]];
-        (rows ? objectives_rows : objectives_write)(&one->objectives, suite_name(one), doc);
+        (rows ? objectives_append_rows : objectives_write)(&one->objectives, suite_name(one), doc);
         rows += one->objectives.count;
     }
 }

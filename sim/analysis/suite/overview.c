@@ -62,9 +62,9 @@ static void add_case_row(struct overview *overview, const struct suite_case *one
     else if (*suite_failure_key(one) && one->kind != SUITE_HARM && one->kind != SUITE_WORSE)
         text_add(&row->details, ": %s", suite_failure_key(one));
     if (one->change_words.count)
-        text_add(table_detail(row), "%s", text_of(&one->change_words));
+        text_add(table_begin_detail(row), "%s", text_of(&one->change_words));
     if (one->harms)
-        suite_describe_harms(one, table_detail(row));
+        suite_describe_harms(one, table_begin_detail(row));
     if (one->kind <= SUITE_AS_EXPECTED)
         suite_add_replay_command(overview->suite, one, &row->command);
 }
@@ -166,7 +166,7 @@ void overview_caveats(const struct suite *suite, struct text *text)
         text_add(text, " Baselines checked: %u.", baselines);
 }
 
-cJSON *overview_tree(const struct overview *overview)
+cJSON *overview_to_json(const struct overview *overview)
 {
     const struct suite *suite = overview->suite;
     struct text headline = {0};
@@ -184,7 +184,7 @@ cJSON *overview_tree(const struct overview *overview)
     cJSON *rows = cJSON_AddArrayToObject(object, "rows");
     for (uint32_t i = 0; i < suite->count; i++) {
         const struct suite_case *one = &suite->cases[overview->order[i]];
-        cJSON *row = tree_of_table_row(&overview->table, &overview->table.rows[i]);
+        cJSON *row = table_row_to_json(&overview->table, &overview->table.rows[i]);
         tree_add_text(row, "file", one->scenario.file);
         tree_add_count(row, "exit_status", (uint64_t)suite_kind_status(one->kind));
         objectives_add_json(row, &one->objectives);
@@ -302,7 +302,7 @@ static bool write_page(struct overview *overview, const char *folder, struct err
     const struct web_page page = {text_of(&path), "test", "Regression run",
                                   "raftsim " RAFTSIM_VERSION};
     bool ok = web_write(&page, &doc, error) &&
-              web_write_table(folder, &overview->table, overview_tree(overview), error);
+              web_write_table(folder, &overview->table, overview_to_json(overview), error);
     text_close(&title);
     text_close(&limits);
     text_close(&path);

@@ -20,7 +20,7 @@ void overview_title(const struct suite *suite, struct text *text);
 /* Adds sentences on what was not run or not checked, each preceded by a space. */
 void overview_caveats(const struct suite *suite, struct text *text);
 /* Returns the overview as JSON, which the caller owns. */
-struct cJSON *overview_tree(const struct overview *overview);
+struct cJSON *overview_to_json(const struct overview *overview);
 /* Writes index.html, results.csv, results.json and the pictures in runs/, and links the rows to the
  * pictures. Returns false and sets `error` if a file cannot be written. */
 bool overview_write(struct overview *overview, struct out_folder *folder, struct error *error);

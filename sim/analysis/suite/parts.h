@@ -83,7 +83,8 @@ void suite_default_limits(const struct suite *suite, struct doc *doc);
 
 /* ---- added_seeds.c ---- */
 
-/* Call this after baseline_check_settle. The case's objectives may then point into `gated`. */
+/* Call this after baseline_check_retry_undecided. The case's objectives may then point into
+ * `gated`. */
 void suite_added_seeds_finish(const struct suite *suite, struct suite_case *one);
 
 #endif

@@ -79,12 +79,12 @@ static int more_serious_first(const void *a, const void *b)
 static void conclude(struct suite_case *one)
 {
     stable_sort(one->failures, one->failure_count, sizeof *one->failures, more_serious_first);
-    one->kind = one->failure_count > 0                 ? one->failures[0].kind
-                : one->unexpected                      ? SUITE_AMBER
-                : objectives_caution(&one->objectives) ? SUITE_UNCONFIRMED
-                : one->veto.count                      ? SUITE_VETOED
-                : one->harms                           ? SUITE_AS_EXPECTED
-                                                       : SUITE_PASSED;
+    one->kind = one->failure_count > 0                      ? one->failures[0].kind
+                : one->unexpected                           ? SUITE_AMBER
+                : objectives_amber_reason(&one->objectives) ? SUITE_UNCONFIRMED
+                : one->veto.count                           ? SUITE_VETOED
+                : one->harms                                ? SUITE_AS_EXPECTED
+                                                            : SUITE_PASSED;
     one->over = true;
 }
 

@@ -69,10 +69,10 @@ uint64_t suite_swarm_size(const struct settings *settings)
     return !library || library_shares_process(library) ? LIBRARY_SCHEDULES : PROGRAM_SCHEDULES;
 }
 
-bool suite_swarm_tries_brief(const struct settings *settings, uint64_t seed)
+bool suite_swarm_allows_brief_run(const struct settings *settings, uint64_t seed)
 {
     const struct swarm swarm = swarm_of_settings(SUITE_SWARM, settings);
-    return storm_tries_brief(&swarm, seed);
+    return storm_allows_brief_run(&swarm, seed);
 }
 
 struct short_text suite_swarm_file(uint64_t seed)

@@ -23,7 +23,7 @@ bool suite_swarm_read(const struct settings *settings, uint64_t seed, bool brief
                       struct scenario *scenario, struct error *error);
 /* Returns true if this seed may first run in shortened form, and skip the full run if that
  * passes. */
-bool suite_swarm_tries_brief(const struct settings *settings, uint64_t seed);
+bool suite_swarm_allows_brief_run(const struct settings *settings, uint64_t seed);
 /* Writes the seed's random scenario to a file in the current directory. Running that file with
  * the same settings repeats the run. */
 bool suite_swarm_write(const struct settings *settings, uint64_t seed, struct error *error);

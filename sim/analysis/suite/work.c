@@ -217,7 +217,7 @@ static bool passes_briefly(const struct suite *suite, struct worker_state *state
 {
     struct scenario scenario;
     struct error error;
-    if (!suite_swarm_tries_brief(suite->settings, seed))
+    if (!suite_swarm_allows_brief_run(suite->settings, seed))
         return false;
     bool passes = suite_swarm_read(suite->settings, seed, true, &scenario, &error);
     if (passes) {

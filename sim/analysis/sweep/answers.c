@@ -75,7 +75,7 @@ static struct answer compute_checked_statistic(const struct totals *totals,
                            .samples = count};
 }
 
-void sweep_open_answers(struct sweep *sweep, const struct totals *totals)
+void sweep_init_check_values(struct sweep *sweep, const struct totals *totals)
 {
     const struct expectations *expect = &sweep->scenario->sweep_expect;
     sweep->answers = allocate(expect->count, sizeof *sweep->answers);
@@ -88,8 +88,8 @@ void sweep_open_answers(struct sweep *sweep, const struct totals *totals)
     }
 }
 
-void sweep_answer(struct sweep *sweep, const struct totals *totals, const struct summary *summary,
-                  const struct samples *samples)
+void sweep_compute_check_values(struct sweep *sweep, const struct totals *totals,
+                                const struct summary *summary, const struct samples *samples)
 {
     const char *name = summary->name;
     const struct expectations *expect = &sweep->scenario->sweep_expect;

@@ -69,7 +69,7 @@ static void add_worst_seeds(cJSON *list, const struct sweep *sweep)
     text_close(&why);
 }
 
-cJSON *sweep_curves_tree(const struct sweep *sweep, const struct result_curves *curves)
+cJSON *sweep_curves_json(const struct sweep *sweep, const struct result_curves *curves)
 {
     const struct results *results = &sweep->results;
     cJSON *tree = cJSON_CreateObject();

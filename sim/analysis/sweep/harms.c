@@ -42,7 +42,7 @@ enum light sweep_light(const struct sweep *sweep, int status)
 {
     return light_of(status == verdict_status(VERDICT_PASS),
                     sweep_harms(sweep) || sweep->harms_unknown || sweep->runs == 0 ||
-                        objectives_caution(&sweep->objectives));
+                        objectives_amber_reason(&sweep->objectives));
 }
 
 static bool are_all_harms_expected(const struct sweep *sweep)
@@ -54,7 +54,7 @@ static bool are_all_harms_expected(const struct sweep *sweep)
 static const char *amber_reason_without_harm(const struct sweep *sweep)
 {
     bool other_reason = !sweep->runs || sweep_harms(sweep) || sweep->harms_unknown;
-    return other_reason ? NULL : objectives_caution(&sweep->objectives);
+    return other_reason ? NULL : objectives_amber_reason(&sweep->objectives);
 }
 
 const char *sweep_amber_separator(const struct sweep *sweep)
@@ -94,7 +94,7 @@ void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *te
 {
     const struct harm_runs *harm = &sweep->news[id];
     text_add(text, "%s %s", runs_subject(harm->runs, sweep->runs).text,
-             harm_predicate(id, sweep_only_library_failed(sweep) ? sweep->scenario : NULL));
+             harm_summary_phrase(id, sweep_only_library_failed(sweep) ? sweep->scenario : NULL));
     if (harm->unexpected == 0 && !are_all_harms_expected(sweep))
         text_add(text, ", as expected");
     else if (harm->unexpected > 0 && harm->unexpected < harm->runs)
@@ -164,7 +164,7 @@ void sweep_amber_text(const struct sweep *sweep, struct text *text)
     sweep_harms_text(sweep, text);
 }
 
-void sweep_judged_text(const struct sweep *sweep, struct text *text)
+void sweep_describe_liveness_checks(const struct sweep *sweep, struct text *text)
 {
     if (sweep->recovered_late)
         text_add(text,

@@ -49,7 +49,7 @@ static void add_distribution(struct text *text, const struct summary *summary)
     add_estimate(text, ", longest", sweep_max(summary));
 }
 
-void sweep_lost_text(const struct sweep *sweep, struct text *text)
+void sweep_describe_lost_records(const struct sweep *sweep, struct text *text)
 {
     const struct summary *lost = sweep_find(sweep, "produce.lost");
     if (!lost || !(lost->max.number > 0))
@@ -100,18 +100,18 @@ static void describe_snapshot_catch_up(const struct sweep *sweep, struct text *t
 static void print_outage_summary(const struct sweep *sweep, bool verbose, struct doc *doc)
 {
     enum { COLUMN = 11 };
-    sweep_lost_text(sweep, doc_paragraph(doc, "LOST", COLUMN));
+    sweep_describe_lost_records(sweep, doc_paragraph(doc, "LOST", COLUMN));
     describe_snapshot_catch_up(sweep, doc_paragraph(doc, "SNAPSHOTS", COLUMN));
     if (sweep->partition_outages && (verbose || outage_outlasts_failover(sweep)))
         describe_partition_outages(sweep, doc_paragraph(doc, "OUTAGES", COLUMN));
 }
 
-void sweep_outages_lines(const struct sweep *sweep, struct doc *doc)
+void sweep_print_outages(const struct sweep *sweep, struct doc *doc)
 {
     print_outage_summary(sweep, true, doc);
 }
 
-void sweep_outages_brief(const struct sweep *sweep, struct doc *doc)
+void sweep_print_outages_briefly(const struct sweep *sweep, struct doc *doc)
 {
     print_outage_summary(sweep, false, doc);
 }
@@ -128,7 +128,7 @@ static void add_partition_outages_json(const struct sweep *sweep, cJSON *object)
     tree_add_value(item, "longest_ms", longest->max);
 }
 
-void sweep_outages_tree(const struct sweep *sweep, cJSON *object)
+void sweep_add_outages_json(const struct sweep *sweep, cJSON *object)
 {
     struct outages outages = summarise_outages(sweep);
     add_partition_outages_json(sweep, object);

@@ -193,7 +193,7 @@ static void print_counts(const struct sweep *sweep, struct doc *doc)
         text_close(&item);
     }
     doc_print(doc, "\n");
-    sweep_judged_text(sweep, doc_paragraph(doc, "", 0));
+    sweep_describe_liveness_checks(sweep, doc_paragraph(doc, "", 0));
 }
 
 /* ---- terms ---- */
@@ -254,7 +254,7 @@ void sweep_unplanned(const struct sweep *sweep, struct text *text)
         text_add(text, " (below %s per day, with 95 %% confidence)",
                  sweep_rate(count_below(0) / days).text);
     } else if (days > 0) {
-        struct confidence interval = hits_interval_by_run(&sweep->unplanned);
+        struct confidence interval = hit_total_interval(&sweep->unplanned);
         text_add(text, ", or %s per day", sweep_rate((double)sweep->unplanned.hits / days).text);
         text_add(text, " [%s,", sweep_rate(interval.low / days).text);
         text_add(text, " %s]", sweep_rate(interval.high / days).text);
@@ -408,12 +408,12 @@ static void print_page(const struct sweep_report *report, struct doc *doc)
     default_limit_print(sweep->scenario, sweep_light(sweep, status), doc);
     if (sweep->results.runs)
         doc_print(doc, "\n");
-    results_lines(&sweep->results, doc);
+    results_print(&sweep->results, doc);
     print_counts(sweep, doc);
     if (passed && !report->verbose)
         doc_print(doc, "%u of %u sweep checks passed.\n", passed, report->finding_count);
     sweep_harm_commands(report, doc);
-    (report->verbose ? sweep_outages_lines : sweep_outages_brief)(sweep, doc);
+    (report->verbose ? sweep_print_outages : sweep_print_outages_briefly)(sweep, doc);
     print_caveats(sweep->scenario, doc);
     if (report->verbose)
         print_details(sweep, doc);

@@ -27,7 +27,7 @@ struct sweep_report {
 /* "raftsim-sweep/1". The caller owns it. */
 cJSON *sweep_tree(const struct sweep_report *report);
 /* Returns "raftsim-curves/1": the sweep's percentiles and worst seeds. The caller owns it. */
-cJSON *sweep_curves_tree(const struct sweep *sweep, const struct result_curves *curves);
+cJSON *sweep_curves_json(const struct sweep *sweep, const struct result_curves *curves);
 /* "PROGRAM COMMAND FILE --set ..": a seed or more may follow. */
 void sweep_command(const struct sweep_report *report, const char *command, struct text *text);
 void sweep_seed_command(const struct sweep_report *report, const char *command, uint64_t seed,
@@ -90,12 +90,12 @@ struct short_text sweep_rate(double number);
 
 /* What the three results do not say: lost records, snapshots, and the times in which partitions
  * could not acknowledge, also under a leader. */
-void sweep_outages_lines(const struct sweep *sweep, struct doc *doc);
+void sweep_print_outages(const struct sweep *sweep, struct doc *doc);
 /* The same without outages that the failover accounts for. */
-void sweep_outages_brief(const struct sweep *sweep, struct doc *doc);
+void sweep_print_outages_briefly(const struct sweep *sweep, struct doc *doc);
 /* Adds "7,960 acknowledged records, up to 240 per run", if any were lost. */
-void sweep_lost_text(const struct sweep *sweep, struct text *text);
-void sweep_outages_tree(const struct sweep *sweep, cJSON *object);
+void sweep_describe_lost_records(const struct sweep *sweep, struct text *text);
+void sweep_add_outages_json(const struct sweep *sweep, cJSON *object);
 
 /* A sweep does not count the runs that break an accepted rule, so it must not call them safe. */
 const char *sweep_safe_word(const struct sweep *sweep);

@@ -91,10 +91,11 @@ void summary_cut_short(struct summary *summary, const struct cut_short *cut);
 /* ---- answers.c ---- */
 
 /* Answers the expectations about windows. The others get the answer for a metric that no run had
- * anything to say about, a count of 0 and nothing else, until sweep_answer has their samples. */
-void sweep_open_answers(struct sweep *sweep, const struct totals *totals);
+ * anything to say about, a count of 0 and nothing else, until sweep_compute_check_values has their
+ * samples. */
+void sweep_init_check_values(struct sweep *sweep, const struct totals *totals);
 /* Answers what sweep.expect asks of that summary's metric. */
-void sweep_answer(struct sweep *sweep, const struct totals *totals, const struct summary *summary,
-                  const struct samples *samples);
+void sweep_compute_check_values(struct sweep *sweep, const struct totals *totals,
+                                const struct summary *summary, const struct samples *samples);
 
 #endif

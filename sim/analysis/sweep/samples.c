@@ -136,7 +136,7 @@ static void summarise(void *context, const char *name, const struct metric_ref *
         return;
     struct summary *summary = summary_add(work->sweep, name, ref, &samples,
                                           count_independent(work, ref, column, &samples));
-    sweep_answer(work->sweep, work->totals, summary, &samples);
+    sweep_compute_check_values(work->sweep, work->totals, summary, &samples);
     if (ref->metric->kind == METRIC_RUN && samples.count > 0)
         summary_cut_short(summary, &work->totals->cut_short[column]);
     if (ref->metric->kind == METRIC_EPISODE && ref->one_cause && summary->quantiles[2].at.known &&
@@ -166,7 +166,7 @@ static void count_terms(struct summarising *work)
 void sweep_summarise(struct sweep *sweep, const struct totals *totals)
 {
     struct summarising work = {.sweep = sweep, .totals = totals};
-    sweep_open_answers(sweep, totals);
+    sweep_init_check_values(sweep, totals);
     for (size_t kind = 0; kind < countof(totals->pools); kind++) {
         work.pools = &totals->pools[kind];
         if (work.pools->count > 0)

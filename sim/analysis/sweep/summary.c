@@ -15,8 +15,8 @@ struct estimate estimate_of(const struct samples *samples, uint64_t independent,
     struct estimate estimate = {.at = sample_statistic(samples, quantiles[which].name)};
     struct ranks ranks;
     if (!estimate.at.known ||
-        !quantile_ranks_by_run(samples->count + samples->unended, independent,
-                               quantiles[which].share, quantiles[which].of, &ranks))
+        !quantile_interval_ranks(samples->count + samples->unended, independent,
+                                 quantiles[which].share, quantiles[which].of, &ranks))
         return estimate;
     estimate.bounded = true;
     estimate.low = samples->items[ranks.low - 1];

@@ -116,7 +116,7 @@ struct sweep {
     struct harm_runs harms[HARM_COUNT];
     /* The same without the runs in which the harm follows from a graver one: what pages print. */
     struct harm_runs news[HARM_COUNT];
-    uint32_t outweighed;    /* in any run: see harms_outweighed */
+    uint32_t outweighed;    /* in any run: see harms_ranked_below_long_outage */
     uint64_t harms_unknown; /* runs of an older store: they may have more harms than are counted */
     bool predates_doubt;    /* the store is from before too few runs made a check undecided */
     uint64_t hash;          /* of all runs, whatever their order */
@@ -179,7 +179,7 @@ void sweep_harms_text(const struct sweep *sweep, struct text *text);
 void sweep_harm_sentences(const struct sweep *sweep, uint32_t harms, const char *opening,
                           enum paint paint, struct doc *doc);
 /* Adds a sentence on the runs whose liveness was judged, unless that is all of them. */
-void sweep_judged_text(const struct sweep *sweep, struct text *text);
+void sweep_describe_liveness_checks(const struct sweep *sweep, struct text *text);
 /* Adds " in 3 of 40 runs" or " in all 40 runs". */
 void sweep_runs_text(const struct sweep *sweep, uint64_t runs, struct text *text);
 /* Adds "light", "harms", "harms_unknown_runs" and "liveness_judged_runs" to a JSON object. */

@@ -235,7 +235,7 @@ static bool print_group(const struct sweep *sweep, const char *group, bool brief
     text_add(&caption, "%s", group);
     if (strstr(group, "[crash]")) { /* the metric has that name for every end of a process */
         uint32_t endings =
-            endings_planned(sweep->scenario, total->ref.metric->kind == METRIC_PARTITION);
+            possible_leader_endings(sweep->scenario, total->ref.metric->kind == METRIC_PARTITION);
         if (endings != 1U << ENDING_CRASH)
             text_add(&caption, " (%s)", endings_name(endings).text);
     }

@@ -104,7 +104,7 @@ static void add_unplanned(cJSON *object, const struct sweep *sweep)
 {
     cJSON *unplanned = cJSON_AddObjectToObject(object, "unplanned");
     double days = sweep->simulated_ms / 86400e3;
-    struct confidence interval = hits_interval_by_run(&sweep->unplanned);
+    struct confidence interval = hit_total_interval(&sweep->unplanned);
     bool whole = !sweep->scenario->until_failover, known = whole && days > 0;
     tree_add_value(unplanned, "count", (struct value){whole, (double)sweep->unplanned.hits});
     tree_add_value(unplanned, "simulated_days", (struct value){true, days});
@@ -137,7 +137,7 @@ cJSON *sweep_tree(const struct sweep_report *report)
     cJSON *list = cJSON_AddArrayToObject(object, "expectations");
     for (uint32_t i = 0; i < report->finding_count; i++)
         cJSON_AddItemToArray(list, tree_of_finding(&report->findings[i]));
-    sweep_outages_tree(sweep, object);
+    sweep_add_outages_json(sweep, object);
     add_unplanned(object, sweep);
     cJSON *metrics = cJSON_AddObjectToObject(object, "metrics");
     for (size_t i = 0; i < sweep->summary_count; i++)

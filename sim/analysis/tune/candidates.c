@@ -74,7 +74,7 @@ static struct raft_options with_timeout(const struct scenario *scenario,
         set_ticks(&timers, timeout_ns, times);
     else
         set_range(&timers, timeout_ns, times);
-    if (!system_lease_follows(scenario->preset, options))
+    if (!lease_scales_with_election(scenario->preset, options))
         timers.quorum_timeout =
             scale(options->quorum_timeout, timer_unit_ns(options), timer_unit_ns(&timers));
     return timers;
@@ -82,7 +82,8 @@ static struct raft_options with_timeout(const struct scenario *scenario,
 
 static bool is_refused(const char *preset, const struct raft_options *timers)
 {
-    return system_starts(preset, &(struct node_options){.raft = *timers}, NULL) == SYSTEM_REFUSES;
+    return system_start_verdict(preset, &(struct node_options){.raft = *timers}, NULL) ==
+           SYSTEM_REFUSES;
 }
 
 /* `options` with the timers of the preset, if these count in the same way. */
@@ -107,8 +108,9 @@ static bool is_possible(const char *preset, const struct raft_options *from,
                         const struct raft_options *to)
 {
     const struct raft_options own = with_preset_timers(preset, *from);
-    return system_can_set(preset, &own, from) ? system_can_set(preset, from, to)
-                                              : !is_refused(preset, to);
+    return system_can_change_raft_options(preset, &own, from)
+               ? system_can_change_raft_options(preset, from, to)
+               : !is_refused(preset, to);
 }
 
 /* Timers that the users of the preset's system can set, as near to the timeout as they come. False:
@@ -119,11 +121,11 @@ static bool set_timeout(const struct scenario *scenario, const struct raft_optio
     const char *preset = scenario->preset;
     *timers = with_timeout(scenario, options, timeout_ns, times);
     if (system_allows_any_option(preset) ||
-        (timers->tick_ns && system_can_set(preset, options, timers)))
+        (timers->tick_ns && system_can_change_raft_options(preset, options, timers)))
         return true;
     uint64_t heartbeat = timers->heartbeat;
     *timers = *options;
-    if (!system_scale_elections(preset, timers, timeout_ns, least_timeout_ns(options)))
+    if (!system_scale_election_timeouts(preset, timers, timeout_ns, least_timeout_ns(options)))
         return false;
     if (!timers->tick_ns)
         system_set_heartbeat(preset, timers, heartbeat);
@@ -224,7 +226,7 @@ uint32_t candidates_list(const struct scenario *scenario, const struct demands *
 {
     const struct raft_options *present = &scenario->nodes[1].options;
     uint64_t answer = answer_ns(scenario), now_ns = least_timeout_ns(present);
-    uint64_t stall = demands->stall_ns + slow_message_ns(scenario);
+    uint64_t stall = demands->stall_ns + slowest_link_p99_ns(scenario);
     const uint64_t range[] = {
         max_u64(answer, NS_PER_MS),
         max_u64(max_u64(answer * ANSWERS, now_ns * PRESENTS), stall * STALLS)};

@@ -45,7 +45,7 @@ static void render_example_run(void *context, const char *delays)
     must(fclose(out) == 0);
 }
 
-bool tune_is_within(const struct tune *tune, const struct needless *needless)
+bool tune_rate_is_within_limit(const struct tune *tune, const struct needless *needless)
 {
     return needless->bounds.high <= tune->demands.a_day && !tune->placeholders;
 }
@@ -59,9 +59,9 @@ static void print_text(const struct needless *needless, const struct example *ex
     struct text *head = doc_paragraph(&doc, "", 0);
     bool may_exceed = needless->bounds.high > limit, exceeds = needless->bounds.low > limit;
     text_add(head, "%s a timeout of %s ",
-             tune_is_within(tune, needless) ? "WITHIN THE LIMIT:"
-             : exceeds                      ? "ABOVE THE LIMIT:"
-             : may_exceed                   ? "CANNOT TELL:"
+             tune_rate_is_within_limit(tune, needless) ? "WITHIN THE LIMIT:"
+             : exceeds                                 ? "ABOVE THE LIMIT:"
+             : may_exceed                              ? "CANNOT TELL:"
                           : "CANNOT TELL: the delays were not measured. With the assumed delays,",
              timeout_words(&scenario->nodes[1].options).text);
     needless_text(needless, true, head);
@@ -93,7 +93,7 @@ static void print_json(const struct needless *needless, const struct example *ex
     cJSON_Delete(tree);
 }
 
-struct needless tune_current(const struct tune_report *report, bool json, FILE *out)
+struct needless tune_report_current_timeouts(const struct tune_report *report, bool json, FILE *out)
 {
     struct example example = {run_new(), strip_new(), evidence_new(), .report = report};
     const struct needless_replay replay = {

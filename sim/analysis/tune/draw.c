@@ -19,7 +19,7 @@ static void add_point(struct series *series, const struct candidate *one,
 {
     double at = estimate->at.number, low = estimate->bounded ? estimate->low : at;
     double high = estimate->bounded && isfinite(estimate->high) ? estimate->high : at;
-    series_row(series, (double[]){timeout_ms(one), at, low, high}, 4);
+    series_add_row(series, (double[]){timeout_ms(one), at, low, high}, 4);
 }
 
 static void add_p50(struct diagram *diagram, const struct tune *tune)
@@ -138,11 +138,11 @@ static void add_rates(struct diagram *diagram, const struct tune *tune, bool mea
         if (!series)
             series = measured ? diagram_add(diagram, SERIES_POINTS, VERMILION, "measured")
                               : diagram_add(diagram, SERIES_RINGS, BLUE, "at most");
-        series_row(series,
-                   (double[]){one->p99.at.number, drawn_place(tune, needless),
-                              drawn_rate(tune, needless->bounds.low),
-                              drawn_rate(tune, needless->bounds.high)},
-                   measured ? 4 : 2);
+        series_add_row(series,
+                       (double[]){one->p99.at.number, drawn_place(tune, needless),
+                                  drawn_rate(tune, needless->bounds.low),
+                                  drawn_rate(tune, needless->bounds.high)},
+                       measured ? 4 : 2);
     }
 }
 
@@ -157,8 +157,8 @@ static void add_names(struct diagram *diagram, const struct tune *tune)
         double at = drawn_place(tune, &one->needless);
         snprintf(name, sizeof name, "%s: %s", i == tune->chosen ? chosen_label(tune) : "now",
                  timeout_words(&one->timers).text);
-        series_row(diagram_add(diagram, SERIES_POINTS, i == tune->chosen ? GREEN : BLACK, name),
-                   (double[]){one->p99.at.number, at, at, at}, 4);
+        series_add_row(diagram_add(diagram, SERIES_POINTS, i == tune->chosen ? GREEN : BLACK, name),
+                       (double[]){one->p99.at.number, at, at, at}, 4);
     }
 }
 
@@ -198,11 +198,11 @@ static enum drawn draw_unplanned(const struct tune *tune, const char *folder, co
     }
     text_add(&diagram.title, "%s: failover time against needless elections", tune->scenario->name);
     text_add(&diagram.note, "timeouts with an unknown rate are left out; bars: 95 %% intervals");
-    struct series *limit =
-        diagram_add(&diagram, SERIES_LINE, PURPLE,
-                    objectives_needless_limit(tune->scenario) > 0 ? "limit" : "limit (--spurious)");
-    series_row(limit, (double[]){diagram.x.from, drawn_rate(tune, tune->demands.a_day)}, 2);
-    series_row(limit, (double[]){diagram.x.to, drawn_rate(tune, tune->demands.a_day)}, 2);
+    struct series *limit = diagram_add(
+        &diagram, SERIES_LINE, PURPLE,
+        objectives_election_rate_limit(tune->scenario) > 0 ? "limit" : "limit (--spurious)");
+    series_add_row(limit, (double[]){diagram.x.from, drawn_rate(tune, tune->demands.a_day)}, 2);
+    series_add_row(limit, (double[]){diagram.x.to, drawn_rate(tune, tune->demands.a_day)}, 2);
     add_rates(&diagram, tune, true);
     add_rates(&diagram, tune, false);
     add_names(&diagram, tune);
@@ -230,7 +230,7 @@ enum drawn tune_draw(const struct tune_report *report, const char *folder, const
 void tune_declare_files(struct out_folder *folder, const char *prefix)
 {
     out_folder_declare(folder, "index.html");
-    limit_charts_declare(folder, prefix);
+    limit_charts_declare_files(folder, prefix);
     draw_file_names(&folder->declared, "%s-failover", prefix);
     draw_file_names(&folder->declared, "%s-unplanned", prefix);
 }

@@ -39,7 +39,7 @@ static void add_options(cJSON *object, const struct raft_options *timers)
 static void add_unplanned(cJSON *object, const struct needless *needless)
 {
     cJSON *unplanned = cJSON_AddObjectToObject(object, "unplanned");
-    struct confidence bounds = hits_interval_by_run(&needless->seen);
+    struct confidence bounds = hit_total_interval(&needless->seen);
     double days = needless->days;
     tree_add_count(unplanned, "count", needless->seen.hits);
     tree_add_number(unplanned, "days", days);
@@ -113,7 +113,7 @@ static void add_recommended(cJSON *object, const struct tune *tune)
     add_timer_flags(&text, &chosen->timers);
     cJSON_AddStringToObject(one, "flags", text.count ? text_of(&text) + 1 : "");
     text_clear(&text);
-    system_add_settings(tune->scenario->preset, NULL, &chosen->timers, &text);
+    system_describe_raft_changes(tune->scenario->preset, NULL, &chosen->timers, &text);
     tree_add_text(one, "own_names", text.count ? text_of(&text) : NULL);
     text_close(&text);
 }
@@ -130,9 +130,9 @@ enum light tune_light(const struct tune *tune)
 {
     const struct candidate *chosen = &tune->candidates[tune->chosen];
     bool passed = !tune->broken && !tune->lost && flaw_passes(chosen->flaw) &&
-                  !objectives_deciding(&chosen->objectives);
+                  !first_unmet_objective(&chosen->objectives);
     return light_of(passed, tune_harms(tune) || chosen->flaw == FLAW_CHECK ||
-                                objectives_caution(&chosen->objectives));
+                                objectives_amber_reason(&chosen->objectives));
 }
 
 static void add_harms(cJSON *object, const struct tune *tune)

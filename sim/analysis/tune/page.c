@@ -45,7 +45,7 @@ void tune_options(const struct tune *tune, bool all, struct doc *doc)
     char label[64];
     snprintf(label, sizeof label, "  %s",
              short_name(scenario->preset ? scenario->preset : "", 9).text);
-    system_add_file_settings(scenario->preset, timers, &setting);
+    system_format_config_timers(scenario->preset, timers, &setting);
     print_setting(label, "In the system's own settings:", &setting, doc);
 }
 
@@ -109,7 +109,7 @@ void tune_objectives(const struct tune *tune, struct doc *doc)
     const struct candidate *chosen = &tune->candidates[tune->chosen], *now = present_of(tune);
     objectives_write(&chosen->objectives, now == chosen ? NULL : "new", doc);
     if (now && now != chosen)
-        objectives_rows(&now->objectives, "now", doc);
+        objectives_append_rows(&now->objectives, "now", doc);
     add_conflict(tune, doc_paragraph(doc, "", 0));
     doc_paint(doc, light_paint(tune_light(tune)));
 }
@@ -298,7 +298,7 @@ static void print_legend(const struct tune *tune, bool all, struct doc *doc)
     if (flaws[FLAW_UNPLANNED])
         text_add(legend_line(doc, flaw_mark(doc, FLAW_UNPLANNED)),
                  "may cause more needless elections than %s allows",
-                 objectives_needless_limit(tune->scenario) > 0 ? "your limit" : "--spurious");
+                 objectives_election_rate_limit(tune->scenario) > 0 ? "your limit" : "--spurious");
     if (flaws[FLAW_UNKNOWN])
         text_add(legend_line(doc, flaw_mark(doc, FLAW_UNKNOWN)),
                  "needless elections could not be measured; a larger --budget may help");
@@ -379,7 +379,8 @@ void tune_page(const struct tune_report *report, FILE *out)
     tune_scenario_words(tune, report->verbose, &doc);
     tune_table(tune, report->verbose, &doc);
     doc_print(&doc, "\n");
-    if (report->verbose || !tune->placeholders || !system_has_timeouts(tune->scenario->preset))
+    if (report->verbose || !tune->placeholders ||
+        !system_can_set_election_timeout(tune->scenario->preset))
         add_why_not_shorter(tune, doc_paragraph(&doc, "NOT SHORTER", LABEL));
     if (report->verbose || !flaw_passes(tune->candidates[tune->chosen].flaw))
         add_why_not_longer(tune, doc_paragraph(&doc, "NOT LONGER", LABEL));

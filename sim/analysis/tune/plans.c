@@ -33,7 +33,7 @@ bool experiment_plan(const struct scenario *scenario, const struct candidate *ca
     const struct quiet_plan quiet = {.duration_ns = duration_ns, .changes = {count, items}};
     bool ok = experiment == WHOLE_SCENARIO
                   ? variant_read(plan, scenario->file, scenario->text, &quiet.changes, &error)
-                  : quiet_read(scenario, &quiet, plan);
+                  : crash_free_scenario_read(scenario, &quiet, plan);
     /* Not by the key "until", which is refused with topics: tune measures the Raft leader alone. */
     plan->until_failover |= experiment == CRASH_OF_LEADER;
     for (uint32_t i = 0; i < count; i++)

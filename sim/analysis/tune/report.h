@@ -18,9 +18,10 @@ struct tune_report {
 
 void tune_page(const struct tune_report *report, FILE *out);
 /* Measures only the scenario's own timeouts, without tune_run, and prints the result. */
-struct needless tune_current(const struct tune_report *report, bool json, FILE *out);
+struct needless tune_report_current_timeouts(const struct tune_report *report, bool json,
+                                             FILE *out);
 /* Placeholder delays cannot show that the rate is within the limit. */
-bool tune_is_within(const struct tune *tune, const struct needless *needless);
+bool tune_rate_is_within_limit(const struct tune *tune, const struct needless *needless);
 /* "raftsim-tune/1". The caller owns it. */
 cJSON *tune_tree(const struct tune_report *report);
 /* Adds the key "needless". */

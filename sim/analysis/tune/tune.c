@@ -168,7 +168,7 @@ static void veto_deposing(const struct runs *runs, struct candidate *candidate)
         if (runs_has(runs, runs->first + i))
             deposals_add(&deposals, runs->sides[0].facts[i].deposed,
                          runs->sides[1].facts[i].deposed);
-    if (deposals_forbid(&deposals))
+    if (deposals_have_increased(&deposals))
         snprintf(candidate->veto, sizeof candidate->veto,
                  "A timeout of %s is too short for the scenario's faults: it deposed more running "
                  "leaders than the current timeout in %s of %s.",
@@ -323,11 +323,11 @@ static uint32_t screen(struct tune *tune, uint32_t from)
         struct candidate *one = &tune->candidates[i];
         if (!one->present && (ended || !can_be_read(tune, one)))
             continue;
-        if (ask_veto(tune, one, shorter_is_forbidden) && tune->placeholders)
+        if (ask_veto(tune, one, shorter_fails_quick_checks) && tune->placeholders)
             continue;
         one->tolerated_pause_ns = tolerated_pause_ns(tune->scenario, &one->timers);
         one->below_floor =
-            timeout_is_below_floor(tune->scenario, least_timeout_ns(&one->timers), NULL);
+            timeout_is_below_recommended(tune->scenario, least_timeout_ns(&one->timers), NULL);
         measure_needless(tune, one);
         bool out = is_ruled_out(tune, one),
              meets = one->needless.bounds.high <= tune->demands.a_day;

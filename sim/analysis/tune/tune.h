@@ -133,7 +133,7 @@ struct tune {
     /* The whole scenario under the present timers: */
     uint64_t whole_runs;
     struct harm_change harms[HARM_COUNT]; /* in which A and B are the same side */
-    uint32_t outweighed;                  /* of those: see harms_outweighed */
+    uint32_t outweighed;                  /* of those: see harms_ranked_below_long_outage */
     uint64_t broken;                      /* runs that broke safety */
     uint64_t library_failures;            /* those of them in which only the user's code failed */
     uint64_t lost;                        /* runs at which raftsim itself ended */

@@ -66,7 +66,7 @@ void add_flaw(const struct tune *tune, const struct candidate *one, struct text 
         return;
     }
     if (one->flaw == FLAW_FLOOR) {
-        timeout_is_below_floor(tune->scenario, least_timeout_ns(&one->timers), text);
+        timeout_is_below_recommended(tune->scenario, least_timeout_ns(&one->timers), text);
         return;
     }
     if (one->flaw == FLAW_UNPLANNED || one->flaw == FLAW_UNKNOWN) {
@@ -180,7 +180,7 @@ void add_why_not_shorter(const struct tune *tune, struct text *text)
 {
     const struct candidate *chosen = chosen_of(tune), *shortest = tune->candidates, *flawed = NULL;
     const struct candidate *between = NULL;
-    if (!system_has_timeouts(tune->scenario->preset)) {
+    if (!system_can_set_election_timeout(tune->scenario->preset)) {
         text_add(text, "Timeouts are not configurable in %s.", tune->scenario->preset);
         return;
     }
@@ -240,7 +240,8 @@ void add_why_not_longer(const struct tune *tune, struct text *text)
                 " To evaluate this timeout, start the faults later and make the scenario longer.");
         return;
     }
-    if (system_has_timeouts(tune->scenario->preset) && (chosen->flaw != FLAW_NONE || one == end)) {
+    if (system_can_set_election_timeout(tune->scenario->preset) &&
+        (chosen->flaw != FLAW_NONE || one == end)) {
         text_add(text, "The longest timeout tried was %s", timeout_words(&end[-1].timers).text);
         if (is_system_limit(tune->scenario, &end[-1].timers, true))
             text_add(text, ", the most that %s allows", tune->scenario->preset);
@@ -268,7 +269,7 @@ static void add_left_out(const struct tune *tune, struct text *text)
         if (!item->chaos)
             timeline++;
         else
-            *(item_is_everyday(scenario, item) ? &stays : &goes) += 1;
+            *(is_everyday_fault(scenario, item) ? &stays : &goes) += 1;
     }
     if (stays)
         text_add(text, " Slowdowns and short cuts from \"chaos\" are included.");

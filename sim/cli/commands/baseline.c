@@ -162,7 +162,7 @@ static void print_saved(const struct job *job, const struct runs *runs, const ch
         settings_caveat(&job->scenario, doc_paragraph(&doc, "", 4));
         doc_write(&doc, stdout);
         for (uint32_t place = 0; place < HARM_ROWS; place++) {
-            uint32_t row = harms_row_at(&harms, place);
+            uint32_t row = harms_row_by_seriousness(&harms, place);
             if (harms.rows[row].runs[1])
                 printf("    harm    %s in %s of %s\n", harm_row_title(row),
                        short_count(harms.rows[row].runs[1]).text,
@@ -246,7 +246,7 @@ static void print_check(const struct job *job, const struct baseline_check *chec
 {
     const char *name = job->scenario.name;
     const struct change_verdict *change = &check->change;
-    const char *ok = change_has_caveat(change) || objectives_caution(&check->objectives)
+    const char *ok = change_has_caveat(change) || objectives_amber_reason(&check->objectives)
                          ? "ok, with a warning "
                          : "ok     ";
     enum verdict verdict = objectives_verdict(&check->objectives, check->verdict);
@@ -298,9 +298,9 @@ static void print_check(const struct job *job, const struct baseline_check *chec
 static int report_check(struct job *job, cJSON *checks)
 {
     struct baseline_check *check = &job->check;
-    baseline_check_settle(check);
+    baseline_check_retry_undecided(check);
     if (job->given->json)
-        cJSON_AddItemToArray(checks, baseline_check_tree(check));
+        cJSON_AddItemToArray(checks, baseline_check_to_json(check));
     else
         print_check(job, check);
     int status = verdict_status(objectives_verdict(&check->objectives, check->verdict));
@@ -344,7 +344,7 @@ static int begin_job(struct job *job, bool saves, struct paths *exercised, cJSON
 {
     if (!variant_read(&job->scenario, job->file, NULL, &job->given->settings.settings,
                       &job->error) ||
-        !deployed_check_found(&job->scenario, &job->error))
+        !check_settings_file_not_empty(&job->scenario, &job->error))
         return refused(job, STATUS_USAGE);
     return saves ? save(job, results) : run_check(job, exercised);
 }
@@ -458,7 +458,7 @@ static bool add_files(struct paths *files, struct suite_files found, bool saves,
     for (size_t i = 0; ok && i < found.misnamed.count; i++)
         fprintf(stderr, "%s\n", scenario_rename_hint(found.misnamed.items[i]).text);
     for (size_t i = 0; ok && i < found.orphans.count; i++)
-        if (!paths_have(warned, found.orphans.items[i])) {
+        if (!paths_contain(warned, found.orphans.items[i])) {
             paths_add(warned, found.orphans.items[i]);
             print_warning(suite_orphan_advice(found.orphans.items[i]));
         }

@@ -130,7 +130,7 @@ static const struct usage usage = {
 static bool has_deployed(const struct variant *variant)
 {
     return variant->scenario.deployed &&
-           deployed_check_found(&variant->scenario, &(struct error){""});
+           check_settings_file_not_empty(&variant->scenario, &(struct error){""});
 }
 
 static bool check_sides(const struct compare_flags *given, const struct variant *variants,
@@ -182,8 +182,8 @@ static bool read_sides(struct compare_report *report, const struct compare_flags
         struct seeds_flag seeds = seeds_of(given, report);
         good = runs_can_hold(seeds.first, seeds.last, &error);
     }
-    if (!good && sides_refused(report))
-        print_errors(sides_refused(report), &error);
+    if (!good && first_invalid_scenario(report))
+        print_errors(first_invalid_scenario(report), &error);
     else if (!good)
         fprintf(stderr, "%s%s\n", planned ? "" : "raftsim compare: ", error.text);
     return good;
@@ -211,9 +211,9 @@ static void execute(struct compare_report *report, const struct compare_flags *g
     sides_compare(report, &request);
     if (!report->is_gate || given->seeds.given || report->side_count != 2 || report->axis_count ||
         report->runs->done <= seeds.last - seeds.first ||
-        side_gate(&report->variants[1]) != VERDICT_UNDECIDED)
+        scenario_gate_verdict(&report->variants[1]) != VERDICT_UNDECIDED)
         return;
-    uint64_t more = change_seeds_to_settle(&report->variants[1].change);
+    uint64_t more = change_seeds_for_retry(&report->variants[1].change);
     if (more <= report->runs->done)
         return;
     report->added_seeds = more - report->runs->done;
@@ -231,7 +231,7 @@ static void print_result(const struct compare_report *report, const struct matri
     } else if (format == SWEEP_JSON) {
         cJSON *tree = compare_tree(report);
         if (matrix)
-            cJSON_AddItemToObject(tree, "study", matrix_tree(matrix));
+            cJSON_AddItemToObject(tree, "study", matrix_to_json(matrix));
         tree_print(tree, stdout);
         cJSON_Delete(tree);
     } else if (matrix) {
@@ -271,8 +271,8 @@ static int status_of(const struct compare_report *report)
     if (runs->lost)
         return STATUS_OWN_FAULT;
     for (uint32_t side = 1; report->is_gate && side < runs->side_count; side++)
-        if (side_gate(&report->variants[side]) < worst)
-            worst = side_gate(&report->variants[side]);
+        if (scenario_gate_verdict(&report->variants[side]) < worst)
+            worst = scenario_gate_verdict(&report->variants[side]);
     for (uint32_t side = 0; side < runs->side_count; side++)
         if (runs_verdict(runs, side) < worst)
             worst = runs_verdict(runs, side);
@@ -355,7 +355,7 @@ static const char *scenario_flag(const struct compare_flags *given)
 static bool check_mode(const struct compare_flags *given, const char *file, struct error *error)
 {
     if (!given->cluster.preset)
-        return cluster_flags_check(&given->cluster, error) &&
+        return cluster_flags_require_preset(&given->cluster, error) &&
                (file || refuse(error, "expected FILE or --preset (see raftsim compare --help)"));
     if (file)
         return refuse(error, "expected FILE or --preset, got both");
@@ -365,7 +365,7 @@ static bool check_mode(const struct compare_flags *given, const char *file, stru
     for (size_t i = 0; i < system_setting_count(); i++)
         if (given->cluster.own[i])
             return refuse(error, "--%s would override both files; set it in them instead",
-                          system_setting_at(given->cluster.preset->name, i));
+                          system_setting_name(given->cluster.preset->name, i));
     return given->deployed.count == 2 ||
            refuse(
                error,
@@ -377,7 +377,7 @@ static int run_faults(struct fault_comparison *all, const struct compare_flags *
     interrupt_watch();
     fault_comparison_run(all);
     if (given->format == SWEEP_JSON) {
-        cJSON *tree = fault_comparison_tree(all);
+        cJSON *tree = fault_comparison_to_json(all);
         tree_print(tree, stdout);
         cJSON_Delete(tree);
     } else {
@@ -429,8 +429,8 @@ static int compare_preset(const char *program, const struct compare_flags *given
     for (int side = 0; ok && side < 2; side++) {
         struct described_cluster *cluster = &clusters[side];
         all.files[side] = given->deployed.items[side] + strlen(SETTING_DEPLOYED);
-        ok = cluster_describe(cluster, &given->cluster, all.files[side], &given->both.settings,
-                              &error);
+        ok = cluster_resolve_from_flags(cluster, &given->cluster, all.files[side],
+                                        &given->both.settings, &error);
         if (!ok && side == 0) { /* scripts/ci/raftsim-check looks for these words */
             const struct error why = error;
             refuse(&error, "cannot simulate the old settings: %.400s", why.text);

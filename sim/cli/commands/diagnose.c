@@ -27,7 +27,7 @@ struct diagnose_flags {
 
 static bool take_time(void *field, const char *argument, struct error *error)
 {
-    return stamp_parse(argument, field) ||
+    return stamp_parse_user_time(argument, field) ||
            refuse(error, "expected a time, such as '2026-03-04 02:10' or 02:10, got '%.60s'",
                   argument);
 }
@@ -174,9 +174,9 @@ static bool has_events_in_window(const struct incident *incident)
 static bool refuse_empty_window(const struct logs *logs, struct error *error)
 {
     struct text window = {0};
-    window_text(logs, &window);
+    since_until_text(logs, &window);
     refuse(error, "no election events were logged%s (--since, --until); the logs cover %s",
-           text_of(&window), days_text(logs).text);
+           text_of(&window), date_range_text(logs).text);
     text_close(&window);
     return false;
 }

@@ -165,7 +165,8 @@ static bool read_plan(const char *file, const struct settings *settings, struct 
                       struct json *json, struct error *error)
 {
     bool read = scenario_read(scenario, file, settings, error);
-    return expectations_check(scenario, error) && read && deployed_check_found(scenario, error) &&
+    return expectations_check(scenario, error) && read &&
+           check_settings_file_not_empty(scenario, error) &&
            json_open(json, file, scenario->text, strlen(scenario->text), error);
 }
 

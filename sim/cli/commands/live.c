@@ -139,7 +139,7 @@ static int check_folders_for_kept_runs(const struct prepared *prepared,
     if (study->folder)
         paths_add_entries(&existing, study->folder, &(struct error){""});
     for (size_t i = 0; i < existing.count && status == STATUS_HELD; i++) {
-        const char *name = path_last_name(existing.items[i]);
+        const char *name = path_basename(existing.items[i]);
         if (!starts_with(name, "seed-"))
             continue;
         char *rest;
@@ -182,7 +182,7 @@ static int run_once(const struct prepared *prepared)
                             .colour = colour_wanted(given->colour)};
     if (end == LIVE_RAN)
         (given->json ? &output_json : &output_page)->write(&report, stdout);
-    status = end == LIVE_RAN ? verdict_status(run_verdict_alone(trial.run))
+    status = end == LIVE_RAN ? verdict_status(run_verdict_with_objectives(trial.run))
                              : report_early_end(end, &trial.trouble);
     live_trial_close(&trial);
     text_close(&replay_flags);
@@ -279,7 +279,8 @@ static bool prepare_scenario(struct prepared *prepared, const struct scenario *s
                              struct error *error)
 {
     const struct settings *own = &prepared->given->settings.settings;
-    uint32_t count = own->count + live_changes(&prepared->plan, scenario, &prepared->added);
+    uint32_t count =
+        own->count + live_add_required_overrides(&prepared->plan, scenario, &prepared->added);
     const char *next = text_of(&prepared->added);
     prepared->items = allocate(count + 1u, sizeof *prepared->items);
     for (uint32_t i = 0; i < count; i++) {
@@ -303,7 +304,7 @@ static int run_live(const char *program, const struct scenario *scenario, const 
     if (!lab_is_supported(&error) || !check_flags(given, &error) ||
         !server_find(&prepared.server, given->server ? given->server : system_builtin.name, &error))
         return print_failure(error.text, STATUS_USAGE);
-    if (!live_accepts(&prepared.plan, scenario->file, &given->settings.settings, &refusal))
+    if (!live_can_run_scenario(&prepared.plan, scenario->file, &given->settings.settings, &refusal))
         fprintf(stderr, "%s\n", text_of(&refusal));
     else if (prepare_scenario(&prepared, scenario, &error))
         status = given->runs ? run_repeatedly_and_compare(&prepared) : run_once(&prepared);

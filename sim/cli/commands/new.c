@@ -147,7 +147,7 @@ static bool print_scenario(const struct new_flags *given, struct starter *starte
         return false;
     struct starter_row row;
     struct text text = {0};
-    bool ok = starter_find_row(starter, given->fault ? given->fault : "crash", &row, error) &&
+    bool ok = starter_find_fault(starter, given->fault ? given->fault : "crash", &row, error) &&
               starter_write(&text, starter, &row, STARTER_TO_EDIT, error);
     if (ok)
         fputs(text_of(&text), stdout);
@@ -185,10 +185,11 @@ static int make_new(int argc, char **argv)
     given.cluster.needs_zones = given.fault && starts_with(given.fault, "zone");
     given.cluster.has_two_files = given.also_for != NULL;
     struct described_cluster cluster, other = {0};
-    bool ok = cluster_describe(&cluster, &given.cluster, settings_flag_file(&given.settings),
-                               &given.settings.settings, &error);
+    bool ok =
+        cluster_resolve_from_flags(&cluster, &given.cluster, settings_flag_file(&given.settings),
+                                   &given.settings.settings, &error);
     if (ok && given.also_for) {
-        ok = cluster_describe(&other, &given.cluster, given.also_for, NULL, &error);
+        ok = cluster_resolve_from_flags(&other, &given.cluster, given.also_for, NULL, &error);
         cluster.starter.other = &other.starter;
     }
     ok = ok && (!given.follow || follow_file(&cluster.starter, &error)) &&

@@ -275,7 +275,7 @@ static void print_verdict(const struct study *study)
     default_limit_print(&study->own.scenario, light, &doc);
     notes_print(&study->own.scenario, NULL, &doc);
     settings_caveat(&study->own.scenario, doc_paragraph(&doc, "", 0));
-    results_lines(&study->sweep.results, &doc);
+    results_print(&study->sweep.results, &doc);
     sweep_harm_commands(&study->report, &doc);
     for (uint32_t i = 0; i < study->report.finding_count; i++) {
         const struct expectation_result *finding = &study->findings[i];
@@ -376,7 +376,7 @@ static int write_matrix(struct request *request, struct compare_report *report)
     sides_open_runs(report, seeds.first, seeds.last);
     matrix_add_criteria(report, given->metrics.items, given->metrics.settings.count);
     sides_execute(report, (uint32_t)given->jobs);
-    criteria_find_listed(&report->criteria, report->runs);
+    criteria_choose_printed(&report->criteria, report->runs);
     if (interrupt_signal())
         return STATUS_SIGNAL + interrupt_signal();
     struct matrix *matrix = matrix_new(report, base);
@@ -437,8 +437,8 @@ static int work_matrix(struct request *request, struct error *error)
         status = check_folder(request, base->file);
     if (status == STATUS_HELD)
         status = write_matrix(request, &report);
-    if (sides_refused(&report))
-        print_refusal(sides_refused(&report), error);
+    if (first_invalid_scenario(&report))
+        print_refusal(first_invalid_scenario(&report), error);
     sides_close(&report);
     return status;
 }

@@ -127,8 +127,9 @@ static int execute(struct run *run, struct watch *watch, const struct run_flags 
     if (given->out && !file_out_keep(&watch->out, &error))
         return fault(error.text, STATUS_OUTPUT);
     if (given->trace && !file_out_keep(&watch->trace, &error))
-        return fault(error.text, status_with_files(verdict_status(run_verdict_alone(run)), false));
-    return verdict_status(run_verdict_alone(run));
+        return fault(error.text,
+                     status_with_files(verdict_status(run_verdict_with_objectives(run)), false));
+    return verdict_status(run_verdict_with_objectives(run));
 }
 
 static int run_scenario(const char *program, const struct scenario *scenario, const void *context)

@@ -103,7 +103,7 @@ static struct seed_range shard_of(const struct scenario *scenario, const struct 
 static bool write_curves(const struct sweep *sweep, const struct result_curves *curves,
                          struct file_out *file, struct error *error)
 {
-    cJSON *tree = sweep_curves_tree(sweep, curves);
+    cJSON *tree = sweep_curves_json(sweep, curves);
     tree_print(tree, file->stream);
     cJSON_Delete(tree);
     return file_out_keep(file, error);

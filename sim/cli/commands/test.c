@@ -248,7 +248,7 @@ static void print_end(const struct overview *overview, const struct suite_end *e
                       enum format format)
 {
     if (format == FORMAT_JSON) {
-        cJSON *tree = overview_tree(overview);
+        cJSON *tree = overview_to_json(overview);
         tree_print(tree, stdout);
         cJSON_Delete(tree);
         return;
@@ -362,11 +362,11 @@ static void print_faults(const struct standard *standard, const struct test_flag
 {
     struct doc doc = doc_terminal();
     if (given->format == FORMAT_JSON) {
-        cJSON *tree = standard_tree(standard);
+        cJSON *tree = standard_results_json(standard);
         tree_print(tree, stdout);
         cJSON_Delete(tree);
     } else if (given->format == FORMAT_CSV) {
-        standard_print_facts(standard, &doc);
+        standard_print_cluster(standard, &doc);
         doc_write(&doc, stderr);
         table_csv(&standard->table, stdout);
     } else {
@@ -424,10 +424,11 @@ static int test_cluster(struct session *session, struct suite *suite, int operan
     struct error error;
     if (given->quick)
         suite->first_seed = suite->runs = 1;
-    bool ready = check_preset_flags(given, operands, &error) &&
-                 cluster_describe(&cluster, &given->cluster, settings_flag_file(&given->settings),
-                                  suite->settings, &error) &&
-                 standard_open(&session->standard, &cluster.starter, suite, &error);
+    bool ready =
+        check_preset_flags(given, operands, &error) &&
+        cluster_resolve_from_flags(&cluster, &given->cluster, settings_flag_file(&given->settings),
+                                   suite->settings, &error) &&
+        standard_open(&session->standard, &cluster.starter, suite, &error);
     int status = ready ? run_faults(session) : fault(&error, STATUS_USAGE);
     described_cluster_close(&cluster);
     return status;
@@ -470,7 +471,7 @@ static int command(int argc, char **argv)
     enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
-    if (!cluster_flags_check(&given.cluster, &error))
+    if (!cluster_flags_require_preset(&given.cluster, &error))
         return fault(&error, STATUS_USAGE);
     strftime(session.timestamp, sizeof session.timestamp, "%Y-%m-%dT%H:%M:%S",
              gmtime_r(&now, &date));

@@ -161,13 +161,13 @@ static int search(struct tune *tune, const struct tune_report *report,
 
 static int print_needless(const struct tune_report *report, const struct tune_flags *given)
 {
-    const struct needless needless = tune_current(report, given->json, stdout);
+    const struct needless needless = tune_report_current_timeouts(report, given->json, stdout);
     if (interrupt_signal())
         return STATUS_SIGNAL + interrupt_signal();
     if (needless.lost)
         return STATUS_OWN_FAULT;
-    return tune_is_within(report->tune, &needless) ? STATUS_HELD
-                                                   : verdict_status(VERDICT_EXPECTATION);
+    return tune_rate_is_within_limit(report->tune, &needless) ? STATUS_HELD
+                                                              : verdict_status(VERDICT_EXPECTATION);
 }
 
 /* ---- the command ---- */
@@ -188,7 +188,8 @@ static double allowed_per_day(const struct tune_flags *given, const struct scena
     if (!given->once_in_ns)
         return needless_limit(scenario);
     double asked = (double)(24 * HOUR_NS) / (double)given->once_in_ns;
-    return objectives_needless_limit(scenario) > 0 ? fmin(asked, needless_limit(scenario)) : asked;
+    return objectives_election_rate_limit(scenario) > 0 ? fmin(asked, needless_limit(scenario))
+                                                        : asked;
 }
 
 static int tune_scenario(const char *program, const struct scenario *scenario, const void *context)

@@ -195,8 +195,8 @@ static void send_full_fetch(struct world *world, struct node *node, uint32_t lea
 static bool is_fetch_in_flight(const struct world *world, uint32_t follower, uint32_t leader)
 {
     return world->state.tcp &&
-           (transport_oldest(world, follower, leader, RAFT_MSG_BIT(FETCH)) ||
-            transport_oldest(world, leader, follower, RAFT_MSG_BIT(FETCH_REPLY)));
+           (transport_oldest_undelivered(world, follower, leader, RAFT_MSG_BIT(FETCH)) ||
+            transport_oldest_undelivered(world, leader, follower, RAFT_MSG_BIT(FETCH_REPLY)));
 }
 
 void fetch_again(struct world *world, struct node *node)

@@ -56,7 +56,7 @@ static void prefetch_logs(const struct world *world, uint32_t partition)
     for (uint32_t position = 0; position < stride; position++) {
         const struct replica *replica = replica_at(brokers, partition, position);
         uint32_t id = metadata_replica(brokers->layout, partition, position);
-        prefetch(packed_next(&replica->log, &replica_record_type));
+        prefetch(packed_next_row_address(&replica->log, &replica_record_type));
         if (replica->leads) {
             prefetch_bytes(replica->leadership,
                            sizeof(struct leadership) + stride * sizeof(struct follower));

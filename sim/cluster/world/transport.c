@@ -162,8 +162,8 @@ void transport_event(struct world *world, const struct event *event)
         route_on_timer(world, &world->routes[event->number]);
 }
 
-const struct packet *transport_oldest(const struct world *world, uint32_t from, uint32_t to,
-                                      uint64_t kinds)
+const struct packet *transport_oldest_undelivered(const struct world *world, uint32_t from,
+                                                  uint32_t to, uint64_t kinds)
 {
     uint64_t replies = world->state.scenario->connections.replies;
     const struct route *there = route_of(world, from, to), *back = route_of(world, to, from);

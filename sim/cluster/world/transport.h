@@ -45,7 +45,7 @@ bool transport_is_recovering(const struct world *world);
 
 /* Returns the oldest undelivered message of these kinds from `from` to `to`, or NULL. It may be in
  * a connection or waiting for one. The pointer is valid until the next event. See stall_record. */
-const struct packet *transport_oldest(const struct world *world, uint32_t from, uint32_t to,
-                                      uint64_t kinds);
+const struct packet *transport_oldest_undelivered(const struct world *world, uint32_t from,
+                                                  uint32_t to, uint64_t kinds);
 
 #endif

@@ -28,7 +28,7 @@ static void describe_stated_value(size_t part, const struct shape_fact *fact, st
         text_add(text, "%s", fact->state ? "unknown" : "not set");
 }
 
-void shape_add_facts(const struct cluster_shape *shape, struct text *text)
+void shape_describe_sizes(const struct cluster_shape *shape, struct text *text)
 {
     for (size_t part = 0; part <= SHAPE_REPLICAS; part++) {
         const struct shape_fact *fact = &shape->facts[part];

@@ -66,7 +66,7 @@ static inline bool shape_is_known(const struct shape_fact *fact)
 
 /* Appends the cluster's sizes and their sources, as in "; 3 voters (initial-cluster, line 4)". Min
  * ISR and offsets replicas are left out, because they are listed as settings. */
-void shape_add_facts(const struct cluster_shape *shape, struct text *text);
+void shape_describe_sizes(const struct cluster_shape *shape, struct text *text);
 /* Records a setting that is not simulated. `value` may be NULL. */
 void shape_add_unsimulated(struct cluster_shape *shape, const char *key, const char *value,
                            uint32_t line);

@@ -90,7 +90,7 @@ static void strip_boms_and_carriage_returns(struct text *text)
     text->count = kept;
 }
 
-bool saved_read(const char *path, size_t limit, struct text *text, struct error *error)
+bool read_saved_text_file(const char *path, size_t limit, struct text *text, struct error *error)
 {
     struct text bytes = {0};
     bool ok = read_and_decompress(path, limit, &bytes, error);

@@ -419,8 +419,8 @@ static enum trial collect_needed_overrides(const struct live_plan *plan, const c
 
 /* Suggests --set flags only after checking that the scenario can run with them. If they uncover
  * another problem that no flag fixes, reports that problem instead. */
-bool live_accepts(const struct live_plan *plan, const char *file, const struct settings *settings,
-                  struct text *refusal)
+bool live_can_run_scenario(const struct live_plan *plan, const char *file,
+                           const struct settings *settings, struct text *refusal)
 {
     struct text fit = {0};
     struct error first, later;
@@ -492,8 +492,8 @@ static uint32_t add_builtin_node_overrides(const struct scenario *scenario, stru
                                    "cluster.raft.restart_timeout_factor=0");
 }
 
-uint32_t live_changes(const struct live_plan *plan, const struct scenario *scenario,
-                      struct text *changes)
+uint32_t live_add_required_overrides(const struct live_plan *plan, const struct scenario *scenario,
+                                     struct text *changes)
 {
     const struct node_plan *first = &scenario->nodes[1];
     uint32_t count = add_override_if(changes, !scenario->tcp, "network.transport=tcp");

@@ -7,13 +7,13 @@
 /* Checks the scenario in `file`, with `settings` applied. Returns false if it cannot run live. Then
  * `refusal` points at the unsupported setting, and lists the --set flags that would fix it, if any
  * do. */
-bool live_accepts(const struct live_plan *plan, const char *file, const struct settings *settings,
-                  struct text *refusal);
+bool live_can_run_scenario(const struct live_plan *plan, const char *file,
+                           const struct settings *settings, struct text *refusal);
 
 /* Appends overrides that make the scenario match how real processes always behave: for example,
  * they use TCP, and their clients wait for answers. Each override is PATH=VALUE and a zero byte.
  * The overrides apply to both the live run and its simulation. Returns their number. */
-uint32_t live_changes(const struct live_plan *plan, const struct scenario *scenario,
-                      struct text *changes);
+uint32_t live_add_required_overrides(const struct live_plan *plan, const struct scenario *scenario,
+                                     struct text *changes);
 
 #endif

@@ -125,7 +125,7 @@ static void start_clock_when_allowed(struct live *live)
     }
     live->zero_ns = wall_ns();
     live->facts.warm_up_ns = live->zero_ns - live->opened_ns;
-    lab_lateness(live->lab);
+    lab_take_scheduling_delays(live->lab);
     partitions_start_clients(live);
 }
 
@@ -236,7 +236,7 @@ const struct live_facts *live_finish(struct live *live)
     if (!live->lab)
         return facts;
     collect_stalls(live);
-    facts->lateness = lab_lateness(live->lab);
+    facts->lateness = lab_take_scheduling_delays(live->lab);
     facts->lateness.max_ns = max_u64(facts->lateness.max_ns, stalls_longest_ns(&facts->stalls));
     facts->spoiled = facts->lateness.p99_ns > timeout_ns / OFTEN_LATE ||
                      facts->lateness.max_ns > timeout_ns / ONCE_LATE;

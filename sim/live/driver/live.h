@@ -12,8 +12,8 @@
 struct live;
 
 /* Creates the driver's state for one run. Use it only once per process, because the run moves the
- * process into new namespaces. The scenario must have passed live_accepts and include the changes
- * from live_changes. */
+ * process into new namespaces. The scenario must have passed live_can_run_scenario and include the
+ * changes from live_add_required_overrides. */
 struct live *live_new(const struct live_plan *plan);
 /* Returns the driver. It ends the run at once after an error or Ctrl-C. */
 struct driver live_driver(struct live *live);

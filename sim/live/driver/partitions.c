@@ -153,7 +153,7 @@ static void ignore_wipe(struct world *world, uint32_t id)
 }
 
 /* Some hooks are left NULL because a live run never calls them: they serve only simulated nodes, or
- * scenarios that live_accepts refuses. */
+ * scenarios that live_can_run_scenario refuses. */
 struct broker_hooks partitions_hooks(void)
 {
     return (struct broker_hooks){.open = broker_hooks.open,

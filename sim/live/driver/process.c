@@ -60,7 +60,7 @@ static bool launch_node(struct live *live, const struct node *node)
     struct node_options options = {
         .raft = node->state.options, .burst = node->burst, .host = node->state.host};
     struct error *error = &live->facts.failure;
-    return (!node->state.disk.wiped || lab_empty_folder(live->lab, node->state.id, error)) &&
+    return (!node->state.disk.wiped || lab_clear_folder(live->lab, node->state.id, error)) &&
            live->plan.server->system->start_member(&live->deployment, node->state.id, &options,
                                                    error);
 }

@@ -37,7 +37,7 @@ static void keep_only_descriptors(const int *descriptors, int count)
     for (int i = 0; i < count; i++)
         if (copies[i] < 0 || dup2(copies[i], i) < 0)
             _exit(MUST_STATUS);
-    system_close_from(count);
+    system_close_fds_from(count);
 }
 
 static void reset_signals(void)

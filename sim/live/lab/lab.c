@@ -61,7 +61,7 @@ static bool set_up_lab(struct lab *lab, const struct lab_plan *plan, struct erro
         return false;
     for (uint32_t host = 1; host <= lab->host_count; host++) {
         text_add(&lab->folders[host], "%s/n%u", lab->root, host);
-        if (!lab_empty_folder(lab, host, error))
+        if (!lab_clear_folder(lab, host, error))
             return false;
     }
     lab->firewall = firewall_open(plan, error);
@@ -129,7 +129,7 @@ const char *lab_folder(const struct lab *lab, uint32_t host)
     return text_of(&lab->folders[host]);
 }
 
-bool lab_empty_folder(struct lab *lab, uint32_t host, struct error *error)
+bool lab_clear_folder(struct lab *lab, uint32_t host, struct error *error)
 {
     struct child_process *process = process_of(lab, host);
     if (!process->open)
@@ -282,7 +282,7 @@ bool lab_next_stall(struct lab *lab, struct interval *stall)
     return sleeper_next_stall(lab->sleeper, stall);
 }
 
-struct lateness lab_lateness(struct lab *lab)
+struct lateness lab_take_scheduling_delays(struct lab *lab)
 {
     return sleeper_read_lateness(lab->sleeper);
 }

@@ -22,7 +22,7 @@ void lab_close(struct lab *lab);
 struct short_text lab_address(uint32_t host);
 /* Returns the absolute path of the folder in which the host's process starts. */
 const char *lab_folder(const struct lab *lab, uint32_t host);
-bool lab_empty_folder(struct lab *lab, uint32_t host, struct error *error);
+bool lab_clear_folder(struct lab *lab, uint32_t host, struct error *error);
 
 /* Configures all links; `links` is indexed by from * (host_count + 1) + to. They are in effect when
  * this returns. `*since_ns` is set to about when they took effect. */
@@ -52,7 +52,7 @@ struct lab_event lab_wait(struct lab *lab, uint64_t until_ns);
  * is made later. It returns LAB_TIME instead. */
 struct lab_event lab_wait_no_later_than(struct lab *lab, uint64_t until_ns);
 /* Returns the machine's scheduling delays since the last call. */
-struct lateness lab_lateness(struct lab *lab);
+struct lateness lab_take_scheduling_delays(struct lab *lab);
 /* Pops the machine's oldest stall, timed by wall_ns. Returns false if there is none. */
 bool lab_next_stall(struct lab *lab, struct interval *stall);
 

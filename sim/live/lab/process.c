@@ -89,7 +89,7 @@ static _Noreturn void run_child(const struct lab_process *what, struct process_p
     set_environment(what->environment, place.folder);
     if (what->function) {
         __fpurge(stdout); /* discard the buffered output inherited from the caller */
-        system_close_from(REPORT);
+        system_close_fds_from(REPORT);
         int status = what->function(what->context, place.host);
         fflush(stdout);
         _exit(status);

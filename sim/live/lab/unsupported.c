@@ -31,7 +31,7 @@ const char *lab_folder(const struct lab *lab, uint32_t host)
     return "";
 }
 
-bool lab_empty_folder(struct lab *lab, uint32_t host, struct error *error)
+bool lab_clear_folder(struct lab *lab, uint32_t host, struct error *error)
 {
     (void)lab, (void)host;
     return lab_is_supported(error);
@@ -89,7 +89,7 @@ bool lab_next_stall(struct lab *lab, struct interval *stall)
     return false;
 }
 
-struct lateness lab_lateness(struct lab *lab)
+struct lateness lab_take_scheduling_delays(struct lab *lab)
 {
     (void)lab;
     return (struct lateness){0};

@@ -30,7 +30,7 @@ struct member_plan {
 
 /* Returns false if this build lacks the libraries. Then `error` names what to install, and the
  * functions below must not be called. */
-bool member_is_built(struct error *error);
+bool builtin_nodes_are_available(struct error *error);
 
 struct member_keys *member_keys_new(uint32_t node_count);
 void member_keys_free(struct member_keys *keys);

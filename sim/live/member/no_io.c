@@ -1,7 +1,7 @@
 /* Stubs for member.h that replace io/ in a build without libuv and OpenSSL. */
 #include "sim/live/member/member.h"
 
-bool member_is_built(struct error *error)
+bool builtin_nodes_are_available(struct error *error)
 {
     return refuse(error, "live nodes of the built-in core need Linux, libuv and OpenSSL 3: install "
                          "libuv1-dev and libssl-dev, then run make again");

@@ -17,7 +17,7 @@ uint64_t ticker_read(struct ticker *ticker, uint64_t machine_ns)
     return ticker->now_ns;
 }
 
-uint64_t ticker_next(const struct ticker *ticker, uint64_t deadline_ns)
+uint64_t ticker_next_wake_ns(const struct ticker *ticker, uint64_t deadline_ns)
 {
     if (ticker->tick_ns) {
         uint64_t ticks = count_ticks_up_to(ticker, ticker->now_ns) + 1;

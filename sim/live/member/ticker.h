@@ -17,7 +17,7 @@ struct ticker {
 uint64_t ticker_read(struct ticker *ticker, uint64_t machine_ns);
 /* Returns the machine's time at which to call ticker_read next: the core's deadline, or an earlier
  * tick that would otherwise be lost. Returns UINT64_MAX if there is neither. */
-uint64_t ticker_next(const struct ticker *ticker, uint64_t deadline_ns);
+uint64_t ticker_next_wake_ns(const struct ticker *ticker, uint64_t deadline_ns);
 /* Moves the core's time forward by `by_ns`. */
 void ticker_advance(struct ticker *ticker, uint64_t by_ns);
 

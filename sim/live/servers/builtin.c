@@ -26,7 +26,7 @@ static bool find_builtin(struct server *server, const char *path, struct error *
         return refuse(error,
                       "builtin is part of raftsim and takes no path: write --server builtin");
     snprintf(server->version, sizeof server->version, "%s", RAFTSIM_VERSION);
-    return member_is_built(error);
+    return builtin_nodes_are_available(error);
 }
 
 static bool accepts_options(const struct server *server, const struct scenario *scenario,

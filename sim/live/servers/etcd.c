@@ -31,7 +31,7 @@ static bool accepts_timers(const struct node_options *options, const char **key,
                            struct error *error)
 {
     struct text why = {0};
-    bool starts = system_starts("etcd-3.5", options, &why) == SYSTEM_STARTS;
+    bool starts = system_start_verdict("etcd-3.5", options, &why) == SYSTEM_STARTS;
     *key = options->raft.tick_ns % NS_PER_MS ? "tick" : "election_ticks";
     if (!starts)
         refuse(error, "etcd would not start: %s", text_of(&why));

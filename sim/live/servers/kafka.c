@@ -269,7 +269,7 @@ static bool start_member(struct deployment *deployment, uint32_t id,
     static const char *const arguments[] = {"-Xmx512m", "kafka.Kafka", "server.properties", NULL};
     const char *folder = lab_folder(deployment->lab, id);
     struct text settings = {0};
-    kafka_member_settings(&settings, deployment->scenario, id, options);
+    kafka_format_server_properties(&settings, deployment->scenario, id, options);
     return write_and_free_text(folder, "server.properties", &settings, error) &&
            write_log4j_config(deployment, folder, "INFO", error) &&
            format_storage(folder, id, error) && start_java(deployment, id, arguments, error);
@@ -298,7 +298,7 @@ static bool start_clients(struct deployment *deployment, uint32_t number, struct
     arguments_add(&arguments, "-XX:MaxRAMPercentage=50");
     arguments_add(&arguments, "Client.java");
     arguments_add(&arguments, "%s", scenario->elector_options.elr ? "true" : "false");
-    kafka_topics(&text, scenario);
+    kafka_format_topics(&text, scenario);
     bool ok = write_and_free_text(folder, "topics", &text, error) &&
               write_log4j_config(deployment, folder, "ERROR", error) &&
               program_write_file(folder, "Client.java", kafka_client_source, error);
@@ -306,7 +306,7 @@ static bool start_clients(struct deployment *deployment, uint32_t number, struct
         const struct client_plan *plan = client ? &scenario->clients[client - 1] : NULL;
         struct short_text name;
         snprintf(name.text, sizeof name.text, "%" PRIu32 ".properties", client);
-        kafka_client_settings(&text, scenario, plan);
+        kafka_format_client_properties(&text, scenario, plan);
         ok = write_and_free_text(folder, name.text, &text, error);
         if (plan)
             add_client_argument(&arguments, scenario, plan);

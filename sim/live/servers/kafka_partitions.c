@@ -77,10 +77,10 @@ static bool parse_partition_name(const struct deployment *deployment, const char
     uint64_t number, within;
     if (text && starts_with(text, OFFSETS_TOPIC "-"))
         topic = scenario->offsets;
-    else if (text && *text == 't' && kafka_number(text, "t", &number) &&
+    else if (text && *text == 't' && kafka_number_after(text, "t", &number) &&
              number < scenario->layout.topic_count)
         topic = &scenario->layout.topics[number];
-    if (!topic || !kafka_number(text, "-", &within) || within >= topic->count)
+    if (!topic || !kafka_number_after(text, "-", &within) || within >= topic->count)
         return false;
     *partition = topic->first + within;
     return true;
@@ -186,7 +186,7 @@ static void end_operation(struct kafka_partitions *partitions, const struct depl
     size_t count = controller->operation.count;
     controller->operation.count = 0;
     controller->cause = NULL;
-    if (count == 0 || !kafka_number(text, " reaches offset ", &written.offset))
+    if (count == 0 || !kafka_number_after(text, " reaches offset ", &written.offset))
         return;
     partitions->operations++;
     for (size_t i = 0; i < count; i++) {
@@ -219,7 +219,7 @@ static void read_active_controller_line(struct kafka_partitions *partitions,
     else if (line.event == KAFKA_FENCED || line.event == KAFKA_UNFENCED)
         read_fencing(controller, deployment, &line);
     else if (starts_with(text, "Read-write operation "))
-        end_operation(partitions, deployment, id, kafka_after(text, " operation "));
+        end_operation(partitions, deployment, id, kafka_text_after(text, " operation "));
     else if (strstr(text, ": changing partition(s): "))
         controller->cause = find_cause_by_prefix(text);
 }
@@ -244,9 +244,10 @@ static void read_controller_line(struct kafka_partitions *partitions,
     if (replays || starts_with(text, "Starting to load snapshot "))
         set_active_epoch(controller, 0);
     if (replays || starts_with(text, "Completing purgatory items ")) {
-        if (kafka_number(text, " offset ", &at.offset) && kafka_number(text, " epoch ", &at.epoch))
+        if (kafka_number_after(text, " offset ", &at.offset) &&
+            kafka_number_after(text, " epoch ", &at.epoch))
             commit_up_to(partitions, deployment, id, at);
-    } else if (kafka_number(text, "Becoming the active controller at epoch ", &at.epoch))
+    } else if (kafka_number_after(text, "Becoming the active controller at epoch ", &at.epoch))
         set_active_epoch(controller, at.epoch);
     else if (controller->epoch)
         read_active_controller_line(partitions, deployment, id, text);
@@ -282,7 +283,7 @@ static void read_broker_line(struct kafka_partitions *partitions,
         !parse_partition_name(deployment, line.name, &record.index))
         return;
     struct leadership *led = &partitions->items[record.index].led[id];
-    kafka_number(text, " from offset ", &record.value);
+    kafka_number_after(text, " from offset ", &record.value);
     if (leads && line.leader_epoch >= 0) {
         record.term = (uint64_t)line.leader_epoch;
         record.kind = RECORD_PARTITION_LED;
@@ -304,8 +305,9 @@ void kafka_partitions_read(struct kafka_partitions *partitions, const struct dep
     if (!partitions->items)
         partitions->items =
             allocate(deployment->scenario->layout.partition_count, sizeof *partitions->items);
-    const char *controller = kafka_after(kafka_after(line, " [QuorumController id="), "] ");
-    const char *broker = kafka_after(kafka_after(line, " [Broker id="), "] ");
+    const char *controller =
+        kafka_text_after(kafka_text_after(line, " [QuorumController id="), "] ");
+    const char *broker = kafka_text_after(kafka_text_after(line, " [Broker id="), "] ");
     if (controller)
         read_controller_line(partitions, deployment, id, controller);
     else if (broker)

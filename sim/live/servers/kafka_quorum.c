@@ -37,8 +37,9 @@ static uint32_t node_after_label(const struct deployment *deployment, const char
                                  const char *label)
 {
     uint64_t id;
-    return kafka_number(text, label, &id) && id <= deployment->scenario->node_count ? (uint32_t)id
-                                                                                    : RAFT_NONE;
+    return kafka_number_after(text, label, &id) && id <= deployment->scenario->node_count
+               ? (uint32_t)id
+               : RAFT_NONE;
 }
 
 /* Returns the node id after `label` in the new state of a transition "NEW(...) from OLD(...)", or
@@ -46,7 +47,7 @@ static uint32_t node_after_label(const struct deployment *deployment, const char
 static uint32_t node_in_new_state(const struct deployment *deployment, const char *text,
                                   const char *label, const char *end)
 {
-    const char *at = label ? kafka_after(text, label) : NULL;
+    const char *at = label ? kafka_text_after(text, label) : NULL;
     return at && at < end ? node_after_label(deployment, at, "") : RAFT_NONE;
 }
 
@@ -62,9 +63,9 @@ static void read_state_transition(struct kafka_voter *voter, const struct deploy
                                   uint32_t id, const char *text)
 {
     const struct state *state = state_named(text);
-    const char *old = kafka_after(text, ") from ");
+    const char *old = kafka_text_after(text, ") from ");
     struct record record = {.node = id};
-    if (!state || !old || !kafka_number(text, "epoch=", &record.term))
+    if (!state || !old || !kafka_number_after(text, "epoch=", &record.term))
         return;
     uint32_t leader = node_in_new_state(deployment, text, state->leader, old);
     uint32_t vote = node_in_new_state(deployment, text, state->vote, old);
@@ -109,7 +110,7 @@ static void read_vote_refusal(struct kafka_voter *voter, const struct deployment
     uint32_t candidate = node_after_label(deployment, request, "candidateId=");
     if (!candidate)
         candidate = node_after_label(deployment, request, "replicaId=");
-    if (!candidate || !kafka_number(request, " with epoch ", &epoch) || epoch != voter->epoch)
+    if (!candidate || !kafka_number_after(request, " with epoch ", &epoch) || epoch != voter->epoch)
         return;
     bool prevote = strstr(request, "preVote=true");
     /* A KRaft pre-vote request carries the current epoch, so add 1 to get the term that the
@@ -127,19 +128,19 @@ static void read_vote_refusal(struct kafka_voter *voter, const struct deployment
 static void read_first_commit(const struct deployment *deployment, uint32_t id, const char *text)
 {
     struct record record = {.node = id};
-    if (strstr(text, " based on ") && kafka_number(text, "offset=", &record.index) &&
-        kafka_number(text, " for the first time for epoch ", &record.term))
+    if (strstr(text, " based on ") && kafka_number_after(text, "offset=", &record.index) &&
+        kafka_number_after(text, " for the first time for epoch ", &record.term))
         emit_event(deployment, record, RECORD_COMMITTED, RAFT_NONE);
 }
 
 void kafka_quorum_read(struct kafka_voter *voter, const struct deployment *deployment, uint32_t id,
                        const char *line)
 {
-    const char *text = kafka_after(kafka_after(line, " [RaftManager id="), "] ");
+    const char *text = kafka_text_after(kafka_text_after(line, " [RaftManager id="), "] ");
     if (!text)
         return;
     if (starts_with(text, "Completed transition to "))
-        read_state_transition(voter, deployment, id, kafka_after(text, " to "));
+        read_state_transition(voter, deployment, id, kafka_text_after(text, " to "));
     else if (starts_with(text, "Vote request ") && strstr(text, " is rejected"))
         read_vote_refusal(voter, deployment, id, text);
     else if (starts_with(text, "Rejecting Vote request "))

@@ -37,7 +37,7 @@ static struct node_options nearest_supported_options(const struct server *server
 {
     struct system_value values[SYSTEM_SETTINGS_MAX] = {0};
     for (size_t i = 0; i < system_setting_count(); i++) {
-        const char *name = system_setting_at(server->preset, i);
+        const char *name = system_setting_name(server->preset, i);
         if (name && strcmp(name, FETCH_TIMEOUT) == 0)
             values[i] = (struct system_value){true, (double)to_kafka_ms(wanted->election_min)};
         else if (name && strcmp(name, ELECTION_TIMEOUT) == 0)
@@ -165,8 +165,8 @@ static void add_leadership_settings(struct text *text, const struct elector_opti
                  options->rebalance_ns / NS_PER_S);
 }
 
-void kafka_member_settings(struct text *text, const struct scenario *scenario, uint32_t id,
-                           const struct node_options *options)
+void kafka_format_server_properties(struct text *text, const struct scenario *scenario, uint32_t id,
+                                    const struct node_options *options)
 {
     bool topics = scenario->layout.partition_count > 0;
     bool votes = raft_set_has(&scenario->members.voters, id);
@@ -191,8 +191,8 @@ void kafka_member_settings(struct text *text, const struct scenario *scenario, u
 
 /* ---- clients ---- */
 
-void kafka_client_settings(struct text *text, const struct scenario *scenario,
-                           const struct client_plan *plan)
+void kafka_format_client_properties(struct text *text, const struct scenario *scenario,
+                                    const struct client_plan *plan)
 {
     static const char *const acks[] = {[ACKS_NONE] = "0", [ACKS_LEADER] = "1", [ACKS_ALL] = "all"};
     const struct raft_set *brokers = &scenario->brokers;
@@ -223,7 +223,7 @@ struct short_text kafka_topic_name(const struct scenario *scenario, uint32_t top
     return name;
 }
 
-void kafka_topics(struct text *text, const struct scenario *scenario)
+void kafka_format_topics(struct text *text, const struct scenario *scenario)
 {
     const struct metadata_layout *layout = &scenario->layout;
     for (uint32_t number = 0; number < layout->topic_count; number++) {

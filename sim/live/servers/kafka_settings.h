@@ -13,14 +13,14 @@ bool kafka_can_run(const struct server *server, const struct scenario *scenario,
                    const struct node_options *options, const char **key, struct error *error);
 
 /* Appends the contents of a node's server.properties. */
-void kafka_member_settings(struct text *text, const struct scenario *scenario, uint32_t id,
-                           const struct node_options *options);
+void kafka_format_server_properties(struct text *text, const struct scenario *scenario, uint32_t id,
+                                    const struct node_options *options);
 /* Appends the properties of a producer or consumer, or of the admin client if `plan` is NULL. */
-void kafka_client_settings(struct text *text, const struct scenario *scenario,
-                           const struct client_plan *plan);
+void kafka_format_client_properties(struct text *text, const struct scenario *scenario,
+                                    const struct client_plan *plan);
 /* Returns the topic's name in Kafka: t<n> for topic number n, except for the offsets topic. */
 struct short_text kafka_topic_name(const struct scenario *scenario, uint32_t topic);
 /* Appends one line per topic, in the format that kafka_client.java reads. */
-void kafka_topics(struct text *text, const struct scenario *scenario);
+void kafka_format_topics(struct text *text, const struct scenario *scenario);
 
 #endif

@@ -66,7 +66,7 @@ static _Noreturn void exec_program(char *const *argv, int output)
     system_die_with_parent();
     if (dup2(output, STDOUT_FILENO) >= 0 && dup2(output, STDERR_FILENO) >= 0 &&
         dup2(open("/dev/null", O_RDONLY), STDIN_FILENO) >= 0) {
-        system_close_from(STDERR_FILENO + 1);
+        system_close_fds_from(STDERR_FILENO + 1);
         execv(argv[0], argv);
         dprintf(STDERR_FILENO, "%s\n", strerror(errno));
     }
@@ -105,7 +105,8 @@ static bool collect_output_until_exit(pid_t child, int pipe_end, uint64_t until_
     }
 }
 
-bool program_output(char *const *argv, uint64_t limit_ns, struct text *output, struct error *error)
+bool program_run_and_capture(char *const *argv, uint64_t limit_ns, struct text *output,
+                             struct error *error)
 {
     int ends[2], status = -1;
     if (pipe(ends) != 0)
@@ -185,7 +186,7 @@ bool program_version(char *path, const char *argument, const char *label, struct
 {
     struct text output = {0};
     char *argv[] = {path, copy_text(argument), NULL};
-    bool ran = program_output(argv, VERSION_LIMIT_NS, &output, error);
+    bool ran = program_run_and_capture(argv, VERSION_LIMIT_NS, &output, error);
     *version = version_after(text_of(&output), label);
     text_close(&output);
     free(argv[1]);

@@ -16,7 +16,8 @@ bool program_find(char *path, size_t size, const char *name, const char *given,
 /* Runs `argv` without input; argv[0] must be a path. Appends the first 64 KiB of its output and
  * errors to `output`. Returns false if it failed, or ran longer than `limit_ns` and was killed with
  * its children. */
-bool program_output(char *const *argv, uint64_t limit_ns, struct text *output, struct error *error);
+bool program_run_and_capture(char *const *argv, uint64_t limit_ns, struct text *output,
+                             struct error *error);
 
 /* A NULL-terminated argument list that owns its strings. A zeroed struct is empty. */
 struct arguments {

@@ -163,19 +163,19 @@ static bool is_real_response(const struct fact *fact)
 static bool complete_disconnect_line(struct fact *fact)
 {
     uint64_t number;
-    const char *address = kafka_after(fact->text, "] Error connecting to node ");
+    const char *address = kafka_text_after(fact->text, "] Error connecting to node ");
     if (is_exception(fact))
         return false;
     if (strstr(fact->text, "] Unexpected error ")) {
-        if (kafka_number(fact->text, " (id: ", &number) ||
-            kafka_number(fact->text, "sourceId=", &number))
+        if (kafka_number_after(fact->text, " (id: ", &number) ||
+            kafka_number_after(fact->text, "sourceId=", &number))
             fact->peer = number + 1;
         fact->port = 0;
         if (fact->reason == REASON_OTHER && is_real_response(fact))
             fact->reason = REASON_ERROR;
         return fact->reason != REASON_OTHER;
     }
-    if (kafka_number(address, ":", &number) && number <= UINT16_MAX)
+    if (kafka_number_after(address, ":", &number) && number <= UINT16_MAX)
         fact->port = (uint16_t)number;
     if (fact->reason == REASON_OTHER)
         fact->reason = REASON_FAILED;
@@ -219,15 +219,15 @@ static void mark_wrong_port_as_refused(struct logs *logs)
         uint64_t port;
         if (fact->kind != FACT_KAFKA || !starts_with(fact->text, "Awaiting socket "))
             continue;
-        for (const char *at = fact->text; (at = kafka_after(at, ":")) != NULL;)
-            if (kafka_number(at, "", &port))
+        for (const char *at = fact->text; (at = kafka_text_after(at, ":")) != NULL;)
+            if (kafka_number_after(at, "", &port))
                 map_put(&listens, fact->node, port, 1);
         map_put(&listens, fact->node, 0, 1);
     }
     for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++)
         if (fact->kind == FACT_DISCONNECTED && fact->reason == REASON_FAILED && fact->port &&
             map_find(&listens, fact->peer, 0) && !map_find(&listens, fact->peer, fact->port) &&
-            logs_cover(logs, fact->peer, fact->low_ns, fact->low_ns))
+            member_log_covers(logs, fact->peer, fact->low_ns, fact->low_ns))
             fact->reason = REASON_REFUSED;
     map_close(&listens);
 }
@@ -260,7 +260,8 @@ static void drop_unconfirmed_follows(struct logs *logs)
             fact_drop(fact);
         } else if (fact->kind == FACT_FOLLOWS && *term == fact->term) {
             *doubt = i + 1;
-            if (!logs_cover(logs, fact->node, fact->low_ns, fact->low_ns + fetch_timeout_ns(fact)))
+            if (!member_log_covers(logs, fact->node, fact->low_ns,
+                                   fact->low_ns + fetch_timeout_ns(fact)))
                 fact_drop(fact);
         } else if (fact->kind == FACT_FOLLOWS || fact->kind == FACT_LEADER_LOST) {
             *term = fact->term;
@@ -333,9 +334,9 @@ static void refine_kraft_logs(struct logs *logs)
     refine_disconnect_reasons(logs);
     mark_wrong_port_as_refused(logs);
     drop_unconfirmed_follows(logs);
-    collect_sweep(logs);
+    facts_remove_dropped(logs);
     filter_broker_only_lines(logs);
-    collect_sweep(logs);
+    facts_remove_dropped(logs);
 }
 
 static const struct log_program programs[] = {

@@ -29,7 +29,7 @@ static enum harm_id find_harm_by_name(const char *name, size_t size)
     return id;
 }
 
-const char *harm_predicate(enum harm_id id, const struct scenario *failed)
+const char *harm_summary_phrase(enum harm_id id, const struct scenario *failed)
 {
     if (id != HARM_safety || !failed)
         return harm_at(id)->predicate;
@@ -80,7 +80,7 @@ static uint32_t harms_from_id_to_long_outage(enum harm_id id)
     return id < HARM_long_outage ? HARM_BIT(long_outage) - (1U << id) : 0;
 }
 
-uint32_t harms_outweighed(uint32_t set, const struct harm_sign *signs)
+uint32_t harms_ranked_below_long_outage(uint32_t set, const struct harm_sign *signs)
 {
     if (!harms_have(set, HARM_long_outage))
         return 0;

@@ -39,8 +39,8 @@ struct harm_sign {
     uint64_t count; /* number of affected rules, records, clients etc.; 0 if the harm is absent */
     uint64_t length_ns; /* how long the harm has lasted, if it has a duration */
     uint32_t subject;   /* the node, partition or client to report; encoded per harm */
-    /* Total time lost to the harm, used to rank it against long-outage (see harms_outweighed). 0 if
-     * the harm is not ranked by time. */
+    /* Total time lost to the harm, used to rank it against long-outage (see
+     * harms_ranked_below_long_outage). 0 if the harm is not ranked by time. */
     uint64_t cost_ns;
     /* The next two fields apply to HARM_STATE and HARM_EXCESS. */
     uint64_t limit_ns;    /* a longer length_ns is a harm, even if the condition ends later */
@@ -90,7 +90,7 @@ const struct harm *harm_at(enum harm_id id);
 /* Returns the phrase that completes "3 runs ...", such as "ended without a working leader". If the
  * runs were unsafe only because the user's library or elector failed, pass their scenario as
  * `failed` to get a phrase that says so. Otherwise pass NULL. */
-const char *harm_predicate(enum harm_id id, const struct scenario *failed);
+const char *harm_summary_phrase(enum harm_id id, const struct scenario *failed);
 /* Returns the harm with this name, or HARM_COUNT if there is none. */
 enum harm_id harm_find(const char *name);
 /* Checks the run for one harm. The result is empty if the driver cannot observe that harm. */
@@ -117,7 +117,7 @@ static inline enum harm_id harms_first_in_table(uint32_t harms)
 /* Returns the harms that long-outage outranks in this run, although they precede it in the table.
  * The set runs from the first harm that cost less time than the outage up to, but excluding,
  * long-outage. For several runs, take the union of the results. `signs` is indexed by harm id. */
-uint32_t harms_outweighed(uint32_t harms, const struct harm_sign *signs);
+uint32_t harms_ranked_below_long_outage(uint32_t harms, const struct harm_sign *signs);
 /* Returns the most serious harm in the set, or HARM_COUNT if the set is empty. */
 enum harm_id harms_most_serious(uint32_t harms, uint32_t outweighed);
 /* Removes the most serious harm from the set, which must not be empty, and returns it. */

@@ -104,7 +104,7 @@ static uint64_t wait_limit_without_timeout_ns(const struct harm_view *view, stru
                 : flow_request_interval_ns(&scenario->clients[id.number - 1], id.kind));
 }
 
-uint64_t flow_limit_ns(const struct harm_view *view, struct flow_id id)
+uint64_t failover_wait_limit_ns(const struct harm_view *view, struct flow_id id)
 {
     return wait_limit_without_timeout_ns(view, id) + flow_timeout_ns(view->cluster->scenario, id);
 }
@@ -154,7 +154,7 @@ uint64_t wait_limit_ns(const struct harm_view *view, const struct service_wait *
     uint64_t limit_ns = wait_limit_without_timeout_ns(view, wait->flow);
     struct interval during = {wait->from_ns - min_u64(wait->from_ns, limit_ns), wait->to_ns};
     bool excused = wait_length_ns(wait) > limit_ns && node_failed_during(view, during);
-    return excused ? flow_limit_ns(view, wait->flow) : limit_ns;
+    return excused ? failover_wait_limit_ns(view, wait->flow) : limit_ns;
 }
 
 uint64_t wait_explained_ns(const struct harm_view *view, const struct service_wait *wait)

@@ -26,7 +26,7 @@ bool short_outages_add_up(const struct harm_view *view);
 
 /* Returns how long an ordinary failover may keep this client or partition waiting, including the
  * client's request timeout. */
-uint64_t flow_limit_ns(const struct harm_view *view, struct flow_id id);
+uint64_t failover_wait_limit_ns(const struct harm_view *view, struct flow_id id);
 /* Returns how long this wait may last before it is a harm. The client's request timeout is included
  * only if a node failure or an outage explains the wait. */
 uint64_t wait_limit_ns(const struct harm_view *view, const struct service_wait *wait);

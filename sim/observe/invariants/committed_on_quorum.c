@@ -7,7 +7,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     (void)state;
     const struct chains *chains = chains_of(cluster);
     if (chains->fresh_from > chains->committed_last ||
-        quorum_holds(cluster, record->node, record->index))
+        is_entry_durable_on_quorum(cluster, record->node, record->index))
         return;
     struct raft_set holders = quorum_holders(cluster, record->node, record->index);
     uint32_t count = raft_set_count(&holders);

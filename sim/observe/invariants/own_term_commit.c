@@ -12,7 +12,7 @@ static bool is_part_of_commit(const struct cluster_state *cluster, const struct 
         return true;
     for (uint64_t index = record->index + 1; index <= node->view->last; index++)
         if (node_entry(node, index).term == node->term)
-            return quorum_holds(cluster, record->node, index);
+            return is_entry_durable_on_quorum(cluster, record->node, index);
     return false;
 }
 

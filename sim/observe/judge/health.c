@@ -237,10 +237,11 @@ static uint64_t date_outage(const struct cluster_state *cluster, struct health *
     uint64_t since_ns = hindered_ns(cluster, health);
     bool unharmed = since_ns == cluster->now_ns && node_runs(cluster, leader) &&
                     takes_commands(cluster, leader);
-    if (unharmed && health->rival && since_ns - health->rival_since_ns <= stall_rounds_ns(stall, 1))
+    if (unharmed && health->rival &&
+        since_ns - health->rival_since_ns <= healthy_reply_wait_ns(stall, 1))
         since_ns = health->rival_since_ns;
     uint64_t waits_ns = waits_since_ns(cluster, stall);
-    uint64_t normal_ns = stall_rounds_ns(stall, unharmed ? 0 : ROUNDS_BEFORE_FAULT);
+    uint64_t normal_ns = healthy_reply_wait_ns(stall, unharmed ? 0 : ROUNDS_BEFORE_FAULT);
     health->stalled = waits_ns < since_ns && (health->stuck || since_ns - waits_ns > normal_ns);
     if (health->stalled)
         since_ns = waits_ns;
@@ -376,7 +377,7 @@ static void maybe_resume(const struct cluster_state *cluster, struct health *hea
         return;
     uint64_t since_ns = waits_since_ns(cluster, stall);
     bool same_wait = since_ns <= health->serving_since_ns;
-    if (same_wait || since_ns + stall_rounds_ns(stall, ROUNDS_TO_RESUME) < cluster->now_ns)
+    if (same_wait || since_ns + healthy_reply_wait_ns(stall, ROUNDS_TO_RESUME) < cluster->now_ns)
         return;
     health->stuck = false;
     review(cluster);
@@ -414,7 +415,8 @@ void health_stuck(const struct cluster_state *cluster)
     bool was_withheld = health->withheld;
     health->withheld = cluster->sender_count > 0 && is_withheld(cluster, health);
     if (continues_outage(health, wait.since_ns))
-        health->stuck_ns = health->serving_since_ns + stall_rounds_ns(stall, ROUNDS_TO_RESUME);
+        health->stuck_ns =
+            health->serving_since_ns + healthy_reply_wait_ns(stall, ROUNDS_TO_RESUME);
     else if (was_withheld || health->withheld)
         health->stuck_ns = min_u64(wait.since_ns, cluster->now_ns) + stall->usual_ns;
     else
@@ -457,7 +459,7 @@ static void observe_commit(const struct cluster_state *cluster, struct health *h
     if (watched) {
         if (cluster->now_ns > health->stuck_ns && leader == health->serving && leads)
             judge_ended_wait(cluster, health, record->value);
-        stall_committed(&health->stall, cluster, record->index);
+        stall_on_commit(&health->stall, cluster, record->index);
         health->stuck = false;
         if (record->index > health->old_index)
             health->proved_ns = cluster->now_ns;
@@ -521,7 +523,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     const struct node_state *node = cluster->nodes[record->node];
     if (record->kind == RECORD_LOG) {
         if (stall_is_watching(&health->stall, cluster, record->node))
-            stall_appended(&health->stall, cluster);
+            stall_on_append(&health->stall, cluster);
         return;
     }
     if (record->kind == RECORD_COMMITTED) {
@@ -557,7 +559,7 @@ static void observe_proposed(void *state, const struct cluster_state *cluster,
 {
     struct health *health = state;
     if (stall_is_watching(&health->stall, cluster, record->node))
-        stall_appended(&health->stall, cluster);
+        stall_on_append(&health->stall, cluster);
 }
 
 void health_open(const struct cluster_state *cluster)

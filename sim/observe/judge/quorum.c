@@ -27,7 +27,7 @@ static bool is_quorum_of_replaced_config(const struct cluster_state *cluster, ui
     return false;
 }
 
-bool quorum_holds(const struct cluster_state *cluster, uint32_t node, uint64_t index)
+bool is_entry_durable_on_quorum(const struct cluster_state *cluster, uint32_t node, uint64_t index)
 {
     const struct log_chain *log = &chains_of(cluster)->logs[node];
     struct raft_set holders = quorum_holders(cluster, node, index);

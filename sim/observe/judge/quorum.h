@@ -12,7 +12,7 @@ struct raft_set quorum_holders(const struct cluster_state *cluster, uint32_t nod
 /* Returns true if the entry is on the disks of a quorum. Any configuration that the node used in
  * its last step counts. So does an earlier configuration, if a quorum of it held the entry when the
  * node switched to the next. */
-bool quorum_holds(const struct cluster_state *cluster, uint32_t node, uint64_t index);
+bool is_entry_durable_on_quorum(const struct cluster_state *cluster, uint32_t node, uint64_t index);
 
 /* Subscribes to membership changes and node starts. Call it after chains_open and before the
  * invariants subscribe. */

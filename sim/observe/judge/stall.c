@@ -98,7 +98,7 @@ void stall_watch_leader(struct stall_watch *stall, const struct cluster_state *c
     stall->term = cluster->stream->unanswered.term = node->view->term;
     stall->heartbeat_ns = node->options.heartbeat * timer_unit_ns(&node->options);
     uint64_t rounds_ns =
-        min_u64(stall_rounds_ns(stall, ROUNDS_UNANSWERED), stall->tolerated_pause_ns);
+        min_u64(healthy_reply_wait_ns(stall, ROUNDS_UNANSWERED), stall->tolerated_pause_ns);
     stall->reply_limit_ns = max_u64(stall->commit_limit_ns, rounds_ns);
     stall->appended_ns = cluster->now_ns;
     stall->noted_ns = NS_MAX;
@@ -106,7 +106,7 @@ void stall_watch_leader(struct stall_watch *stall, const struct cluster_state *c
     cluster->stream->unanswered.sent_ns = cluster->now_ns;
     for (uint32_t id = 1; id <= cluster->node_count; id++)
         cluster->stream->unanswered.since_ns[id] = ALL_ANSWERED;
-    stall_committed(stall, cluster, node->view->commit);
+    stall_on_commit(stall, cluster, node->view->commit);
 }
 
 bool stall_is_watching(const struct stall_watch *stall, const struct cluster_state *cluster,
@@ -141,14 +141,14 @@ void stall_save_backlog(struct stall_watch *stall, const struct cluster_state *c
     stall->noted_ns = cluster->now_ns;
 }
 
-void stall_appended(struct stall_watch *stall, const struct cluster_state *cluster)
+void stall_on_append(struct stall_watch *stall, const struct cluster_state *cluster)
 {
     stall->appended_ns = cluster->now_ns;
     if (stall->waiting_ns == NS_MAX)
         stall->waiting_ns = min_u64(backlog_since_ns(stall, cluster), cluster->now_ns);
 }
 
-void stall_committed(struct stall_watch *stall, const struct cluster_state *cluster, uint64_t index)
+void stall_on_commit(struct stall_watch *stall, const struct cluster_state *cluster, uint64_t index)
 {
     const struct raft_view *view = cluster->nodes[stall->leader]->view;
     stall->committed_ns = cluster->now_ns;

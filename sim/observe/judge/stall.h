@@ -34,8 +34,8 @@ bool stall_is_watching(const struct stall_watch *stall, const struct cluster_sta
 /* Saves the time since which the leader has had queued work. Call it before a crash or the end of a
  * fault clears that queue. */
 void stall_save_backlog(struct stall_watch *stall, const struct cluster_state *cluster);
-void stall_appended(struct stall_watch *stall, const struct cluster_state *cluster);
-void stall_committed(struct stall_watch *stall, const struct cluster_state *cluster,
+void stall_on_append(struct stall_watch *stall, const struct cluster_state *cluster);
+void stall_on_commit(struct stall_watch *stall, const struct cluster_state *cluster,
                      uint64_t index);
 
 /* Returns since when the leader has lacked replies from a quorum, or NS_MAX if it has them. */
@@ -51,7 +51,7 @@ struct stall_wait stall_wait(const struct stall_watch *stall, const struct clust
                              const struct raft_members *members);
 
 /* Returns how long a healthy leader may wait for a reply that takes this many heartbeats. */
-static inline uint64_t stall_rounds_ns(const struct stall_watch *stall, uint32_t heartbeats)
+static inline uint64_t healthy_reply_wait_ns(const struct stall_watch *stall, uint32_t heartbeats)
 {
     return heartbeats * stall->heartbeat_ns + stall->usual_ns;
 }

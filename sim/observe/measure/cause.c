@@ -274,7 +274,7 @@ enum awaited cause_awaited(const struct cluster_state *cluster)
     if (!health->stalled)
         return AWAITED_NOTHING;
     uint64_t since_ns = stall_unanswered_ns(stall, cluster, health_members(cluster, stall->leader));
-    bool silent = since_ns <= health->serving_since_ns + stall_rounds_ns(stall, 1);
+    bool silent = since_ns <= health->serving_since_ns + healthy_reply_wait_ns(stall, 1);
     if (silent)
         return AWAITED_ANSWERS;
     return health->stall.deferred > health->stall.commit ? AWAITED_APPLY : AWAITED_COMMIT;
@@ -322,7 +322,8 @@ static struct loss blame(const struct cluster_state *cluster, const struct deed 
 static struct loss cause_of_stall(const struct cluster_state *cluster, uint32_t leader)
 {
     const struct health *health = health_of(cluster);
-    uint64_t begin_ns = health->serving_since_ns, round_ns = stall_rounds_ns(&health->stall, 1);
+    uint64_t begin_ns = health->serving_since_ns,
+             round_ns = healthy_reply_wait_ns(&health->stall, 1);
     uint64_t from_ns = begin_ns > round_ns ? begin_ns - round_ns : 0;
     struct raft_set suspects = suspects_of_stall(cluster, leader, from_ns);
     struct loss loss = {.cause = CAUSE_UNPLANNED};

@@ -173,7 +173,7 @@ static uint32_t expected_harms_among(const struct run *run, uint32_t harms)
 
 /* ---- which harms the run has ---- */
 
-void account_open(struct run *run)
+void account_detect_harms(struct run *run)
 {
     struct account *account = &run->account;
     const struct harm_view view = harm_view_of(run->cluster, run->measures);
@@ -252,7 +252,7 @@ static void drop_harms_covered_by_objectives(struct run *run)
                 account->harms &= ~(1U << harms_first_in_table(left));
 }
 
-void account_close(struct run *run)
+void account_finalize_harms(struct run *run)
 {
     struct account *account = &run->account;
     for (uint32_t left = account->open_at_end; left; left &= left - 1)
@@ -262,7 +262,8 @@ void account_close(struct run *run)
     /* The wait continued into the extra time, so clear its cost: no outage may outrank it now. */
     if (account->lasted_on_ns[HARM_clients_unserved])
         account->signs[HARM_clients_unserved].cost_ns = 0;
-    account->outweighed = account->harms ? harms_outweighed(account->harms, account->signs) : 0;
+    account->outweighed =
+        account->harms ? harms_ranked_below_long_outage(account->harms, account->signs) : 0;
     account->expected = account->harms ? expected_harms_among(run, account->harms) : 0;
 }
 
@@ -348,7 +349,7 @@ uint32_t account_text(const struct run *run, struct text *text)
     return described;
 }
 
-uint32_t account_open_states(const struct account *account)
+uint32_t account_ongoing_conditions(const struct account *account)
 {
     uint32_t states = 0;
     for (uint32_t left = account->open_at_end; left; left &= left - 1) {

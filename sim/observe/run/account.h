@@ -9,10 +9,10 @@
 
 /* Detects the harms at the end of the run. If a harmful condition is still going on, also works out
  * which harms the scenario expects, to decide whether the run needs extra time. */
-void account_open(struct run *run);
+void account_detect_harms(struct run *run);
 /* Decides finally which harms the run had and which were expected. Call it after any extra time has
  * run and the expectations have their final results. */
-void account_close(struct run *run);
+void account_finalize_harms(struct run *run);
 
 /* Returns true if this is an upper bound on a time that keeps growing while the harm persists. */
 bool bound_limits_harm_time(enum harm_id id, const struct expectation *expectation,
@@ -36,7 +36,7 @@ static inline enum harm_id account_most_serious(const struct account *account)
 
 /* Returns the harmful conditions (HARM_STATE) that were still going on at the end of the run. A
  * wait short enough to be a request in flight does not count. */
-uint32_t account_open_states(const struct account *account);
+uint32_t account_ongoing_conditions(const struct account *account);
 
 /* Lists the worst partition outages, starting with those that caused the most serious harm. */
 uint32_t run_partition_outages(const struct run *run,

@@ -186,7 +186,8 @@ static void judge_limit(struct objective_answer *answer, const struct objective_
     }
     bool empty = !pool->count && !statistic_is(statistic, "count");
     if (pool->unmeasured || (empty && !pool->cut_off && !metric_is_completed(&ref))) {
-        const char *obstacle = objective_obstacle(tally->scenario, answer->objective, &ref);
+        const char *obstacle =
+            why_objective_is_unmeasurable(tally->scenario, answer->objective, &ref);
         leave_undecided(answer, obstacle ? obstacle : "no run has a value for it");
         answer->needs_sweep =
             !pool->cut_off && !expectation_is_measured(tally->scenario, answer->objective, &ref);
@@ -284,13 +285,13 @@ struct objective_answers run_objectives(const struct run *run)
     return answers;
 }
 
-enum verdict run_verdict_alone(const struct run *run)
+enum verdict run_verdict_with_objectives(const struct run *run)
 {
     struct objective_answers answers = run_objectives(run);
     return objectives_verdict(&answers, run->verdict);
 }
 
-double objectives_needless_limit(const struct scenario *scenario)
+double objectives_election_rate_limit(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->objectives.count; i++)
         if (objective_is_needless(&scenario->objectives.items[i]))
@@ -298,8 +299,8 @@ double objectives_needless_limit(const struct scenario *scenario)
     return 0;
 }
 
-void objectives_answer_needless(struct objective_answers *answers, struct value rate,
-                                struct confidence bounds, const char *value_text)
+void objectives_judge_election_rate(struct objective_answers *answers, struct value rate,
+                                    struct confidence bounds, const char *value_text)
 {
     for (uint32_t i = 0; i < answers->count; i++) {
         struct objective_answer *answer = &answers->items[i];

@@ -60,7 +60,7 @@ void objectives_add_run(struct objective_tally *tally, const struct run *run);
 void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
                            struct expectation_sample sample);
 /* Judges all objectives except needless_per_month (the rate of unnecessary elections), which stays
- * undecided until objectives_answer_needless is called. */
+ * undecided until objectives_judge_election_rate is called. */
 struct objective_answers objectives_judge(struct objective_tally *tally);
 void objectives_close(struct objective_tally *tally);
 
@@ -69,15 +69,15 @@ void objectives_close(struct objective_tally *tally);
 struct objective_answers run_objectives(const struct run *run);
 /* Returns the verdict of a single run, including its objectives. run->verdict ignores them, because
  * a batch judges them over all its runs. */
-enum verdict run_verdict_alone(const struct run *run);
+enum verdict run_verdict_with_objectives(const struct run *run);
 
 /* Returns how many unnecessary elections per month the objective needless_per_month allows, or 0 if
  * the scenario does not have that objective. */
-double objectives_needless_limit(const struct scenario *scenario);
+double objectives_election_rate_limit(const struct scenario *scenario);
 /* Judges the objective needless_per_month, given the estimated number of unnecessary elections per
  * month and its 95 % confidence bounds. `rate` is unknown if only the bounds could be estimated. */
-void objectives_answer_needless(struct objective_answers *answers, struct value rate,
-                                struct confidence bounds, const char *value_text);
+void objectives_judge_election_rate(struct objective_answers *answers, struct value rate,
+                                    struct confidence bounds, const char *value_text);
 
 /* Returns the first answer in this state, ignoring those that need a sweep, or NULL. */
 const struct objective_answer *objectives_find(const struct objective_answers *answers,

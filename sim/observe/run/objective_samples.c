@@ -21,8 +21,9 @@ static bool has_producer(const struct scenario *scenario)
 
 /* Returns why the scenario cannot measure the objective, or NULL. Missing clients are checked
  * explicitly, because some client metrics are then 0, which would meet any upper limit. */
-const char *objective_obstacle(const struct scenario *scenario, const struct expectation *objective,
-                               const struct metric_ref *ref)
+const char *why_objective_is_unmeasurable(const struct scenario *scenario,
+                                          const struct expectation *objective,
+                                          const struct metric_ref *ref)
 {
     const char *name = ref->metric->name;
     if (!expectation_is_measured(scenario, objective, ref))
@@ -76,7 +77,7 @@ static bool is_time_still_growing(const struct run *run, const struct expectatio
 {
     if (run->end != RUN_UNTIL || objective->window || metric_is_completed(ref))
         return false;
-    return account_open_states(&run->account) & run->account.open &
+    return account_ongoing_conditions(&run->account) & run->account.open &
            harms_that_lengthen(ref->metric);
 }
 
@@ -152,7 +153,8 @@ static void sample_objective(struct run *run, uint32_t position, const struct me
 {
     const struct expectation *objective = &run->scenario->objectives.items[position];
     bool finished = is_run_complete_for(run, objective);
-    if (objective_obstacle(run->scenario, objective, ref) || !measure_is_seen(run->measures, ref)) {
+    if (why_objective_is_unmeasurable(run->scenario, objective, ref) ||
+        !measure_is_seen(run->measures, ref)) {
         add_sample(run, position, SAMPLE_UNMEASURED, 0);
         if (objective_needs_answer(run->scenario, objective))
             add_sample(run, position, SAMPLE_CUT_OFF, 0);

@@ -7,8 +7,9 @@
 /* Fills run->objective_samples. Call it once the run has its verdict. */
 void run_sample_objectives(struct run *run);
 /* Returns why no run of the scenario can measure the objective, or NULL if one can. */
-const char *objective_obstacle(const struct scenario *scenario, const struct expectation *objective,
-                               const struct metric_ref *ref);
+const char *why_objective_is_unmeasurable(const struct scenario *scenario,
+                                          const struct expectation *objective,
+                                          const struct metric_ref *ref);
 /* Returns true if the objective must be decided: --strict was given, or the objective itself came
  * from a command-line flag. A run that stops at its failover, too early to measure the objective,
  * then counts as cut off. */

@@ -18,7 +18,7 @@ bool pace_is_acceptable(struct pace *pace, struct pace_point point)
     return pace->kind == PACE_GOOD;
 }
 
-void pace_text(const struct pace *pace, uint64_t now_ns, char *text, size_t size)
+void pace_describe_stop_reason(const struct pace *pace, uint64_t now_ns, char *text, size_t size)
 {
     static const char advice[] = "use --max-events N to allow N events";
     if (pace->kind == PACE_QUEUE_FULL)

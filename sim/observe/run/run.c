@@ -20,12 +20,12 @@ void run_judge(struct run *run)
     run->account.open = run->account.open_at_end = 0;
     run_check_linearizable(run);
     verdict_judge_expectations(run);
-    account_open(run);
-    bool ran_on = sequel_run(run);
+    account_detect_harms(run);
+    bool ran_on = rerun_with_extra_time(run);
     bool completed = (checks_results(run) || run->sequel_options.driver) && run_complete(run);
     if (ran_on || completed)
         verdict_judge_expectations(run);
-    account_close(run);
+    account_finalize_harms(run);
     verdict_find(run);
     run_sample_objectives(run);
 }

@@ -182,7 +182,7 @@ struct run_options sequel_options(const struct run *run, uint64_t limit_ns)
     return options;
 }
 
-bool sequel_run(struct run *run)
+bool rerun_with_extra_time(struct run *run)
 {
     struct account *account = &run->account;
     /* Also extend a run that `until` stopped if it has objectives: they need each wait's full

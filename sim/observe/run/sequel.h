@@ -14,8 +14,8 @@ enum { SEQUEL_EVENTS_MAX = 5000000 };
  * end; it only limits the trial run of a user's library. */
 struct run_options sequel_options(const struct run *run, uint64_t limit_ns);
 /* Reruns the seed with extra time if that can change the result. Stores in run->account how long
- * each ongoing harmful condition lasted, and which never ended. Call it after account_open. Returns
- * false if no extra time was simulated. */
-bool sequel_run(struct run *run);
+ * each ongoing harmful condition lasted, and which never ended. Call it after account_detect_harms.
+ * Returns false if no extra time was simulated. */
+bool rerun_with_extra_time(struct run *run);
 
 #endif

@@ -432,7 +432,7 @@ static bool is_undecided(struct run *run)
         return has_unchecked(run) || broke_after_the_end(run) ||
                (run->end == RUN_DURATION && nobody_led(run)) || nothing_fired(run);
     if (run->pace.kind != PACE_GOOD)
-        pace_text(&run->pace, cluster->now_ns, run->why, sizeof run->why);
+        pace_describe_stop_reason(&run->pace, cluster->now_ns, run->why, sizeof run->why);
     else if (cluster->popped >= cluster->event_limit)
         snprintf(run->why, sizeof run->why,
                  "the limit of %s events was reached at %s; raise it with --max-events",

@@ -58,7 +58,8 @@ static uint32_t fault_of_link(const struct pass *pass, uint32_t from, uint32_t t
     for (size_t i = pass->deed_count; i-- > 0;) {
         uint64_t number = pass->recording->recorded_events[pass->deeds[i] - 1].record.value;
         const struct deed *deed = &pass->cluster->deeds[number];
-        if (deed_aimed_at(deed, from, to) && at_ns <= fault_end_for_ns(pass->cluster, deed, &link))
+        if (fault_targeted_link(deed, from, to) &&
+            at_ns <= fault_end_for_ns(pass->cluster, deed, &link))
             return pass->deeds[i];
     }
     return 0;

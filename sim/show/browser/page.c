@@ -181,9 +181,9 @@ static void add_encoded_run_data(const struct picture_page *page, struct text *h
 static void fill_placeholder(const struct picture_page *page, const char *name, struct text *html)
 {
     if (strncmp(name, "name}}", 6) == 0)
-        html_escaped(html, page->name);
+        html_add_escaped(html, page->name);
     else if (strncmp(name, "description}}", 13) == 0)
-        html_escaped(html, page->description);
+        html_add_escaped(html, page->description);
     else if (strncmp(name, "style}}", 7) == 0)
         text_add(html, "%s", picture_style);
     else if (strncmp(name, "script}}", 8) == 0)

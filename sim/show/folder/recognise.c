@@ -78,7 +78,7 @@ static bool has_valid_checksum(const char *script)
  * copy that the user made. */
 static bool script_has_name(const char *path, const char *script)
 {
-    const char *name = path_last_name(path);
+    const char *name = path_basename(path);
     struct text line = {0};
     text_add(&line, "\nname = \"%.*s\"\n", (int)(strlen(name) - strlen(".gp")), name);
     bool found = strstr(script, text_of(&line)) != NULL;
@@ -200,7 +200,7 @@ static bool matches_companion_file(const char *path, const struct head *file,
 {
     struct text other = {0};
     text_bytes(&other, path,
-               strlen(path) - strlen(kind->companion ? path_last_name(path) : kind->ending));
+               strlen(path) - strlen(kind->companion ? path_basename(path) : kind->ending));
     text_add(&other, "%s", kind->companion ? kind->companion : ".gp");
     struct head companion = read_file_start(text_of(&other));
     bool fits = has_signature(text_of(&other), &companion) &&

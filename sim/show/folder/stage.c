@@ -44,7 +44,7 @@ static void remove_abandoned_stages(const char *root)
     struct paths stages = {0};
     paths_add_entries(&stages, root, &(struct error){""});
     for (size_t i = 0; i < stages.count; i++)
-        if (starts_with(path_last_name(stages.items[i]), STAGE_PREFIX))
+        if (starts_with(path_basename(stages.items[i]), STAGE_PREFIX))
             directory_remove(stages.items[i]);
     paths_close(&stages);
 }

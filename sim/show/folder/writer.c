@@ -115,7 +115,7 @@ static void add_matching_names(const struct out_folder *folder, const char *patt
     must(*subfolder.text);
     paths_add_entries(&files, final_path(folder, subfolder.text).text, &(struct error){""});
     for (size_t i = 0; i < files.count; i++) {
-        const struct joined_path name = path_join(subfolder.text, path_last_name(files.items[i]));
+        const struct joined_path name = path_join(subfolder.text, path_basename(files.items[i]));
         if (fnmatch(pattern, name.text, 0) == 0)
             paths_add(names, name.text);
     }

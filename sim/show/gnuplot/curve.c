@@ -29,13 +29,13 @@ void series_distribution(struct series *series, const struct drawn_samples *samp
     const double *items = samples->items;
     double grain = (x->to - x->from) / GRAINS, seen_x = x->from, seen_share = 0;
     if (samples->count > 0)
-        series_row(series, (double[]){items[0], 0}, 2);
+        series_add_row(series, (double[]){items[0], 0}, 2);
     for (size_t i = 0; i < samples->count; i++) {
         double share = (double)(i + 1) / (double)samples->all;
         bool last = i + 1 == samples->count || items[i] > x->to;
         if (!last && items[i + 1] - seen_x <= grain && share - seen_share < 1.0 / GRAINS)
             continue;
-        series_row(series, (double[]){items[i], share}, 2);
+        series_add_row(series, (double[]){items[i], share}, 2);
         seen_x = items[i];
         seen_share = share;
         if (last)
@@ -48,20 +48,20 @@ void series_percentiles(struct series *series, const struct drawn_samples *sampl
     enum { PARTS = 1000, PERCENT = 10 };
     size_t drawn = 0;
     if (samples->count > 0)
-        series_row(series, (double[]){samples->items[0], 0}, 2);
+        series_add_row(series, (double[]){samples->items[0], 0}, 2);
     for (uint64_t share = PERCENT; drawn < samples->count;
          share += share < PARTS - PERCENT ? PERCENT : 1) {
         size_t rank = (size_t)quantile_rank(samples->all, share, PARTS);
         rank = rank < samples->count ? rank : samples->count;
         if (rank > drawn)
-            series_row(
+            series_add_row(
                 series,
                 (double[]){samples->items[rank - 1], 100 * (double)rank / (double)samples->all}, 2);
         drawn = rank;
     }
 }
 
-double tail_place(double share)
+double tail_axis_position(double share)
 {
     must(share < 1);
     return -log10(1 - share);
@@ -73,7 +73,8 @@ void tail_axis(struct axis *axis)
     axis->tail = true;
     axis->from = 0;
     axis->to = 4;
-    text_add(&axis->ticks, "'0' 0, '50' %.4f, '90' 1, '99' 2, '99.9' 3, '99.99' 4", tail_place(.5));
+    text_add(&axis->ticks, "'0' 0, '50' %.4f, '90' 1, '99' 2, '99.9' 3, '99.99' 4",
+             tail_axis_position(.5));
 }
 
 /* Of which the quantiles are drawn: shares in parts of 10,000, evenly on the axis. */
@@ -95,14 +96,14 @@ static size_t find_places(const struct drawn_samples *samples, struct place *pla
     size_t count = 0;
     for (uint64_t share = 1; share < WHOLE; share = next_share(share)) {
         struct ranks ranks;
-        if (!quantile_ranks_by_run(samples->all, samples->independent, share, WHOLE, &ranks))
+        if (!quantile_interval_ranks(samples->all, samples->independent, share, WHOLE, &ranks))
             continue;
         if (ranks.high > samples->count)
             break;
         must(count < PLACES_MAX);
         uint64_t rank = quantile_rank(samples->all, share, WHOLE);
         places[count++] =
-            (struct place){tail_place((double)share / WHOLE), samples->items[rank - 1],
+            (struct place){tail_axis_position((double)share / WHOLE), samples->items[rank - 1],
                            samples->items[ranks.low - 1], samples->items[ranks.high - 1]};
     }
     return count;
@@ -115,13 +116,13 @@ void diagram_add_tail(struct diagram *diagram, const struct drawn_samples *sampl
     size_t count = find_places(samples, places);
     struct series *band = diagram_add(diagram, SERIES_AREA, colour, NULL);
     for (size_t i = 0; i < count; i++)
-        series_row(band, (double[]){places[i].low, places[i].at}, 2);
+        series_add_row(band, (double[]){places[i].low, places[i].at}, 2);
     for (size_t i = count; i-- > 0;)
-        series_row(band, (double[]){places[i].high, places[i].at}, 2);
+        series_add_row(band, (double[]){places[i].high, places[i].at}, 2);
     struct text key = {0};
     text_add(&key, "%s%s", name ? name : "", count ? "" : " (too few samples)");
     struct series *line = diagram_add(diagram, SERIES_LINE, colour, key.count ? key.data : NULL);
     text_close(&key);
     for (size_t i = 0; i < count; i++)
-        series_row(line, (double[]){places[i].quantile, places[i].at}, 2);
+        series_add_row(line, (double[]){places[i].quantile, places[i].at}, 2);
 }

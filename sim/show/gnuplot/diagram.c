@@ -56,14 +56,14 @@ struct series *diagram_add(struct diagram *diagram, enum series_kind kind, enum 
     return series;
 }
 
-void series_row(struct series *series, const double *numbers, size_t count)
+void series_add_row(struct series *series, const double *numbers, size_t count)
 {
     for (size_t i = 0; i < count; i++)
         text_add(&series->data, "%s%.10g", i ? " " : "", numbers[i]);
     text_add(&series->data, "\n");
 }
 
-void series_words(struct series *series, const double place[2], const char *words)
+void series_add_label(struct series *series, const double place[2], const char *words)
 {
     text_add(&series->data, "%.10g %.10g ", place[0], place[1]);
     draw_column(words, &series->data);
@@ -87,7 +87,7 @@ void diagram_mark(struct diagram *diagram, const double point[2], enum colour co
 {
     struct series *series = diagram_add(diagram, SERIES_MARK, colour, words);
     series->at = point[0];
-    series_row(series, point, 2);
+    series_add_row(series, point, 2);
 }
 
 void diagram_close(struct diagram *diagram)
@@ -151,7 +151,7 @@ double tick_step(double length)
     return power * (digit >= 5 ? 5 : digit >= 2 ? 2 : 1);
 }
 
-double axis_share(const struct axis *axis, double value)
+double axis_relative_position(const struct axis *axis, double value)
 {
     return axis->log ? log(fmax(value, axis->from) / axis->from) / log(axis->to / axis->from)
                      : (value - axis->from) / (axis->to - axis->from);
@@ -370,8 +370,8 @@ static size_t write_mark_labels(struct layout *layout, size_t first)
         if (mark->kind != SERIES_MARK)
             continue;
         double width = mark_label_width(mark),
-               rule = layout->left +
-                      axis_share(&diagram->x, mark->at) * (layout->width - layout->left - RIGHT);
+               rule = layout->left + axis_relative_position(&diagram->x, mark->at) *
+                                         (layout->width - layout->left - RIGHT);
         double x = fmax(free_from, fmin(rule - width / 2, layout->width - rest));
         write_label(layout, x, (struct words){mark->name, colours[mark->colour], POINTS});
         if (layout->out)
@@ -505,7 +505,7 @@ static void add_tooltip_data(const void *of, struct text *xml)
     text_add(xml, "%u %u %u %u", layout->left, layout->width - layout->left - RIGHT, FOOT,
              layout->panel);
     if (layout->width == WIDTH)
-        diagram_values(layout->diagram, xml);
+        diagram_add_tooltips(layout->diagram, xml);
 }
 
 static struct layout compute_layout(const struct diagram *diagram, uint32_t width)

@@ -49,7 +49,7 @@ struct axis {
 };
 
 /* Returns the value's relative position on the axis: 0 at `from`, 1 at `to`. */
-double axis_share(const struct axis *axis, double value);
+double axis_relative_position(const struct axis *axis, double value);
 
 /* Returns a step of 1, 2 or 5 times a power of ten that divides `length` into about 10 to 20
  * parts. */
@@ -68,9 +68,9 @@ struct diagram {
 struct series *diagram_add(struct diagram *diagram, enum series_kind kind, enum colour colour,
                            const char *name);
 /* Adds a row of the data: `count` numbers. */
-void series_row(struct series *series, const double *numbers, size_t count);
+void series_add_row(struct series *series, const double *numbers, size_t count);
 /* Adds a text label at the position (x, y). */
-void series_words(struct series *series, const double place[2], const char *words);
+void series_add_label(struct series *series, const double place[2], const char *words);
 /* Adds a tick that has a name instead of its number. */
 void axis_name_tick(struct axis *axis, double at, const char *name);
 /* Marks a point with a vertical line and a label such as "p50 1.09 s". The label goes above the
@@ -92,7 +92,7 @@ void diagram_close(struct diagram *diagram);
 
 /* Adds the tooltip data as XML text. Each point of the diagram's curves gets a line with its
  * relative x and y in the panel, and its tooltip. Defined in values.c. */
-void diagram_values(const struct diagram *diagram, struct text *xml);
+void diagram_add_tooltips(const struct diagram *diagram, struct text *xml);
 
 /* ---- curve.c: distributions ---- */
 
@@ -118,7 +118,7 @@ void series_percentiles(struct series *series, const struct drawn_samples *sampl
 
 /* Returns the position of a share on a tail axis, which counts nines: 0, 0.9 and 0.99 are at 0, 1
  * and 2. */
-double tail_place(double share);
+double tail_axis_position(double share);
 /* Sets up a tail axis that ends at 0.9999, with its label and ticks in percent. */
 void tail_axis(struct axis *axis);
 /* Adds the quantiles as a line over a tail axis (0.9, 0.99, ...), with a distribution-free 95 %

@@ -62,8 +62,8 @@ static void add_series_tooltips(const struct diagram *diagram, const struct seri
         char *end = NULL;
         for (size_t i = 0; i < countof(row) && *line != '\n'; i++, line = end)
             row[i] = strtod(line, &end);
-        double x = axis_share(&diagram->x, row[0]);
-        double y = axis_share(&diagram->y, row[1]);
+        double x = axis_relative_position(&diagram->x, row[0]);
+        double y = axis_relative_position(&diagram->y, row[1]);
         if (!is_inside_panel(x) || !is_inside_panel(y) ||
             (is_dense && fabs(x - last[0]) + fabs(y - last[1]) < LEAST_DISTANCE))
             continue;
@@ -72,12 +72,12 @@ static void add_series_tooltips(const struct diagram *diagram, const struct seri
         text_clear(&words);
         add_point_tooltip(diagram, series, row, &words);
         text_add(xml, "\n%.3f %.3f ", x, y);
-        html_escaped(xml, text_of(&words));
+        html_add_escaped(xml, text_of(&words));
     }
     text_close(&words);
 }
 
-void diagram_values(const struct diagram *diagram, struct text *xml)
+void diagram_add_tooltips(const struct diagram *diagram, struct text *xml)
 {
     for (const struct series *one = diagram->series; one < diagram->series + diagram->count; one++)
         if (one->kind == SERIES_LINE || one->kind == SERIES_STEPS || one->kind == SERIES_POINTS ||

@@ -22,11 +22,11 @@ static void fill_placeholder(const struct web_page *page, const char *at, const 
                              struct text *html)
 {
     if (is_placeholder(at, "{{name}}"))
-        html_escaped(html, page->name);
+        html_add_escaped(html, page->name);
     else if (is_placeholder(at, "{{kind}}"))
-        html_escaped(html, page->kind);
+        html_add_escaped(html, page->kind);
     else if (is_placeholder(at, "{{description}}"))
-        html_escaped(html, page->description);
+        html_add_escaped(html, page->description);
     else if (is_placeholder(at, "{{style}}"))
         text_add(html, "%s", report_style);
     else if (is_placeholder(at, "{{hash}}"))
@@ -113,7 +113,7 @@ void web_verdict(struct doc *doc, enum light light, const char *word, const char
 void web_section(struct doc *doc, const char *id, const char *title)
 {
     doc_print(doc, "<h2 id=\"%s\">", id);
-    html_escaped(doc_text(doc), title);
+    html_add_escaped(doc_text(doc), title);
     doc_print(doc, "</h2>\n");
 }
 
@@ -156,7 +156,7 @@ static void add_svg(struct text *html, const char *svg, const char *prefix, cons
         return;
     text_bytes(html, head, (size_t)(strchr(head, '>') - head));
     text_add(html, " role=\"img\" aria-label=\"");
-    html_escaped(html, alt);
+    html_add_escaped(html, alt);
     text_add(html, "\">\n");
     for (const char *at = body; *at;) {
         size_t size = tag ? id_marker_length(at) : 0;
@@ -180,7 +180,7 @@ static void add_download_links(const struct web_figure *figure, struct text *htm
         if (access(text_of(&path), F_OK) != 0)
             continue;
         text_add(html, " <a href=\"./");
-        html_escaped(html, figure->name);
+        html_add_escaped(html, figure->name);
         text_add(html, ".%s\">%s</a>", formats[i][0], formats[i][1]);
     }
     text_close(&path);
@@ -207,7 +207,7 @@ void web_figure(struct doc *doc, const struct web_figure *figure)
             add_svg(html, layouts[i], prefix.text, figure->alt);
         }
         text_add(html, "<figcaption>");
-        html_escaped(html, figure->caption);
+        html_add_escaped(html, figure->caption);
         add_download_links(figure, html);
         text_add(html, "</figcaption>\n</figure>\n");
     }

@@ -2,7 +2,7 @@
 #include "sim/show/json/tree.h"
 #include "sim/show/times.h"
 
-cJSON *tree_of_server(const struct server *server)
+cJSON *server_to_json(const struct server *server)
 {
     cJSON *object = cJSON_CreateObject();
     tree_add_text(object, "name", server->system->name);
@@ -40,7 +40,7 @@ static cJSON *incident_to_json(const struct cluster_state *cluster,
 void tree_add_live(cJSON *object, const struct run *run, const struct live_facts *facts)
 {
     cJSON *live = cJSON_AddObjectToObject(object, "live");
-    cJSON_AddItemToObject(live, "server", tree_of_server(facts->server));
+    cJSON_AddItemToObject(live, "server", server_to_json(facts->server));
     tree_add_live_changes(live, &facts->changes);
     tree_add_ms(live, "warm_up_ms", facts->warm_up_ns);
     tree_add_ms(live, "late_p99_ms", facts->lateness.p99_ns);

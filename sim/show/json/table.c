@@ -20,7 +20,7 @@ static void add_text_or_null(cJSON *object, const char *name, const struct text 
     tree_add_text(object, name, words->count ? text_of(words) : NULL);
 }
 
-cJSON *tree_of_table_row(const struct results_table *table, const struct table_row *row)
+cJSON *table_row_to_json(const struct results_table *table, const struct table_row *row)
 {
     cJSON *object = cJSON_CreateObject();
     cJSON *keys = cJSON_AddObjectToObject(object, "keys");

@@ -39,7 +39,7 @@ void tree_add_results(cJSON *parent, const struct results *results);
 /* Adds NAME with the unit ("_ms" or ""), NAME_interval and, if it is true, NAME_at_least. */
 void tree_add_figure(cJSON *object, const char *name, const char *unit, struct table_figure figure);
 /* A row of the table of results. The caller owns it. */
-cJSON *tree_of_table_row(const struct results_table *table, const struct table_row *row);
+cJSON *table_row_to_json(const struct results_table *table, const struct table_row *row);
 /* Makes a scenario expect these harms, and no others. */
 void tree_expect_harms(cJSON *plan, uint32_t harms);
 
@@ -55,7 +55,7 @@ void tree_add_partitions(cJSON *object, const struct run *run);
 struct live_facts;
 struct server;
 /* {name, version}. The caller owns it. */
-cJSON *tree_of_server(const struct server *server);
+cJSON *server_to_json(const struct server *server);
 /* "harms_not_checked": their names. */
 void tree_add_unchecked_harms(cJSON *object, uint32_t harms);
 /* Adds "changed": the changes that live made to the scenario. */

@@ -154,8 +154,9 @@ static void add_head(cJSON *object, const struct run *run)
         tree_add_hash(object, "trace_hash", run->trace_hash);
     else
         cJSON_AddNullToObject(object, "trace_hash");
-    cJSON_AddStringToObject(object, "verdict", verdict_name(run_verdict_alone(run)));
-    cJSON_AddNumberToObject(object, "exit_status", verdict_status(run_verdict_alone(run)));
+    cJSON_AddStringToObject(object, "verdict", verdict_name(run_verdict_with_objectives(run)));
+    cJSON_AddNumberToObject(object, "exit_status",
+                            verdict_status(run_verdict_with_objectives(run)));
     struct objective_answers answers = run_objectives(run);
     objectives_add_json(object, &answers);
     tree_add_harms(object, run);

@@ -40,7 +40,7 @@ static void add_head(const struct page *page)
 {
     page_title(page);
     page_verdict(page);
-    page_lateness(page);
+    page_warn_of_scheduling_delays(page);
     if (page->report->run->cluster->stream->judge.broken)
         doc_print(page->doc, "\n");
     page_violation(page);
@@ -61,7 +61,7 @@ static void add_all_parts(const struct page *page)
     if (!partitions_drawn || page->episode_count > 1)
         page_picture(page);
     page_expected(page);
-    (page->report->live ? page_live_foot : page_foot)(page);
+    (page->report->live ? page_live_footer : page_foot)(page);
 }
 
 static bool has_failed_term(const struct page *page)

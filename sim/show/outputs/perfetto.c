@@ -495,7 +495,7 @@ static void write_header(const struct trace *trace, FILE *out)
     report_replay(trace->report, &replay);
     cJSON_AddStringToObject(about, "scenario", trace->scenario->name);
     tree_add_count(about, "seed", run->seed);
-    cJSON_AddStringToObject(about, "verdict", verdict_name(run_verdict_alone(run)));
+    cJSON_AddStringToObject(about, "verdict", verdict_name(run_verdict_with_objectives(run)));
     cJSON_AddStringToObject(about, "replay", text_of(&replay));
     char *text = cJSON_PrintUnformatted(about);
     must(text != NULL);

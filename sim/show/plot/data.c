@@ -184,7 +184,7 @@ void plot_open(struct plot *plot, const struct report *report)
     *plot = (struct plot){.report = report};
     choose_lanes(plot);
     read_gauges(plot);
-    plot->led = led_read(report->run, report->strip, LED_LANES_MAX);
+    plot->led = compute_led_partitions(report->run, report->strip, LED_LANES_MAX);
     for (size_t i = 0; i < count;)
         i += add_fault(plot, spans + i, count - i);
     if (place_faults(plot, true))

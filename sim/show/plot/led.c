@@ -81,7 +81,8 @@ static void add_leadership_period(struct led *led, struct led_stretch stretch, u
     led->most = stretch.partitions > led->most ? stretch.partitions : led->most;
 }
 
-struct led led_read(const struct run *run, const struct strip *strip, uint32_t lanes_max)
+struct led compute_led_partitions(const struct run *run, const struct strip *strip,
+                                  uint32_t lanes_max)
 {
     struct led led = {.count = 0};
     struct moves moves = collect_leadership_moves(run, strip_isr(strip));

@@ -22,7 +22,8 @@ struct led {
 };
 
 /* Computes at most `lanes_max` lanes. The result has no stretches if the run has no topics. */
-struct led led_read(const struct run *run, const struct strip *strip, uint32_t lanes_max);
+struct led compute_led_partitions(const struct run *run, const struct strip *strip,
+                                  uint32_t lanes_max);
 void led_close(struct led *led);
 
 #endif

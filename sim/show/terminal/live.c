@@ -7,7 +7,7 @@
 #include "sim/show/terminal/page.h"
 #include "sim/show/times.h"
 
-void server_words(const struct server *server, struct text *text)
+void describe_server(const struct server *server, struct text *text)
 {
     if (server_reports_steps(server)) {
         text_add(text, "the built-in core over TCP and TLS");
@@ -17,13 +17,13 @@ void server_words(const struct server *server, struct text *text)
     text_escape(text, server->version);
 }
 
-void lateness_words(const struct lateness *lateness, struct text *text)
+void describe_scheduling_delays(const struct lateness *lateness, struct text *text)
 {
     text_add(text, "scheduling delays reached %s (p99 %s)", short_span(lateness->max_ns).text,
              short_span(lateness->p99_ns).text);
 }
 
-void unchecked_harms_words(uint32_t harms, struct text *text)
+void describe_unchecked_harms(uint32_t harms, struct text *text)
 {
     const char *gap = " A live run cannot fully check for these harms: ";
     for (uint32_t left = harms; left; left &= left - 1, gap = "; ")
@@ -39,7 +39,7 @@ static bool replaces_members(const struct scenario *scenario)
     return false;
 }
 
-void live_changes_words(const struct settings *changes, struct text *text)
+void describe_live_overrides(const struct settings *changes, struct text *text)
 {
     for (uint32_t i = 0; i < changes->count; i++)
         text_add(text, "%s%s",
@@ -56,7 +56,7 @@ void page_live(const struct page *page)
         return;
     struct text *text = doc_paragraph(page->doc, "", 0);
     text_add(text, "This run used real processes of ");
-    server_words(facts->server, text);
+    describe_server(facts->server, text);
     text_add(text, ". The clock started once all were up, which took %s",
              short_span(facts->warm_up_ns).text);
     text_add(text,
@@ -71,18 +71,18 @@ void page_live(const struct page *page)
         text_add(
             text,
             " Replacing a member takes two membership changes, a removal and then an addition.");
-    unchecked_harms_words(harms_not_checked(cluster), text);
-    live_changes_words(&facts->changes, text);
+    describe_unchecked_harms(harms_not_checked(cluster), text);
+    describe_live_overrides(&facts->changes, text);
 }
 
-void page_lateness(const struct page *page)
+void page_warn_of_scheduling_delays(const struct page *page)
 {
     const struct live_facts *facts = page->report->live;
     if (!facts || !facts->spoiled)
         return;
     struct text *text = doc_paragraph(page->doc, "", 0);
     text_add(text, "Do not trust these times: ");
-    lateness_words(&facts->lateness, text);
+    describe_scheduling_delays(&facts->lateness, text);
     text_add(
         text,
         ", which is too long for an election timeout of %s. Repeat the run on an idle machine.",
@@ -134,14 +134,14 @@ void page_processes(const struct page *page)
         doc_print(page->doc, "  .. %zu more\n", facts->incident_count - ROWS_MAX);
 }
 
-void page_live_foot(const struct page *page)
+void page_live_footer(const struct page *page)
 {
     const struct report *report = page->report;
     doc_print(page->doc, "\n");
     times_print(&report->live->times, page->doc);
     struct text *text = doc_paragraph(page->doc, "", 0);
     text_add(text, "seed %" PRIu64 "; live runs are not reproducible; ", report->run->seed);
-    lateness_words(&report->live->lateness, text);
+    describe_scheduling_delays(&report->live->lateness, text);
     report_replay(report, page_command(page, "again"));
     text = page_command(page, "simulated");
     settings_add_command(report->simulated, report->program, "run", page->scenario->file, text);

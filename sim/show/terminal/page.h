@@ -96,18 +96,18 @@ void page_foot(const struct page *page);
 struct server;
 struct lateness;
 /* "etcd 3.6.18" */
-void server_words(const struct server *server, struct text *text);
+void describe_server(const struct server *server, struct text *text);
 /* "scheduling delays reached 3 ms (p99 0.2 ms)" */
-void lateness_words(const struct lateness *lateness, struct text *text);
+void describe_scheduling_delays(const struct lateness *lateness, struct text *text);
 /* Adds " These harms are not checked ..", or nothing for an empty set of harms. */
-void unchecked_harms_words(uint32_t harms, struct text *text);
+void describe_unchecked_harms(uint32_t harms, struct text *text);
 /* Adds a space and a sentence that names each change; nothing if there is none. */
-void live_changes_words(const struct settings *changes, struct text *text);
+void describe_live_overrides(const struct settings *changes, struct text *text);
 /* Of a live run; nothing of a simulated one. */
 void page_live(const struct page *page);
-void page_lateness(const struct page *page);
+void page_warn_of_scheduling_delays(const struct page *page);
 void page_processes(const struct page *page);
-void page_live_foot(const struct page *page);
+void page_live_footer(const struct page *page);
 
 /* The settings of the preset that the node's library does not support: "pre-vote", or "". */
 const char *ignored_settings(const struct scenario *scenario, uint32_t id);

@@ -112,7 +112,7 @@ static void draw_isr_size(const struct page *page, struct lanes *lanes, uint32_t
         uint64_t at_ns = column_ns(page, &lanes->scope, i);
         const struct isr_change *is = isr_at(history, partition, at_ns);
         uint32_t count = is ? metadata_count(is->isr) : before;
-        if (count != before && lanes_number(lanes, at_ns, count))
+        if (count != before && lanes_try_add_number(lanes, at_ns, count))
             before = count;
     }
     doc_print(&lanes->body, "\n");
@@ -122,13 +122,13 @@ static void draw_replica(const struct page *page, struct lanes *lanes, uint32_t 
                          uint32_t position)
 {
     uint32_t broker = metadata_replica(&page->scenario->layout, partition, position);
-    lanes_name(lanes, page_node(page, broker).text);
+    lanes_begin_lane(lanes, page_node(page, broker).text);
     for (uint32_t i = 0; i < columns_before_run_end(page, &lanes->scope); i++) {
         enum replica_look look =
             replica_look_at(page, partition, position, column_ns(page, &lanes->scope, i));
         lanes_glyph(lanes, look, looks[look]);
     }
-    lanes_words(lanes, "\n");
+    lanes_add_text(lanes, "\n");
 }
 
 /* Draws a heading such as "orders/0 and 3 more: 8.55 s without a leader", then the ISR size and a

@@ -70,20 +70,20 @@ static void draw_lane(const struct page *page, struct lanes *lanes, uint32_t nod
 {
     const struct scope *scope = &lanes->scope;
     struct lane_words words = {0};
-    bool answers = picture_answers(page, scope, node, &words);
-    lanes_name(lanes, page_node(page, node).text);
+    bool answers = picture_next_vote_label(page, scope, node, &words);
+    lanes_begin_lane(lanes, page_node(page, node).text);
     for (uint32_t i = 0; i < scope->columns; i++) {
         if (scope_ns(scope, i) > page->report->run->simulated_ns)
             break;
         if (answers && i == words.column) {
-            lanes_words(lanes, text_of(&words.text));
+            lanes_add_text(lanes, text_of(&words.text));
             i += (uint32_t)text_width(text_of(&words.text)) - 1;
-            answers = picture_answers(page, scope, node, &words);
+            answers = picture_next_vote_label(page, scope, node, &words);
             continue;
         }
-        lanes_look(lanes, picture_look(page, scope, node, i));
+        lanes_add_node_state(lanes, picture_look(page, scope, node, i));
     }
-    lanes_words(lanes, "\n");
+    lanes_add_text(lanes, "\n");
     text_close(&words.text);
 }
 
@@ -113,7 +113,7 @@ static void draw_terms(const struct page *page, struct lanes *lanes)
     doc_print(&lanes->body, "  term");
     for (size_t i = 0; i < count; i++)
         if (i + 1 == count || terms[i + 1].at_ns > lanes->scope.from_ns)
-            lanes_number(lanes, terms[i].at_ns, terms[i].term);
+            lanes_try_add_number(lanes, terms[i].at_ns, terms[i].term);
     doc_print(&lanes->body, "\n");
 }
 

@@ -21,8 +21,8 @@ enum look picture_look(const struct page *page, const struct scope *scope, uint3
                        uint32_t column);
 /* What the node answered to candidates next: "votes for n2, refuses n3: voted already". False: no
  * more that there is room for; then the words are freed. */
-bool picture_answers(const struct page *page, const struct scope *scope, uint32_t node,
-                     struct lane_words *words);
+bool picture_next_vote_label(const struct page *page, const struct scope *scope, uint32_t node,
+                             struct lane_words *words);
 /* What the plan did then, a line each. */
 void picture_faults(const struct page *page, const struct scope *scope);
 /* Names the first action after a picture of the cold start. */

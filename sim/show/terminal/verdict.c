@@ -20,7 +20,7 @@ const char *verdict_headline(const struct run *run)
         [VERDICT_UNDECIDED] = "UNDECIDED",
         [VERDICT_PASS] = "PASS",
     };
-    enum verdict verdict = run_verdict_alone(run);
+    enum verdict verdict = run_verdict_with_objectives(run);
     struct objective_answers answers = run_objectives(run);
     if (verdict == VERDICT_EXPECTATION && objectives_find(&answers, OBJECTIVE_MISSED))
         return "OBJECTIVE MISSED";
@@ -196,7 +196,7 @@ static void add_liveness(const struct run *run, struct text *text)
 void verdict_text(const struct run *run, struct text *text)
 {
     struct objective_answers answers = run_objectives(run);
-    const char *caution = run_light(run) == LIGHT_AMBER ? objectives_caution(&answers) : NULL;
+    const char *caution = run_light(run) == LIGHT_AMBER ? objectives_amber_reason(&answers) : NULL;
     struct text outages = {0};
     add_outages(run, &outages);
     if (caution)
@@ -211,9 +211,9 @@ void verdict_text(const struct run *run, struct text *text)
 const char *verdict_joint(const struct run *run)
 {
     struct objective_answers answers = run_objectives(run);
-    return run_light(run) != LIGHT_AMBER
-               ? ""
-               : amber_separator(account_unexpected(&run->account) || objectives_caution(&answers));
+    return run_light(run) != LIGHT_AMBER ? ""
+                                         : amber_separator(account_unexpected(&run->account) ||
+                                                           objectives_amber_reason(&answers));
 }
 
 /* The first line has the most serious harm, or else the checks. Everything else gets a line of its
@@ -232,7 +232,7 @@ static void print_headline(const struct page *page)
     if (amber)
         text_add(text, "%s%s", verdict_headline(run), verdict_joint(run));
     struct objective_answers answers = run_objectives(run);
-    const char *caution = amber ? objectives_caution(&answers) : NULL;
+    const char *caution = amber ? objectives_amber_reason(&answers) : NULL;
     if (caution) {
         text_add(text, "%s.", caution);
         doc_paint(doc, PAINT_WARN);
@@ -281,7 +281,7 @@ void page_verdict(const struct page *page)
     notes_print(run->scenario, NULL, page->doc);
     default_limit_print(run->scenario, run_light(run), page->doc);
     doc_print(page->doc, "\n");
-    results_lines(&results, page->doc);
+    results_print(&results, page->doc);
     if (run->account.ran_on_ns && !run->account.open &&
         !(run->account.open_at_end & run->account.harms))
         text_add(doc_paragraph(page->doc, "\n", 0),

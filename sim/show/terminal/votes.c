@@ -72,8 +72,8 @@ static size_t room_for_text(const struct page *page, const struct scope *scope, 
     return at > column ? at - column - 1 : 0;
 }
 
-bool picture_answers(const struct page *page, const struct scope *scope, uint32_t node,
-                     struct lane_words *words)
+bool picture_next_vote_label(const struct page *page, const struct scope *scope, uint32_t node,
+                             struct lane_words *words)
 {
     const struct vote_answer *answers;
     size_t count = strip_answers(page->report->strip, &answers), *next = &words->next;

@@ -34,7 +34,8 @@ static const struct fact *followed_leader_until(const struct incident *incident,
                                  .to = end};
     const bool leads = member == outage->before->leader;
     const struct fact *until = NULL;
-    bool keeps = logs_cover(logs, member, logs->facts[outage->before->at].high_ns + NS_PER_S, 0);
+    bool keeps =
+        member_log_covers(logs, member, logs->facts[outage->before->at].high_ns + NS_PER_S, 0);
     for (const struct fact *fact = search_first(logs, &signs); fact;
          fact = search_next(logs, &signs, fact)) {
         bool follows = fact->kind == FACT_FOLLOWS && fact->peer == outage->before->leader &&
@@ -127,7 +128,7 @@ static bool may_have_unlogged_leader(const struct incident *incident,
     const struct logs *logs = incident->logs;
     uint32_t logged = 0;
     for (size_t i = 0; i < logs->member_count; i++)
-        logged += logs_cover(logs, logs->members[i].id, outage->latest_ns, 0);
+        logged += member_log_covers(logs, logs->members[i].id, outage->latest_ns, 0);
     uint32_t missing = incident->voters > logged ? incident->voters - logged : 0;
     bool skips = outage->after->term > outage->before->term + 1 ||
                  logs->facts[outage->after->at].term_at_least;

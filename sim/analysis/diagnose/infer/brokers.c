@@ -152,8 +152,8 @@ static void apply_broker_unfencing(struct reading *reading, const struct fact *f
         return;
     if (handover->registered)
         handover->cause = HANDOVER_RESTARTED;
-    else if (logs_cover(reading->logs, member_of_broker(id), handover->at->low_ns - NEAR_NS,
-                        handover->at->low_ns))
+    else if (member_log_covers(reading->logs, member_of_broker(id), handover->at->low_ns - NEAR_NS,
+                               handover->at->low_ns))
         handover->cause = HANDOVER_PAUSE;
     else
         handover->cause = HANDOVER_SURVIVED;
@@ -190,7 +190,7 @@ static void apply_controller_decision(struct reading *reading, const struct fact
     uint64_t active = active_controller(reading->brokers->incident, fact->low_ns);
     if (active && active != fact->node &&
         active_controller(reading->brokers->incident, fact->low_ns + NEAR_NS) != fact->node &&
-        logs_cover(reading->logs, active, fact->low_ns - NEAR_NS, fact->low_ns - NEAR_NS))
+        member_log_covers(reading->logs, active, fact->low_ns - NEAR_NS, fact->low_ns - NEAR_NS))
         return;
     struct handover *decided = handover_at(reading, reading->decided);
     reading->decider = fact->node;
@@ -222,9 +222,9 @@ static void apply_metadata_record(struct reading *reading, const struct fact *fa
     const uint64_t *started_ns = map_find(&reading->starts, fact->node, 0);
     active = active ? active : reading->decider;
     if (map_find(&reading->deciders, active, 0) &&
-        logs_cover(logs, active, fact->low_ns - NEAR_NS, fact->low_ns - NEAR_NS))
+        member_log_covers(logs, active, fact->low_ns - NEAR_NS, fact->low_ns - NEAR_NS))
         return;
-    if (!reading->witness || !logs_cover(logs, reading->witness, fact->low_ns, fact->low_ns))
+    if (!reading->witness || !member_log_covers(logs, reading->witness, fact->low_ns, fact->low_ns))
         reading->witness = fact->node;
     if (line->event == KAFKA_UNFENCED && fact->node == reading->witness)
         apply_broker_unfencing(reading, fact, line->broker);
@@ -259,11 +259,11 @@ static void apply_broker_event(struct reading *reading, const struct fact *fact,
     /* Ignore a start at the very beginning of a log: it does not show how the previous process
      * ended. */
     if (event != KAFKA_STARTS ||
-        !logs_cover(reading->logs, fact->node, fact->low_ns - 2 * NEAR_NS, fact->low_ns))
+        !member_log_covers(reading->logs, fact->node, fact->low_ns - 2 * NEAR_NS, fact->low_ns))
         return;
     broker->started = fact;
     if (handover && handover->cause == HANDOVER_UNKNOWN && !broker->stopped &&
-        logs_cover(reading->logs, fact->node, handover->at->low_ns, fact->low_ns))
+        member_log_covers(reading->logs, fact->node, handover->at->low_ns, fact->low_ns))
         set_cause(handover, HANDOVER_EXIT, fact);
 }
 
@@ -359,7 +359,7 @@ static bool logs_would_show_fencing(const struct reading *reading, uint64_t at_n
     uint64_t active = active_controller(reading->brokers->incident, at_ns);
     active = active ? active : reading->decider;
     return map_find(&reading->deciders, active, 0) &&
-           logs_cover(reading->logs, active, at_ns - NEAR_NS, at_ns);
+           member_log_covers(reading->logs, active, at_ns - NEAR_NS, at_ns);
 }
 
 /* Returns the handover (a broker's loss of its partitions) that this leader change away from broker
@@ -562,12 +562,12 @@ static const struct fact *find_failed_connection(const struct logs *logs,
     const struct search links = {
         .kinds = KIND(KAFKA) | KIND(DISCONNECTED),
         .peer = member_of_broker(fencing->broker),
-        .from = search_end(logs, at_ns - min_u64(at_ns, SESSION_MOST_S * NS_PER_S)),
+        .from = search_position_after(logs, at_ns - min_u64(at_ns, SESSION_MOST_S * NS_PER_S)),
         .to = (size_t)(fencing->at - logs->facts)};
     for (const struct fact *fact = search_first(logs, &links); fact;
          fact = search_next(logs, &links, fact))
         if ((fact->reason == REASON_FAILED || fact->reason == REASON_REFUSED) &&
-            !logs_cover(logs, links.peer, fact->low_ns, fact->low_ns))
+            !member_log_covers(logs, links.peer, fact->low_ns, fact->low_ns))
             return fact;
     return NULL;
 }
@@ -583,7 +583,7 @@ static void infer_cause_if_unknown(struct reading *reading, struct handover *han
     if (handover->registered)
         handover->cause = HANDOVER_RESTARTED;
     else if (handover->fenced && !handover->back && search_first(logs, &own) &&
-             !logs_cover(logs, member, at_ns, at_ns))
+             !member_log_covers(logs, member, at_ns, at_ns))
         handover->cause = HANDOVER_SILENT;
     if (handover->cause == HANDOVER_SILENT && handover->timed_out &&
         (handover->sign = find_failed_connection(logs, handover)) != NULL)

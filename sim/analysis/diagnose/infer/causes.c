@@ -99,10 +99,11 @@ static bool leader_may_have_exited(const struct context *context, const struct f
     const struct logs *logs = context->logs;
     const struct search closed = {.kinds = KIND(DISCONNECTED),
                                   .peer = context->leader,
-                                  .to = search_end(logs, after->high_ns + 2 * NS_PER_S)};
+                                  .to = search_position_after(logs, after->high_ns + 2 * NS_PER_S)};
     return search_next(logs, &closed, after) || logs->unowned_count > 0 ||
            context->outage->may_hide_shutdown ||
-           !logs_cover(logs, context->leader, after->low_ns - min_u64(NS_PER_S, after->low_ns), 0);
+           !member_log_covers(logs, context->leader,
+                              after->low_ns - min_u64(NS_PER_S, after->low_ns), 0);
 }
 
 static bool try_leadership_transfer(const struct context *context)
@@ -185,7 +186,7 @@ static uint32_t count_restarted_or_logging(const struct context *context, const 
     uint32_t witnesses = count;
     for (size_t i = 0; i < context->logs->member_count; i++) {
         uint64_t id = context->logs->members[i].id;
-        bool other = logs_cover(context->logs, id, context->early_ns, 0);
+        bool other = member_log_covers(context->logs, id, context->early_ns, 0);
         for (uint32_t j = 0; j < count; j++)
             other &= restarted[j] != id;
         witnesses += other;
@@ -366,7 +367,7 @@ static bool logged_nothing_until(const struct context *context, const struct fac
     const struct fact *line = search_first(logs, &step_downs);
     line = line ? line : search_first(logs, &any);
     bool is_whole = !logs->unowned_count || !logs->format->omits_writer;
-    return is_whole && logs_cover(logs, context->leader, context->first->high_ns, 0) &&
+    return is_whole && member_log_covers(logs, context->leader, context->first->high_ns, 0) &&
            (!line || line->high_ns + NS_PER_S > woke->low_ns);
 }
 
@@ -415,8 +416,8 @@ static const struct fact *find_slow_sync(const struct context *context)
     const struct search syncs = {
         .kinds = KIND(SYNC_SLOW),
         .node = context->leader,
-        .from =
-            search_end(context->logs, at_ns - min_u64(at_ns, 2 * context->incident->election_ns)),
+        .from = search_position_after(context->logs,
+                                      at_ns - min_u64(at_ns, 2 * context->incident->election_ns)),
         .to = line_index(context, context->no_quorum)};
     return search_first(context->logs, &syncs);
 }
@@ -567,7 +568,7 @@ static bool try_leader_stall(const struct context *context)
     const struct search stalls = {.kinds = KIND(SYNC_SLOW) | KIND(HEARTBEAT_LATE),
                                   .node = context->leader,
                                   .from = context->begin,
-                                  .to = search_end(context->logs, until_ns)};
+                                  .to = search_position_after(context->logs, until_ns)};
     for (const struct fact *fact = search_first(context->logs, &stalls); fact;
          fact = search_next(context->logs, &stalls, fact)) {
         bool disk = fact->kind == FACT_SYNC_SLOW;
@@ -715,10 +716,10 @@ static bool try_disruptive_candidate(const struct context *context)
                                            : higher_term->by_reply || alone))
         return alone || higher_term->term > context->outage->before->term + 1
                    ? conclude_from_timestamps(context, LOST_REJOIN)
-                   : conclude_possible(context,
-                                       logs_cover(context->logs, rival, higher_term->low_ns, 0)
-                                           ? BIT(REJOIN)
-                                           : BIT(REJOIN) | BIT(PAUSE) | BIT(DISK) | BIT(ISOLATE));
+                   : conclude_possible(
+                         context, member_log_covers(context->logs, rival, higher_term->low_ns, 0)
+                                      ? BIT(REJOIN)
+                                      : BIT(REJOIN) | BIT(PAUSE) | BIT(DISK) | BIT(ISOLATE));
     return conclude_possible(context, BIT(REJOIN) | BIT(PAUSE) | BIT(DISK) | BIT(ISOLATE) |
                                           BIT(LATE) | BIT(QUORUM) | BIT(STARTER));
 }
@@ -746,11 +747,12 @@ static bool try_exit_seen_by_peers(const struct context *context)
     const struct search failures = {
         .kinds = KIND(DISCONNECTED),
         .peer = context->leader,
-        .from = max_u64(context->begin, search_end(logs, context->early_ns)),
-        .to = search_end(logs, elected ? min_u64(elected->high_ns + NS_PER_S, soon_ns) : soon_ns)};
+        .from = max_u64(context->begin, search_position_after(logs, context->early_ns)),
+        .to = search_position_after(logs, elected ? min_u64(elected->high_ns + NS_PER_S, soon_ns)
+                                                  : soon_ns)};
     const struct fact *first = NULL;
     bool is_closed = false;
-    if (logs_cover(logs, context->leader, UINT64_MAX, 0))
+    if (member_log_covers(logs, context->leader, UINT64_MAX, 0))
         return false;
     for (const struct fact *fact = search_first(logs, &failures); fact;
          fact = search_next(logs, &failures, fact)) {
@@ -825,7 +827,7 @@ static size_t find_leader_lines_end(const struct incident *incident,
     if (outage->after->leader == outage->before->leader)
         return outage->after->at;
     uint64_t elected_ns = logs->facts[outage->after->at].high_ns;
-    if (outage->after + 1 < end && !logs_cover(logs, outage->before->leader, elected_ns, 0))
+    if (outage->after + 1 < end && !member_log_covers(logs, outage->before->leader, elected_ns, 0))
         return outage->after[1].at;
     const struct search again = {.kinds = KIND(LEADER),
                                  .node = outage->before->leader,
@@ -911,8 +913,8 @@ void find_outage_cause(const struct incident *incident, struct logged_outage *ou
     const struct fact *last = outage->after ? &logs->facts[outage->after->at] : context.first;
     context.early_ns = context.first->low_ns > reach_ns ? context.first->low_ns - reach_ns : 0;
     context.late_ns = last->high_ns + NS_PER_S / 2;
-    context.near_end = search_end(logs, context.late_ns);
-    context.own = logs_cover(logs, context.leader, context.early_ns, context.first->high_ns);
+    context.near_end = search_position_after(logs, context.late_ns);
+    context.own = member_log_covers(logs, context.leader, context.early_ns, context.first->high_ns);
     /* Assume that the loss came one to two election timeouts before the first campaign, unless a
      * rule finds a better time. */
     set_loss_time(&context, context.first->low_ns - 2 * incident->election_ns,

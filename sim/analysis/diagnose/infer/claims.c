@@ -72,7 +72,7 @@ static bool is_claimed_leader_refuted(const struct logs *logs, const struct map 
     const uint64_t *flags = map_find(terms, claim->peer, claim->term);
     return flags && *flags & ENTERED && !(*flags & LED) &&
            (*flags & LEFT ||
-            logs_cover(logs, claim->peer, claim->low_ns, claim->high_ns + NS_PER_S));
+            member_log_covers(logs, claim->peer, claim->low_ns, claim->high_ns + NS_PER_S));
 }
 
 void drop_refuted_leaders(struct logs *logs)
@@ -95,7 +95,7 @@ void drop_refuted_leaders(struct logs *logs)
         if (fact->kind == FACT_LEADER_LOST && !fact->old)
             fact_drop(fact);
     }
-    collect_sweep(logs);
+    facts_remove_dropped(logs);
     map_close(&terms);
     map_close(&false_leaders);
 }

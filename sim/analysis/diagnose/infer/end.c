@@ -348,7 +348,7 @@ static void update_voter_list(const struct end *end, const struct logs *logs,
     bool begins_list = logs->format->lists_voters_apart && fact->kind == FACT_START && fact->count;
     if (begins_list ||
         (fact->kind == FACT_VOTERS && (fact->count || logs->format->lists_voters_apart))) {
-        uint32_t count = begins_list ? 0 : log_voters(logs->format, fact, state->voters);
+        uint32_t count = begins_list ? 0 : log_parse_voters(logs->format, fact, state->voters);
         if (!count && fact->count == state->voter_count && !logs->format->lists_voters_apart)
             return; /* the line was cut off before its list */
         state->configuration = fact;
@@ -370,10 +370,10 @@ static bool is_transient_denial(const struct logs *logs, const struct fact *deni
     const struct search changes = {
         .kinds = KIND(BOOT) | KIND(START) | KIND(STOPPED) | KIND(ADDED) | KIND(VOTERS),
         .node = denial->node,
-        .from = search_end(logs, before_ns - min_u64(NS_PER_S, before_ns)),
-        .to = search_end(logs, denial->high_ns + 2 * NS_PER_S)};
+        .from = search_position_after(logs, before_ns - min_u64(NS_PER_S, before_ns)),
+        .to = search_position_after(logs, denial->high_ns + 2 * NS_PER_S)};
     return denial->reason == REASON_STRANGER && logs->format->forgets_peers &&
-           (search_first(logs, &changes) || !logs_cover(logs, denial->node, before_ns, 0));
+           (search_first(logs, &changes) || !member_log_covers(logs, denial->node, before_ns, 0));
 }
 
 static void track_stalls_and_refusals(const struct incident *incident, struct member_state *state,
@@ -440,8 +440,8 @@ static bool was_peer_heard_later(const struct end *end, const struct logs *logs,
     const struct search messages = {.kinds = KIND(VOTED) | KIND(REJECTED) | KIND(IGNORED) |
                                              KIND(GRANT) | KIND(REFUSAL) | KIND(FOLLOWS),
                                     .peer = link->peer,
-                                    .from = search_end(logs, link->last_ns + NS_PER_S),
-                                    .to = search_end(logs, end->at_ns)};
+                                    .from = search_position_after(logs, link->last_ns + NS_PER_S),
+                                    .to = search_position_after(logs, end->at_ns)};
     return search_first(logs, &messages) != NULL;
 }
 
@@ -450,11 +450,11 @@ static bool was_peer_heard_later(const struct end *end, const struct logs *logs,
 static bool was_peer_just_starting(const struct logs *logs, const struct broken_link *link)
 {
     const uint64_t failed_ns = link->first->low_ns, opens_ns = 2 * NS_PER_S;
-    const struct search starts = {.kinds = KIND(START) | KIND(BOOT),
-                                  .node = link->peer,
-                                  .from =
-                                      search_end(logs, failed_ns - min_u64(opens_ns, failed_ns)),
-                                  .to = (size_t)(link->first - logs->facts)};
+    const struct search starts = {
+        .kinds = KIND(START) | KIND(BOOT),
+        .node = link->peer,
+        .from = search_position_after(logs, failed_ns - min_u64(opens_ns, failed_ns)),
+        .to = (size_t)(link->first - logs->facts)};
     return link->first->reason != REASON_GONE && link->last_ns < failed_ns + opens_ns &&
            search_first(logs, &starts);
 }
@@ -549,7 +549,7 @@ static void mark_readdressed_members(struct end *end, const struct logs *logs)
     for (const struct log_source *now = sources; now < last; now++) {
         const struct search starts = {.kinds = KIND(START) | KIND(FOLLOWER),
                                       .node = now->node,
-                                      .to = search_end(logs, end->at_ns)};
+                                      .to = search_position_after(logs, end->at_ns)};
         const struct fact *start = search_first(logs, &starts);
         for (const struct log_source *old = sources; start && old < last; old++) {
             struct member_state *state = member_state_of(end, logs, old->node);

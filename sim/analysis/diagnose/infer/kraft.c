@@ -116,7 +116,8 @@ static void explain_lone_resignation(const struct incident *incident, struct log
     const struct search links = {.kinds = KIND(DISCONNECTED),
                                  .node = resigned->node,
                                  .from = outage->before->at,
-                                 .to = search_end(logs, resigned->high_ns + 2 * fetch_ns)};
+                                 .to =
+                                     search_position_after(logs, resigned->high_ns + 2 * fetch_ns)};
     if (followed_new_leader_at_once(logs, resigned) ||
         resigned->low_ns < 2 * fetch_ns + FETCH_WAIT_NS)
         return;
@@ -167,8 +168,8 @@ static const struct fact *find_failed_connection(const struct logs *logs,
         .kinds = KIND(DISCONNECTED),
         .node = node,
         .peer = peer,
-        .from = search_end(logs, outage->low_ns - min_u64(outage->low_ns, NS_PER_S)),
-        .to = search_end(logs, until_ns)};
+        .from = search_position_after(logs, outage->low_ns - min_u64(outage->low_ns, NS_PER_S)),
+        .to = search_position_after(logs, until_ns)};
     return search_first(logs, &links);
 }
 

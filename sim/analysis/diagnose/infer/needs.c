@@ -231,13 +231,13 @@ static bool leader_outlasted_reported_loss(const struct incident *incident,
         return true;
     const struct search campaigns = {.kinds = KIND(CANDIDATE) | KIND(PRECANDIDATE),
                                      .node = lost->id,
-                                     .to = search_end(logs, end->at_ns)};
+                                     .to = search_position_after(logs, end->at_ns)};
     for (const struct fact *fact = doubt; fact; fact = search_next(logs, &campaigns, fact))
         latest = fact;
     const struct search signs = {
         .kinds = KIND(IGNORED) | KIND(UNANSWERED),
-        .from = search_end(logs, doubt->low_ns -
-                                     min_u64(doubt->low_ns, persistence_threshold_ns(incident))),
+        .from = search_position_after(
+            logs, doubt->low_ns - min_u64(doubt->low_ns, persistence_threshold_ns(incident))),
         .to = campaigns.to};
     for (const struct fact *fact = search_first(logs, &signs); fact;
          fact = search_next(logs, &signs, fact)) {
@@ -277,16 +277,17 @@ static bool all_leader_losses_refuted(const struct incident *incident)
 
 static bool is_leader_still_member(const struct incident *incident)
 {
-    const struct search removal = {.kinds = KIND(REMOVED),
-                                   .peer = incident->end.leader,
-                                   .from = search_end(incident->logs, incident->end.elected_ns),
-                                   .to = search_end(incident->logs, incident->end.at_ns)};
+    const struct search removal = {
+        .kinds = KIND(REMOVED),
+        .peer = incident->end.leader,
+        .from = search_position_after(incident->logs, incident->end.elected_ns),
+        .to = search_position_after(incident->logs, incident->end.at_ns)};
     return search_first(incident->logs, &removal) == NULL;
 }
 
 static const struct fact *last_parsed_line_of(const struct incident *incident, uint64_t node)
 {
-    for (size_t i = search_end(incident->logs, incident->end.at_ns); i-- > 0;)
+    for (size_t i = search_position_after(incident->logs, incident->end.at_ns); i-- > 0;)
         if (incident->logs->facts[i].node == node)
             return &incident->logs->facts[i];
     return NULL;

@@ -47,7 +47,8 @@ static bool may_voter_list_be_partial(const struct logs *logs, const struct fact
                                       uint32_t voters)
 {
     const struct search earlier = {.kinds = KIND(VOTERS), .node = list->node, .to = logs->count};
-    if (list->count != voters || logs_cover(logs, list->node, UINT64_MAX, list->high_ns + NS_PER_S))
+    if (list->count != voters ||
+        member_log_covers(logs, list->node, UINT64_MAX, list->high_ns + NS_PER_S))
         return false;
     for (const struct fact *fact = search_first(logs, &earlier); fact && fact < list;
          fact = search_next(logs, &earlier, fact))

@@ -46,7 +46,7 @@ void advice_close(struct advice *advice);
 /* ---- in words (words.c) ---- */
 
 /* Adds a sentence that names the necessary faults and conditions, if there is a harm to explain. */
-void necessary_text(const struct advice *advice, struct text *text);
+void necessary_causes_text(const struct advice *advice, struct text *text);
 void advice_lines(const struct explain *explain, const struct advice *advice, struct lines *lines);
 
 /* ---- internal to this folder ---- */

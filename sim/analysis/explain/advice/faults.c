@@ -56,8 +56,8 @@ static const struct fix_kind kinds[] = {
 static bool hits_only_clients(const struct item *item)
 {
     const uint64_t of_clients = RAFT_MSGS_OF_CLIENT | RAFT_MSGS_TO_CLIENT;
-    return !deed_applies_to_kinds(&(struct deed){.action = item->action, .params = item->params},
-                                  ~of_clients);
+    return !fault_applies_to_kinds(&(struct deed){.action = item->action, .params = item->params},
+                                   ~of_clients);
 }
 
 static const struct deed *first_firing_of(const struct fixes *fixes, const struct item *item)

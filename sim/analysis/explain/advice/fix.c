@@ -76,7 +76,7 @@ void fix_set_nodes(struct fix *fix, const char *path, const struct scenario *sce
 
 /* ---- the scenario ---- */
 
-const struct node_plan *usual_node(const struct scenario *scenario)
+const struct node_plan *typical_node(const struct scenario *scenario)
 {
     const struct node_plan *best = &scenario->nodes[1];
     uint32_t best_count = 0;
@@ -194,10 +194,10 @@ static bool is_setting(const struct fix *fix)
 static void complete_description(const struct scenario *was, const struct scenario *is,
                                  struct fix *fix)
 {
-    const struct node_options from = node_options_of(usual_node(was)),
-                              to = node_options_of(usual_node(is));
+    const struct node_options from = node_options_of(typical_node(was)),
+                              to = node_options_of(typical_node(is));
     struct text own = {0};
-    system_add_changes(is->preset, &from, &to, &own);
+    system_describe_changes(is->preset, &from, &to, &own);
     if (!*fix->own)
         fix_format(fix, own, "%s", text_of(&own));
     text_close(&own);
@@ -227,7 +227,7 @@ static bool is_worth_trying(const struct fixes *fixes, size_t kept, struct fix *
     bool ok = fix->variant.count > 0 && can_address_harm(fix, fixes);
     for (size_t i = 0; ok && i < kept; i++)
         ok = !variant_equals(&fixes->items[i].variant, &fix->variant);
-    ok = ok && variant_scenario(&fix->variant, fixes->scenario, &changed) &&
+    ok = ok && apply_variant(&fix->variant, fixes->scenario, &changed) &&
          changed.digest != fixes->scenario->digest &&
          system_allows_fix(fixes->scenario, &changed, fix);
     if (ok)
@@ -261,7 +261,8 @@ void list_candidate_fixes(struct fixes *fixes, const struct run *run, const stru
     struct json json;
     struct error error;
     bool ok = json_open(&json, scenario->file, scenario->text, strlen(scenario->text), &error);
-    *fixes = (struct fixes){scenario, &usual_node(scenario)->options, json.root, run, .goal = goal};
+    *fixes =
+        (struct fixes){scenario, &typical_node(scenario)->options, json.root, run, .goal = goal};
     for (size_t i = 0; ok && i < countof(makers); i++)
         makers[i](fixes);
     keep_fixes_worth_trying(fixes);

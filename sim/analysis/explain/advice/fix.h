@@ -121,7 +121,7 @@ void fixes_close(struct fixes *fixes);
 struct fix *fix_add(struct fixes *fixes, const struct fix_kind *kind);
 /* fix_set adds a PATH=VALUE scenario override to a fix. fix_format printf-formats one of the fix's
  * text fields. */
-#define fix_set(fix, ...) variant_set(&(fix)->variant, __VA_ARGS__)
+#define fix_set(fix, ...) variant_add_override(&(fix)->variant, __VA_ARGS__)
 #define fix_format(fix, member, ...) snprintf((fix)->member, sizeof(fix)->member, __VA_ARGS__)
 /* A fix's text has the form "instruction: reason". Given a pointer to the colon, adds the reason as
  * a sentence of its own. Adds nothing if `colon` points to the end of the string. */
@@ -132,7 +132,7 @@ void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix
 
 /* Returns a typical node: one with the most common timer settings, normally those of
  * cluster.raft. */
-const struct node_plan *usual_node(const struct scenario *scenario);
+const struct node_plan *typical_node(const struct scenario *scenario);
 /* Returns the name of the simulated system's preset, which selects the commands and versions in the
  * advice. Returns NULL if there is no preset, or if the nodes run a user's library. */
 const char *system_of(const struct scenario *scenario);

@@ -126,8 +126,8 @@ struct judgement judge_fix(const struct trials *trials, const struct trial_varia
         if (i == 0 || !counts || (!scores[0]->amount && !scores[1]->amount))
             continue;
         judgement.better += scores[1]->amount < scores[0]->amount;
-        sums.amounts[0][judgement.seeds] = shown_amount(goal, scores[0]);
-        sums.amounts[1][judgement.seeds++] = shown_amount(goal, scores[1]);
+        sums.amounts[0][judgement.seeds] = problem_size_to_show(goal, scores[0]);
+        sums.amounts[1][judgement.seeds++] = problem_size_to_show(goal, scores[1]);
     }
     judgement.median_before = median(sums.amounts[0], judgement.seeds);
     judgement.median = median(sums.amounts[1], judgement.seeds);

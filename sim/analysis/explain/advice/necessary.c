@@ -58,9 +58,9 @@ static void add_necessary_fault(const struct explain *explain, struct advice *ad
     if (item->chaos || item->turns > 1) {
         text_add(text, item->chaos ? "the recurring %s" : "the %s of one node after another",
                  fault_noun(deed));
-        item_text(explain, deed->item + 1, text);
+        scenario_line_text(explain, deed->item + 1, text);
     } else {
-        deed_words(explain, deed, text);
+        fault_phrase_text(explain, deed, text);
     }
     /* Do not single out nodes for a safety violation: the run stops at the first one, so it cannot
      * show that the fault was harmless on the other nodes. */

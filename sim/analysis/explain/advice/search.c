@@ -40,9 +40,9 @@ static bool try_basing_advice_on(struct search *search, struct trial_variant sta
     const struct run *shown = search->explain->run;
     const struct goal goal = choose_quantity_to_reduce(shown);
     if (!shown->scenario->duration_given && !staging.count)
-        variant_set(&staging, "duration=%s",
-                    duration_write(round_up(2 * shown->simulated_ns + NS_PER_S, 2)).text);
-    bool ok = variant_scenario(&staging, shown->scenario, &advice->scenario);
+        variant_add_override(&staging, "duration=%s",
+                             duration_write(round_up(2 * shown->simulated_ns + NS_PER_S, 2)).text);
+    bool ok = apply_variant(&staging, shown->scenario, &advice->scenario);
     if (ok)
         run_execute(search->run, &advice->scenario, shown->seed,
                     &(struct run_options){.event_limit = search->budget / 4 + 2 * shown->events});
@@ -94,8 +94,8 @@ static bool make_fault_free_variant(const struct search *search, struct trial_va
         return false;
     for (size_t i = 0; i < countof(keys); i++)
         if (strstr(shown->scenario->text, keys[i]))
-            variant_set(fault_free, "%s=null", keys[i]);
-    variant_set(fault_free, "duration=%s", duration_write(round_down(length_ns, 1)).text);
+            variant_add_override(fault_free, "%s=null", keys[i]);
+    variant_add_override(fault_free, "duration=%s", duration_write(round_down(length_ns, 1)).text);
     return true;
 }
 
@@ -121,7 +121,7 @@ static bool make_shortened_variant(const struct search *search, struct trial_var
     end_ns = round_up(end_ns + TIMEOUTS * longest_timeout_ns(shown->scenario), 2);
     if (shown->events < search->budget / SHARE || end_ns * 2 > shown->simulated_ns)
         return false;
-    variant_set(shorter, "duration=%s", duration_write(end_ns).text);
+    variant_add_override(shorter, "duration=%s", duration_write(end_ns).text);
     return true;
 }
 
@@ -208,7 +208,7 @@ static bool shortens_timeout_too_much(struct advice *advice, const struct fix *f
     struct text why = {0};
     if (fix->traits & NEEDS_DELAYS && delays_are_placeholders(&advice->scenario))
         placeholders_text(&advice->scenario, &why);
-    else if (fix->shortens && variant_scenario(&fix->variant, &advice->scenario, &changed))
+    else if (fix->shortens && apply_variant(&fix->variant, &advice->scenario, &changed))
         (cheaply ? shorter_is_ruled_out : shorter_is_vetoed)(&advice->scenario, &changed, &why);
     bool vetoed = why.count > 0;
     if (!advice->veto.count)
@@ -287,7 +287,7 @@ static void list_fix_combinations(struct search *search, const struct fix *first
     struct advice *advice = search->advice;
     struct scenario changed = {0};
     struct fixes seconds = {0};
-    if (variant_scenario(&first->variant, &advice->scenario, &changed)) {
+    if (apply_variant(&first->variant, &advice->scenario, &changed)) {
         run_execute(search->run, &changed, advice->trials.seed,
                     &(struct run_options){.event_limit = advice->trials.event_limit});
         advice->trials.spent += search->run->events;
@@ -380,7 +380,7 @@ static bool is_worse_across_seeds(const struct advice *advice, struct fix *fix)
     const struct trials *trials = &advice->trials;
     struct scenario changed;
     struct text loss = {0};
-    bool valid = variant_scenario(&fix->variant, &advice->scenario, &changed);
+    bool valid = apply_variant(&fix->variant, &advice->scenario, &changed);
     must(valid);
     const struct scenario *const plans[2] = {&advice->scenario, &changed};
     struct change_trial *trial = change_try(plans, trials->seed, trials->count, trials->jobs, 0);
@@ -403,9 +403,9 @@ static bool misses_objective(const struct search *search, struct fix *fix)
     struct text words = {0};
     if (!own->objectives.count)
         return false;
-    if (!variant_scenario(&fix->variant, own, &changed)) {
+    if (!apply_variant(&fix->variant, own, &changed)) {
         scenario_close(&changed);
-        bool valid = variant_scenario(&fix->variant, &search->advice->scenario, &changed);
+        bool valid = apply_variant(&fix->variant, &search->advice->scenario, &changed);
         must(valid);
     }
     const struct objective_answers answers = objectives_test(&changed, search->advice->trials.jobs);

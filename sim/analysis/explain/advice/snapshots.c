@@ -10,7 +10,7 @@
  * snapshot transfer, rounded. Returns 0 if no snapshot was out of date. */
 static uint64_t entries_to_keep(const struct run *run)
 {
-    const struct catch_up *one = troubled_catch_up(run);
+    const struct catch_up *one = worst_failing_catch_up(run);
     const struct snapshot_transfer *late =
         one ? most_outdated_snapshot(measures_catch_ups(run->measures), one) : NULL;
     return late ? round_near(2 * max_u64(late->written, late->outdated_by - late->index), 2) : 0;
@@ -53,7 +53,7 @@ void propose_snapshot_fixes(struct fixes *fixes)
     static const struct fix_kind smaller = {
         EFFORT_NETWORK, REMOVES_FAULTS, "Store less data: smaller snapshots take less time",
         "slow snapshots", "data must be deleted or moved to another cluster"};
-    const struct snapshot_options *snapshot = &usual_node(fixes->scenario)->host.snapshot;
+    const struct snapshot_options *snapshot = &typical_node(fixes->scenario)->host.snapshot;
     uint64_t entries = entries_to_keep(fixes->run);
     propose_dedicated_log_disk(fixes);
     for (uint64_t more = entries; more && more <= 5 * entries; more *= 5)

@@ -107,7 +107,7 @@ static bool is_rolling_restart(const struct fixes *fixes, const struct deed *dee
         const struct raft_set hit = nodes_hit_together(fixes, other);
         if (raft_set_count(&hit) == 1 && !is_permanent_stop(other) &&
             fault_duration_ns(fixes, other) == fault_duration_ns(fixes, deed) &&
-            ending_by(other) != ENDING_POWER)
+            process_ending_of_fault(other) != ENDING_POWER)
             raft_set_add(&killed, raft_set_next(&hit, 0));
     }
     return raft_set_count(&deed->hit) == 1 && raft_set_has(&killed, raft_set_next(&deed->hit, 0)) &&
@@ -711,9 +711,9 @@ void propose_procedure_fixes(struct fixes *fixes)
     propose_starting_intact_nodes_first(fixes);
     propose_joining_as_learner(fixes);
     propose_removing_dead_voters(fixes);
-    if (fixes->scenario->elector || usual_node(fixes->scenario)->host.hands_over)
+    if (fixes->scenario->elector || typical_node(fixes->scenario)->host.hands_over)
         propose_graceful_shutdown(fixes, false);
-    if (!usual_node(fixes->scenario)->host.hands_over)
+    if (!typical_node(fixes->scenario)->host.hands_over)
         propose_graceful_shutdown(fixes, true);
     propose_one_step_at_a_time(fixes);
     propose_transfer_before_removal(fixes);

@@ -136,7 +136,7 @@ static void add_host_fixes(struct fixes *fixes)
     for (enum host_fault fault = 0; fault < HOST_FAULT_COUNT; fault++)
         if (faults >> fault & 1)
             set_option_on_all_nodes(fixes, fix, host_fault_key(fault), "false");
-    if (any_action_had_effect(fixes, EFFECT(REMOVES_MEMBER)) && !usual_node(scenario)->host.exits)
+    if (any_action_had_effect(fixes, EFFECT(REMOVES_MEMBER)) && !typical_node(scenario)->host.exits)
         fix_set(fix_add(fixes, &stopped), "cluster.raft.exit_on_removal=0s");
 }
 
@@ -152,7 +152,7 @@ static void propose_nonblocking_writes(struct fixes *fixes)
     if (!system_allows_any_option(scenario->preset))
         return;
     struct fix *fix = fix_add(fixes, &apart);
-    if (sync_blocks_of(scenario, &usual_node(scenario)->host) != SYNC_BLOCKS_WRITES)
+    if (sync_blocks_of(scenario, &typical_node(scenario)->host) != SYNC_BLOCKS_WRITES)
         fix_set(fix, "disk.blocks=writes");
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *item = &scenario->items[i];
@@ -172,8 +172,9 @@ static uint64_t dead_server_removal_delay_ns(const char *preset)
         struct system_setup setup;
         struct error error;
         values[i] = (struct system_value){GIVEN, 1};
-        if (system_setting_at(preset, i) && system_setting_is_switch(i) &&
-            system_set_up(preset, values, &setup, &error) && setup.options.host.dead_after_ns)
+        if (system_setting_name(preset, i) && system_setting_is_switch(i) &&
+            system_resolve_settings(preset, values, &setup, &error) &&
+            setup.options.host.dead_after_ns)
             return setup.options.host.dead_after_ns;
     }
     return 0;
@@ -192,7 +193,7 @@ static void propose_dead_server_settings(struct fixes *fixes)
         "dead servers that are still voters",
         "a server is also removed during a long temporary outage"};
     const struct scenario *scenario = fixes->scenario;
-    const struct host_options *host = &usual_node(scenario)->host;
+    const struct host_options *host = &typical_node(scenario)->host;
     uint32_t voters = raft_set_count(&scenario->members.voters);
     if (host->dead_after_ns && host->min_voters < voters)
         fix_set(fix_add(fixes, &keeps), "cluster.raft.min_voters=%u", voters);

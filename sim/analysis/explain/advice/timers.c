@@ -23,8 +23,8 @@ static void set_timers(struct trial_variant *variant, const struct raft_options 
         for (uint32_t k = 0; k < before; k++)
             same |= strcmp(was[k].key, is[i].key) == 0 && strcmp(was[k].value.text, value) == 0;
         if (!same)
-            variant_set(variant, "cluster.raft.%s=%.*s", is[i].key, (int)strlen(value) - 2 * quoted,
-                        value + quoted);
+            variant_add_override(variant, "cluster.raft.%s=%.*s", is[i].key,
+                                 (int)strlen(value) - 2 * quoted, value + quoted);
     }
 }
 
@@ -32,9 +32,9 @@ static void set_timers(struct trial_variant *variant, const struct raft_options 
 void scale_timeouts(struct trial_variant *variant, const struct scenario *scenario, uint64_t by,
                     uint64_t of)
 {
-    const struct raft_options *present = &usual_node(scenario)->options;
+    const struct raft_options *present = &typical_node(scenario)->options;
     struct raft_options wanted = *present;
-    if (!system_scale_elections(scenario->preset, &wanted, by, of) ||
+    if (!system_scale_election_timeouts(scenario->preset, &wanted, by, of) ||
         min_election_timeout_ns(&wanted) < NS_PER_MS)
         return;
     if (wanted.heartbeat * 2 > wanted.election_min)
@@ -112,7 +112,7 @@ static uint64_t broadcast_time_ns(const struct fixes *fixes)
         link_ns = max_u64(link_ns, distribution_high(&fixes->scenario->classes[i].latency));
     for (const struct deed *deed = NULL; (deed = fault_next(fixes->run->cluster, &delays, deed));)
         added_ns = max_u64(added_ns, longest_delay_under(fixes->scenario, deed));
-    uint64_t syncs = syncs_of_votes(&usual_node(fixes->scenario)->host);
+    uint64_t syncs = syncs_of_votes(&typical_node(fixes->scenario)->host);
     return 2 * (link_ns + added_ns) +
            syncs * min_u64(distribution_high(&fixes->scenario->fsync), NS_MAX / syncs);
 }
@@ -223,11 +223,11 @@ static void propose_same_timers_everywhere(struct fixes *fixes, const struct raf
                                text_of(&text));
         text_clear(&text);
     }
-    if (fix->variant.count && variant_scenario(&fix->variant, scenario, &alike))
-        set_timers(&fix->variant, &usual_node(&alike)->options, wanted);
+    if (fix->variant.count && apply_variant(&fix->variant, scenario, &alike))
+        set_timers(&fix->variant, &typical_node(&alike)->options, wanted);
     scenario_close(&alike);
     fix->shortens = shortens;
-    system_add_settings(scenario->preset, NULL, wanted, &text);
+    system_describe_raft_changes(scenario->preset, NULL, wanted, &text);
     fix_format(fix, own, "%s", text_of(&text));
     text_close(&text);
 }

@@ -17,7 +17,7 @@ static void fault_free_run_text(const struct advice *advice, struct text *text)
              advice->before.scores[0].changes, short_duration(advice->scenario.duration_ns).text);
 }
 
-void necessary_text(const struct advice *advice, struct text *text)
+void necessary_causes_text(const struct advice *advice, struct text *text)
 {
     const struct lines *parts = &advice->necessary;
     if (!advice->before.tried || !advice->before.scores[0].decided ||
@@ -100,7 +100,7 @@ static void score_text(const struct goal *goal, const struct score *score, struc
     bool open = goal->harm != HARM_COUNT && harm_at(goal->harm)->kind == HARM_STATE &&
                 harms_have(score->harms, goal->harm);
     text_add(text, "%s%s", open && amount_is_time(goal) ? "at least " : "",
-             amount_text(goal, shown_amount(goal, score)).text);
+             amount_text(goal, problem_size_to_show(goal, score)).text);
 }
 
 /* Returns true if the fix helps but the reported time would not show it: the run no longer ends in
@@ -111,7 +111,7 @@ static bool is_gain_hidden_by_earlier_outage(const struct advice *advice, const 
     const struct goal *goal = &advice->trials.goal;
     return goal->gauge == GAUGE_COUNT && amount_is_time(goal) &&
            !harms_have(after->harms, goal->harm) &&
-           shown_amount(goal, after) >= shown_amount(goal, before);
+           problem_size_to_show(goal, after) >= problem_size_to_show(goal, before);
 }
 
 static void effect_text(const struct advice *advice, const struct fix *fix, struct text *text)
@@ -407,7 +407,7 @@ static void explain_why_no_fix(const struct advice *advice, struct lines *lines)
                  : losses || advice->trials.goal.gauge == GAUGE_WAIT
                      ? ": the impact was no worse than a normal failover"
                      : ": the first election took no longer than usual",
-                 system_has_timeouts(preset)
+                 system_can_set_election_timeout(preset)
                      ? " Run `raftsim tune` to check whether shorter timeouts are safe."
                      : "");
     else if (!advice->before.scores[0].decided)

@@ -20,7 +20,7 @@ static void add_text(cJSON *object, const char *name, const struct text *text)
 
 static void add_lines(cJSON *object, const char *name, struct lines *lines)
 {
-    cJSON_AddItemToObject(object, name, tree_of_lines(lines));
+    cJSON_AddItemToObject(object, name, lines_to_json(lines));
 }
 
 static void add_at(cJSON *object, const char *name, uint64_t at_ns)
@@ -47,7 +47,7 @@ static void add_wait(const struct explain *explain, const struct message_wait *w
     tree_add_text(tree, "why", wait->stall.detail ? record_detail_name(&wait->stall) : NULL);
     tree_add_count(tree, "losses", wait->stall.index);
     tree_add_text(tree, "end", ends[wait->end]);
-    wait_text(explain, wait, &text);
+    delayed_message_text(explain, wait, &text);
     add_text(tree, "text", &text);
     text_close(&text);
 }
@@ -64,7 +64,7 @@ static cJSON *tree_of_campaign(const struct explain *explain, uint32_t at)
     cJSON_AddStringToObject(tree, "trigger", trigger_name(campaign->trigger));
     tree_add_ms(tree, "timeout_ms", start->drawn * start->unit_ns);
     add_at(tree, "heard_ms", start->heard ? start->heard_ns : NONE_NS);
-    add_wait(explain, wait_before_campaign(explain, at), tree);
+    add_wait(explain, delay_causing_campaign(explain, at), tree);
     cJSON_AddBoolToObject(tree, "won", campaign->won);
     cJSON_AddStringToObject(tree, "failure", failure_name(campaign->failure));
     cJSON *ballots = cJSON_AddArrayToObject(tree, "ballots");
@@ -72,12 +72,13 @@ static cJSON *tree_of_campaign(const struct explain *explain, uint32_t at)
         const struct watched_vote *ballot = &explain->watch->ballots[start->first + i];
         cJSON *item = cJSON_CreateObject();
         cJSON_AddStringToObject(item, "voter", name_of(explain, ballot->voter));
-        cJSON_AddStringToObject(item, "answer", answer_name(answer_of(campaign, ballot)));
+        cJSON_AddStringToObject(item, "answer",
+                                answer_name(vote_request_outcome(campaign, ballot)));
         add_at(item, "sent_ms", ballot->sent_ns);
         add_at(item, "arrived_ms", ballot->arrived_ns);
         add_at(item, "answered_ms", ballot->answered_ns);
         add_at(item, "heard_ms", ballot->heard_ns);
-        add_wait(explain, wait_of_ballot(explain, at, ballot), item);
+        add_wait(explain, delay_blocking_vote(explain, at, ballot), item);
         cJSON_AddItemToArray(ballots, item);
     }
     return tree;
@@ -152,8 +153,8 @@ static cJSON *tree_of_fix(const struct advice *advice, const struct fix *fix)
     tree_add_text(tree, "worse", *fix->loss ? fix->loss : NULL);
     if (*fix->misses)
         tree_add_text(tree, "misses", fix->misses);
-    add_amount(tree, "without", goal, shown_amount(goal, after));
-    add_amount(tree, "without_before", goal, shown_amount(goal, before));
+    add_amount(tree, "without", goal, problem_size_to_show(goal, after));
+    add_amount(tree, "without_before", goal, problem_size_to_show(goal, before));
     tree_add_count(tree, "terms", after->terms);
     tree_add_count(tree, "terms_before", before->terms);
     if (!fix->helps)
@@ -171,7 +172,7 @@ static void add_advice(const struct explain *explain, cJSON *tree)
     struct text cause = {0};
     struct lines lines = {0};
     advice_find(explain, advice);
-    necessary_text(advice, &cause);
+    necessary_causes_text(advice, &cause);
     tree_add_text(tree, "cause", cause.count ? text_of(&cause) : NULL);
     text_close(&cause);
     cJSON *list = cJSON_AddArrayToObject(tree, "necessary");
@@ -191,11 +192,11 @@ static void add_instant(struct explain *explain, struct watch *watch, cJSON *tre
 {
     struct lines lines = {0};
     bool over = watch_go(watch, explain->options->at_ns);
-    explain_episodes(explain);
+    reload_outages_and_campaigns(explain);
     state_lines(explain, &lines);
     if (!over)
         watch_go(watch, NS_MAX);
-    explain_episodes(explain);
+    reload_outages_and_campaigns(explain);
     next_lines(explain, &lines);
     tree_add_ms(tree, "at_ms", explain->options->at_ns);
     if (over)
@@ -224,7 +225,7 @@ static void add_run(const struct explain *explain, cJSON *tree)
     summary_text(explain, &text);
     add_text(tree, "gist", &text);
     text_clear(&text);
-    cut_off_text(explain, &text);
+    stopped_early_text(explain, &text);
     tree_add_text(tree, "cut_off", text.count ? text_of(&text) : NULL);
     text_clear(&text);
     settings_caveat(explain->page.scenario, &text);
@@ -252,10 +253,10 @@ static void add_run(const struct explain *explain, cJSON *tree)
     connection_lines(explain, &lines);
     add_lines(tree, "connections", &lines);
     struct ladder ladder = {.count = 0};
-    recovery_ladder(explain, &ladder);
-    cJSON_AddItemToObject(tree, "recovery", tree_of_ladder(&ladder));
+    list_recovery_steps(explain, &ladder);
+    cJSON_AddItemToObject(tree, "recovery", recovery_steps_json(&ladder));
     ladder_close(&ladder);
-    order_lines(explain, &lines);
+    warn_if_reordering_hides_losses(explain, &lines);
     add_lines(tree, "if_links_keep_order", &lines);
     add_advice(explain, tree);
 }
@@ -275,7 +276,7 @@ void explain_json(const struct report *report, struct watch *watch,
         add_instant(&explain, watch, tree);
     } else {
         watch_go(watch, NS_MAX);
-        explain_episodes(&explain);
+        reload_outages_and_campaigns(&explain);
         silent_node_add_json(tree, silent_node_find(report->run->silence, report->run->cluster));
         add_run(&explain, tree);
     }

@@ -37,7 +37,7 @@ static bool is_told(const struct explain *explain, uint32_t at)
     const struct page *page = &explain->page;
     const struct episode *episode = &page->episodes[at];
     uint32_t longer = 0;
-    if (at == 0 && page->episode_count > 1 && worst_episode(explain) == 0)
+    if (at == 0 && page->episode_count > 1 && worst_outage_index(explain) == 0)
         return true;
     if (at == 0)
         return episode->terms > 1 || episode->outcome != OUTCOME_ELECTED ||
@@ -102,7 +102,7 @@ static void episodes(const struct explain *explain)
         episode_lines(explain, i, &lines);
         lines_print(&explain->page, &lines);
         lines_close(&lines);
-        if (i == worst_episode(explain) && explain->page.episodes[i].terms > 1)
+        if (i == worst_outage_index(explain) && explain->page.episodes[i].terms > 1)
             campaign_table(explain, i);
     }
     untold_line(explain, told);
@@ -125,10 +125,10 @@ static void head(const struct explain *explain, const struct advice *advice)
     headline_text(explain, line);
     const struct objective_answers objectives = run_objectives(explain->run);
     objectives_write(&objectives, NULL, page->doc);
-    cut_off_text(explain, doc_paragraph(page->doc, "\n", 2));
+    stopped_early_text(explain, doc_paragraph(page->doc, "\n", 2));
     silent_node_print(silent_node_find(explain->run->silence, explain->cluster), page->doc);
     notes_print(page->scenario, NULL, page->doc);
-    necessary_text(advice, doc_paragraph(page->doc, "\n", 2));
+    necessary_causes_text(advice, doc_paragraph(page->doc, "\n", 2));
     if (!is_brief(explain)) /* the next mention of the fault adds its times */
         map_clear(explain->named);
     summary_text(explain, doc_paragraph(page->doc, "\n", 2));
@@ -150,16 +150,17 @@ static bool worst_partition_outage(const struct explain *explain, struct partiti
 /* A client's wait that took longer than any time without a leader; NULL: none. */
 static const struct service_wait *worst_wait(const struct explain *explain)
 {
-    const struct service_wait *wait = run_long_wait(explain->run);
-    const struct episode *episode = &explain->page.episodes[worst_episode(explain)];
+    const struct service_wait *wait = longest_unexplained_wait(explain->run);
+    const struct episode *episode = &explain->page.episodes[worst_outage_index(explain)];
     if (harms_have(explain->run->account.harms, HARM_no_leader))
         return NULL;
-    return wait && wait->to_ns - wait->from_ns > lasted_ns(explain->run, episode) ? wait : NULL;
+    return wait && wait->to_ns - wait->from_ns > outage_duration_ns(explain->run, episode) ? wait
+                                                                                           : NULL;
 }
 
 static uint64_t worst_instant_ns(const struct explain *explain)
 {
-    const struct episode *episode = &explain->page.episodes[worst_episode(explain)];
+    const struct episode *episode = &explain->page.episodes[worst_outage_index(explain)];
     const struct service_wait *wait = worst_wait(explain);
     struct partition_outage outage;
     if (explain->cluster->stream->judge.broken)
@@ -167,7 +168,7 @@ static uint64_t worst_instant_ns(const struct explain *explain)
     if (worst_partition_outage(explain, &outage))
         return (outage.from_ns + outage.to_ns) / 2;
     return wait ? (wait->from_ns + wait->to_ns) / 2
-                : episode->begin_ns + lasted_ns(explain->run, episode) / 2;
+                : episode->begin_ns + outage_duration_ns(explain->run, episode) / 2;
 }
 
 static void foot(const struct explain *explain)
@@ -208,12 +209,12 @@ static void recovery_and_order(const struct explain *explain)
     const struct page *page = &explain->page;
     struct lines lines = {0};
     struct ladder ladder = {.count = 0};
-    recovery_ladder(explain, &ladder);
+    list_recovery_steps(explain, &ladder);
     for (uint32_t i = 0; i < ladder.count; i++)
         text_add(lines_add(&lines, ladder.steps[i].what), "%s", text_of(&ladder.steps[i].text));
     ladder_close(&ladder);
     section(page, recovery_title(explain), &lines);
-    order_lines(explain, &lines);
+    warn_if_reordering_hides_losses(explain, &lines);
     section(page, "IF MESSAGES ARRIVED IN ORDER", &lines);
 }
 
@@ -249,8 +250,8 @@ static void worst_section(const struct explain *explain)
     } else if (!worst_wait(explain)) {
         if (page->episode_count == 1)
             idle_campaign_lines(explain, &lines);
-        if (!lines.count && is_told(explain, worst_episode(explain)))
-            campaign_table(explain, worst_episode(explain));
+        if (!lines.count && is_told(explain, worst_outage_index(explain)))
+            campaign_table(explain, worst_outage_index(explain));
         section(page, "FAILED CAMPAIGNS WHILE THERE WAS A LEADER", &lines);
     }
 }
@@ -260,8 +261,8 @@ static void open_end_section(const struct explain *explain)
     const struct page *page = &explain->page;
     struct lines lines = {0};
     uint32_t last = page->episode_count - 1;
-    bool is_in_summary =
-        worst_episode(explain) == last && harms_have(explain->run->account.harms, HARM_no_leader);
+    bool is_in_summary = worst_outage_index(explain) == last &&
+                         harms_have(explain->run->account.harms, HARM_no_leader);
     if (last && page->episodes[last].outcome == OUTCOME_OPEN && !is_in_summary)
         ended_line(explain, last, &lines);
     section(page, "NO LEADER AT THE END", &lines);
@@ -308,7 +309,7 @@ static void one_instant(struct explain *explain, struct watch *watch)
     struct lines lines = {0};
     const struct page *page = &explain->page;
     bool over = watch_go(watch, explain->options->at_ns);
-    explain_episodes(explain);
+    reload_outages_and_campaigns(explain);
     doc_print(page->doc, "%s, seed %" PRIu64 ", at %s", page->scenario->name,
               page->report->run->seed,
               short_at(over ? explain->run->simulated_ns : explain->options->at_ns).text);
@@ -320,7 +321,7 @@ static void one_instant(struct explain *explain, struct watch *watch)
     state_lines(explain, &lines);
     if (!over)
         watch_go(watch, NS_MAX);
-    explain_episodes(explain);
+    reload_outages_and_campaigns(explain);
     next_lines(explain, &lines);
     lines_print(page, &lines);
     lines_close(&lines);
@@ -338,7 +339,7 @@ void explain_page(const struct report *report, struct watch *watch,
         one_instant(&explain, watch);
     } else {
         watch_go(watch, NS_MAX);
-        explain_episodes(&explain);
+        reload_outages_and_campaigns(&explain);
         struct map named = {0};
         explain.named = &named;
         all_of_it(&explain);

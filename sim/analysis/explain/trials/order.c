@@ -17,7 +17,7 @@ static bool reorders_long_delays(const struct scenario *scenario)
     return false;
 }
 
-void order_lines(const struct explain *explain, struct lines *lines)
+void warn_if_reordering_hides_losses(const struct explain *explain, struct lines *lines)
 {
     enum { EVENTS_TIMES = 4, EVENTS_MORE = 100000 };
     const struct run *shown = explain->run;
@@ -28,7 +28,7 @@ void order_lines(const struct explain *explain, struct lines *lines)
     if (shown->scenario->tcp || !reorders_long_delays(shown->scenario) ||
         broke_safety_rule(&before))
         return;
-    variant_set(&fifo, "network.order=fifo");
+    variant_add_override(&fifo, "network.order=fifo");
     trials_run(&trials, &fifo, 1);
     if (fifo.scores->decided && fifo.scores->losses > 2 * before.losses) {
         text_add(lines_add(lines, "order"),

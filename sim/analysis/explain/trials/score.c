@@ -48,7 +48,7 @@ static uint64_t longest_wait_ns(const struct run *run, const struct harm_view *v
     for (uint32_t i = 0; i < run->scenario->client_count; i++)
         pause_ns = max_u64(pause_ns, distribution_high(&run->scenario->clients[i].every));
     /* the longest wait may be for a read, so include reads too */
-    const struct service_wait *other = run_long_wait(run);
+    const struct service_wait *other = longest_unexplained_wait(run);
     return max_u64(wait_ns - min_u64(wait_ns, pause_ns), other ? other->to_ns - other->from_ns : 0);
 }
 
@@ -100,10 +100,11 @@ static void count_leader_losses(const struct run *run, const struct goal *goal, 
     uint32_t count = measures_episodes(run->measures, &episodes), tolerated = 0;
     score->losses = count - 1;
     bool never_led = goal->harm == HARM_no_leader && episodes[0].outcome == OUTCOME_OPEN;
-    score->leaderless_ns = goal->with_start || never_led ? lasted_ns(run, &episodes[0]) : 0;
+    score->leaderless_ns =
+        goal->with_start || never_led ? outage_duration_ns(run, &episodes[0]) : 0;
     for (uint32_t i = 1; i < count; i++) {
         const struct episode *episode = &episodes[i];
-        score->leaderless_ns += lasted_ns(run, episode);
+        score->leaderless_ns += outage_duration_ns(run, episode);
         score->changes += episode->outcome == OUTCOME_ELECTED;
         if (episode->cause == CAUSE_TRANSFER && episode->outcome == OUTCOME_ELECTED)
             continue;
@@ -171,7 +172,7 @@ struct score score_of(const struct run *run, const struct goal *goal)
     score.ordinary = !score.harms && score.wait_ns <= score.failover_ns;
     count_leader_losses(run, goal, &score);
     count_deposed_partition_leaders(run, &score);
-    score.ordinary &= score.losses || !run_long_wait(run);
+    score.ordinary &= score.losses || !longest_unexplained_wait(run);
     if (goal->gauge == GAUGE_LATENCY)
         score.decided &= run->findings[goal->finding].got.known;
     score.amount = score.decided ? measure_problem_size(run, goal, &score) : 0;
@@ -190,7 +191,8 @@ static enum gauge choose_delay_to_reduce(const struct run *run, const struct sco
     bool lost_partition = measures_of_topics(run->measures) &&
                           metric_ns(run, "partition.unavailable_ms") > leaderless_ns;
     if (score->wait_ns > leaderless_ns * 3 / 2 &&
-        (score->wait_ns > normal_ns || lost_partition || (!score->losses && run_long_wait(run))))
+        (score->wait_ns > normal_ns || lost_partition ||
+         (!score->losses && longest_unexplained_wait(run))))
         return GAUGE_WAIT;
     if (score->losses)
         return GAUGE_LEADERLESS;
@@ -203,14 +205,15 @@ static enum gauge choose_delay_to_reduce(const struct run *run, const struct sco
 struct goal choose_quantity_to_reduce(const struct run *run)
 {
     const struct harm_view view = harm_view_of(run->cluster, run->measures);
-    const struct catch_up *catch_up = troubled_catch_up(run);
+    const struct catch_up *catch_up = worst_failing_catch_up(run);
     const struct episode *episodes;
     uint32_t count = measures_episodes(run->measures, &episodes);
     struct goal goal = {.harm = harms_most_serious(harms_of(run), run->account.outweighed),
-                        .finding = latency_missed(run)};
-    goal.with_start = count == 1 ? episodes[0].terms > 1 || episodes[0].outcome == OUTCOME_OPEN ||
-                                       goal.harm == HARM_long_outage
-                                 : lasted_ns(run, &episodes[0]) > harm_failover_ns(&view, false);
+                        .finding = find_failed_latency_check(run)};
+    goal.with_start = count == 1
+                          ? episodes[0].terms > 1 || episodes[0].outcome == OUTCOME_OPEN ||
+                                goal.harm == HARM_long_outage
+                          : outage_duration_ns(run, &episodes[0]) > harm_failover_ns(&view, false);
     goal.with_consumers = run->scenario->consumer_count > 0;
     goal.of_partitions = measures_of_topics(run->measures);
     const struct score score = score_of(run, &goal);
@@ -241,7 +244,7 @@ bool amount_is_time(const struct goal *goal)
              goal->harm != HARM_step_unfinished));
 }
 
-uint64_t shown_amount(const struct goal *goal, const struct score *score)
+uint64_t problem_size_to_show(const struct goal *goal, const struct score *score)
 {
     if (goal->harm == HARM_no_leader)
         return score->leaderless_ns;

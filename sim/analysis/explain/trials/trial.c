@@ -11,7 +11,7 @@
 
 /* ---- variants ---- */
 
-void variant_set(struct trial_variant *variant, const char *format, ...)
+void variant_add_override(struct trial_variant *variant, const char *format, ...)
 {
     struct text text = {0};
     va_list arguments;
@@ -25,7 +25,7 @@ void variant_set(struct trial_variant *variant, const char *format, ...)
 void variant_append_changes(struct trial_variant *variant, const struct trial_variant *more)
 {
     for (size_t i = 0; i < more->count; i++)
-        variant_set(variant, "%s", more->sets[i]);
+        variant_add_override(variant, "%s", more->sets[i]);
 }
 
 bool variant_equals(const struct trial_variant *a, const struct trial_variant *b)
@@ -36,8 +36,8 @@ bool variant_equals(const struct trial_variant *a, const struct trial_variant *b
     return a->count == b->count;
 }
 
-bool variant_scenario(const struct trial_variant *variant, const struct scenario *scenario,
-                      struct scenario *changed)
+bool apply_variant(const struct trial_variant *variant, const struct scenario *scenario,
+                   struct scenario *changed)
 {
     const struct settings settings = {(uint32_t)variant->count, (const char *const *)variant->sets};
     struct error error;
@@ -94,10 +94,12 @@ bool add_writing_client(const struct scenario *scenario, struct trial_variant *v
             (!topics && scenario->clients[i].kind == CLIENT_PROPOSES))
             return false;
     if (!topics)
-        variant_set(variant, "clients[%u]={\"propose\": {\"every\": \"%s\"}}", next, every.text);
+        variant_add_override(variant, "clients[%u]={\"propose\": {\"every\": \"%s\"}}", next,
+                             every.text);
     for (uint32_t i = 0; i < topics && i < TOPICS_MAX; i++)
-        variant_set(variant, "clients[%u]={\"produce\": {\"topic\": \"%s\", \"every\": \"%s\"}}",
-                    next++, scenario->topic_names[i], every.text);
+        variant_add_override(variant,
+                             "clients[%u]={\"produce\": {\"topic\": \"%s\", \"every\": \"%s\"}}",
+                             next++, scenario->topic_names[i], every.text);
     return true;
 }
 
@@ -111,7 +113,7 @@ bool add_waiting_client(const struct scenario *scenario, struct trial_variant *v
     if (scenario->layout.topic_count || (scenario->any_calls && !probes))
         return probes;
     for (uint32_t i = probes ? scenario->client_count : 0; i < scenario->client_count + probes; i++)
-        variant_set(variant, "clients[%u].timeout=%s", i, timeout.text);
+        variant_add_override(variant, "clients[%u].timeout=%s", i, timeout.text);
     return true;
 }
 
@@ -120,7 +122,7 @@ bool add_waiting_client(const struct scenario *scenario, struct trial_variant *v
 static void apply_if_valid(struct scenario *scenario, struct trial_variant *more)
 {
     struct scenario changed = {0};
-    if (more->count && variant_scenario(more, scenario, &changed)) {
+    if (more->count && apply_variant(more, scenario, &changed)) {
         scenario_close(scenario);
         *scenario = changed;
     } else {
@@ -214,9 +216,9 @@ static uint64_t prepare_trial(const struct trials *trials, uint32_t number,
         add_writing_client(scenario, &more);
         apply_if_valid(scenario, &more);
         if (trials->first_leader && !is_first_leader_left_random(number))
-            variant_set(&more,
-                        "timeline[%u]={\"at\": \"1ms\", \"do\": \"campaign\", \"node\": \"%s\"}",
-                        timeline_count(scenario), scenario->nodes[trials->first_leader].name);
+            variant_add_override(
+                &more, "timeline[%u]={\"at\": \"1ms\", \"do\": \"campaign\", \"node\": \"%s\"}",
+                timeline_count(scenario), scenario->nodes[trials->first_leader].name);
         apply_if_valid(scenario, &more);
         seed_entries_by_action_and_time(scenario, trials->scenario);
     }
@@ -275,7 +277,7 @@ static struct score run_trial(const struct trials *trials, struct run *run,
 {
     struct scenario scenario = {0};
     struct score score = {0};
-    if (variant_scenario(variant, trials->scenario, &scenario)) {
+    if (apply_variant(variant, trials->scenario, &scenario)) {
         uint64_t seed = prepare_trial(trials, number, &scenario);
         struct observed seen = {.fewest_voters = raft_set_count(&scenario.members.voters)};
         disable_timeline_entries(&scenario, trials, variant->without);

@@ -34,7 +34,7 @@ struct goal {
 struct score {
     /* a bit per harm; fault-not-fired is left out, because a fix may prevent a fault's trigger */
     uint32_t harms;
-    uint32_t outweighed; /* see harms_outweighed */
+    uint32_t outweighed; /* see harms_ranked_below_long_outage */
     /* the value of the quantity that advice tries to reduce; times are in ns */
     uint64_t amount;
     uint64_t leaderless_ns, wait_ns;
@@ -65,7 +65,7 @@ struct goal choose_quantity_to_reduce(const struct run *run);
 struct score score_of(const struct run *run, const struct goal *goal);
 /* Returns the size of the problem to show to users. For an outage that lasts to the end of the run,
  * score->amount is only a count, so the outage's duration is returned instead. */
-uint64_t shown_amount(const struct goal *goal, const struct score *score);
+uint64_t problem_size_to_show(const struct goal *goal, const struct score *score);
 /* Returns true if the problem's size is shown as a time in ns, and false if it is a count of Kafka
  * records, followers or terms. */
 bool amount_is_time(const struct goal *goal);
@@ -85,15 +85,15 @@ struct trial_variant {
     uint32_t tried;
 };
 
-void variant_set(struct trial_variant *variant, const char *format, ...)
+void variant_add_override(struct trial_variant *variant, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 /* Appends the changes of `more`. */
 void variant_append_changes(struct trial_variant *variant, const struct trial_variant *more);
 bool variant_equals(const struct trial_variant *a, const struct trial_variant *b);
 /* Applies the variant to the scenario, and returns false if the result is invalid. The caller
  * closes `changed` either way. */
-bool variant_scenario(const struct trial_variant *variant, const struct scenario *scenario,
-                      struct scenario *changed);
+bool apply_variant(const struct trial_variant *variant, const struct scenario *scenario,
+                   struct scenario *changed);
 void variant_close(struct trial_variant *variant);
 /* Adds a line with the command that repeats the explained run with the changes of both variants. */
 void add_rerun_command_line(const struct explain *explain, const struct trial_variant *first,
@@ -144,6 +144,6 @@ void run_variants_against_baseline(struct trials *trials, struct trial_variant *
 
 /* Adds a warning if the run would lose its leader far more often with in-order (TCP-like) links
  * (order.c). */
-void order_lines(const struct explain *explain, struct lines *lines);
+void warn_if_reordering_hides_losses(const struct explain *explain, struct lines *lines);
 
 #endif

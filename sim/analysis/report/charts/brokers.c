@@ -15,10 +15,10 @@ static void add_broker_lanes(const struct study *study, const struct led *led,
         const struct led_stretch *stretch = &led->stretches[i];
         double from = value_ms(stretch->from_ns).number,
                bottom = led->lane_count - stretch->lane - 1;
-        series_row(boxes,
-                   (double[]){from, value_ms(stretch->to_ns).number, bottom,
-                              bottom + .85 * stretch->partitions / led->most},
-                   4);
+        series_add_row(boxes,
+                       (double[]){from, value_ms(stretch->to_ns).number, bottom,
+                                  bottom + .85 * stretch->partitions / led->most},
+                       4);
         if (stretch->labelled)
             text_add(&counts, "%.10g %.2f \"%u\"\n", from, bottom + .45, stretch->partitions);
     }
@@ -34,7 +34,7 @@ static void add_broker_lanes(const struct study *study, const struct led *led,
 
 static void fill_diagram(const struct study *study, struct diagram *diagram)
 {
-    struct led led = led_read(study->worst, study->strip, LANES_MAX);
+    struct led led = compute_led_partitions(study->worst, study->strip, LANES_MAX);
     if (led.count) {
         text_add(&diagram->title, "Partitions led by each broker");
         text_add(&diagram->note, "%s, seed %" PRIu64, study->worst_name, study->worst->seed);

@@ -33,7 +33,8 @@ static void fill_diagram(const struct study *study, struct diagram *diagram)
     for (uint32_t i = 0; i < count; i++) {
         double middle = count - i - 0.5;
         if (reasons[i].count)
-            series_row(bars, (double[]){0, (double)reasons[i].count, middle - .4, middle - .05}, 4);
+            series_add_row(bars, (double[]){0, (double)reasons[i].count, middle - .4, middle - .05},
+                           4);
         text_add(&words, "0 %.2f \"%s: %s\"\n", middle + .22, failure_name(reasons[i].failure),
                  short_count(reasons[i].count).text);
     }

@@ -33,7 +33,7 @@ static void add_bins(struct diagram *diagram, const struct latency *latency)
             next++;
         if (next == first)
             continue;
-        series_row(boxes, (double[]){from, to, 0, (double)(next - first)}, 4);
+        series_add_row(boxes, (double[]){from, to, 0, (double)(next - first)}, 4);
         most = fmax(most, (double)(next - first));
         diagram->x.from = fmin(diagram->x.from, from);
         diagram->x.to = fmax(diagram->x.to, to);

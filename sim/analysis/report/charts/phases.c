@@ -86,7 +86,8 @@ static void draw_bars(struct diagram *diagram, const struct bar *bars, uint32_t 
             double top = below + bars[i].sums[phase] / number;
             if (diagram->y.to < top * ABOVE)
                 diagram->y.to = top * ABOVE;
-            series_row(series, (double[]){i + 1.0 / NARROW, i + 1 - 1.0 / NARROW, below, top}, 4);
+            series_add_row(series, (double[]){i + 1.0 / NARROW, i + 1 - 1.0 / NARROW, below, top},
+                           4);
         }
     }
     text_add(&diagram->x.ticks, "'0' 0");

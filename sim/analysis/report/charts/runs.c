@@ -21,7 +21,7 @@ static void add_layer(struct diagram *diagram, const struct scatter *scatter,
         if (layer->kind == SERIES_RINGS ? !dot->kept : dot->failed != layer->failed)
             continue;
         series = series ? series : diagram_add(diagram, layer->kind, layer->colour, layer->name);
-        series_row(series, (double[]){(double)dot->seed, dot->ms}, 2);
+        series_add_row(series, (double[]){(double)dot->seed, dot->ms}, 2);
     }
 }
 

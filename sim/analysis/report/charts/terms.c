@@ -19,12 +19,12 @@ static void plot_terms_of_run(struct diagram *diagram, struct series *series, co
     uint64_t grain_ns = run->simulated_ns / GRAINS + 1;
     double end = value_ms(run->simulated_ns).number;
     double last = count ? (double)terms[count - 1].term : 0;
-    series_row(series, (double[]){0, 0}, 2);
+    series_add_row(series, (double[]){0, 0}, 2);
     for (size_t i = 0; i < count; i++)
         if (i + 1 == count || terms[i + 1].at_ns / grain_ns > terms[i].at_ns / grain_ns)
-            series_row(series, (double[]){value_ms(terms[i].at_ns).number, (double)terms[i].term},
-                       2);
-    series_row(series, (double[]){end, last}, 2);
+            series_add_row(series,
+                           (double[]){value_ms(terms[i].at_ns).number, (double)terms[i].term}, 2);
+    series_add_row(series, (double[]){end, last}, 2);
     diagram->x.to = fmax(diagram->x.to, end);
     diagram->y.to = fmax(diagram->y.to, last * 1.05);
 }

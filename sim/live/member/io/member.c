@@ -226,7 +226,7 @@ static void apply_committed(struct member *member)
 
 static void set_alarm(struct member *member)
 {
-    uint64_t at_ns = ticker_next(&member->ticker, member->deadline_ns);
+    uint64_t at_ns = ticker_next_wake_ns(&member->ticker, member->deadline_ns);
     struct itimerspec when = {0}; /* zero disarms the timer */
     if (at_ns != UINT64_MAX && !member->blocked)
         when.it_value = (struct timespec){.tv_sec = (time_t)(at_ns / NS_PER_S),
@@ -623,7 +623,7 @@ void member_run(const struct member_plan *plan)
     must(false);
 }
 
-bool member_is_built(struct error *error)
+bool builtin_nodes_are_available(struct error *error)
 {
     (void)error;
     return true;

@@ -97,7 +97,7 @@ static void check_flow_waits(struct search *search, const struct service *servic
                                     flow_waits_since_ns(view, wait->flow) != NS_MAX);
         uint64_t limit_ns = wait_limit_ns(view, wait);
         if (lasts && wait_length_ns(wait) > limit_ns)
-            limit_ns = flow_limit_ns(view, wait->flow);
+            limit_ns = failover_wait_limit_ns(view, wait->flow);
         if (wait_length_ns(wait) < healthy_request_limit_ns(view->cluster) ||
             (lasts && wait_length_ns(wait) > limit_ns))
             continue;
@@ -128,7 +128,7 @@ static void check_coordinator_waits(struct search *search, const struct service 
             continue;
         const struct coordinator_wait *wait = &service->coordinators[id.number - 1];
         struct harm_sign sign = {.subject = flow_id_encode(id),
-                                 .limit_ns = flow_limit_ns(search->view, id)};
+                                 .limit_ns = failover_wait_limit_ns(search->view, id)};
         struct outage_series alone = {0}, repeated = {0};
         check_wait(search, &alone, wait->longest, sign);
         for (size_t i = 0; i < wait->answered.count; i++)

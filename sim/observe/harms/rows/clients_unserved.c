@@ -33,7 +33,7 @@ static void find_waiting_partitions(const struct harm_view *view, struct search 
          id.number < view->cluster->scenario->layout.partition_count; id.number++)
         if (service->partitions[id.number].flow.pending)
             add_open_wait(search, id, service->partitions[id.number].flow.since_ns,
-                          flow_limit_ns(view, id));
+                          failover_wait_limit_ns(view, id));
     for (size_t i = 0, count = measures_partition_gaps(view->measures, &gaps); i < count; i++)
         if (gaps[i].waits && gaps[i].to_ns == NS_MAX) {
             /* The leader is blocked, so do not dismiss even a short wait as a request in flight. */
@@ -53,7 +53,7 @@ static void find_waiting_consumers(const struct harm_view *view, struct search *
         uint64_t since_ns = consumer_waits_since_ns(service, id.number);
         if (since_ns == NS_MAX)
             continue;
-        add_open_wait(search, id, since_ns, flow_limit_ns(view, id));
+        add_open_wait(search, id, since_ns, failover_wait_limit_ns(view, id));
         if (!client_was_served(service, service->consumers[id.number].client))
             search->sign.ordinary_ns = 0;
     }
@@ -61,7 +61,7 @@ static void find_waiting_consumers(const struct harm_view *view, struct search *
          id.number++) {
         uint64_t since_ns = service->coordinators[id.number - 1].since_ns;
         if (since_ns != NS_MAX && !flow_has_stopped(view->cluster, id))
-            add_open_wait(search, id, since_ns, flow_limit_ns(view, id));
+            add_open_wait(search, id, since_ns, failover_wait_limit_ns(view, id));
     }
     search->sign.count += stopped_groups(service).count;
     for (uint32_t i = offsets->first; i < offsets->first + offsets->count; i++) {
@@ -88,7 +88,7 @@ static struct harm_sign detect_unserved_clients(const struct harm_view *view)
             uint64_t since_ns = flow_waits_since_ns(view, id);
             if (since_ns == NS_MAX)
                 continue;
-            add_open_wait(&search, id, since_ns, flow_limit_ns(view, id));
+            add_open_wait(&search, id, since_ns, failover_wait_limit_ns(view, id));
             waits_long |= cluster->now_ns - since_ns >= in_flight_ns;
             /* If the client was never served, even a short wait is suspicious. */
             if (!client_was_served(measures_service(view->measures), number))

@@ -286,7 +286,7 @@ static const char *why_no_effect(const struct evidence *run, uint32_t index)
 static struct evidence gather_fault_evidence(const struct harm_view *view)
 {
     return (struct evidence){view->cluster, measures_state(view->measures, &family_items),
-                             traffic_of(view->cluster->scenario), view};
+                             possible_traffic_of(view->cluster->scenario), view};
 }
 
 /* Counts the scenario's actions that had no effect. Reports none if a safety violation, an event

@@ -9,7 +9,7 @@ static struct harm_sign detect_failed_requests(const struct harm_view *view)
         for (struct flow_id id = {number, 0}; id.kind < FLOW_PARTITION; id.kind++) {
             const struct client_flow *client = client_flow_at(service, id);
             uint64_t length_ns = client->worst_failing.to_ns - client->worst_failing.from_ns;
-            if (length_ns > sign.length_ns && length_ns > flow_limit_ns(view, id))
+            if (length_ns > sign.length_ns && length_ns > failover_wait_limit_ns(view, id))
                 sign = (struct harm_sign){.count = client->failed,
                                           .length_ns = length_ns,
                                           .subject = flow_id_encode(id),

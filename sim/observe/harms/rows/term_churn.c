@@ -80,8 +80,8 @@ static void describe_term_churn(const struct harm_view *view, const struct harm_
     }
     for (uint32_t i = 0; i < count; i++)
         failed += term_failed(&terms[i]);
-    text_add_terms(text, view->cluster->scenario, "there was term churn (%s terms in %s",
-                   short_count(count).text, short_span(view->cluster->now_ns).text);
+    text_add_translated(text, view->cluster->scenario, "there was term churn (%s terms in %s",
+                        short_count(count).text, short_span(view->cluster->now_ns).text);
     if (failed)
         text_add(text, ", %s with no winner", short_count(failed).text);
     text_add(text, ")");

@@ -264,7 +264,7 @@ static void add_verdict_and_summary(const struct facts *facts, cJSON *tree)
     silent_node_add_json(tree, silent_node_find(run->silence, run->cluster));
     verdict_text(run, &verdict);
     add_text(tree, "judged", &verdict);
-    cJSON_AddBoolToObject(tree, "passed", run_verdict_alone(run) == VERDICT_PASS);
+    cJSON_AddBoolToObject(tree, "passed", run_verdict_with_objectives(run) == VERDICT_PASS);
     describe_run(&told, &summary);
     if (scenario_is_kraft(run->scenario))
         cJSON_AddBoolToObject(tree, "kraft", true);

@@ -109,9 +109,9 @@ static void update_links(struct states *states, const struct cluster_state *clus
 /* Appends [at, text] if the description of the unhealthy partitions has changed. */
 static void update_partitions(struct states *states, const struct cluster_state *cluster)
 {
-    struct troubled troubled = partitions_troubled(cluster);
+    struct troubled troubled = find_unhealthy_partitions(cluster);
     struct text words = {0};
-    troubled_text(cluster, &troubled, &words);
+    unhealthy_partitions_text(cluster, &troubled, &words);
     for (uint32_t i = 0; i < troubled.named; i++) {
         text_add(&words, "\n");
         partition_state_text(cluster, troubled.partitions[i], &words);
