@@ -80,7 +80,7 @@ for name in healthy brief isolate pause stop; do stored $name 0; done
 variant killed '.timeline[0].do = "crash"'
 stored killed 0
 expect "a limit above the longest outage is met" 0 "$program" merge hung-plain.db --objective 'failover_ms<=5m'
-variant outlasting '.timeline[0] += {"at": "52s", "for": "40s"}'
+variant outlasting '.timeline[0].at = "52s" | del(.timeline[0].for)'
 stored outlasting 6
 expect "report is undecided too" 6 "$program" report hung-plain.db --objective 'failover_ms<=20s' --out page
 expect "so is a partition's metric" 6 "$program" merge hung-plain.db --objective 'partition.total_ms<=20s'

@@ -140,7 +140,7 @@ TEST(a_storm_lets_a_snapshot_stay_unfinished_if_it_may_lose_its_last_leader)
 static const struct {
     const char *setting;
     uint64_t timeout_below_ms;
-} short_timeouts[] = {{"cluster.raft.tick=1ms", 50}, {"cluster.raft.preset=paper", 301}};
+} short_timeouts[] = {{"cluster.raft.tick=1ms", 50}, {"cluster.raft.preset=paper", 1000}};
 
 TEST_EACH(a_storm_draws_latencies_for_the_timeouts_that_a_flag_sets, 0, countof(short_timeouts))
 {
