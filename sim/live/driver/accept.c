@@ -12,8 +12,8 @@
 #include "sim/live/servers/possible.h"
 #include "sim/scenario/settings.h"
 
-/* A sync time of up to election timeout / NEGLIGIBLE_SYNC is too short to matter, so it is accepted
- * even if the kernel cannot delay syncs. */
+/* An fsync time is negligible if it is at most the election timeout divided by this number. Such
+ * a scenario may run even if the kernel cannot delay syncs. */
 enum { NEGLIGIBLE_SYNC = 20 };
 
 struct check {
@@ -70,8 +70,8 @@ static bool refuse_unless(const struct check *check, bool possible, const char *
 
 /* Checks that the server supports the node options. `where` is the JSON of the timeline entry that
  * sets them, or NULL for a node's initial options. */
-static bool accepts_options(const struct check *check, const struct node_options *options,
-                            const cJSON *where)
+static bool server_supports_options(const struct check *check, const struct node_options *options,
+                                    const cJSON *where)
 {
     const struct server *server = check->plan->server;
     const cJSON *root = check->tree->root, *cluster = json_member(root, "cluster");
@@ -88,6 +88,7 @@ static bool accepts_options(const struct check *check, const struct node_options
     return refuse_at_key(check, cluster ? cluster : root, "raft.preset", why.text);
 }
 
+/* Returns true if this node can run as a real process with its settings. */
 static bool accepts_node(const struct check *check, uint32_t id)
 {
     const struct scenario *scenario = check->scenario;
@@ -107,11 +108,11 @@ static bool accepts_node(const struct check *check, uint32_t id)
                          "cluster.nodes.term", "give a server an initial term or log") &&
            refuse_unless(check, check->builtin || has_role, "cluster.voters",
                          "run a server that does not vote") &&
-           accepts_options(check, &options, NULL);
+           server_supports_options(check, &options, NULL);
 }
 
-static bool check_syncs_can_be_delayed(const struct check *check, const cJSON *from,
-                                       const char *path)
+static bool require_fsync_delay_support(const struct check *check, const cJSON *from,
+                                        const char *path)
 {
     struct error why, whole;
     if (lab_can_delay_syncs(&why))
@@ -120,8 +121,8 @@ static bool check_syncs_can_be_delayed(const struct check *check, const cJSON *f
     return refuse_at_key(check, from, path, whole.text);
 }
 
-/* The scenario's "blocks" key says which work waits during an fsync. A real program cannot be
- * configured that way, so this accepts only the value that matches what the program does. */
+/* Returns true if the scenario's "blocks" key, which says what work waits during an fsync, is
+ * absent or matches the real program. A real program cannot be configured to block other work. */
 static bool accepts_fsync_blocking(const struct check *check, const cJSON *value, const char *path)
 {
     const struct scenario *scenario = check->scenario;
@@ -142,6 +143,7 @@ static bool accepts_fsync_blocking(const struct check *check, const cJSON *value
     return true;
 }
 
+/* Returns true if a live run can reproduce the scenario's "disk" settings. */
 static bool accepts_disk(const struct check *check)
 {
     const struct scenario *scenario = check->scenario;
@@ -152,9 +154,10 @@ static bool accepts_disk(const struct check *check)
         return true;
     return accepts_fsync_blocking(check, json_member(root, "disk"), "disk") &&
            (distribution_high(&scenario->fsync) <= timeout_ns / NEGLIGIBLE_SYNC ||
-            check_syncs_can_be_delayed(check, root, "disk.fsync"));
+            require_fsync_delay_support(check, root, "disk.fsync"));
 }
 
+/* Returns true if a live run supports the scenario's cluster-wide settings. */
 static bool accepts_cluster(const struct check *check)
 {
     const struct scenario *scenario = check->scenario;
@@ -184,6 +187,7 @@ static bool accepts_cluster(const struct check *check)
 
 /* ---- clients ---- */
 
+/* Returns true if a live run supports this client's settings. */
 static bool accepts_client(const struct check *check, const struct client_plan *client,
                            const cJSON *value)
 {
@@ -205,6 +209,7 @@ static bool accepts_client(const struct check *check, const struct client_plan *
 
 /* ---- actions ---- */
 
+/* Returns true if this network fault can be injected on real links. */
 static bool accepts_link_fault(const struct check *check, const struct item *item,
                                const cJSON *value)
 {
@@ -235,7 +240,7 @@ static bool accepts_option_changes(const struct check *check, const struct item 
     for (uint32_t id = 1; changes && id <= check->scenario->node_count; id++) {
         struct node_options options = node_options_of(&check->scenario->nodes[id]);
         options_apply(&options, changes);
-        if (!accepts_options(check, &options, value))
+        if (!server_supports_options(check, &options, value))
             return false;
     }
     return true;
@@ -269,6 +274,7 @@ static bool may_target_broker(const struct scenario *scenario, const struct item
     return false;
 }
 
+/* Returns true if this disk fault can be injected by delaying real fsync calls. */
 static bool accepts_disk_fault(const struct check *check, const struct item *item,
                                const cJSON *value)
 {
@@ -277,9 +283,10 @@ static bool accepts_disk_fault(const struct check *check, const struct item *ite
                              "live can only delay fsync, which brokers do not call for partitions: "
                              "choose a dedicated controller, or use `raftsim run`");
     return accepts_fsync_blocking(check, value, timeline_entry_path(check, item).text) &&
-           check_syncs_can_be_delayed(check, value, "do");
+           require_fsync_delay_support(check, value, "do");
 }
 
+/* Returns true if a live run can perform this timeline or chaos entry. */
 static bool accepts_timeline_entry(const struct check *check, const struct item *item,
                                    const cJSON *value)
 {
@@ -407,6 +414,7 @@ static enum trial check_and_suggest_overrides(const struct live_plan *plan, cons
     return trial;
 }
 
+/* Adds overrides to `fit` until the scenario can run live, or no override helps. */
 static enum trial collect_needed_overrides(const struct live_plan *plan, const char *file,
                                            const struct settings *own, struct text *fit,
                                            struct error *error)
@@ -417,8 +425,9 @@ static enum trial collect_needed_overrides(const struct live_plan *plan, const c
     return trial;
 }
 
-/* Suggests --set flags only after checking that the scenario can run with them. If they uncover
- * another problem that no flag fixes, reports that problem instead. */
+/* Returns true if the scenario can run on real processes. Otherwise `refusal` says why, and
+ * suggests --set flags if they make the scenario runnable. If those flags only uncover a problem
+ * that no flag fixes, `refusal` reports that problem instead. */
 bool live_can_run_scenario(const struct live_plan *plan, const char *file,
                            const struct settings *settings, struct text *refusal)
 {
@@ -460,8 +469,8 @@ static uint32_t add_override_if(struct text *changes, bool needed, const char *c
     return needed;
 }
 
-/* A preset also models the server around the Raft library, which built-in nodes imitate only in
- * part. Appends overrides that turn the rest off, and returns their number. */
+/* Appends overrides that turn off the preset's server features that built-in nodes lack, such as
+ * BoltDB storage. Returns the number of overrides. */
 static uint32_t add_builtin_node_overrides(const struct scenario *scenario, struct text *changes)
 {
     const struct host_options *host = &scenario->nodes[1].host;
@@ -492,6 +501,7 @@ static uint32_t add_builtin_node_overrides(const struct scenario *scenario, stru
                                    "cluster.raft.restart_timeout_factor=0");
 }
 
+/* Appends the overrides that every live run needs, such as TCP, and returns their number. */
 uint32_t live_add_required_overrides(const struct live_plan *plan, const struct scenario *scenario,
                                      struct text *changes)
 {

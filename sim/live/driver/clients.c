@@ -25,8 +25,9 @@ static bool write_to_server(struct live *live, uint32_t id, uint32_t client, uin
     const struct cluster_state *cluster = &live->world->state;
     uint32_t leader = latest_leader(live);
     struct raft_view *view = &live->mirrors[leader].view;
-    /* Raising view->last marks the leader as having a write to commit. A write sent to a follower
-     * may never reach the leader, so count it only if other writes are already uncommitted. */
+    /* Advance the leader's estimated last index if this write should reach the leader. A write
+     * sent to a follower may never get there, so it counts only if the leader already has
+     * uncommitted writes. */
     bool joins = view->last > view->commit && node_runs(cluster, id) &&
                  link_up(cluster, id, leader) && link_up(cluster, leader, id);
     view->last += (id == leader || joins) && command && !live->mirrors[leader].sets_up;
@@ -67,6 +68,7 @@ void clients_propose(void *self, uint32_t id, uint32_t client, uint64_t command)
     }
 }
 
+/* Ends the open requests to a built-in node that has exited, with an unknown outcome. */
 void clients_disconnect(struct live *live, uint32_t id)
 {
     struct world *world = live->world;
@@ -81,9 +83,9 @@ void clients_disconnect(struct live *live, uint32_t id)
     }
 }
 
-/* Tells the clients whether to wait beyond their timeouts. While there is a leader they do, because
- * even a late reply proves that the leader commits. Without a leader they disconnect on time,
- * because the next leader may wait for their open requests to end. */
+/* Tells the clients whether to keep waiting for replies after their timeouts. With a leader they
+ * keep waiting, because even a late reply proves that the leader commits. Without a leader they
+ * disconnect at the timeout, because their open requests could delay the next leader. */
 static void update_client_lingering(struct live *live)
 {
     const struct cluster_state *cluster = &live->world->state;
@@ -114,6 +116,7 @@ uint64_t clients_probe_new_leader(struct live *live)
     return NS_MAX;
 }
 
+/* Tracks whether there is a working leader, and when the current outage began. */
 void clients_observe_leader(void *self, const struct cluster_state *cluster,
                             const struct record *record)
 {
@@ -124,8 +127,9 @@ void clients_observe_leader(void *self, const struct cluster_state *cluster,
         live->outage_ns = record->node ? 0 : cluster->now_ns - record->value;
 }
 
-/* Returns true if the acknowledgement of `write` is new evidence that its leader commits. It is not
- * if the write was sent before the current outage and is already known to be committed. */
+/* Returns true if the acknowledgement of `write` shows that its leader can still commit. Returns
+ * false for a late acknowledgement: the write was sent before the current outage, and is already
+ * known to be committed. */
 static bool ack_proves_leader_commits(const struct live *live, struct write write)
 {
     const struct mirror *leader = &live->mirrors[write.leader];
@@ -151,6 +155,7 @@ static void handle_write_answer(struct live *live, struct write write, enum call
         call_answered(live->world, write.command, outcome);
 }
 
+/* Handles one line of a client process's output, such as "ready" or "ok ID". */
 void clients_handle_line(struct live *live, uint32_t client, const char *line)
 {
     static const char *const words[] = {

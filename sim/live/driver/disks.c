@@ -14,9 +14,9 @@ static bool should_add_fsync_delay(const struct live_plan *plan)
     return !plan->data || server_reports_steps(plan->server);
 }
 
-/* Returns true if the driver must intercept and delay the nodes' syncs. Built-in nodes add the
- * `disk.fsync` delay themselves, so their syncs are intercepted only if the scenario has disk
- * faults. */
+/* Returns true if the driver must intercept the nodes' fsync calls to delay them. Disk faults
+ * always need that. The `disk.fsync` delay needs it only for external servers without --data;
+ * built-in nodes add that delay themselves. */
 bool must_intercept_syncs(const struct live_plan *plan, const struct scenario *scenario)
 {
     return scenario_has_effect(scenario, EFFECTS_DELAYING_WRITES) ||
@@ -76,6 +76,7 @@ static uint64_t release_due_syncs(struct live *live, uint32_t id)
     return next_ns;
 }
 
+/* Lets all nodes' delayed fsyncs finish if they are due. Returns when to call it again. */
 uint64_t disks_release_due(struct live *live)
 {
     struct world *world = live->world;

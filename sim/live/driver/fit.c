@@ -31,9 +31,10 @@ static bool is_reset_with(const char *key, const char *other)
     return strcmp(key, other) == 0 || (option_is_timer(key) && option_is_timer(other));
 }
 
-/* Appends the overrides that undo the unsupported option in the JSON object `options`. A
- * cluster-wide boolean is inverted. Any other value is removed, so that the preset's value applies.
- * If that would empty a timeline entry's "set", the whole "set" is removed. */
+/* Appends overrides that undo the unsupported option (`fitting->key`) in the JSON object
+ * `options`. A boolean in cluster.raft is inverted. Any other value is removed, so that the
+ * preset's value applies. A timeline entry's "set" object is removed entirely if nothing would
+ * be left in it. */
 static void suggest_option_reset(const struct fitting *fitting, const cJSON *options,
                                  const char *path)
 {

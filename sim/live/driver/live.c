@@ -34,7 +34,7 @@ static uint32_t observable_flags(const struct server *server)
     return knows | (server_reports_steps(server) ? KNOWS_MESSAGES | KNOWS_LOGS | KNOWS_DISKS : 0);
 }
 
-static uint32_t count_hosts(const struct server *server, const struct scenario *scenario)
+static uint32_t count_processes_needed(const struct server *server, const struct scenario *scenario)
 {
     if (server_reports_steps(server))
         return scenario->node_count;
@@ -66,12 +66,13 @@ static void detect_warm_up_election(void *state, const struct cluster_state *clu
         live->world->state.knows &= ~(uint32_t)KNOWS_START;
 }
 
+/* Sets up the simulator's state and the isolated network (the lab) for a live run. */
 static struct cluster_state *open_run(void *self, const struct scenario *scenario, uint64_t seed)
 {
     struct live *live = self;
     const struct server *server = live->plan.server;
     struct world *world = live->world;
-    live->host_count = count_hosts(server, scenario);
+    live->host_count = count_processes_needed(server, scenario);
     live->backend = mirror_backend(live);
     world->forced_backend = &live->backend;
     world->state.knows = observable_flags(server);
@@ -129,8 +130,9 @@ static void start_clock_when_allowed(struct live *live)
     partitions_start_clients(live);
 }
 
-/* Handles one event of the warm-up. Real servers need seconds to start, which no scenario allows
- * for, so the clock stays at 0 until all initial processes are ready. */
+/* Handles one event of the warm-up, in which the processes start. The run's clock stays at 0
+ * until they are all ready, because scenarios do not allow for the seconds that real servers
+ * need to start. */
 static void step_warm_up(struct live *live)
 {
     uint32_t awaited = processes_next_to_start(live);
@@ -172,7 +174,7 @@ static enum run_end run_scheduled_event(struct live *live)
     return end;
 }
 
-static void collect_stalls(struct live *live)
+static void collect_machine_stalls(struct live *live)
 {
     struct interval stall;
     uint64_t zero_ns = live->zero_ns;
@@ -189,10 +191,10 @@ static bool is_action_event(const struct event *event)
            (event->kind == EVENT_BEGIN || event->kind == EVENT_END || event->kind == EVENT_DEED);
 }
 
-/* Handles whichever comes first: a scheduled event, or output from a process. If raftsim is running
- * late, an overdue event goes before any output that was written after it was due. An overdue
- * action, such as a fault, is the exception: it has not taken effect yet, so all output so far goes
- * first. */
+/* Advances the run by one scheduled event or one piece of process output, whichever is earlier.
+ * If raftsim is running late, the two are still handled in the order of their times. The
+ * exception is an overdue action, such as a fault: it has not taken effect yet, so all output so
+ * far is handled first. */
 static enum run_end step_run(void *self)
 {
     struct live *live = self;
@@ -203,7 +205,7 @@ static enum run_end step_run(void *self)
     uint64_t next_ns = min_u64(queue_next_ns(&live->world->queue), cluster->end_ns);
     if (live->world->stream.stopped || (!live->zero_ns && next_ns == 0))
         return run_scheduled_event(live);
-    collect_stalls(live);
+    collect_machine_stalls(live);
     if (!live->zero_ns) {
         step_warm_up(live);
         return RUN_GOES_ON;
@@ -229,13 +231,14 @@ struct driver live_driver(struct live *live)
 
 /* ---- the end ---- */
 
+/* Kills all processes and returns the run's results. */
 const struct live_facts *live_finish(struct live *live)
 {
     struct live_facts *facts = &live->facts;
     uint64_t timeout_ns = live->world->state.shortest_timeout_ns;
     if (!live->lab)
         return facts;
-    collect_stalls(live);
+    collect_machine_stalls(live);
     facts->lateness = lab_take_scheduling_delays(live->lab);
     facts->lateness.max_ns = max_u64(facts->lateness.max_ns, stalls_longest_ns(&facts->stalls));
     facts->spoiled = facts->lateness.p99_ns > timeout_ns / OFTEN_LATE ||

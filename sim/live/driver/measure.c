@@ -21,8 +21,9 @@ static bool has_steady_latency(const struct world *world, uint32_t from, uint32_
            distribution_high(latency) - distribution_min(latency) <= JITTER_MAX_NS;
 }
 
-/* Returns true if a fault that could delay a vote has been in effect since `from_ns`. A node that
- * is down or paused the whole time does not count, because it simply does not vote. */
+/* Returns true if a fault that could delay a vote was in effect at any time since `from_ns`.
+ * Ignores a fault that kept a node down or paused the whole time, because that node simply does
+ * not vote. */
 static bool had_vote_delaying_fault(const struct cluster_state *cluster, uint64_t from_ns)
 {
     for (uint32_t i = 0; i < cluster->deed_count; i++) {

@@ -16,6 +16,7 @@ bool is_non_member(const struct live *live, uint32_t id)
     return live->plan.server->system->operate && !members_have(&live->world->state.members, id);
 }
 
+/* Returns true if the node's process must not start until it has been added to the cluster. */
 bool must_be_added_first(const struct live *live, uint32_t id)
 {
     const struct node_state *node = &live->world->nodes[id].state;
@@ -23,6 +24,7 @@ bool must_be_added_first(const struct live *live, uint32_t id)
            (is_non_member(live, id) && (node->incarnation == 0 || node->disk.wiped));
 }
 
+/* Updates a node's mirror with the membership change that its log reported. */
 void members_apply_record(struct mirror *mirror, const struct record *record)
 {
     struct live *live = mirror->live;
@@ -57,11 +59,12 @@ static void restart_with_empty_disk(struct live *live, uint32_t id)
     mirror->join_again_ns = world->state.now_ns + JOIN_AGAIN_NS;
     mirror->members = world->state.members;
     mirror->view.members = &mirror->members;
-    /* The node has not applied the change that added it yet. */
+    /* Start the node one membership change behind: it has not applied its own addition yet. */
     mirror->view.configured = world->state.members_from - 1;
     node_let_up(world, id);
 }
 
+/* Starts the nodes that were added to the cluster. Returns when to call it again. */
 uint64_t members_start_added(struct live *live)
 {
     uint64_t again_ns = NS_MAX;
@@ -80,6 +83,7 @@ uint64_t members_start_added(struct live *live)
     return again_ns;
 }
 
+/* Notes for the report that node `id` refused an operator's request. */
 void members_record_denial(struct live *live, uint32_t id, const char *why)
 {
     struct live_facts *facts = &live->facts;

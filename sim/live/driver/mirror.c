@@ -14,6 +14,7 @@ static struct node *node_of(const struct mirror *mirror)
     return &mirror->live->world->nodes[mirror->id];
 }
 
+/* Sends a command to a built-in node's process, if that process is starting or running. */
 void mirror_send_order(struct live *live, uint32_t id, struct member_order order)
 {
     enum process_phase phase = live->processes[id].phase;
@@ -33,9 +34,9 @@ static void *open_mirror(void *memory, const struct raft_config *config,
     return &live->mirrors[config->id];
 }
 
-/* Implements the backend's step. mirror_publish passes RAFT_RECEIVE for a step that the real
- * process has already taken, so only that step's notes are output. Inputs from the scenario, such
- * as a leadership transfer, are forwarded to the process. */
+/* Forwards a scenario's input, such as a leadership transfer, to the real process. RAFT_RECEIVE
+ * is not forwarded: it stands for a step that the process has already taken, so only that step's
+ * notes are copied to `output`. */
 static void step_mirror(void *self, const struct raft_input *input, struct raft_output *output)
 {
     struct mirror *mirror = self;
@@ -73,6 +74,7 @@ static void close_mirror(void *self)
     (void)self; /* the mirror is freed with its struct live */
 }
 
+/* Returns a Raft backend through which the simulator reads the real nodes' state. */
 struct raft_backend mirror_backend(struct live *live)
 {
     const struct server *server = live->plan.server;
@@ -88,6 +90,7 @@ struct raft_backend mirror_backend(struct live *live)
                                  .close = close_mirror};
 }
 
+/* Makes the simulator emit trace events for the mirror's changed state and for `notes`. */
 void mirror_publish(struct mirror *mirror, const struct raft_note *notes, uint32_t count)
 {
     mirror->notes = notes;
@@ -116,6 +119,7 @@ static void store_entries(struct mirror *mirror, const struct member_entries *en
     }
 }
 
+/* Forgets the unsynced disk writes of a process that has ended. */
 void mirror_drop_pending_writes(struct mirror *mirror)
 {
     struct disk *disk = &node_of(mirror)->state.disk;
@@ -146,7 +150,7 @@ static void check_durability(const struct mirror *mirror, const struct raft_view
                       forgot_vote ? "a different" : "the same", found);
 }
 
-static void set_view(struct mirror *mirror, const struct raft_view *view)
+static void copy_reported_view(struct mirror *mirror, const struct raft_view *view)
 {
     const struct raft_members *members = mirror->view.members;
     mirror->view = *view;
@@ -174,7 +178,7 @@ static void handle_loaded_state(struct mirror *mirror, const struct raft_view *f
                                           .from = 1,
                                           .entries = mirror->log,
                                           .entry_count = (uint32_t)file->last});
-    set_view(mirror, file);
+    copy_reported_view(mirror, file);
     mirror->view.changed_from = 0;
     live_mark_host_started(mirror->live, mirror->id);
 }
@@ -194,7 +198,7 @@ static void complete_client_request(const struct mirror *mirror, uint64_t comman
 static void handle_step_report(struct mirror *mirror, const struct member_step *step)
 {
     struct live *live = mirror->live;
-    set_view(mirror, &step->view);
+    copy_reported_view(mirror, &step->view);
     mirror_publish(mirror, step->notes, step->note_count);
     if (step->has_write && !step->panicked) {
         struct raft_write write = step->write;
@@ -203,7 +207,7 @@ static void handle_step_report(struct mirror *mirror, const struct member_step *
     }
 }
 
-static void handle_trace_event(struct mirror *mirror, const struct record *record)
+static void apply_reported_trace_event(struct mirror *mirror, const struct record *record)
 {
     struct live *live = mirror->live;
     if (record->kind == RECORD_DURABLE) {
@@ -222,6 +226,7 @@ static void handle_trace_event(struct mirror *mirror, const struct record *recor
         live_count_incident(live, record->node, record->peer, record->detail);
 }
 
+/* Updates the mirror from a built-in node's report. Returns false if the node panicked. */
 bool mirror_apply_report(struct mirror *mirror, const struct member_report *report)
 {
     bool starts = mirror->live->processes[mirror->id].phase == PROCESS_STARTS;
@@ -238,7 +243,7 @@ bool mirror_apply_report(struct mirror *mirror, const struct member_report *repo
         handle_step_report(mirror, &report->step);
         return !report->step.panicked;
     case MEMBER_RECORD:
-        handle_trace_event(mirror, &report->record);
+        apply_reported_trace_event(mirror, &report->record);
         break;
     }
     return true;

@@ -40,6 +40,7 @@ static void apply_partition_change(struct world *world, struct record record)
     world_emit(world, record);
 }
 
+/* Applies a broker or partition event from Kafka's log to the simulator's state. */
 void partitions_apply_record(struct live *live, struct record record)
 {
     if (!live->world->state.brokers)
@@ -68,6 +69,7 @@ void partitions_record_outcome(struct live *live, uint64_t number, enum call_out
                                .value = number});
 }
 
+/* Emits RECORD_CONSUMED for a consumer's line "consumed ID CLIENT"; `words` is "ID CLIENT". */
 void partitions_handle_consumed(struct live *live, const char *words)
 {
     const struct cluster_state *cluster = &live->world->state;
@@ -85,6 +87,7 @@ static bool send_to_clients(struct live *live, const char *line)
     return lab_send(live->lab, live->world->state.node_count + 1, line, strlen(line));
 }
 
+/* Tells the Kafka clients that the warm-up is over. */
 void partitions_start_clients(struct live *live)
 {
     if (live->world->state.brokers)
@@ -152,8 +155,8 @@ static void ignore_wipe(struct world *world, uint32_t id)
     (void)world, (void)id;
 }
 
-/* Some hooks are left NULL because a live run never calls them: they serve only simulated nodes, or
- * scenarios that live_can_run_scenario refuses. */
+/* Returns the broker callbacks for a live run. Those left NULL are never called: they serve only
+ * simulated nodes, or scenarios that cannot run live. */
 struct broker_hooks partitions_hooks(void)
 {
     return (struct broker_hooks){.open = broker_hooks.open,

@@ -45,6 +45,7 @@ static uint64_t start_order_key(const struct live *live, uint32_t host)
     return is_node(live, host) ? chance_draw(key, 0) : UINT64_MAX;
 }
 
+/* Returns the next host whose process must start, or 0 if all have started. */
 uint32_t processes_next_to_start(const struct live *live)
 {
     uint32_t first = 0;
@@ -80,9 +81,10 @@ static void launch_process(struct live *live, uint32_t host)
         live_fail(live, 0);
 }
 
-/* Launches the host's process if it is due, and returns NS_MAX; otherwise returns when it is due.
- * In the warm-up each server first waits a random fraction of a tick, as in the simulation. Servers
- * that started together would tick together, and split votes more often than in a real cluster. */
+/* Launches the host's process once its launch time has come. Returns that time if it is still
+ * ahead, otherwise NS_MAX. In the warm-up, an external server's launch is delayed by a random
+ * fraction of a tick, as in the simulation: servers that tick together would split votes more
+ * often than in a real cluster. */
 static uint64_t launch_when_due(struct live *live, uint32_t host)
 {
     struct node_process *process = &live->processes[host];
@@ -135,7 +137,7 @@ uint64_t processes_update(struct live *live)
 
 /* ---- output and exits ---- */
 
-static void handle_line(struct live *live, uint32_t host)
+static void dispatch_output_line(struct live *live, uint32_t host)
 {
     struct node_process *process = &live->processes[host];
     const char *line = text_of(&process->line);
@@ -151,7 +153,7 @@ static void handle_line(struct live *live, uint32_t host)
     text_clear(&process->line);
 }
 
-static void handle_output(struct live *live, const struct lab_event *event)
+static void handle_process_output(struct live *live, const struct lab_event *event)
 {
     const char *at = event->bytes, *end = at + event->size;
     struct text *line = &live->processes[event->host].line;
@@ -168,7 +170,7 @@ static void handle_output(struct live *live, const struct lab_event *event)
         if (line->count < LAB_MESSAGE_MAX)
             text_bytes(line, at, (size_t)((newline ? newline : end) - at));
         if (newline)
-            handle_line(live, event->host);
+            dispatch_output_line(live, event->host);
         at = newline ? newline + 1 : end;
     }
 }
@@ -218,12 +220,12 @@ static void record_unexpected_exit(struct live *live, const struct lab_event *ev
     node_panic(live->world, event->host, CRASH_EXITED);
 }
 
-static void handle_exit(struct live *live, const struct lab_event *event)
+static void handle_process_exit(struct live *live, const struct lab_event *event)
 {
     uint32_t host = event->host;
     struct node_process *process = &live->processes[host];
     if (process->line.count > 0)
-        handle_line(live, host);
+        dispatch_output_line(live, host);
     process->phase = PROCESS_NONE;
     if (process->killed || live->facts.failed)
         return;
@@ -245,14 +247,15 @@ static void handle_exit(struct live *live, const struct lab_event *event)
         node_panic(live->world, host, CRASH_EXITED);
 }
 
+/* Handles a process's output, intercepted fsync or exit, or the user's Ctrl-C. */
 void processes_handle_event(struct live *live, const struct lab_event *event)
 {
     if (event->kind == LAB_OUTPUT) {
-        handle_output(live, event);
+        handle_process_output(live, event);
     } else if (event->kind == LAB_SYNC) {
         disks_handle_sync(live, event);
     } else if (event->kind == LAB_EXIT) {
-        handle_exit(live, event);
+        handle_process_exit(live, event);
     } else if (event->kind == LAB_INTERRUPT) {
         refuse(&live->facts.failure, "interrupted");
         live_fail(live, 0);

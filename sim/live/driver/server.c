@@ -14,7 +14,7 @@ static void enter_term(struct raft_view *view, uint64_t term)
 
 /* Resets the mirror when the server has started. If the server does not log its term, it keeps the
  * term of its last process, unless its disk was wiped. */
-static void handle_started(struct mirror *mirror, uint64_t term)
+static void reset_mirror_after_start(struct mirror *mirror, uint64_t term)
 {
     struct live *live = mirror->live;
     if (live->processes[mirror->id].phase != PROCESS_STARTS)
@@ -30,7 +30,7 @@ static void handle_started(struct mirror *mirror, uint64_t term)
     live_mark_host_started(live, mirror->id);
 }
 
-static void become_candidate(struct mirror *mirror, const struct record *record)
+static void apply_logged_campaign(struct mirror *mirror, const struct record *record)
 {
     struct raft_view *view = &mirror->view;
     bool prevote = record->kind == RECORD_BECAME_PRECANDIDATE;
@@ -50,7 +50,7 @@ static void become_candidate(struct mirror *mirror, const struct record *record)
     mirror_publish(mirror, &note, 1);
 }
 
-static void become_leader(struct mirror *mirror, uint64_t term)
+static void apply_logged_election_win(struct mirror *mirror, uint64_t term)
 {
     const struct live *live = mirror->live;
     enter_term(&mirror->view, term);
@@ -65,7 +65,7 @@ static void become_leader(struct mirror *mirror, uint64_t term)
     mirror_publish(mirror, NULL, 0);
 }
 
-static void become_follower(struct mirror *mirror, const struct record *record)
+static void apply_logged_follower_state(struct mirror *mirror, const struct record *record)
 {
     struct raft_view *view = &mirror->view;
     enter_term(view, record->term);
@@ -78,6 +78,7 @@ static void become_follower(struct mirror *mirror, const struct record *record)
     mirror_publish(mirror, NULL, 0);
 }
 
+/* Notes that the leader has committed in its term, at least up to `index`. */
 void server_record_commit(struct mirror *leader, uint64_t index)
 {
     struct raft_view *view = &leader->view;
@@ -88,6 +89,8 @@ void server_record_commit(struct mirror *leader, uint64_t index)
     mirror_publish(leader, NULL, 0);
 }
 
+/* Ends leadership transfers that have lasted an election timeout; etcd does not log that it gave
+ * up. Returns when to call it again. */
 uint64_t servers_end_transfers(struct live *live)
 {
     const struct cluster_state *cluster = &live->world->state;
@@ -136,7 +139,7 @@ static void apply_other_record(struct mirror *mirror, struct record record)
         view->vote = record.peer;
         mirror_publish(mirror, NULL, 0);
     } else if (record.kind == RECORD_FOLLOWS && current && record.peer != mirror->id) {
-        become_follower(mirror, &record);
+        apply_logged_follower_state(mirror, &record);
     } else if (record.kind == RECORD_TRANSFERRING && leads) {
         view->transferee = record.peer;
         mirror->transfer_ns = mirror->live->world->state.now_ns;
@@ -157,7 +160,7 @@ void server_apply_record(void *self, struct record record)
     struct live *live = self;
     struct mirror *mirror = &live->mirrors[record.node];
     if (record.kind == RECORD_STARTED)
-        handle_started(mirror, record.term);
+        reset_mirror_after_start(mirror, record.term);
     else if (!live->world->nodes[record.node].state.running)
         return;
     else if (record.kind >= RECORD_PARTITION_DECIDED && record.kind <= RECORD_PARTITION_LEFT)
@@ -165,11 +168,11 @@ void server_apply_record(void *self, struct record record)
     else if (record.kind == RECORD_MEMBERS)
         members_apply_record(mirror, &record);
     else if (record.kind == RECORD_BECAME_FOLLOWER)
-        become_follower(mirror, &record);
+        apply_logged_follower_state(mirror, &record);
     else if (record.kind == RECORD_BECAME_PRECANDIDATE || record.kind == RECORD_BECAME_CANDIDATE)
-        become_candidate(mirror, &record);
+        apply_logged_campaign(mirror, &record);
     else if (record.kind == RECORD_BECAME_LEADER)
-        become_leader(mirror, record.term);
+        apply_logged_election_win(mirror, record.term);
     else
         apply_other_record(mirror, record);
 }

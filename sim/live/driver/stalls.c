@@ -20,6 +20,7 @@ void stalls_add(struct machine_stalls *stalls, struct interval stall)
     stalls->count = first + 1 + stalls->count - end;
 }
 
+/* Returns the total length of the machine stalls that touch the interval, each in full. */
 uint64_t stalls_during_ns(const struct machine_stalls *stalls, struct interval during)
 {
     uint64_t total_ns = 0;

@@ -5,6 +5,7 @@
 
 #include "sim/cluster/world/node.h"
 
+/* Aborts the run, and saves the last output of `host` for the error report. */
 void live_fail(struct live *live, uint32_t host)
 {
     const struct node_process *process = &live->processes[host];
@@ -16,6 +17,7 @@ void live_fail(struct live *live, uint32_t host)
     live->facts.failed = live->world->stream.stopped = true;
 }
 
+/* Counts one occurrence of an unexpected exit or refused connection, and returns its entry. */
 struct live_incident *live_count_incident(struct live *live, uint32_t node, uint32_t peer,
                                           uint8_t refusal)
 {
@@ -42,6 +44,7 @@ struct live_incident *live_add_incident(struct live *live, const struct live_inc
     return added;
 }
 
+/* Notes that a node's Raft is running, or that a client is ready. */
 void live_mark_host_started(struct live *live, uint32_t id)
 {
     struct node_process *process = &live->processes[id];
