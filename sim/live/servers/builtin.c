@@ -29,9 +29,9 @@ static bool find_builtin(struct server *server, const char *path, struct error *
     return builtin_nodes_are_available(error);
 }
 
-static bool accepts_options(const struct server *server, const struct scenario *scenario,
-                            const struct node_options *options, const char **key,
-                            struct error *error)
+static bool builtin_supports_options(const struct server *server, const struct scenario *scenario,
+                                     const struct node_options *options, const char **key,
+                                     struct error *error)
 {
     const uint32_t possible = 1u << HOST_NO_TRANSPORT | 1u << HOST_NO_LOOP | 1u << HOST_NO_VOTERS;
     (void)server;
@@ -84,7 +84,7 @@ static int run_member(void *context, uint32_t id)
     return 1;
 }
 
-static void open_cluster(struct cluster *cluster, uint32_t node_count)
+static void init_keys_and_addresses(struct cluster *cluster, uint32_t node_count)
 {
     must(node_count <= LAB_HOSTS_MAX);
     cluster->keys = member_keys_new(node_count);
@@ -101,7 +101,7 @@ static bool start_member(struct deployment *deployment, uint32_t id,
 {
     struct cluster *cluster = deployment->state;
     if (!cluster->keys)
-        open_cluster(cluster, deployment->scenario->node_count);
+        init_keys_and_addresses(cluster, deployment->scenario->node_count);
     struct member_plan plan = {.scenario = deployment->scenario,
                                .options = options,
                                .keys = cluster->keys,
@@ -132,7 +132,7 @@ const struct system system_builtin = {
     .shows_commits = true,
     .inputs = 1u << RAFT_CAMPAIGN | 1u << RAFT_SET_TIMEOUT | 1u << RAFT_TRANSFER,
     .find = find_builtin,
-    .accepts = accepts_options,
+    .accepts = builtin_supports_options,
     .start_member = start_member,
     .close = close_cluster,
 };

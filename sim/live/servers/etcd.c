@@ -27,8 +27,8 @@ static bool find_etcd(struct server *server, const char *path, struct error *err
 
 /* ---- settings ---- */
 
-static bool accepts_timers(const struct node_options *options, const char **key,
-                           struct error *error)
+static bool etcd_starts_with_timers(const struct node_options *options, const char **key,
+                                    struct error *error)
 {
     struct text why = {0};
     bool starts = system_start_verdict("etcd-3.5", options, &why) == SYSTEM_STARTS;
@@ -46,9 +46,9 @@ static bool is_3_6_or_later(const struct server *server)
     return !preset_is_of("etcd-3.4 etcd-3.5", server->preset);
 }
 
-static bool accepts_options(const struct server *server, const struct scenario *scenario,
-                            const struct node_options *options, const char **key,
-                            struct error *error)
+static bool etcd_supports_options(const struct server *server, const struct scenario *scenario,
+                                  const struct node_options *options, const char **key,
+                                  struct error *error)
 {
     struct node_options possible = server_preset_options(server);
     if (options->raft.tick_ns) {
@@ -71,7 +71,8 @@ static bool accepts_options(const struct server *server, const struct scenario *
         return refuse_unsupported_option(
             server, *key,
             is_3_6_or_later(server) ? SETTABLE " up to 100, and snapshot.keep" : SETTABLE, error);
-    return accepts_timers(options, key, error) && http_client_accepts(scenario, key, error);
+    return etcd_starts_with_timers(options, key, error) &&
+           http_client_accepts(scenario, key, error);
 }
 
 static void add_address_flags(struct arguments *flags, const struct raft_members *members,
@@ -200,8 +201,8 @@ static const struct {
     {.fact = FACT_TIMEOUT_NOW, .record = RECORD_DELIVERED, .message = RAFT_MSG_TIMEOUT_NOW},
 };
 
-static void handle_parsed_line(struct deployment *deployment, uint32_t id,
-                               const struct match *match)
+static void emit_events_for_line(struct deployment *deployment, uint32_t id,
+                                 const struct match *match)
 {
     const struct fact *fact = &match->fact;
     if (fact->kind == FACT_START)
@@ -258,7 +259,7 @@ static void read_log_line(struct deployment *deployment, uint32_t id, const char
 {
     read_snapshot_line(deployment, id, line);
     etcd_members_read(deployment, id, line);
-    logged_read_line(deployment, id, line, &(struct log_reader){&log_etcd, handle_parsed_line});
+    logged_read_line(deployment, id, line, &(struct log_reader){&log_etcd, emit_events_for_line});
 }
 
 const struct system system_etcd = {
@@ -270,7 +271,7 @@ const struct system system_etcd = {
     .shows_snapshots = true,
     .inputs = 1u << RAFT_TRANSFER | 1u << RAFT_CONFIGURE,
     .find = find_etcd,
-    .accepts = accepts_options,
+    .accepts = etcd_supports_options,
     .start_member = start_member,
     .start_client = start_client,
     .read = read_log_line,

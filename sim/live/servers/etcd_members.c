@@ -25,6 +25,7 @@ uint64_t etcd_number_after(const char *line, const char *key, int base)
 
 /* ---- membership history ---- */
 
+/* Returns the cluster's members after the latest membership change. */
 const struct raft_members *etcd_members(const struct deployment *deployment)
 {
     const struct etcd_cluster *cluster = deployment->state;
@@ -137,9 +138,9 @@ static struct etcd_member_entry *parse_next_member(struct etcd_cluster *cluster,
     return name ? find_or_add_member(cluster, name) : NULL;
 }
 
-/* Reads learners and promotions from a "switched to configuration" line; in etcd 3.4 no other line
- * shows them. The raft library logs this line before the server logs the change. Returns the
- * history number of the latest promotion of any listed voter, or 0. */
+/* Finds learners and their promotions in a "switched to configuration" line, the only line that
+ * shows them in etcd 3.4. Returns the number of the latest membership change that promoted one
+ * of the listed voters, or 0. The raft library logs this line before the server logs the change. */
 static size_t read_configuration(struct deployment *deployment, const char *line)
 {
     const char *voters = strchr(line, '('), *learners = strstr(line, "learners=(");
@@ -158,6 +159,7 @@ static size_t read_configuration(struct deployment *deployment, const char *line
     return latest;
 }
 
+/* Emits RECORD_MEMBERS if the log line shows that node `id` applied a membership change. */
 void etcd_members_read(struct deployment *deployment, uint32_t id, const char *line)
 {
     const struct etcd_cluster *cluster = deployment->state;

@@ -18,6 +18,7 @@ uint64_t hashicorp_timeout_multiplier(const struct node_options *options)
     return min_u64(max_u64(options->raft.election_min / LIBRARY_TIMEOUT_NS, 1), MULTIPLIER_MAX);
 }
 
+/* Returns the options closest to `options` that the server's timeout multiplier can give. */
 struct node_options hashicorp_nearest_options(const struct server *server,
                                               const struct node_options *options)
 {
@@ -31,6 +32,7 @@ struct node_options hashicorp_nearest_options(const struct server *server,
     return nearest;
 }
 
+/* Returns true if the scenario meets the restrictions that Nomad and Vault share. */
 bool hashicorp_accepts(const struct server *server, const struct scenario *scenario,
                        const char **key, struct error *error)
 {
@@ -160,9 +162,9 @@ static void handle_vote_answer(struct deployment *deployment, uint32_t id, uint3
     logged_emit_vote_reply(deployment, id, voter, fact);
 }
 
-/* Returns true if a campaign line should be ignored because a peer's log, read earlier, has already
- * shown a higher term for this node. A line whose term is below one of the node's own earlier lines
- * is kept: it proves that the term went backwards. Also updates `own_term`. */
+/* Returns true if this campaign line is out of date: a peer's log has already shown this node in
+ * a higher term. Returns false if the node's own log showed the higher term, because then its
+ * term really went backwards. Also updates `own_term`. */
 static bool is_stale_campaign_line(struct deployment *deployment, uint32_t id,
                                    const struct fact *fact)
 {
@@ -177,8 +179,8 @@ static bool is_stale_campaign_line(struct deployment *deployment, uint32_t id,
     return overtaken;
 }
 
-static void handle_parsed_line(struct deployment *deployment, uint32_t id,
-                               const struct match *match)
+static void emit_events_for_line(struct deployment *deployment, uint32_t id,
+                                 const struct match *match)
 {
     const struct fact *fact = &match->fact;
     struct logged_member *member = logged_member(deployment, id);
@@ -243,5 +245,5 @@ static void handle_parsed_line(struct deployment *deployment, uint32_t id,
 void hashicorp_read_log_line(struct deployment *deployment, uint32_t id, const char *line)
 {
     logged_read_line(deployment, id, line,
-                     &(struct log_reader){&log_hashicorp, handle_parsed_line});
+                     &(struct log_reader){&log_hashicorp, emit_events_for_line});
 }

@@ -21,8 +21,8 @@
 enum { HEAD_MAX = 4096, ORDER_MAX = 256, IDLE_MAX = 8, WAIT_MAX_MS = 1000 };
 
 #define PROBE_TIMEOUT_NS (2 * NS_PER_S)
-/* After the command "linger on", the first LINGERING_MAX connections of the pool wait this long
- * beyond their timeout for a response. */
+/* How much longer than its timeout a write waits for a response after the command "linger on".
+ * Only the first LINGERING_MAX connections wait longer. */
 #define LINGER_NS (10 * NS_PER_S)
 enum { LINGERING_MAX = HTTP_WRITES_MAX / 4 };
 
@@ -204,6 +204,7 @@ static bool has_max_idle_connections(const struct pool *pool, uint32_t node)
     return count >= IDLE_MAX;
 }
 
+/* Discards `count` bytes of a response body. At its end, keeps or closes the connection. */
 static void skip_body(const struct pool *pool, struct connection *connection, size_t count)
 {
     if (count < connection->unread)
@@ -285,7 +286,7 @@ static bool parse_number(const char **at, uint64_t *number)
 
 /* Executes the command "post NODE PATH BODY", or returns false if the line has another form. The
  * outcome is printed with id 0, which no write uses. */
-static bool handle_post(struct pool *pool, char *line)
+static bool run_post_command(struct pool *pool, char *line)
 {
     uint64_t node;
     struct http_write post = {.method = "POST", .port = pool->client->write.port};
@@ -308,7 +309,7 @@ static void handle_command_line(struct pool *pool, char *line)
         begin_write(pool, &pool->client->write, id, node, bytes);
     else if (starts_with(line, "linger "))
         pool->lingers = strcmp(line, "linger on") == 0;
-    else if (!handle_post(pool, line))
+    else if (!run_post_command(pool, line))
         dprintf(pool->output, "ignored a line that is not \"write ID NODE BYTES\"\n");
 }
 
@@ -395,7 +396,7 @@ int http_client_run(const struct http_client *client, int input, int output)
     return 0;
 }
 
-static int run_in_lab(void *client, uint32_t host)
+static int run_client_on_stdio(void *client, uint32_t host)
 {
     (void)host;
     return http_client_run(client, STDIN_FILENO, STDOUT_FILENO);
@@ -412,10 +413,11 @@ bool http_client_start(struct deployment *deployment, uint32_t number,
                                                        : PROBE_TIMEOUT_NS,
         .node_count = scenario->node_count,
     };
-    struct lab_process process = {.function = run_in_lab, .context = &client};
+    struct lab_process process = {.function = run_client_on_stdio, .context = &client};
     return lab_start(deployment->lab, scenario->node_count + number, &process, error);
 }
 
+/* Makes raftsim's own client send an operator's POST request to the node. */
 void http_client_post(struct deployment *deployment, uint32_t node, const char *path,
                       const char *body)
 {
@@ -427,6 +429,7 @@ void http_client_post(struct deployment *deployment, uint32_t node, const char *
              (size_t)size);
 }
 
+/* Returns true if the scenario's writes are small enough for the HTTP client. */
 bool http_client_accepts(const struct scenario *scenario, const char **key, struct error *error)
 {
     if (scenario->command_bytes_max <= HTTP_VALUE_MAX)

@@ -128,9 +128,9 @@ static bool find_kafka(struct server *server, const char *path, struct error *er
     return require_java(java, error);
 }
 
-static bool accepts_options(const struct server *server, const struct scenario *scenario,
-                            const struct node_options *options, const char **key,
-                            struct error *error)
+static bool kafka_supports_options(const struct server *server, const struct scenario *scenario,
+                                   const struct node_options *options, const char **key,
+                                   struct error *error)
 {
     char javac[PATH_SIZE];
     if (!kafka_can_run(server, scenario, options, key, error))
@@ -275,8 +275,9 @@ static bool start_member(struct deployment *deployment, uint32_t id,
            format_storage(folder, id, error) && start_java(deployment, id, arguments, error);
 }
 
-static void add_client_argument(struct arguments *arguments, const struct scenario *scenario,
-                                const struct client_plan *plan)
+static void add_producer_or_consumer_argument(struct arguments *arguments,
+                                              const struct scenario *scenario,
+                                              const struct client_plan *plan)
 {
     struct short_text topic = kafka_topic_name(scenario, plan->topic);
     if (plan->kind == CLIENT_PRODUCES)
@@ -309,7 +310,7 @@ static bool start_clients(struct deployment *deployment, uint32_t number, struct
         kafka_format_client_properties(&text, scenario, plan);
         ok = write_and_free_text(folder, name.text, &text, error);
         if (plan)
-            add_client_argument(&arguments, scenario, plan);
+            add_producer_or_consumer_argument(&arguments, scenario, plan);
     }
     ok = ok && start_java(deployment, host, (const char *const *)arguments.items, error);
     arguments_close(&arguments);
@@ -344,7 +345,7 @@ const struct system system_kafka = {
     .starts_together = true,
     .starts_slowly = true,
     .find = find_kafka,
-    .accepts = accepts_options,
+    .accepts = kafka_supports_options,
     .start_member = start_member,
     .start_client = start_clients,
     .read = read_log_line,

@@ -118,7 +118,8 @@ static void apply_change(struct kafka_partitions *partitions, const struct deplo
         }
         if (!change->sets_isr)
             record.value = agreed->value;
-        /* An ISR change with no other reason was requested by the partition's leader. */
+        /* If the ISR changed for no known reason, the partition's leader requested it: label the
+         * change as a shrink or an expansion. */
         if (record.detail == METADATA_ISR_KEPT && record.value != agreed->value)
             record.detail =
                 agreed->value & ~record.value ? METADATA_ISR_SHRINK : METADATA_ISR_EXPAND;
@@ -176,8 +177,9 @@ static void read_fencing(struct kafka_controller *controller, const struct deplo
 
 /* Moves the finished operation's changes to the uncommitted list. `text` has the form "NAME(HASH)
  * will be completed when the log reaches offset N". */
-static void end_operation(struct kafka_partitions *partitions, const struct deployment *deployment,
-                          uint32_t id, const char *text)
+static void queue_operation_changes(struct kafka_partitions *partitions,
+                                    const struct deployment *deployment, uint32_t id,
+                                    const char *text)
 {
     struct kafka_controller *controller = &partitions->controllers[id];
     const struct kafka_cause *cause =
@@ -219,7 +221,7 @@ static void read_active_controller_line(struct kafka_partitions *partitions,
     else if (line.event == KAFKA_FENCED || line.event == KAFKA_UNFENCED)
         read_fencing(controller, deployment, &line);
     else if (starts_with(text, "Read-write operation "))
-        end_operation(partitions, deployment, id, kafka_text_after(text, " operation "));
+        queue_operation_changes(partitions, deployment, id, kafka_text_after(text, " operation "));
     else if (strstr(text, ": changing partition(s): "))
         controller->cause = find_cause_by_prefix(text);
 }
@@ -238,8 +240,8 @@ static void read_controller_line(struct kafka_partitions *partitions,
 {
     struct kafka_controller *controller = &partitions->controllers[id];
     struct position at;
-    /* A standby logs replayed changes with the same lines as an active controller, so track which
-     * it is. */
+    /* Track whether this controller is active or a standby: both log the same lines about
+     * changes, but only the active one's are read. */
     bool replays = starts_with(text, "Replaying commits from the active node ");
     if (replays || starts_with(text, "Starting to load snapshot "))
         set_active_epoch(controller, 0);
@@ -270,9 +272,9 @@ static void commit_leader_change(struct kafka_partitions *partitions,
     }
 }
 
-/* Tracks which partitions a broker leads. The state must be kept here, because the line for a new
- * follower does not show whether it led before: Kafka 3.9 logs the new leader as the previous
- * one. */
+/* Emits an event when a broker's log shows that it gained or lost a partition's leadership.
+ * Remembers whether the broker led, because the "follower" line does not show it: Kafka 3.9 logs
+ * the new leader as the previous one. */
 static void read_broker_line(struct kafka_partitions *partitions,
                              const struct deployment *deployment, uint32_t id, const char *text)
 {
@@ -294,11 +296,12 @@ static void read_broker_line(struct kafka_partitions *partitions,
         record.term = led->epoch;
         deployment->emit(deployment->context, record);
     }
-    /* This also runs when a restarted broker reopens the partition, which clears the leadership of
-     * its previous process. */
+    /* Remember whether the broker leads. When a restarted broker reopens the partition, this
+     * clears the leadership of its previous process. */
     *led = (struct leadership){.epoch = record.term, .leads = leads};
 }
 
+/* Reads broker fencing and partition leadership from one log line of node `id`. */
 void kafka_partitions_read(struct kafka_partitions *partitions, const struct deployment *deployment,
                            uint32_t id, const char *line)
 {

@@ -133,6 +133,7 @@ static void read_first_commit(const struct deployment *deployment, uint32_t id, 
         emit_event(deployment, record, RECORD_COMMITTED, RAFT_NONE);
 }
 
+/* Turns one KRaft log line of node `id` into election trace events. */
 void kafka_quorum_read(struct kafka_voter *voter, const struct deployment *deployment, uint32_t id,
                        const char *line)
 {

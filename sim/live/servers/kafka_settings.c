@@ -177,8 +177,8 @@ void kafka_format_server_properties(struct text *text, const struct scenario *sc
         add_leadership_settings(text, &scenario->elector_options);
     if (scenario->offsets)
         text_add(text, "offsets.topic.num.partitions=%" PRIu32 "\n", scenario->offsets->count);
-    /* By default, a broker that finds no controller exits after a minute. Simulated nodes do
-     * not. */
+    /* Make a broker wait for a controller indefinitely, as simulated nodes do. By default it
+     * exits after a minute. */
     text_add(text, "initial.broker.registration.timeout.ms=%d\n", TIMEOUT_MAX_MS);
     text_add(text, "log.dirs=" KAFKA_DATA "\n"
                    "auto.create.topics.enable=false\n"
@@ -209,7 +209,7 @@ void kafka_format_client_properties(struct text *text, const struct scenario *sc
         return;
     }
     text_add(text, "acks=%s\n", acks[plan->acks]);
-    /* The producer refuses a delivery timeout that leaves no time for one request. */
+    /* Raise the delivery timeout to fit one request, or the producer would refuse to start. */
     text_add(text, "delivery.timeout.ms=%" PRIu64 "\n",
              max_u64(give_up_ms, request_ms + LINGER_MS));
     text_add(text, "buffer.memory=%" PRIu64 "\n", plan->buffer_bytes);

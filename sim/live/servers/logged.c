@@ -4,6 +4,7 @@
 
 _Static_assert(LAB_HOSTS_MAX <= 32, "`unreached` has a bit for each node");
 
+/* Returns what the logs have shown so far about node `id`. */
 struct logged_member *logged_member(const struct deployment *deployment, uint32_t id)
 {
     struct logged *logged = deployment->state;
@@ -11,6 +12,7 @@ struct logged_member *logged_member(const struct deployment *deployment, uint32_
     return &logged->members[id];
 }
 
+/* Starts a Go server's process, and forgets what its previous process logged. */
 bool logged_start_member(struct deployment *deployment, uint32_t id, struct lab_process process,
                          struct error *error)
 {
@@ -38,6 +40,7 @@ static void forward_match(void *context, const struct log_format *format, struct
     free(match->fact.text);
 }
 
+/* Matches a log line against the format's patterns, and passes each match to `reader`. */
 void logged_read_line(struct deployment *deployment, uint32_t id, const char *line,
                       const struct log_reader *reader)
 {
@@ -85,6 +88,7 @@ static void update_member_from_event(struct logged_member *member, const struct 
     }
 }
 
+/* Passes an event parsed from a log to the driver, unless its node has not started yet. */
 void logged_emit_event(struct deployment *deployment, struct record record)
 {
     struct logged_member *member = logged_member(deployment, record.node);
@@ -95,6 +99,7 @@ void logged_emit_event(struct deployment *deployment, struct record record)
     deployment->emit(deployment->context, record);
 }
 
+/* Emits that node `id` refused its vote to the latest campaign of `candidate`. */
 void logged_emit_refusal(struct deployment *deployment, uint32_t id, uint32_t candidate,
                          bool prevote, enum raft_note_kind why)
 {
@@ -108,6 +113,7 @@ void logged_emit_refusal(struct deployment *deployment, uint32_t id, uint32_t ca
                                                       .prevote = prevote});
 }
 
+/* Emits that candidate `id` received a vote or pre-vote reply from `voter`. */
 void logged_emit_vote_reply(struct deployment *deployment, uint32_t id, uint32_t voter,
                             const struct fact *fact)
 {

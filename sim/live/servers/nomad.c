@@ -24,9 +24,9 @@ static bool find_nomad(struct server *server, const char *path, struct error *er
 
 /* ---- settings ---- */
 
-static bool accepts_options(const struct server *server, const struct scenario *scenario,
-                            const struct node_options *options, const char **key,
-                            struct error *error)
+static bool nomad_supports_options(const struct server *server, const struct scenario *scenario,
+                                   const struct node_options *options, const char **key,
+                                   struct error *error)
 {
     struct node_options possible = hashicorp_nearest_options(server, options);
     possible.raft.heartbeat *= hashicorp_timeout_multiplier(options);
@@ -43,8 +43,8 @@ static bool accepts_options(const struct server *server, const struct scenario *
 /* Appends a server's configuration. Every server tries to join all others, so each new server
  * reaches the running ones at once, without waiting for a retry. Schedulers, Consul and the removal
  * of dead servers are off. */
-static void add_config(struct text *config, const struct raft_set *voters, uint32_t id,
-                       uint64_t multiplier)
+static void append_nomad_config(struct text *config, const struct raft_set *voters, uint32_t id,
+                                uint64_t multiplier)
 {
     struct short_text own = lab_address(id);
     text_add(config,
@@ -80,8 +80,8 @@ static bool start_member(struct deployment *deployment, uint32_t id,
     const char *folder = lab_folder(deployment->lab, id);
     struct text config = {0}, server_folder = {0};
     struct arguments command = {0};
-    add_config(&config, &deployment->scenario->members.voters, id,
-               hashicorp_timeout_multiplier(options));
+    append_nomad_config(&config, &deployment->scenario->members.voters, id,
+                        hashicorp_timeout_multiplier(options));
     text_add(&server_folder, "%s/data/server", folder);
     arguments_add(&command, "%s", deployment->server->path);
     arguments_add(&command, "agent");
@@ -127,7 +127,7 @@ const struct system system_nomad = {
     .start_ns = 30 * NS_PER_S,
     .shows_grants = true,
     .find = find_nomad,
-    .accepts = accepts_options,
+    .accepts = nomad_supports_options,
     .start_member = start_member,
     .start_client = start_client,
     .read = hashicorp_read_log_line,

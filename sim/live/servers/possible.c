@@ -9,6 +9,7 @@ struct node_options server_preset_options(const struct server *server)
     return preset_options(preset);
 }
 
+/* Returns the time after which the scenario's preset removes a dead member, or 0 for never. */
 uint64_t preset_dead_after_ns(const struct scenario *scenario)
 {
     return scenario->preset ? preset_options(preset_find(scenario->preset)).host.dead_after_ns : 0;
@@ -67,6 +68,8 @@ static void reset_unused_options(const struct scenario *scenario, const struct n
 #undef DROP
 }
 
+/* Returns the options that the server must support to run the scenario. Defaults and options
+ * that cannot affect the run are replaced by the server's own values. */
 struct node_options requested_options(const struct server *server, const struct scenario *scenario,
                                       struct node_options options)
 {

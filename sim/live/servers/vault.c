@@ -40,9 +40,9 @@ static bool find_vault(struct server *server, const char *path, struct error *er
 
 /* ---- settings ---- */
 
-static bool accepts_options(const struct server *server, const struct scenario *scenario,
-                            const struct node_options *options, const char **key,
-                            struct error *error)
+static bool vault_supports_options(const struct server *server, const struct scenario *scenario,
+                                   const struct node_options *options, const char **key,
+                                   struct error *error)
 {
     struct node_options possible = hashicorp_nearest_options(server, options);
     *key = first_differing_option(options, &possible);
@@ -58,7 +58,7 @@ static bool accepts_options(const struct server *server, const struct scenario *
 /* Appends a server's configuration. Only the log level "trace" shows when its timeouts have
  * settled. Autopilot runs every second instead of every 10 s, so that it promotes new servers
  * sooner; by default it removes none. */
-static void add_config(struct text *config, uint32_t id, uint64_t multiplier)
+static void append_vault_config(struct text *config, uint32_t id, uint64_t multiplier)
 {
     struct short_text own = lab_address(id);
     text_add(config,
@@ -80,7 +80,7 @@ static void add_config(struct text *config, uint32_t id, uint64_t multiplier)
 
 /* Forks a helper that initialises and unseals the server, then executes Vault in this process, so
  * that Vault itself gets the signals and provides the exit status. */
-static int run_with_operator(void *context, uint32_t id)
+static int exec_vault_and_unseal(void *context, uint32_t id)
 {
     const struct deployment *deployment = context;
     const struct vault *vault = deployment->state;
@@ -113,13 +113,13 @@ static bool start_member(struct deployment *deployment, uint32_t id,
     struct vault *vault = deployment->state;
     struct text config = {0};
     vault->listens[id] = vault->settled[id] = false;
-    add_config(&config, id, hashicorp_timeout_multiplier(options));
+    append_vault_config(&config, id, hashicorp_timeout_multiplier(options));
     bool started =
         (vault->secrets || map_shared_secrets(vault, error)) &&
         program_write_file(lab_folder(deployment->lab, id), "vault.hcl", text_of(&config), error) &&
         logged_start_member(
             deployment, id,
-            (struct lab_process){.function = run_with_operator, .context = deployment}, error);
+            (struct lab_process){.function = exec_vault_and_unseal, .context = deployment}, error);
     text_close(&config);
     return started;
 }
@@ -172,9 +172,9 @@ static void read_log_line(struct deployment *deployment, uint32_t id, const char
         logged_emit_event(deployment, (struct record){.kind = RECORD_COMMITTED, .node = id});
 }
 
-/* Returns true once all servers are voters and have their configured timeouts. Autopilot adds a
- * server as a non-voter and promotes it later. After an unseal, a server's timeouts are tripled
- * until one of them has passed (SetupCluster in physical/raft). */
+/* Returns true once all servers are voters and use their configured timeouts. Both take time.
+ * Autopilot adds a server as a non-voter, and promotes it later. Vault triples its timeouts
+ * after an unseal, until one timeout has passed (SetupCluster in physical/raft). */
 static bool is_cluster_ready(const struct deployment *deployment)
 {
     const struct vault *vault = deployment->state;
@@ -200,7 +200,7 @@ const struct system system_vault = {
     .start_ns = 180 * NS_PER_S,
     .shows_grants = true,
     .find = find_vault,
-    .accepts = accepts_options,
+    .accepts = vault_supports_options,
     .start_member = start_member,
     .start_client = start_client,
     .read = read_log_line,
