@@ -63,10 +63,12 @@ static bool encodes_any_ip(const char *host)
     return end > 0;
 }
 
-/* Returns the voter for which this member's address is an alias, or 0. With the same port, three
- * rules apply in order. One listed voter has the same host, allowing for a domain or an IP address
- * encoded in the name. Or only one listed voter has the port, and it uses an IP address where the
- * member uses a name, or vice versa. Or the member's name encodes the IP address of any member. */
+/* Returns the voter that this member is an alias of, or 0. The ports must be equal. The first
+ * rule that applies decides:
+ * 1. Exactly one voter has the same host, allowing for a domain or an IP address in the name.
+ * 2. Exactly one voter has this port, and one address is an IP address while the other is a
+ * name.
+ * 3. The member's host name encodes the IP address of another member, voter or not. */
 static uint64_t find_matching_voter(const struct logs *logs, struct map *listed,
                                     const struct member *member)
 {
@@ -99,6 +101,7 @@ static uint64_t find_matching_voter(const struct logs *logs, struct map *listed,
     return ports == 1 && voters > 1 ? by_port : unlisted;
 }
 
+/* Merges members that are the same voter under another address. */
 void aliases_merge(struct logs *logs)
 {
     struct map listed = {0};

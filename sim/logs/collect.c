@@ -18,14 +18,15 @@ struct voter_list {
     uint64_t count, ids[VOTERS_MAX];
 };
 
+/* Marks a parsed line for removal by facts_remove_dropped. */
 void fact_drop(struct fact *fact)
 {
     free(fact->text);
     fact->text = NULL;
 }
 
-/* One log line may yield several facts, but must be counted once. Such facts are adjacent, and have
- * the same `low_ns` until logs_order runs. */
+/* Marks a parsed line for removal, and counts it in the category `fate`. Several matches from
+ * one log line are counted once: they are adjacent and share `low_ns` until logs_order runs. */
 void fact_drop_as(struct logs *logs, struct fact *fact, enum line_fate fate)
 {
     logs->fates[fate] += logs->left_out != fact->low_ns;
@@ -109,7 +110,8 @@ static void drop_earlier_half(struct logs *logs)
     for (size_t i = 0; times[i] < logs->forgotten_ns && quota; i++)
         quota--;
     free(times);
-    /* Many lines may have exactly the cutoff time; `quota` of them are dropped too. */
+    /* Drop the lines before the cutoff time. Of those exactly at the cutoff, which may be many,
+     * drop only `quota`. */
     for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
         if (fact->at_ns > logs->forgotten_ns || (fact->at_ns == logs->forgotten_ns && !quota))
             continue;
@@ -132,9 +134,9 @@ static void make_room_for_fact(struct logs *logs)
     logs->facts = make_room(logs->facts, &logs->room, logs->count + 1, sizeof *logs->facts);
 }
 
-/* Returns true if the line should be stored. Of lines that repeat within one second, such as
- * connection errors, only the earliest is kept; of stalls, only the longest. If this line is the
- * one to keep, the stored one is removed. */
+/* Returns true if this repetitive line should be stored. Only one line of a kind is kept per
+ * peer and second. For slow syncs and late heartbeats, that is the one with the longest delay;
+ * otherwise it is the earliest. Removes the stored line if this one replaces it. */
 static bool keep_unless_repeat(struct logs *logs, const struct fact *fact, bool newest_first)
 {
     enum { NEAR = 64 };
@@ -160,6 +162,8 @@ static bool keep_unless_repeat(struct logs *logs, const struct fact *fact, bool 
 
 /* ---- one match ---- */
 
+/* Stores a cluster setting, such as the election timeout, that a log line reports. Returns false
+ * if the line reports none. */
 bool collect_setting(struct logs *logs, const struct match *match)
 {
     const struct fact *fact = &match->fact;
@@ -208,6 +212,7 @@ static size_t intern_voter_list(struct logs *logs, const struct match *match)
     return logs->list_count;
 }
 
+/* Stores a parsed log line, unless it is too old or repeats another. Takes over its text. */
 void collect_fact(struct logs *logs, struct match *match, bool newest_first)
 {
     const struct log_format *format = logs->format;
@@ -274,9 +279,9 @@ static void keep_busiest_raft_group(struct logs *logs)
     facts_remove_dropped(logs);
 }
 
-/* Prevents Vault's first start from looking like a restart. Vault already has a log entry then, so
- * the start's commit count is reset to 0. Earlier lines are dropped: they come from the one-node
- * Raft that `vault operator init` runs. */
+/* Sets the commit count of Vault's first start to 0. Vault already has a log entry then, so the
+ * start would look like a restart. Also drops the lines of the temporary one-node Raft that
+ * `vault operator init` runs before it. */
 static void mark_first_starts(struct logs *logs)
 {
     struct later {
@@ -354,6 +359,7 @@ static void find_voters(struct logs *logs)
     free(replays);
 }
 
+/* After the last file: keeps one Raft group, merges members' aliases and finds the voters. */
 void collect_end(struct logs *logs)
 {
     size_t count = logs->count;

@@ -71,6 +71,8 @@ static bool is_apple_double(const struct log_stream *stream)
     return stream->head_size >= sizeof magic && memcmp(stream->head, magic, sizeof magic) == 0;
 }
 
+/* Passes a plain file to the visitor, or unpacks an archive and visits its contents. Returns
+ * false once a size, count or nesting limit is exceeded. */
 static bool visit_stream(void *context, struct log_stream *stream)
 {
     struct walk *walk = context;
@@ -171,6 +173,7 @@ static bool visit_path(struct walk *walk, const char *path)
     return true;
 }
 
+/* Calls the visitor for each plain file under `path`, also inside folders and archives. */
 bool container_walk(const char *path, const struct container_visitor *visitor, struct error *error)
 {
     bool piped = strcmp(path, "-") == 0;

@@ -201,6 +201,7 @@ static const char *skip_space(const char *at, const char *end)
     return at;
 }
 
+/* Detects from a file's first bytes whether it is CSV, JSON or plain lines (DOCUMENT_NONE). */
 enum document_kind document_kind(const char *bytes, size_t size)
 {
     const char *end = bytes + size, *first = skip_space(bytes, end);
@@ -235,6 +236,7 @@ struct document *document_new(enum document_kind kind, void (*take)(void *, stru
     return document;
 }
 
+/* Discards any unfinished record, and continues at line `number`. */
 void document_restart(struct document *document, uint64_t number)
 {
     document->number = number;
@@ -258,6 +260,7 @@ bool document_is_inside_json(const struct document *document)
     return document->depth > 0;
 }
 
+/* Delivers a last CSV row that lacks a newline, and frees the parser. */
 void document_end(struct document *document)
 {
     if (document->kind == DOCUMENT_CSV)

@@ -336,6 +336,7 @@ static bool parse_docker_part(const char *line, const char *end, struct line_par
     return true;
 }
 
+/* Parses one line of a container runtime's log, which may hold only part of a long line. */
 bool envelope_parse_part(const char *line, const char *end, struct line_part *part)
 {
     enum { TIME_SIZE = 40, TAGS = sizeof " stderr P " - 1 };
@@ -352,6 +353,8 @@ bool envelope_parse_part(const char *line, const char *end, struct line_part *pa
     return true;
 }
 
+/* Removes what log collectors wrapped around the line, and stores their origin and time. Returns
+ * false if the line is JSON but not a log record. */
 bool envelope_strip(struct log_entry *entry, const struct date *today)
 {
     line_fold_spaces(entry->line);

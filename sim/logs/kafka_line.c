@@ -174,7 +174,7 @@ static void read_role_change(const char *text, struct kafka_line *line)
         line->old_leader = KAFKA_NOT_LOGGED;
 }
 
-static void read_event_values(const char *text, struct kafka_line *line)
+static void parse_values_for_event(const char *text, struct kafka_line *line)
 {
     const char *setting = kafka_text_after(text, "min.insync.replicas ");
     switch ((int)line->event) {
@@ -224,7 +224,7 @@ struct kafka_line kafka_line_read(const char *message)
         line.event = form->event;
         if (!read_subject(form->subject, message + strlen(form->begins), &line))
             break;
-        read_event_values(message, &line);
+        parse_values_for_event(message, &line);
         return line;
     }
     return empty_line;
@@ -288,6 +288,7 @@ static struct kafka_brokers unpack_brokers(const char **at)
     return brokers;
 }
 
+/* Compacts the stored text of a line about a partition or topic; returns false for others. */
 bool kafka_fact_pack(struct fact *fact)
 {
     enum { NAME_MOST = 260 }; /* room for a topic, a dash and a number */
@@ -338,6 +339,7 @@ static struct kafka_line unpack_line(const struct fact *fact)
     return line;
 }
 
+/* Parses a stored log line about brokers or partitions, whether it is compacted or not. */
 struct kafka_line kafka_fact_read(const struct fact *fact)
 {
     if (fact->kind != FACT_KAFKA)

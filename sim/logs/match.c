@@ -88,6 +88,7 @@ static void trim_literal(struct needle *needle)
         needle->size--;
 }
 
+/* Returns a phrase that users can grep for to find log lines of this kind, or "". */
 struct short_text log_search_phrase(const struct log_format *format, enum fact_kind kind)
 {
     struct short_text phrase = {{0}};
@@ -306,8 +307,9 @@ static void read_error_reason(const char **at, struct match *match)
     *at += size;
 }
 
-/* Reads the error of a failed attempt to connect. Such an error does not show when the peer exited
- * or went silent. So the two reasons that imply a time are replaced by ones that do not. */
+/* Reads the error of a failed connection attempt. Replaces "closed" by "failed", and "silent" by
+ * "timeout". The original reasons would imply that the peer exited or went silent just now,
+ * which a failed attempt does not show. */
 static void read_connect_error(const char **at, struct match *match)
 {
     read_error_reason(at, match);
@@ -560,6 +562,8 @@ static bool match_around_needle(const struct needle *needle, const char *line, c
     }
 }
 
+/* Finds the next place in the line where a pattern matches, and passes each match there to
+ * `matched->take`. Returns the number of matches. */
 size_t matcher_read(const struct matcher *matcher, const char *line, const char **at,
                     const struct matched *matched)
 {

@@ -18,8 +18,8 @@ enum { SLACK = 5000000 }; /* ns by which a line may lag its event */
  * and entering a term. Causes are looked up by kind, members and term. */
 enum cause_kind { CAUSE_ASKED, CAUSE_ANSWERED, CAUSE_ELECTED, CAUSE_IN_TERM };
 
-static uint64_t *cause_slot(struct map *map, enum cause_kind kind, const uint64_t key[3],
-                            bool prevote)
+static uint64_t *find_or_add_cause_entry(struct map *map, enum cause_kind kind,
+                                         const uint64_t key[3], bool prevote)
 {
     return map_put(map, key[0] ^ (key[1] << 17 | key[1] >> 47),
                    key[2] << 3 | (uint64_t)kind << 1 | prevote, NONE);
@@ -41,19 +41,23 @@ static void index_possible_cause(struct map *map, const struct logs *logs, size_
     const struct fact *facts = logs->facts, *fact = &facts[position];
     uint64_t key[] = {fact->node, fact->peer, fact->term};
     if (fact->kind == FACT_ASKED)
-        keep_earliest_cause(cause_slot(map, CAUSE_ASKED, key, fact->prevote), facts, position);
+        keep_earliest_cause(find_or_add_cause_entry(map, CAUSE_ASKED, key, fact->prevote), facts,
+                            position);
     if (fact->kind == FACT_VOTED || fact->kind == FACT_REJECTED)
-        keep_earliest_cause(cause_slot(map, CAUSE_ANSWERED, key, fact->prevote), facts, position);
+        keep_earliest_cause(find_or_add_cause_entry(map, CAUSE_ANSWERED, key, fact->prevote), facts,
+                            position);
     key[1] = 0;
     if (fact->kind == FACT_LEADER)
-        keep_earliest_cause(cause_slot(map, CAUSE_ELECTED, key, false), facts, position);
+        keep_earliest_cause(find_or_add_cause_entry(map, CAUSE_ELECTED, key, false), facts,
+                            position);
     /* "Became follower" means entering a term only right after a "higher term" line. A member also
      * logs it for a term that it has long been in, such as when it starts. */
     bool enters = position > 0 && fact[-1].source == fact->source &&
                   fact[-1].kind == FACT_HIGHER_TERM && fact[-1].term == fact->term;
     if (fact->kind == FACT_LEADER || fact->kind == FACT_CANDIDATE ||
         (fact->kind == FACT_FOLLOWER && enters))
-        keep_earliest_cause(cause_slot(map, CAUSE_IN_TERM, key, false), facts, position);
+        keep_earliest_cause(find_or_add_cause_entry(map, CAUSE_IN_TERM, key, false), facts,
+                            position);
 }
 
 /* Returns the position of the line that caused this one, such as the request for a vote, or
@@ -66,24 +70,25 @@ static size_t cause_of(struct map *map, const struct fact *fact)
     switch ((int)fact->kind) {
     case FACT_VOTED:
     case FACT_REJECTED:
-        return *cause_slot(map, CAUSE_ASKED, key, fact->prevote);
+        return *find_or_add_cause_entry(map, CAUSE_ASKED, key, fact->prevote);
     case FACT_IGNORED: /* the receiver logs its own term, one below the request's */
         key[2] += !fact->prevote;
-        return *cause_slot(map, CAUSE_ASKED, key, fact->prevote);
+        return *find_or_add_cause_entry(map, CAUSE_ASKED, key, fact->prevote);
     case FACT_GRANT:
     case FACT_REFUSAL:
-        return *cause_slot(map, CAUSE_ANSWERED, key, fact->prevote);
+        return *find_or_add_cause_entry(map, CAUSE_ANSWERED, key, fact->prevote);
     case FACT_FOLLOWS:
         key[1] = 0;
-        return *cause_slot(map, CAUSE_ELECTED, key, false);
+        return *find_or_add_cause_entry(map, CAUSE_ELECTED, key, false);
     case FACT_HIGHER_TERM:
         key[1] = 0;
-        return *cause_slot(map, CAUSE_IN_TERM, key, false);
+        return *find_or_add_cause_entry(map, CAUSE_IN_TERM, key, false);
     default:
         return NONE;
     }
 }
 
+/* Returns, for each line, the position of the line in another log that caused it, or NONE. */
 static size_t *find_causes(const struct logs *logs)
 {
     struct map map = {0};
@@ -145,8 +150,9 @@ static void find_clock_offset_bounds(const struct clocks *clocks, const struct l
                                   *offset_bound(clocks, a, k) + *offset_bound(clocks, k, b));
 }
 
-/* Estimates how far b's clock is ahead of a's. Returns 0 if the limits allow equal clocks.
- * Otherwise returns the midpoint of the limits, or the only known limit. */
+/* Estimates how far log b's clock is ahead of log a's, from the known lower and upper bounds on
+ * that offset. Returns 0 if the bounds allow equal clocks. Otherwise returns their midpoint, or
+ * the one bound that is known. */
 static int64_t clock_offset(const struct clocks *clocks, size_t a, size_t b)
 {
     int64_t most = *offset_bound(clocks, a, b), least = *offset_bound(clocks, b, a);
@@ -281,6 +287,7 @@ static void merge_sources(struct logs *logs, const size_t *causes)
     free(done);
 }
 
+/* Sorts the parsed lines of all members into one timeline, correcting for clock offsets. */
 void logs_order(struct logs *logs)
 {
     for (size_t i = 0; i < logs->count; i++)

@@ -50,9 +50,10 @@ static bool join_names_differ(const struct fact *one, const struct fact *other)
     return strncmp(one->text, other->text, min_u64(size + 1, one->host_at)) != 0;
 }
 
-/* Returns true if this line must come from another member than the lines before it. There are two
- * signs. A leader seems to lose its leader. Or the first gossip join after a start, which is always
- * the process's own, has a new name. Also updates `writers`. */
+/* Returns true if this line must come from a different member than the earlier lines of its log.
+ * One sign is a "lost leader" line from a member that is itself the leader. The other is a
+ * changed name in the first gossip join after a start, where a process always names itself. Also
+ * updates `writers`. */
 static bool is_from_another_writer(struct writers *writers, const struct fact *fact)
 {
     const struct fact *role = writers->role, *joined = writers->own_join;
@@ -142,8 +143,8 @@ static uint64_t member_of_related_logs(const struct logs *logs, const struct wri
 }
 
 /* Returns true if no other log with the same pod or host name, or file stem, has a member yet. */
-static bool lacks_identified_sibling(const struct logs *logs, const struct writers *all,
-                                     size_t stretch)
+static bool no_related_log_has_member(const struct logs *logs, const struct writers *all,
+                                      size_t stretch)
 {
     for (size_t i = 0; i < logs->source_count; i++)
         if (i != stretch && all[i].place == all[stretch].place && logs->sources[i].node)
@@ -160,9 +161,10 @@ static bool has_any_member_log(const struct logs *logs, const struct writers *al
     return false;
 }
 
-/* Assigns a member to each log that does not name its writer. If no related log identifies the
- * member, a log with elections gets a made-up id. A few stray lines next to other logs get none,
- * since they may be from a known member. */
+/* Assigns a member to each log that does not name its writer. Uses the member of a related log,
+ * such as a rotated file, if there is one. Otherwise a log that shows elections gets a made-up
+ * member id. A few stray lines in another log's file get no id, because a known member may have
+ * written them. */
 static void assign_unidentified_logs(struct logs *logs, const struct writers *all)
 {
     bool any_named = has_any_member_log(logs, all);
@@ -173,10 +175,10 @@ static void assign_unidentified_logs(struct logs *logs, const struct writers *al
                 continue;
             source->node = member_of_related_logs(logs, all, i);
             bool is_own =
-                all[i].has_election || (lacks_identified_sibling(logs, all, i) &&
+                all[i].has_election || (no_related_log_has_member(logs, all, i) &&
                                         (!any_named || *source->label || logs->file_count > 1));
             if (!source->node && is_own)
-                source->node = all[i].place + (lacks_identified_sibling(logs, all, i) ? 0 : i);
+                source->node = all[i].place + (no_related_log_has_member(logs, all, i) ? 0 : i);
             source->is_nameless = source->node && !logs_member(logs, source->node);
         }
 }
@@ -225,8 +227,9 @@ static uint64_t only_remaining_voter(const struct logs *logs, const struct map *
     return has_peers ? left : 0;
 }
 
-/* Identifies a writer by its first election win: returns the leader that the other logs name next.
- * Returns 0 if the writer had stepped down or another member had won by then. */
+/* Finds out which member an unidentified writer is, from its first election win: it must be the
+ * next leader that the other logs name. Returns 0 if the writer stepped down, or another member
+ * won, before they named one. */
 static uint64_t leader_named_by_others(const struct logs *logs, uint64_t writer)
 {
     const struct fact *end = logs->facts + logs->count, *won = NULL, *named = NULL;
@@ -242,7 +245,7 @@ static uint64_t leader_named_by_others(const struct logs *logs, uint64_t writer)
         if (fact->kind == FACT_LEADER ||
             (is_own && (fact->kind == FACT_FOLLOWS || fact->kind == FACT_LEADER_LOST)))
             until_ns = min_u64(until_ns, fact->at_ns);
-        /* A timeout just after the win is still about the previous leader. */
+        /* Ignore a "lost leader" line within a second of the win: it names the previous leader. */
         bool names = fact->kind == FACT_FOLLOWS ||
                      (fact->kind == FACT_LEADER_LOST && fact->at_ns > won->at_ns + NS_PER_S);
         if (names && !is_own && (!named || fact->at_ns < named->at_ns))
@@ -253,8 +256,8 @@ static uint64_t leader_named_by_others(const struct logs *logs, uint64_t writer)
                                               : named->old;
 }
 
-/* Identifies a writer by the first gossip join after its start, which has its own address. Returns
- * the member at that address, or 0. */
+/* Finds out which member an unidentified writer is, or returns 0. The first gossip join line
+ * that a process logs after starting contains that process's own address. */
 static uint64_t member_of_first_join(const struct logs *logs, uint64_t writer)
 {
     const struct fact *joined = NULL;
@@ -397,9 +400,9 @@ static int by_member(const void *a, const void *b)
     return order ? order : (one > other) - (one < other);
 }
 
-/* Rebuilds logs->sources with one source per member and file. If several members share a part of a
- * file, that part's first and last timestamps count only for a member known to have written those
- * lines. */
+/* Rebuilds logs->sources with one source per member and file, and sets each source's time span.
+ * Where several members' lines share a file, a member's span covers only the lines that it is
+ * known to have written. */
 static void regroup_by_member_and_file(struct logs *logs, const struct writers *all,
                                        struct placed *placed)
 {
@@ -466,6 +469,7 @@ static void sort_facts(struct logs *logs, struct placed *placed)
     free(from);
 }
 
+/* Returns the member that wrote an error or warning line, or 0 if it is unknown. */
 uint64_t owner_of(const struct logs *logs, const char *path, const struct unread_writer *writer)
 {
     if (writer->kafka_node && logs->format->has_brokers)

@@ -94,8 +94,9 @@ uint16_t log_prefixes_add(struct log_prefixes *prefixes, const char *line)
     return (uint16_t)prefixes->count;
 }
 
-static void note_conflicting_prefixes(struct logs *logs, const struct fact *fact,
-                                      const struct log_prefix *one, const struct log_prefix *other)
+static void store_first_prefix_conflict(struct logs *logs, const struct fact *fact,
+                                        const struct log_prefix *one,
+                                        const struct log_prefix *other)
 {
     struct merged *merged = &logs->merged;
     if (merged->node)
@@ -107,9 +108,9 @@ static void note_conflicting_prefixes(struct logs *logs, const struct fact *fact
     memcpy(merged->prefixes[1], other->text, NAME_SIZE);
 }
 
-/* Looks for signs that several members wrote one log. Any change in a prefix's words is such a
- * sign. A change in its numbers, such as a process id, counts only if an earlier number returns,
- * which means that two writers alternate. */
+/* Fills logs->merged if the line prefixes suggest that several members wrote one log. Any change
+ * in a prefix's words suggests that. A changed number, such as a process id, suggests it only if
+ * an earlier number comes back, which means that two writers alternate. */
 void log_prefixes_find_conflict(const struct log_prefixes *prefixes, struct logs *logs)
 {
     struct map latest = {0}, seen = {0};
@@ -121,7 +122,7 @@ void log_prefixes_find_conflict(const struct log_prefixes *prefixes, struct logs
         const struct log_prefix *other = &prefixes->items[fact->prefix - 1];
         bool is_back = (*map_put(&seen, fact->source, fact->prefix, 0))++ > 0;
         if (one->words != other->words || (one != other && is_back))
-            note_conflicting_prefixes(logs, fact, one, other);
+            store_first_prefix_conflict(logs, fact, one, other);
         *before = fact->prefix;
     }
     map_close(&latest);

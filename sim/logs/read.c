@@ -97,10 +97,10 @@ static bool has_program_marker(const struct log_entry *entry, const char *mark)
            (strncmp(mark, entry->origin.unit, size) == 0 && strcmp(mark + size, "[") == 0);
 }
 
-/* Identifies which program wrote the logs, such as k3s or PD. The first marker that names a program
- * is final. A guess from the line layout alone can still be replaced, by an earlier row of
- * `programs` or by the line that settles the format. That is because a client with the same layout
- * may log "discovery failed" too. */
+/* Sets logs->program, such as k3s or PD, from marker text in the current line. A marker that
+ * names a program is final. A guess from the line layout is not, because a client may log in the
+ * same layout. That guess is replaced by an earlier row of `programs`, or when a line decides
+ * the log format (`settles`). */
 static void identify_program(struct log_reader *reader, bool settles)
 {
     const struct log_program *row = reader->logs->format->programs, *known = reader->logs->program;
@@ -194,8 +194,8 @@ static void store_matched_line(void *context, const struct log_format *format, s
     collect_fact(logs, match, is_newest_first(&reader->tracks));
 }
 
-/* Gives a date to a --since or --until value that has only a time of day. Picks the first such time
- * that is at most one hour before `first_ns`, or later. */
+/* Adds a date to a --since or --until value that has only a time of day. Picks the earliest date
+ * that puts the time no more than one hour before `first_ns`. */
 static void complete_date_of_limit(struct stamp *limit, uint64_t first_ns)
 {
     const uint64_t hour_ns = 3600 * NS_PER_S, day_ns = 24 * hour_ns;
@@ -433,8 +433,8 @@ static void sum_line_counts(const struct log_reader *reader)
     fates[FATE_READ] = read;
 }
 
-static struct unread *finish_warning_groups(const struct log_reader *reader,
-                                            struct unread_table *table, size_t *count)
+static struct unread *attribute_and_sort_warnings(const struct log_reader *reader,
+                                                  struct unread_table *table, size_t *count)
 {
     struct logs *logs = reader->logs;
     struct unread *groups = unread_take_groups(table, count);
@@ -468,6 +468,7 @@ static void resolve_members_and_terms(struct logs *logs)
     complete_date_of_limit(&logs->until, logs->since.at_ns ? logs->since.at_ns : first_ns);
 }
 
+/* Assigns the lines to members and frees the reader. Returns false if no file was usable. */
 bool log_reader_end(struct log_reader *reader, struct error *error)
 {
     struct logs *logs = reader->logs;
@@ -481,8 +482,8 @@ bool log_reader_end(struct log_reader *reader, struct error *error)
     log_prefixes_find_conflict(&reader->prefixes, logs);
     log_prefixes_close(&reader->prefixes);
     sum_line_counts(reader);
-    logs->unread = finish_warning_groups(reader, reader->unread, &logs->unread_count);
-    logs->warnings = finish_warning_groups(reader, reader->warnings, &logs->warning_count);
+    logs->unread = attribute_and_sort_warnings(reader, reader->unread, &logs->unread_count);
+    logs->warnings = attribute_and_sort_warnings(reader, reader->warnings, &logs->warning_count);
     map_close(&reader->origins);
     for (size_t i = 0; i < reader->file_count; i++) {
         free(reader->files[i].path);

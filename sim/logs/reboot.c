@@ -11,6 +11,7 @@ static void add_reboot(struct reboots *reboots, uint64_t line)
         map_put(&reboots->lines, reboots->host, true, line);
 }
 
+/* Notes a reboot of the line's host if the line is a boot marker. */
 void reboots_scan_line(struct reboots *reboots, const struct log_entry *entry, bool is_outside)
 {
     static const char *const marks[] = REBOOT_MARKS;

@@ -61,6 +61,7 @@ static const struct {
     {"log.file.path", FIELD_UNIT},
 };
 
+/* Returns what a JSON field or CSV column of this name holds: the log line, time or origin. */
 struct field_use field_use(const char *name)
 {
     size_t size = strlen(name);
@@ -182,6 +183,7 @@ static bool is_bare_program_line(const char *json)
            !strstr(json, "\"kubernetes\":");
 }
 
+/* Extracts the log line, its time and its origin from a collector's JSON record. */
 enum log_record_kind record_read(const char *json, struct log_entry *entry)
 {
     struct record_fields record = {.entry = entry};
@@ -192,9 +194,9 @@ enum log_record_kind record_read(const char *json, struct log_entry *entry)
         read_array_record(&record, json);
     else
         program = is_bare_program_line(json) ? json : read_object_fields(&record, json, "", 0);
-    /* The message field is the whole log line if it has a timestamp, even if a collector added
-     * parsed fields such as "level". Without a timestamp, such fields mean that the object itself
-     * is the log line, as TiKV and Log4j write it. */
+    /* Decide whether the message field or the whole object is the program's log line. A message
+     * with its own timestamp is the line. Otherwise, fields such as "level" show that the whole
+     * object is the line, as TiKV and Log4j write it. */
     if (record.ranks[FIELD_LINE] && (stamp_find(entry->line, &(struct date){1971, 1, 1}, &own) ||
                                      (!program && !json_find(json, "level", &level))))
         return LOG_RECORD_ENVELOPE;

@@ -41,6 +41,7 @@ static int by_peer(const void *a, const void *b)
     return compare_entries(BY_PEER, a, b);
 }
 
+/* Builds the index for searching the parsed lines by kind, node and peer. */
 void logs_index(struct logs *logs)
 {
     static int (*const orders[INDEX_KEYS])(const void *, const void *) = {by_kind, by_node,
@@ -123,6 +124,7 @@ const struct fact *search_next(const struct logs *logs, const struct search *sea
     return search_from(logs, search, (size_t)(fact - logs->facts) + 1);
 }
 
+/* Returns the first index in logs->facts from which all lines are later than `until_ns`. */
 size_t search_position_after(const struct logs *logs, uint64_t until_ns)
 {
     size_t low = 0;

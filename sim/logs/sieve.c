@@ -73,7 +73,7 @@ static void find_longest_literal(const char *text, const char *breaks, struct te
     }
 }
 
-static void add_with_quotes_as(struct sieve *sieve, const char *part, const char *quote)
+static void add_with_escaped_quotes(struct sieve *sieve, const char *part, const char *quote)
 {
     struct text escaped = {0};
     for (const char *at = part; *at; at++)
@@ -93,7 +93,7 @@ static void add_pattern(struct sieve *sieve, const struct log_format *format, co
     } else {
         find_longest_literal(text, "", &part);
         add_search_string(sieve, text_of(&part));
-        add_with_quotes_as(sieve, text_of(&part), "\\\"");
+        add_with_escaped_quotes(sieve, text_of(&part), "\\\"");
     }
     text_close(&part);
 }
@@ -137,9 +137,9 @@ static const char *find_next_search_string(const struct sieve *sieve, const char
     return NULL;
 }
 
-/* Also returns lines with a Unicode space, because they may match once that space is replaced. The
- * input is searched in small windows. Otherwise each Unicode space would repeat a long search for
- * the next pattern. */
+/* Returns a position in the next line that may match a log pattern, or NULL. A line with a
+ * Unicode space counts too, because it may match once that space is replaced. Searches in small
+ * windows, or each Unicode space would repeat a long search for the next pattern. */
 const char *sieve_next_candidate(const struct sieve *sieve, const char *at, const char *end)
 {
     enum { WINDOW = 1024 };

@@ -42,6 +42,7 @@ struct skim *skim_new(struct unread_table *unread, uint64_t *fates)
     return skim;
 }
 
+/* Starts a new block of the file, which resets the per-block limits on decoded lines. */
 void skim_next_block(struct skim *skim)
 {
     skim->block++;
@@ -91,7 +92,7 @@ static struct level_mark find_level_cached(struct skim *skim, const char *line, 
     return mark;
 }
 
-static void store_pending_result(struct skim *skim)
+static void cache_pending_classification(struct skim *skim)
 {
     const struct unread_result result = unread_flush_pending(skim->unread);
     for (size_t i = 0; i < countof(skim->waiting); i++) {
@@ -102,10 +103,11 @@ static void store_pending_result(struct skim *skim)
     skim->is_open = false;
 }
 
+/* Updates the state for a line that is decoded without asking skim_should_decode. */
 void skim_before_forced_decode(struct skim *skim)
 {
     if (skim->waiting[0])
-        store_pending_result(skim);
+        cache_pending_classification(skim);
     skim->is_open = skim->in_trace = true;
 }
 
@@ -162,6 +164,8 @@ static bool should_decode_problem(struct skim *skim, const char *line, const cha
     return true;
 }
 
+/* Returns true if the line is an error, a warning or a continuation of one that is worth
+ * decoding. Any other line is only counted. */
 bool skim_should_decode(struct skim *skim, const char *line, const char *end, const char *limit)
 {
     size_t size = (size_t)(end - line);
@@ -169,7 +173,7 @@ bool skim_should_decode(struct skim *skim, const char *line, const char *end, co
     if (!mark.level && skim->is_open && unread_accepts_continuation(skim->unread))
         return true;
     if (skim->is_open)
-        store_pending_result(skim);
+        cache_pending_classification(skim);
     skim->in_trace = mark.level ? mark.level > LEVEL_INFO : skim->in_trace;
     if (mark.level <= LEVEL_INFO) {
         skim->fates[size > LINE_SIZE ? FATE_TOO_LONG

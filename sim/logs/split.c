@@ -285,6 +285,7 @@ static bool time_jumps_back(struct splitter *splitter, const char *line)
     return back;
 }
 
+/* Decodes the block's remaining lines that may matter, and only counts the others. */
 static void decode_selected_lines(struct splitter *splitter)
 {
     const char *sifted = NULL; /* the next line that passes the sieve */
@@ -396,6 +397,7 @@ static bool split_lines_or_records(struct splitter *splitter, struct log_stream 
     return true;
 }
 
+/* Splits a log file into lines, and passes the relevant ones to `splitting->take`. */
 bool split_stream(struct log_stream *stream, const struct splitting *splitting, struct error *why)
 {
     struct splitter *splitter = allocate(1, sizeof *splitter);

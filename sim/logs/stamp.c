@@ -197,6 +197,7 @@ static bool read_kibana_time(const char *at, struct stamp *stamp)
     return read_time_of_day(&at, days_since_1970(year, month, day), stamp);
 }
 
+/* Parses the time field of a JSON or CSV record. */
 bool stamp_of_field(const char *value, struct stamp *stamp)
 {
     struct stamp found;
@@ -255,6 +256,7 @@ static uint64_t absolute_difference(uint64_t a, uint64_t b)
     return max_u64(a, b) - min_u64(a, b);
 }
 
+/* Infers the time zone of timestamps that lack one, from neighbouring lines that have one. */
 void local_zone_infer(struct local_zone *zone, const struct stamp *stamp)
 {
     const struct stamp before = zone->last;

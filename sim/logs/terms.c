@@ -59,9 +59,9 @@ static void classify_campaign_lines(struct logs *logs)
     free(next);
 }
 
-/* Fills in the term of each "lost leader" line from the member's next campaign, which follows at
- * once. With `all`, every other line that still lacks a term is filled in too, with at most the
- * next term that its log shows. */
+/* Gives each "lost leader" line the term that the member was in before its next campaign, which
+ * follows at once. If `all` is set, every other line without a term also gets one from the later
+ * lines of its log. */
 static void infer_terms_from_later_lines(struct logs *logs, bool all)
 {
     struct known *next = allocate_per_source_state(logs);
@@ -77,8 +77,8 @@ static void infer_terms_from_later_lines(struct logs *logs, bool all)
     free(next);
 }
 
-/* Returns the term in which a follower first reported losing the leader that `won` elected, or 0 if
- * no follower did. */
+/* Returns the term of the first line in which a follower lost the winner of `won` as its leader,
+ * or 0 if there is no such line. */
 static uint64_t term_when_leader_was_lost(const struct logs *logs, const struct fact *won)
 {
     const struct fact *first = NULL;
@@ -89,8 +89,8 @@ static uint64_t term_when_leader_was_lost(const struct logs *logs, const struct 
     return first ? first->term : 0;
 }
 
-/* Only a campaign's line has the term. If a leader's log begins after its campaign, this takes the
- * term of its win from the followers' logs. */
+/* Takes the term of an election win from the followers' logs, if the winner's own log begins
+ * after its campaign. Only the campaign line would have shown the term. */
 static void infer_terms_from_followers(struct logs *logs)
 {
     bool *begun = allocate(logs->source_count + 1, sizeof *begun);
@@ -177,8 +177,9 @@ static void infer_terms_from_leaders(struct logs *logs)
         if (fact->kind != FACT_FOLLOWS || !fact->term_at_least)
             continue;
         const struct win *won = first_win_from_term(wins, count, fact->peer, fact->term);
-        /* Do not use a higher term that was won only later: with pre-vote, the member may be
-         * returning to a leader whose win is older than the leader's log. */
+        /* Adopt the leader's term, unless it is a higher term that was won after this line. With
+         * pre-vote, the member may be returning to a leader whose win happened before that
+         * leader's log begins. */
         if (won && (won->term == fact->term || won->at_ns <= fact->at_ns + NS_PER_S)) {
             fact->term = won->term;
             fact->term_at_least = false;
@@ -247,7 +248,8 @@ static void resolve_announcements(struct logs *logs)
         fact->kind = FACT_FOLLOWS;
         fact->by_leader = true;
         fact->peer = id ? *id : member_with_label(logs, fact->peer);
-        /* Ignore elections from before a different leader was announced. */
+        /* Look for a Raft line about the same election, close in time. If this log last
+         * announced a different leader, only Raft lines after that announcement count. */
         const uint64_t *last_ns = map_find(&heard, fact->source, 0);
         uint64_t since_ns =
             last_ns && *map_find(&heard, fact->source, 1) != fact->peer ? *last_ns + 1 : 0;

@@ -75,8 +75,8 @@ static struct stamp choose_line_time(const struct track *track, struct stamp own
     return !own.grain_ns || refines ? received : own;
 }
 
-/* Converts a timestamp so that lines with and without a time zone are comparable. All times become
- * UTC if the zone is known by the first line that lacks one. Otherwise they all become local
+/* Converts a timestamp so that lines with and without a time zone are comparable. Uses UTC if
+ * the zone was already known when the first line without a zone was read. Otherwise uses local
  * time. */
 static void convert_to_common_zone(struct track *track, int64_t file_east_ns, struct stamp *own)
 {
@@ -89,8 +89,8 @@ static void convert_to_common_zone(struct track *track, int64_t file_east_ns, st
     own->has_zone = !track->stays_local;
 }
 
-static void split_if_time_jumps(struct tracks *tracks, struct track *track,
-                                const struct stamp *stamp, const struct log_origin *origin)
+static void start_stretch_on_time_jump(struct tracks *tracks, struct track *track,
+                                       const struct stamp *stamp, const struct log_origin *origin)
 {
     const struct stamp *before = &track->stamp;
     bool forwards = stamp->at_ns >= before->at_ns + before->grain_ns;
@@ -111,6 +111,8 @@ static void split_if_time_jumps(struct tracks *tracks, struct track *track,
         tracks->stretches[track->stretch].is_mixed = true;
 }
 
+/* Determines a log line's time. Returns the state of the line's pod or host, whose `stamp` holds
+ * that time, or NULL if there are too many pods and hosts. */
 const struct track *tracks_timestamp_entry(struct tracks *tracks, const struct log_entry *entry)
 {
     struct track *track = find_or_add_track(tracks, &entry->origin);
@@ -135,7 +137,7 @@ const struct track *tracks_timestamp_entry(struct tracks *tracks, const struct l
     if (!stamp.grain_ns || stamp.at_ns >= NS_MAX)
         return track;
     if (track->stamp.grain_ns)
-        split_if_time_jumps(tracks, track, &stamp, &entry->origin);
+        start_stretch_on_time_jump(tracks, track, &stamp, &entry->origin);
     struct log_stretch *stretch = &tracks->stretches[track->stretch];
     stretch->first_ns = min_u64(stretch->first_ns, stamp.at_ns);
     stretch->last_ns = max_u64(stretch->last_ns, stamp.at_ns);

@@ -302,6 +302,7 @@ static void append_detail_line(struct unread_table *table, const char *detail)
     append_excerpt(&table->text, detail, end);
 }
 
+/* Adds the pending error or warning to its group. Returns how the last line was classified. */
 struct unread_result unread_flush_pending(struct unread_table *table)
 {
     if (table->after == AFTER_UNREAD) {
@@ -320,11 +321,13 @@ struct unread_result unread_flush_pending(struct unread_table *table)
     return table->result;
 }
 
+/* Returns true if more lines, such as a stack trace, may still join the pending message. */
 bool unread_accepts_continuation(const struct unread_table *table)
 {
     return table->after == AFTER_UNREAD && table->trace_count < TRACE_MAX;
 }
 
+/* Counts one more line in the group of similar messages whose key is `shape`. */
 void unread_count_repeat(struct unread_table *table, uint64_t shape)
 {
     struct unread *group = group_of(table, shape);
@@ -371,6 +374,7 @@ static void add_continuation_line(struct unread_table *table, const char *text)
     }
 }
 
+/* Returns true if the line continues the previous message, as a stack trace does. */
 static bool is_continuation(const struct unread_table *table, const struct unread_line *line,
                             const char *text)
 {
@@ -427,6 +431,8 @@ static void begin_pending_message(struct unread_table *table, const struct unrea
     store_message(table, line->entry->line, mark);
 }
 
+/* Groups an unrecognised error, warning or continuation line with similar ones. Returns false
+ * for any other line, which the caller must count. */
 bool unread_add(struct unread_table *table, const struct unread_line *line)
 {
     const struct log_entry *entry = line->entry;
@@ -483,6 +489,7 @@ enum warning_subject warning_subject_of(const struct fact *fact)
     return subjects[fact->kind];
 }
 
+/* Adds a recognised line to the summary of warnings, if it reports a problem. */
 void unread_add_known(struct unread_table *table, const struct unread_line *line,
                       const struct fact *fact)
 {
@@ -502,6 +509,7 @@ void unread_add_known(struct unread_table *table, const struct unread_line *line
     count_line_in_group(group, table);
 }
 
+/* Frees the table, and returns its groups of similar errors and warnings. */
 struct unread *unread_take_groups(struct unread_table *table, size_t *count)
 {
     struct unread *groups = table->groups;

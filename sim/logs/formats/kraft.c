@@ -160,7 +160,7 @@ static bool is_real_response(const struct fact *fact)
 
 /* Fills in the peer, port and reason that the patterns cannot read. Returns false if the line says
  * nothing about a connection to another node. */
-static bool complete_disconnect_line(struct fact *fact)
+static bool fill_in_disconnect_details(struct fact *fact)
 {
     uint64_t number;
     const char *address = kafka_text_after(fact->text, "] Error connecting to node ");
@@ -194,7 +194,7 @@ static void refine_disconnect_reasons(struct logs *logs)
     for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
         if (fact->kind != FACT_DISCONNECTED)
             continue;
-        bool is_link = complete_disconnect_line(fact);
+        bool is_link = fill_in_disconnect_details(fact);
         uint64_t failed_ns = *map_put(&failed, fact->node, fact->peer, 0);
         bool is_closed = fact->reason == REASON_GONE;
         bool repeats =
@@ -238,13 +238,14 @@ static bool is_role_change(const struct fact *fact)
            fact->kind == FACT_FOLLOWER || fact->kind == FACT_START;
 }
 
-/* Drops "follows the old leader again" lines that are not real contact. In Kafka 4, a node whose
- * pre-vote fails returns to its old leader even without hearing from it. The line is kept only if
- * the node's log continues for a fetch timeout without losing the leader again. */
+/* Drops lines in which a node follows its old leader again without having heard from it. In
+ * Kafka 4, a node does that whenever its pre-vote fails. Such a line is kept only if the node's
+ * log then continues for a fetch timeout without losing the leader again. */
 static void drop_unconfirmed_follows(struct logs *logs)
 {
-    /* Per node: the term that it last followed a leader in, and 1 + the position of its unconfirmed
-     * return to that leader. */
+    /* Both maps are keyed by node. `followed` holds the last term in which the node followed a
+     * leader. `doubted` holds 1 + the position of the line in which it returned to that leader,
+     * until that return is confirmed. */
     struct map followed = {0}, doubted = {0};
     for (size_t i = 0; i < logs->count; i++) {
         struct fact *fact = &logs->facts[i];
