@@ -13,6 +13,7 @@
     (EFFECT(DELAYS) | EFFECT(REORDERS) | EFFECT(SLOWS_STEPS) | EFFECT(SLOWS_WRITES) |              \
      EFFECT(CHANGES_CLOCK) | EFFECT(BLOCKS_DIALS))
 
+/* Selects the replication messages between a follower and its partition leader in this period. */
 struct exchange replication_exchange(uint32_t follower, uint32_t leader, struct timespan when)
 {
     return (struct exchange){.node = follower,
@@ -23,6 +24,7 @@ struct exchange replication_exchange(uint32_t follower, uint32_t leader, struct 
                              .to_ns = when.to_ns};
 }
 
+/* Selects the heartbeats that a broker sent to the controller in this period. */
 struct exchange heartbeat_exchange(uint32_t broker, uint32_t controller, struct timespan when)
 {
     return (struct exchange){broker, controller,   RAFT_MSG_BIT(BROKER_HEARTBEAT),
@@ -31,8 +33,8 @@ struct exchange heartbeat_exchange(uint32_t broker, uint32_t controller, struct 
 
 /* Returns true if the fault actually dropped a message that matches the query. In a dropped
  * message, node 0 stands for a client and matches any node. */
-static bool has_dropped(const struct explain *explain, const struct deed *deed,
-                        const struct fault_query *query)
+static bool has_dropped_matching_message(const struct explain *explain, const struct deed *deed,
+                                         const struct fault_query *query)
 {
     const struct brokers_seen *seen = &explain->watch->brokers;
     uint64_t end_ns = fault_end_ns(deed);
@@ -58,7 +60,7 @@ static struct node_fault most_likely_fault(const struct explain *explain, struct
     query.lasting = true;
     for (const struct deed *deed = NULL; (deed = fault_previous(explain->cluster, &query, deed));) {
         if (action_does(deed->action, EFFECT(DROPS_MESSAGES)) &&
-            !has_dropped(explain, deed, &query))
+            !has_dropped_matching_message(explain, deed, &query))
             continue;
         uint64_t ns = min_u64(fault_end_for_ns(explain->cluster, deed, &query), when->to_ns) -
                       max_u64(deed->began_ns, when->from_ns);
@@ -103,8 +105,9 @@ struct node_fault fault_delaying_exchange(const struct explain *explain, struct 
     return exchange.peer ? likelier_fault(fault, fault_of_link(explain, exchange)) : fault;
 }
 
-/* A client uses the best link of any node that it runs next to. So blame a fault only if all those
- * links have one, and return the mildest. */
+/* Returns the fault that most likely delayed a client's messages, if any. A client uses the best
+ * link of the nodes that it runs next to. So a fault is blamed only if all those links have one,
+ * and the mildest is returned. */
 struct node_fault fault_delaying_client(const struct explain *explain, uint32_t client,
                                         struct exchange exchange)
 {
@@ -122,6 +125,7 @@ struct node_fault fault_delaying_client(const struct explain *explain, uint32_t 
     return least;
 }
 
+/* Adds a sentence that names this fault as the likely cause. */
 void node_fault_text(const struct explain *explain, const struct node_fault *fault,
                      struct text *text)
 {

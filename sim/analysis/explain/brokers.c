@@ -33,6 +33,8 @@ static void record_fencing(struct brokers_seen *seen, const struct cluster_state
                          .ran = ran};
 }
 
+/* Stores when the controller heard from a broker. Ignores a restarted broker that has not
+ * registered again. */
 static void record_heartbeat(struct brokers_seen *seen, const struct cluster_state *cluster,
                              const struct record *record)
 {
@@ -42,7 +44,8 @@ static void record_heartbeat(struct brokers_seen *seen, const struct cluster_sta
         seen->contacts[record->peer] = (struct contact){cluster->now_ns, record->node};
 }
 
-static size_t pair_index(const struct cluster_state *cluster, uint32_t leader, uint32_t follower)
+static size_t leader_follower_index(const struct cluster_state *cluster, uint32_t leader,
+                                    uint32_t follower)
 {
     return (size_t)leader * (cluster->node_count + 1) + follower;
 }
@@ -50,13 +53,16 @@ static size_t pair_index(const struct cluster_state *cluster, uint32_t leader, u
 static void observe_fetch(struct brokers_seen *seen, const struct cluster_state *cluster,
                           const struct record *record)
 {
-    uint64_t answered_ns = seen->answered_ns[pair_index(cluster, record->node, record->peer)];
+    uint64_t answered_ns =
+        seen->answered_ns[leader_follower_index(cluster, record->node, record->peer)];
     seen->fetch.at_ns = cluster->now_ns;
     seen->fetch.took_ns = answered_ns ? cluster->now_ns - answered_ns : 0;
     seen->fetch.leader = record->node;
     seen->fetch.follower = record->peer;
 }
 
+/* Adds `took_ns` to the time that writes have waited for this broker. Ignores normal waits (below
+ * SLOW_NS) and outages (a second or more). */
 static void record_slow_wait(struct brokers_seen *seen, const struct cluster_state *cluster,
                              uint32_t broker, uint32_t leader, uint64_t took_ns)
 {
@@ -82,6 +88,7 @@ static void observe_produce(struct brokers_seen *seen, const struct cluster_stat
     *arrival_time_slot(seen, record->value) = cluster->now_ns;
 }
 
+/* Counts the time from a Kafka record's arrival until the leader stored it, if that was slow. */
 static void observe_append(struct brokers_seen *seen, const struct cluster_state *cluster,
                            const struct record *record)
 {
@@ -105,7 +112,8 @@ static void dispatch_broker_event(void *state, const struct cluster_state *clust
     struct brokers_seen *seen = state;
     if (record->kind == RECORD_SENT) {
         if (record->message == RAFT_MSG_FETCH_REPLY)
-            seen->answered_ns[pair_index(cluster, record->node, record->peer)] = cluster->now_ns;
+            seen->answered_ns[leader_follower_index(cluster, record->node, record->peer)] =
+                cluster->now_ns;
     } else if (record->kind == RECORD_DELIVERED && record->message == RAFT_MSG_FETCH) {
         observe_fetch(seen, cluster, record);
     } else if (record->kind == RECORD_DELIVERED && record->message == RAFT_MSG_PRODUCE) {
@@ -134,8 +142,8 @@ static void dispatch_broker_event(void *state, const struct cluster_state *clust
     }
 }
 
-static void observe_loss(void *state, const struct cluster_state *cluster,
-                         const struct record *record)
+static void store_injected_message_drop(void *state, const struct cluster_state *cluster,
+                                        const struct record *record)
 {
     struct brokers_seen *seen = state;
     (void)cluster;
@@ -145,6 +153,7 @@ static void observe_loss(void *state, const struct cluster_state *cluster,
     seen->drops[seen->drop_count++] = *record;
 }
 
+/* Clears the data collected on brokers, and starts observing a new run. */
 void brokers_seen_open(struct brokers_seen *seen, const struct cluster_state *cluster)
 {
     size_t count = (size_t)cluster->node_count + 1;
@@ -171,7 +180,7 @@ void brokers_seen_open(struct brokers_seen *seen, const struct cluster_state *cl
         seen->elected_ns[id] = seen->started_ns[id] = 0;
     }
     cluster_subscribe(cluster, KINDS(RECORD_LOST),
-                      (struct subscription){.observe = observe_loss, .state = seen});
+                      (struct subscription){.observe = store_injected_message_drop, .state = seen});
     cluster_subscribe(
         cluster,
         KINDS(RECORD_DELIVERED, RECORD_BECAME_LEADER, RECORD_METADATA_PROPOSED, RECORD_STARTED,
@@ -182,6 +191,7 @@ void brokers_seen_open(struct brokers_seen *seen, const struct cluster_state *cl
                                           RAFT_MSG_BIT(FETCH_REPLY) | RAFT_MSG_BIT(PRODUCE)});
 }
 
+/* Frees the data collected on brokers. */
 void brokers_seen_close(struct brokers_seen *seen)
 {
     isr_history_free(seen->isr);

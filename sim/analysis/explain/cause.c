@@ -17,9 +17,9 @@ static const struct deed *fault_delaying_write(const struct explain *explain, ui
     return from_ns == NONE_NS ? NULL : fault_find(explain->cluster, query);
 }
 
-/* A timeline entry may fire several times. Picks its last firing before the leader was lost. If
- * that fault had already ended, picks the next firing, because a fault may hit a leader that is
- * already waiting. */
+/* Returns the injected fault that caused this outage, or NULL. If the timeline entry fired several
+ * times, picks its last firing before the leader was lost. If that firing had already ended, picks
+ * the next one, because a fault may hit a leader that is already waiting. */
 const struct deed *fault_causing_outage(const struct explain *explain,
                                         const struct episode *episode)
 {
@@ -42,6 +42,8 @@ const struct deed *fault_causing_outage(const struct explain *explain,
     return found;
 }
 
+/* Names the fault that caused this outage. If the text has already described that fault, only cites
+ * its line in the scenario. */
 void episode_fault_text(const struct explain *explain, const struct episode *episode,
                         struct text *text)
 {
@@ -116,8 +118,8 @@ static uint32_t count_events_in_outage(const struct explain *explain, const stru
     return count;
 }
 
-static void transfer_text(const struct explain *explain, const struct episode *episode,
-                          const struct lost_leader *former, struct text *text)
+static void leadership_transfer_text(const struct explain *explain, const struct episode *episode,
+                                     const struct lost_leader *former, struct text *text)
 {
     const char *lost = name_of(explain, episode->lost),
                *transferee = name_of(explain, former->transferee);
@@ -262,6 +264,7 @@ static const char *follower_failure_phrase(const struct episode *episode,
     return former->by_held ? "stopped responding" : "could not write to its disk";
 }
 
+/* Adds a clause such as "n1 lost its quorum when n2 crashed". */
 static void quorum_cause_text(const struct explain *explain, const struct episode *episode,
                               const struct lost_leader *former, struct text *text)
 {
@@ -342,8 +345,8 @@ static const char *leader_failure_phrase(const struct episode *episode,
                                                             : "was deposed";
 }
 
-/* Describes what was observed, and does not just print episode->cause, because that field is only a
- * guess at the responsible fault. */
+/* Adds a clause that says how the leader was lost, such as "n1 crashed". It is based on the
+ * leader's observed state, because episode->cause is only a guess at the responsible fault. */
 void cause_text(const struct explain *explain, uint32_t at, struct text *text)
 {
     const struct episode *episode = &explain->page.episodes[at];
@@ -371,7 +374,7 @@ void cause_text(const struct explain *explain, uint32_t at, struct text *text)
         text_add(text, "%s got SIGTERM and began to leave the cluster",
                  name_of(explain, episode->lost));
     else if (episode->cause == CAUSE_TRANSFER)
-        transfer_text(explain, episode, former, text);
+        leadership_transfer_text(explain, episode, former, text);
     else
         text_add(text, "%s %s", name_of(explain, episode->lost),
                  leader_failure_phrase(episode, former));
@@ -385,6 +388,7 @@ bool is_stalled_leader_still_heard(const struct explain *explain, uint32_t at)
            former->heard_ns >= episode->begin_ns + outage_duration_ns(explain->run, episode) / 2;
 }
 
+/* Returns the campaign that started the term that deposed the leader, or NO_CAMPAIGN. */
 uint32_t deposing_campaign(const struct explain *explain, uint32_t at)
 {
     const struct campaign *first =
@@ -411,6 +415,7 @@ static uint32_t first_campaign_since_contact(const struct explain *explain, uint
     return first;
 }
 
+/* Describes which node deposed the leader in outage `at`, and why that node campaigned. */
 void challenger_text(const struct explain *explain, uint32_t at, struct text *text)
 {
     uint32_t deposing = deposing_campaign(explain, at);

@@ -8,7 +8,7 @@ enum { WAITS_SHOWN = 4 };
 
 /* ---- describing one delayed message ---- */
 
-static const char *failure_reason(enum disconnect failure)
+static const char *disconnect_reason_name(enum disconnect failure)
 {
     return record_detail_name(
         &(struct record){.kind = RECORD_DISCONNECTED, .detail = (uint8_t)failure});
@@ -25,6 +25,7 @@ static uint32_t dialed_node(const struct message_wait *wait)
     return wait->dialer == wait->stall.node ? wait->stall.peer : wait->stall.node;
 }
 
+/* Adds a phrase for what happened to a message, such as "was held up for 1.5 s". */
 void delay_phrase_text(const struct explain *explain, const struct message_wait *wait,
                        struct text *text)
 {
@@ -49,9 +50,9 @@ void delay_phrase_text(const struct explain *explain, const struct message_wait 
         return;
     if (is_dial_failure(wait->failure))
         text_add(text, ". %s could not dial %s (%s)", name_of(explain, wait->dialer),
-                 name_of(explain, dialed_node(wait)), failure_reason(wait->failure));
+                 name_of(explain, dialed_node(wait)), disconnect_reason_name(wait->failure));
     else if (wait->failure)
-        text_add(text, " (%s)", failure_reason(wait->failure));
+        text_add(text, " (%s)", disconnect_reason_name(wait->failure));
     else if (stall->detail == STALL_NONE)
         text_add(text, " when its connection closed");
 }
@@ -70,6 +71,8 @@ void delayed_message_text(const struct explain *explain, const struct message_wa
     text_add(text, ".");
 }
 
+/* Returns `wait`, or NULL if a network partition blocked the message until `until_ns`. Such a delay
+ * needs no further explanation. */
 const struct message_wait *unless_partitioned(const struct explain *explain,
                                               const struct message_wait *wait, uint64_t until_ns)
 {
@@ -87,8 +90,9 @@ const struct message_wait *unless_partitioned(const struct explain *explain,
 
 /* ---- campaigns ---- */
 
-/* On a request/response channel, a delayed heartbeat reply also delays the next heartbeat, so
- * search the replies too. */
+/* Returns the delayed message that kept the candidate from hearing its leader, or NULL. On a
+ * request/response channel, heartbeat replies count too, because a late reply delays the next
+ * heartbeat. */
 const struct message_wait *delay_causing_campaign(const struct explain *explain, uint32_t campaign)
 {
     const struct connections *connections = &explain->page.scenario->connections;
@@ -128,8 +132,9 @@ const struct message_wait *delay_blocking_vote(const struct explain *explain, ui
     return find_delay_in_exchange(&explain->watch->waits, exchange);
 }
 
-/* When several messages are stuck together, only the oldest is stored, and it may predate this
- * campaign. In that case, describe the stuck link instead of the message. */
+/* Describes the message delay that kept a vote from arriving. If the delayed message is older than
+ * the campaign, describes the stuck link instead: of several messages stuck together, only the
+ * oldest is stored. */
 void delayed_vote_text(const struct explain *explain, uint32_t campaign,
                        const struct watched_vote *ballot, struct text *text)
 {
@@ -170,6 +175,7 @@ static struct found delays_between_leader_and_voters(const struct explain *expla
     return found;
 }
 
+/* Returns the delayed messages between the old leader and the voters as outage `at` began. */
 static struct found delays_of_lost_leader(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
@@ -182,6 +188,7 @@ static struct found delays_of_lost_leader(const struct explain *explain, uint32_
                                             episode->begin_ns + length_ns);
 }
 
+/* Returns the delayed messages that slowed the new leader's first commit in outage `at`. */
 static struct found delays_of_new_leader(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
@@ -219,8 +226,8 @@ void add_new_leader_delay_lines(const struct explain *explain, uint32_t episode,
 
 /* Returns the fault that kept `dialer` from dialing `dialed` at some time in the period, or
  * NULL. */
-static const struct deed *dial_fault(const struct explain *explain, uint32_t dialer,
-                                     uint32_t dialed, uint64_t from_ns, uint64_t to_ns)
+static const struct deed *fault_blocking_dial(const struct explain *explain, uint32_t dialer,
+                                              uint32_t dialed, uint64_t from_ns, uint64_t to_ns)
 {
     const struct fault_query query = {.during = timespan(from_ns, to_ns),
                                       .from = dialer,
@@ -245,8 +252,8 @@ static bool dial_fault_text(const struct explain *explain, const struct message_
 {
     if (!wait || (wait->stall.detail != STALL_DIAL && !is_dial_failure(wait->failure)))
         return false;
-    const struct deed *deed =
-        dial_fault(explain, wait->dialer, dialed_node(wait), wait_sent_ns(wait), wait->stall.at_ns);
+    const struct deed *deed = fault_blocking_dial(explain, wait->dialer, dialed_node(wait),
+                                                  wait_sent_ns(wait), wait->stall.at_ns);
     if (!deed)
         return false;
     bool all = raft_set_count(&deed->from) == explain->page.scenario->node_count;
@@ -261,6 +268,8 @@ static bool dial_fault_text(const struct explain *explain, const struct message_
     return true;
 }
 
+/* Explains how TCP affected the outage: describes the failed dials, or else the most relevant
+ * message delay. */
 void connections_summary(const struct explain *explain, uint32_t episode, struct text *text)
 {
     const struct episode *outage = &explain->page.episodes[episode];
@@ -308,7 +317,7 @@ static void connection_failure_text(const struct explain *explain, const struct 
     text_add(text, " (%s), starting at %s.", record_detail_name(first),
              short_at(first->at_ns).text);
     const struct deed *deed =
-        dial_fault(explain, first->node, first->peer, first->at_ns, first->at_ns);
+        fault_blocking_dial(explain, first->node, first->peer, first->at_ns, first->at_ns);
     if (dials && deed)
         likely_cause_text(explain, deed, NULL, text);
 }
@@ -334,6 +343,7 @@ static void connection_failure_lines(const struct explain *explain, bool dials, 
     map_close(&reported);
 }
 
+/* Lists the dials and connections that failed during the run, and the longest message delay. */
 void connection_lines(const struct explain *explain, struct lines *lines)
 {
     const struct waits *waits = &explain->watch->waits;

@@ -31,6 +31,7 @@ static uint64_t coordinator_wait_ns(const struct watch *watch, uint32_t client,
     return total_ns;
 }
 
+/* Ends the sentence, noting if the offsets partition has only one replica or needs all in sync. */
 static void offsets_replicas_text(const struct explain *explain, uint32_t partition,
                                   struct text *text)
 {
@@ -58,6 +59,8 @@ static void stale_leader_text(const struct explain *explain, const struct consum
                  name_of(explain, flow->broker), name_of(explain, leader));
 }
 
+/* Describes a period in which a consumer group received nothing. Adds nothing if the coordinator
+ * was not to blame and producers waited about as long. */
 static void group_wait_text(const struct explain *explain, const struct service_wait *wait,
                             struct text *text)
 {
@@ -87,9 +90,9 @@ static void group_wait_text(const struct explain *explain, const struct service_
     offsets_replicas_text(explain, plan->coordinator_partition, text);
 }
 
-/* Reports unavailable offsets partitions only if clients went unserved. Otherwise they may be
- * harmless: a group without a coordinator keeps reading as long as its partition leaders do not
- * change. */
+/* Says how many offsets partitions were unavailable at the end, but only if clients went unserved.
+ * Losing them can be harmless: a group without a coordinator keeps reading until a partition leader
+ * changes. */
 static void offsets_unavailable_text(const struct explain *explain, struct text *text)
 {
     const struct scenario *scenario = explain->page.scenario;
@@ -128,6 +131,7 @@ static void coordinator_unreachable_text(const struct explain *explain, struct t
     }
 }
 
+/* Adds sentences on the longest consumer wait, and on unavailable group coordinators. */
 void consumers_summary(const struct explain *explain, struct text *text)
 {
     const struct service_wait *wait =

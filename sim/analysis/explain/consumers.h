@@ -4,8 +4,8 @@
 
 #include "sim/analysis/explain/words.h"
 
-/* Describes the longest wait of any consumer, but only if the group coordinator caused the wait or
- * producers waited much less. The text ends with a space. */
+/* Describes the longest wait of any consumer. Skips that wait if the group coordinator was not to
+ * blame and producers waited about as long. The text ends with a space. */
 void consumers_summary(const struct explain *explain, struct text *text);
 
 #endif

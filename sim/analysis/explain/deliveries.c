@@ -78,6 +78,7 @@ static void set_stage_at_broker(const struct cluster_state *cluster, struct deli
     }
 }
 
+/* Returns where the partition's oldest unacknowledged Kafka record is waiting now. */
 static struct delivery current_delivery(struct deliveries *all, const struct cluster_state *cluster,
                                         uint32_t partition)
 {
@@ -107,8 +108,10 @@ static struct delivery current_delivery(struct deliveries *all, const struct clu
     return now;
 }
 
-static void update_stage(struct deliveries *all, const struct cluster_state *cluster,
-                         uint32_t partition)
+/* Refreshes where the partition's oldest Kafka record is waiting. If that has changed, stores the
+ * period that just ended, unless it was very short. */
+static void update_delivery_stage(struct deliveries *all, const struct cluster_state *cluster,
+                                  uint32_t partition)
 {
     struct delivery *last = &all->pending[partition].now;
     struct delivery now = current_delivery(all, cluster, partition);
@@ -178,11 +181,12 @@ static void observe_produce_event(void *state, const struct cluster_state *clust
         dequeue_finished_record(all, cluster, record);
     else if (produced_at(cluster->brokers, record->value)->acks != ACKS_NONE)
         enqueue_pending_record(all, &all->pending[record->index], (uint32_t)record->value);
-    update_stage(all, cluster, (uint32_t)record->index);
+    update_delivery_stage(all, cluster, (uint32_t)record->index);
 }
 
-static void observe_lookup(void *state, const struct cluster_state *cluster,
-                           const struct record *record)
+/* Tracks each producer's latest metadata request, and stores the requests that timed out. */
+static void track_metadata_request(void *state, const struct cluster_state *cluster,
+                                   const struct record *record)
 {
     enum { BACKOFF_MAX_S = 2 };
     struct deliveries *all = state;
@@ -218,7 +222,7 @@ static void poll_partitions(void *state, const struct cluster_state *cluster,
         if (record->kind == RECORD_END)
             all->pending[partition].oldest = 0;
         if (all->pending[partition].now.stage)
-            update_stage(all, cluster, partition);
+            update_delivery_stage(all, cluster, partition);
     }
 }
 
@@ -241,7 +245,7 @@ void deliveries_open(struct deliveries *all, const struct cluster_state *cluster
     all->lookups = allocate(all->lookup_room, sizeof *all->lookups);
     cluster_subscribe(
         cluster, KINDS(RECORD_SENT, RECORD_DELIVERED),
-        (struct subscription){.observe = observe_lookup,
+        (struct subscription){.observe = track_metadata_request,
                               .state = all,
                               .messages = RAFT_MSG_BIT(METADATA) | RAFT_MSG_BIT(METADATA_REPLY)});
 }

@@ -70,6 +70,7 @@ void describe_delayed_heartbeat(const struct explained_run *told, uint32_t campa
     delay_phrase_text(&explain, wait, text);
 }
 
+/* Describes one trace event in a sentence. */
 void describe_run_record(const struct explained_run *told, const struct record *record,
                          struct text *text)
 {
@@ -83,6 +84,7 @@ size_t find_violation_evidence(const struct explained_run *told, struct record f
     return judge->broken ? evidence_find(told->watch->evidence, judge, found) : 0;
 }
 
+/* Returns the explanation of one outage as JSON paragraphs. */
 cJSON *episode_paragraphs(const struct explained_run *told, uint32_t episode)
 {
     struct explain explain = make_explain(told);
@@ -99,6 +101,7 @@ cJSON *violation_paragraphs(const struct explained_run *told)
     return lines_to_json(&lines);
 }
 
+/* Returns the overview of the run's partitions as JSON paragraphs. */
 cJSON *partition_paragraphs(const struct explained_run *told)
 {
     struct explain explain = make_explain(told);

@@ -31,8 +31,9 @@ static void coinciding_faults_text(const struct explain *explain, struct fault_q
         drop_trailing_char(text, ' ');
 }
 
-/* Names the faults in effect while the harm lasted. Only a harm that persists to the end of the run
- * (HARM_STATE) has a known start; for other harms, the whole run is searched. */
+/* Names the faults that were in effect during the harm. For a harm that lasts to the end of the run
+ * (HARM_STATE), searches from its start. Other harms have no known start, so the whole run is
+ * searched. */
 static void faults_during_harm_text(const struct explain *explain, enum harm_id id,
                                     struct text *text)
 {
@@ -41,6 +42,7 @@ static void faults_during_harm_text(const struct explain *explain, enum harm_id 
     coinciding_faults_text(explain, (struct fault_query){.during = timespan_since(from_ns)}, text);
 }
 
+/* Explains a data loss: names the nodes that lost their disks or never restart. */
 static void stranded_data_text(const struct explain *explain, enum harm_id id, struct text *text)
 {
     const struct fault_query down = {.running = true,
@@ -161,6 +163,7 @@ static bool wait_cause_text(const struct explain *explain, const struct service_
     return true;
 }
 
+/* Adds a headline for a client's long wait, with the cause if it is known. */
 void long_wait_headline(const struct explain *explain, const struct service_wait *wait,
                         struct text *text)
 {
@@ -168,6 +171,7 @@ void long_wait_headline(const struct explain *explain, const struct service_wait
     wait_cause_text(explain, wait, ": ", text);
 }
 
+/* Describes a client's long wait in full sentences, and names the faults in effect. */
 void long_wait_summary(const struct explain *explain, const struct service_wait *wait,
                        struct text *text)
 {
@@ -312,7 +316,7 @@ static bool most_terms_began_in_outages(const struct run *run)
 
 /* Returns true if a section on leaders, partitions, records or snapshots already explains the
  * harm. */
-static bool is_explained_elsewhere(const struct explain *explain, enum harm_id id)
+static bool is_harm_explained_elsewhere(const struct explain *explain, enum harm_id id)
 {
     const uint32_t always = HARM_BIT(safety) | HARM_BIT(no_leader) | HARM_BIT(partitions_down) |
                             HARM_BIT(long_outage) | HARM_BIT(not_survived);
@@ -350,18 +354,19 @@ static void harm_details_text(const struct explain *explain, enum harm_id id, st
 void worst_harm_summary(const struct explain *explain, struct text *text)
 {
     enum harm_id id = account_most_serious(&explain->run->account);
-    if (id == HARM_COUNT || is_explained_elsewhere(explain, id))
+    if (id == HARM_COUNT || is_harm_explained_elsewhere(explain, id))
         return;
     harm_details_text(explain, id, text);
     text_add(text, " ");
 }
 
+/* Describes each harm other than the most serious, unless another section covers it. */
 void lesser_harms_summary(const struct explain *explain, struct text *text)
 {
     const struct account *account = &explain->run->account;
     for (uint32_t left = account->harms & ~harms_implied(account->harms); left;) {
         enum harm_id id = harms_pop_most_serious(&left, account->outweighed);
-        if (id == account_most_serious(account) || is_explained_elsewhere(explain, id))
+        if (id == account_most_serious(account) || is_harm_explained_elsewhere(explain, id))
             continue;
         text_add(text, " Also, ");
         account_harm_text(explain->run, id, text);

@@ -93,6 +93,8 @@ static void round_trips_text(const struct round_trips *trips, struct text *text)
              short_span(trips->quorum_ns).text);
 }
 
+/* Explains a failed latency check with the leader's round-trip times. Also names a better placed
+ * leader, if there is one. */
 void latency_text(const struct explain *explain, uint32_t at, struct text *text)
 {
     const struct scenario *scenario = explain->page.scenario;

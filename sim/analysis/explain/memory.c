@@ -10,6 +10,8 @@
 
 /* ---- what nodes acknowledged and granted ---- */
 
+/* Tracks the entries that each node acknowledged and the votes that it granted. Stores a loss if
+ * the node restarts without them. */
 void track_durable_state(struct watch *watch, const struct cluster_state *cluster,
                          const struct record *record)
 {
@@ -45,7 +47,7 @@ void track_durable_state(struct watch *watch, const struct cluster_state *cluste
 /* ---- finding the data loss that broke a safety rule ---- */
 
 /* Returns the last committed entry that is missing from the leader's log, or 0. */
-static uint64_t missing_entry(const struct cluster_state *cluster, uint32_t leader)
+static uint64_t last_commit_missing_from_log(const struct cluster_state *cluster, uint32_t leader)
 {
     const struct chains *chains = chains_of(cluster);
     uint64_t index = chains->committed_last;
@@ -93,7 +95,7 @@ bool find_lost_durable_state(const struct explain *explain, struct forgotten *fo
     for (uint32_t leader = raft_set_next(&judge->nodes, 0); leader;
          leader = raft_set_next(&judge->nodes, leader)) {
         uint32_t won = last_election_won(explain, leader);
-        uint64_t entry = won < UINT32_MAX ? missing_entry(cluster, leader) : 0;
+        uint64_t entry = won < UINT32_MAX ? last_commit_missing_from_log(cluster, leader) : 0;
         for (uint32_t i = watch->loss_count; won < UINT32_MAX && i-- > 0;) {
             const struct memory_loss *loss = &watch->losses[i];
             const struct campaign *campaign = &explain->page.campaigns[won];
@@ -123,9 +125,11 @@ static const struct deed *fault_before_restart(const struct explain *explain,
     return fault_find(explain->cluster, query);
 }
 
-/* Returns the fault that made the disk lose data, or NULL. Ignores faults that ended before the
- * process did, unless they damage unsynced writes at the next crash. */
-static const struct deed *disk_fault(const struct explain *explain, const struct memory_loss *loss)
+/* Returns the fault that made the disk lose data, or NULL. A disk fault counts only if it was in
+ * effect when the process ended, or later. The exception is a fault that damages unsynced writes,
+ * which acts at the next crash. */
+static const struct deed *fault_causing_disk_data_loss(const struct explain *explain,
+                                                       const struct memory_loss *loss)
 {
     const struct deed *ended = fault_before_restart(explain, loss, 0, EFFECTS_ENDING_PROCESS);
     uint64_t ended_ns = ended ? ended->began_ns : 0;
@@ -138,7 +142,7 @@ static const struct deed *disk_fault(const struct explain *explain, const struct
 static void durability_advice_text(const struct explain *explain, const struct memory_loss *loss,
                                    struct text *text)
 {
-    const struct deed *deed = disk_fault(explain, loss);
+    const struct deed *deed = fault_causing_disk_data_loss(explain, loss);
     const struct deed *wipe = fault_before_restart(explain, loss, loss->at_ns, EFFECT(ERASES_DISK));
     struct raft_set spared = explain->cluster->members.voters;
     if (wipe)

@@ -22,6 +22,8 @@ struct outage_context {
     const struct deed *last_named; /* the fault that was named last */
 };
 
+/* Returns Kafka's name for a setting if the scenario uses KRaft's rules, and otherwise raftsim's
+ * `own` name. */
 const char *setting_name(const struct explain *explain, const char *kafka, const char *own)
 {
     return explain->page.scenario->elector == &elector_kraft ? kafka : own;
@@ -32,6 +34,7 @@ static uint32_t broker_at_position(const struct outage_context *ctx, uint32_t po
     return metadata_replica(&ctx->explain->page.scenario->layout, ctx->outage->partition, position);
 }
 
+/* Returns the brokers at these positions (a bit mask) in the partition's replica list. */
 struct raft_set replicas_of(const struct explain *explain, uint32_t partition, uint16_t positions)
 {
     struct raft_set nodes = {0};
@@ -78,6 +81,7 @@ static void blame_fault_once(struct outage_context *ctx, struct node_fault fault
 
 /* ---- connections ---- */
 
+/* Selects the broker's heartbeats to the controller during the session timeout before `at_ns`. */
 static struct exchange heartbeats_before(const struct outage_context *ctx, uint32_t broker,
                                          uint64_t at_ns)
 {
@@ -173,7 +177,7 @@ static void out_of_sync_replicas_text(struct outage_context *ctx, const struct i
 
 /* Adds a line that says which replicas were in sync when the leader was lost, and why the others
  * were not. */
-static void isr_line(struct outage_context *ctx, struct lines *lines)
+static void add_isr_line(struct outage_context *ctx, struct lines *lines)
 {
     const struct isr_change *change = ctx->before;
     struct text *text = lines_add(lines, "ISR");
@@ -301,6 +305,8 @@ static void leader_failure_text(const struct outage_context *ctx, struct text *t
         text_add(text, "%s", words[episode->cause]);
 }
 
+/* Adds a sentence, and returns true, if the partition stayed leaderless because there was no
+ * controller. */
 bool no_controller_text(const struct explain *explain, const struct partition_episode *episode,
                         struct text *text)
 {
@@ -316,7 +322,7 @@ bool no_controller_text(const struct explain *explain, const struct partition_ep
     return true;
 }
 
-static void lost_leader_line(struct outage_context *ctx, struct lines *lines)
+static void add_lost_leader_line(struct outage_context *ctx, struct lines *lines)
 {
     const struct explain *explain = ctx->explain;
     const struct partition_episode *episode = ctx->outage->episode;
@@ -477,8 +483,10 @@ static bool all_replicas_down_text(const struct outage_context *ctx, uint64_t at
     return true;
 }
 
-static void no_successor_line(const struct outage_context *ctx, const struct fencing *fencing,
-                              struct lines *lines)
+/* Explains why no replica could take over after the leader was fenced. Adds nothing if one
+ * could. */
+static void add_no_successor_line(const struct outage_context *ctx, const struct fencing *fencing,
+                                  struct lines *lines)
 {
     const struct isr_change *after = leaderless_change_after(ctx, fencing);
     const struct metadata_layout *layout = &ctx->explain->page.scenario->layout;
@@ -562,8 +570,8 @@ static bool is_under_min_isr(const struct outage_context *ctx, const struct isr_
     return metadata_count(change->isr) < ctx->topic->min_insync;
 }
 
-/* Returns true if the leader changed between the two states, or the ISR crossed its minimum
- * size. */
+/* Returns true if the two partition states have different leaders, or if the ISR is below its
+ * minimum size in only one of them. */
 static bool leader_or_min_isr_differs(const struct outage_context *ctx, const struct isr_change *a,
                                       const struct isr_change *b)
 {
@@ -610,8 +618,8 @@ static struct exchange replica_fetch_exchange(const struct outage_context *ctx,
 
 /* Returns the fault that most likely delayed the messages that the stuck Kafka record was waiting
  * for. */
-static struct node_fault fault_of_messages(const struct outage_context *ctx,
-                                           const struct outage_stretch *stretch)
+static struct node_fault fault_delaying_stuck_record(const struct outage_context *ctx,
+                                                     const struct outage_stretch *stretch)
 {
     const struct explain *explain = ctx->explain;
     const struct delivery *stuck = &stretch->delivery;
@@ -660,6 +668,8 @@ static const char *leader_fault_phrase(const struct outage_stretch *stretch,
                : NULL;
 }
 
+/* Works out why the partition acknowledged no writes in this period, and which fault is to
+ * blame. */
 static struct outage_stretch find_stall_reason(const struct outage_context *ctx, uint64_t from_ns,
                                                uint64_t to_ns)
 {
@@ -682,7 +692,7 @@ static struct outage_stretch find_stall_reason(const struct outage_context *ctx,
         stretch.length_ns = to_ns - from_ns;
         return stretch;
     }
-    stretch.fault = fault_of_messages(ctx, &stretch);
+    stretch.fault = fault_delaying_stuck_record(ctx, &stretch);
     struct node_fault own = fault_delaying_exchange(
         ctx->explain,
         (struct exchange){.node = stuck->broker, .from_ns = stuck->from_ns, .to_ns = stuck->to_ns});
@@ -697,6 +707,7 @@ static struct outage_stretch find_stall_reason(const struct outage_context *ctx,
     return stretch;
 }
 
+/* Adds a clause saying that the producer was still using a broker that is not the leader. */
 static void stale_leader_text(const struct explain *explain, const struct delivery *stuck,
                               struct text *text)
 {
@@ -767,6 +778,7 @@ static void write_stall_reason_text(const struct outage_context *ctx,
     text_add(text, ".");
 }
 
+/* Returns a bit mask of the followers that the leader was waiting for during this stall. */
 static uint16_t awaited_followers(const struct outage_stretch *stretch)
 {
     return stretch->delivery.broker == stretch->leader && !stretch->leader_state
@@ -787,6 +799,7 @@ static void fetch_delay_text(const struct outage_context *ctx, const struct outa
     delayed_message_text(ctx->explain, longest, text);
 }
 
+/* If records were waiting for the leader's disk, explains why the controller did not react. */
 static void hung_disk_text(const struct outage_context *ctx, const struct outage_stretch *stretch,
                            struct text *text)
 {
@@ -875,8 +888,8 @@ static uint64_t min_described_duration_ns(const struct partition_outage *outage)
     return (outage->to_ns - outage->from_ns) / 20;
 }
 
-/* Returns when the partition's records went from their first lasting delivery stage to a different
- * one, or `to_ns` if they did not. */
+/* Returns when the partition's records began to wait at a different delivery stage, or `to_ns` if
+ * they never did. Ignores brief stages. */
 static uint64_t delivery_stage_end_ns(const struct outage_context *ctx, uint64_t from_ns,
                                       uint64_t to_ns)
 {
@@ -918,6 +931,7 @@ static bool has_same_reason(const struct outage_stretch *a, const struct outage_
     return b->leader_state || is_same_delivery_stage(&a->delivery, &b->delivery);
 }
 
+/* Returns the part of the outage that begins at `from_ns` and lasts until the cause changes. */
 static struct outage_stretch same_cause_period_from(const struct outage_context *ctx,
                                                     uint64_t from_ns)
 {
@@ -981,19 +995,19 @@ static void outage_title_text(const struct explain *explain, const struct partit
         text_add(text, " changed leader without downtime");
 }
 
-static void outage_lines(struct outage_context *ctx, struct lines *lines)
+static void add_partition_outage_lines(struct outage_context *ctx, struct lines *lines)
 {
     if (!ctx->outage->episode) {
         add_write_stall_lines(ctx, lines);
         return;
     }
-    lost_leader_line(ctx, lines);
+    add_lost_leader_line(ctx, lines);
     if (ctx->before)
-        isr_line(ctx, lines);
+        add_isr_line(ctx, lines);
     const struct fencing *fencing = fencing_of_lost_leader(ctx);
     if (fencing) {
         add_session_expiry_line(ctx, fencing, lines);
-        no_successor_line(ctx, fencing, lines);
+        add_no_successor_line(ctx, fencing, lines);
     }
     add_outage_end_line(ctx, lines);
 }
@@ -1024,13 +1038,14 @@ void describe_partition_outages(const struct explain *explain,
         outage_title_text(explain, outage, &title);
         text_add(&title, " (%s to %s)", short_at(outage->from_ns).text,
                  short_at(outage->to_ns).text);
-        outage_lines(&ctx, &lines);
+        add_partition_outage_lines(&ctx, &lines);
         tell(context, text_of(&title), &lines);
         lines_close(&lines);
         text_close(&title);
     }
 }
 
+/* Lists the few events that determined the length of a partition outage. */
 void partition_timeline(const struct explain *explain, const struct partition_outage *outage,
                         struct lines *lines)
 {
@@ -1063,6 +1078,8 @@ void partition_timeline(const struct explain *explain, const struct partition_ou
                  partition_name(explain->page.scenario, outage->partition).text);
 }
 
+/* Returns true if the worst partition outage lasted longer than `least_ns`. If so, also adds a
+ * headline for it, unless `text` is NULL. */
 bool partition_headline(const struct explain *explain, uint64_t least_ns, struct text *text)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
@@ -1123,6 +1140,8 @@ static void lost_leader_summary(const struct outage_context *ctx, struct text *t
     missing_heartbeat_text(ctx, fencing->broker, fencing->at_ns, text);
 }
 
+/* Describes the worst partition outage. Returns how many partitions lost their leader in it, or
+ * UINT32_MAX if no outage lasted longer than `least_ns`. */
 uint32_t partition_outage_summary(const struct explain *explain, uint64_t least_ns,
                                   struct text *text)
 {

@@ -18,6 +18,7 @@ static struct raft_set linked_nodes(const struct cluster_state *cluster, uint32_
     return found;
 }
 
+/* Fills in which nodes are up, and which voters are running, paused or blocked by a disk write. */
 static void classify_nodes(const struct cluster_state *cluster, struct no_quorum *now)
 {
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
@@ -106,6 +107,7 @@ void observe_quorum_event(struct watch *watch, const struct cluster_state *clust
                    record->kind);
 }
 
+/* Begins or ends a period without a quorum if the voters' state changed in this step. */
 void quorum_update(struct watch *watch, const struct cluster_state *cluster)
 {
     if (!watch->needs_review)
@@ -130,6 +132,7 @@ void quorum_update(struct watch *watch, const struct cluster_state *cluster)
     watch->no_quorums[watch->no_quorum_count++] = now;
 }
 
+/* Returns the current period without a quorum, or NULL if a quorum is connected. */
 const struct no_quorum *quorum_missing_now(const struct explain *explain)
 {
     const struct watch *watch = explain->watch;
@@ -146,6 +149,7 @@ static uint64_t episode_overlap_ns(const struct explain *explain, uint32_t at, u
     return to_ns > from_ns ? to_ns - from_ns : 0;
 }
 
+/* Returns how long no quorum was connected during outage `at`. */
 uint64_t quorum_missing_ns(const struct explain *explain, uint32_t at)
 {
     uint64_t all_ns = 0;
@@ -184,9 +188,9 @@ static const struct no_quorum *longest_quorum_loss(const struct explain *explain
     return found;
 }
 
-/* If the outage never ended, returns the final state of the voters, provided that it lasted an
- * election timeout. Otherwise returns their longest state, provided that the quorum was missing for
- * at least a quarter of the outage. */
+/* Returns the period without a quorum that explains outage `at`, or NULL. For an outage that never
+ * ended, that is the current period, if it has lasted an election timeout. Otherwise it is the
+ * longest period, if the quorum was missing for at least a quarter of the outage. */
 const struct no_quorum *quorum_loss_explaining(const struct explain *explain, uint32_t at)
 {
     enum { PART = 4 };
@@ -356,6 +360,7 @@ static const struct deed *fault_causing_absence(const struct explain *explain,
     return NULL;
 }
 
+/* Returns why voter `id` was unavailable, and the fault that caused it. */
 static struct absence absence_of(const struct explain *explain, const struct no_quorum *missing,
                                  uint32_t id)
 {
@@ -459,6 +464,7 @@ static void non_voters_text(const struct explain *explain, const struct no_quoru
                      "were up, but are not members", text);
 }
 
+/* Returns the run's longest disk write if a voter was blocked by writes, and 0 otherwise. */
 uint64_t quorum_slowest_write_ns(const struct explain *explain, const struct no_quorum *missing)
 {
     return raft_set_count(&missing->writing) ? explain->watch->slowest_write_ns : 0;
@@ -512,11 +518,14 @@ static bool quorum_loss_period_text(const struct explain *explain, const struct 
     return true;
 }
 
+/* Returns true if only an unfinished membership change prevented a quorum: a majority of the
+ * committed voters was connected. */
 bool is_membership_unsettled(const struct no_quorum *missing)
 {
     return raft_set_count(&missing->most) > raft_set_count(&missing->members.voters) / 2;
 }
 
+/* Describes a missing quorum: how many voters were needed, and why some were unavailable. */
 void quorum_text(const struct explain *explain, const struct no_quorum *missing, uint32_t episode,
                  struct text *text)
 {

@@ -50,8 +50,8 @@ static struct raft_set all_replicas(const struct explain *explain, const struct 
                        metadata_all(&explain->page.scenario->layout, lost->partition));
 }
 
-static void wipe_text(const struct explain *explain, const struct records_lost *lost,
-                      const struct deed *wipe, struct text *text)
+static void disk_wipe_text(const struct explain *explain, const struct records_lost *lost,
+                           const struct deed *wipe, struct text *text)
 {
     const struct raft_set replicas = all_replicas(explain, lost);
     bool all = true;
@@ -115,7 +115,7 @@ static void loss_reason_text(const struct explain *explain, const struct records
     const char *from = name_of(explain, lost->from), *to = name_of(explain, lost->to);
     const struct deed *wipe = last_disk_wipe(explain, lost, lost->to);
     if (wipe && !has_rejoined_isr_since(explain, lost, wipe->began_ns))
-        wipe_text(explain, lost, wipe, text);
+        disk_wipe_text(explain, lost, wipe, text);
     else if (is_last_leader_gone_for_good(explain, lost))
         replicas_gone_text(explain, lost, text);
     else if (cache && change && metadata_reason_unclean(change->reason))
@@ -138,6 +138,8 @@ static void loss_reason_text(const struct explain *explain, const struct records
                  from, lost->from == lost->to ? "its followers" : to);
 }
 
+/* Returns the number of acknowledged Kafka records that were lost. Also explains the loss, unless
+ * `text` is NULL. */
 uint64_t records_lost_summary(const struct explain *explain, struct text *text)
 {
     const struct records_lost *losses, *worst = NULL;

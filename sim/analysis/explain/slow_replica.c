@@ -5,6 +5,8 @@
 #include "sim/analysis/explain/blame.h"
 #include "sim/analysis/explain/partitions.h"
 
+/* Returns the broker that caused at least two thirds of the time that writes waited for slow
+ * replicas. Returns 0 if there is none, or if the waits total less than a second. */
 uint32_t slow_replica(const struct explain *explain)
 {
     const struct brokers_seen *seen = &explain->watch->brokers;

@@ -66,8 +66,9 @@ blocking_snapshot(const struct explain *explain, uint32_t leader, uint32_t node,
     return NULL;
 }
 
-/* episode->by is the node that deposed the leader, or 0 if none did. With 0, only the bandwidth
- * limit of the leader's own network interface is checked. */
+/* Returns the snapshot transfer that delayed the leader's heartbeats and caused outage `at`, or
+ * NULL. Checks the path to the node that deposed the leader (episode->by). If no node did, checks
+ * only the leader's own network interface. */
 const struct snapshot_transfer *snapshot_blocking_heartbeats(const struct explain *explain,
                                                              uint32_t at)
 {
@@ -125,6 +126,7 @@ const struct snapshot_transfer *most_outdated_snapshot(const struct catch_ups *a
     return most;
 }
 
+/* Describes the follower that had most trouble catching up from snapshots, if any. */
 void catch_up_summary(const struct explain *explain, struct text *text)
 {
     const struct run *run = explain->run;

@@ -18,8 +18,8 @@ const struct snapshot_transfer *most_outdated_snapshot(const struct catch_ups *a
 const struct snapshot_transfer *snapshot_blocking_heartbeats(const struct explain *explain,
                                                              uint32_t episode);
 
-/* The first function adds sentences if a snapshot delayed heartbeats; the second, if a follower
- * failed to catch up. The added text begins with a space. */
+/* blocked_heartbeats_text adds sentences if a snapshot delayed heartbeats. catch_up_summary adds
+ * them if a follower failed to catch up. The added text begins with a space. */
 void blocked_heartbeats_text(const struct explain *explain, uint32_t episode, struct text *text);
 void catch_up_summary(const struct explain *explain, struct text *text);
 void snapshot_lines(const struct explain *explain, struct lines *lines);

@@ -61,7 +61,7 @@ static void add_hung_disk_step(const struct explain *explain, struct ladder *lad
                    "written it to disk.");
 }
 
-static bool all_running(const struct explain *explain, const struct raft_set *nodes)
+static bool are_all_running(const struct explain *explain, const struct raft_set *nodes)
 {
     for (uint32_t id = raft_set_next(nodes, 0); id; id = raft_set_next(nodes, id))
         if (!explain->cluster->nodes[id]->running)
@@ -85,7 +85,7 @@ static struct raft_set extract_erased_nodes(const struct explain *explain, uint6
 
 /* Returns true if no majority of the voters is up. Voters that are only cut off or paused count as
  * up, because they still have their data and may form a quorum again. */
-static bool are_too_few_up(const struct no_quorum *missing)
+static bool are_too_few_voters_up(const struct no_quorum *missing)
 {
     const struct raft_set *voters = &missing->members.voters;
     return count_common(voters, &missing->up) <= raft_set_count(voters) / 2;
@@ -116,16 +116,16 @@ static void add_absent_voter_steps(const struct explain *explain, const struct n
                                                                        : ABSENT_MIXED,
         .erased = text_of(&erased_names),
         .erased_count = raft_set_count(&erased),
-        .stays_away = !is_over || !set_empty(&erased) || !all_running(explain, &absent),
-        .majority = is_over                                   ? MAJORITY_UNKNOWN
-                    : are_too_few_up(missing) && missing->hub ? MAJORITY_LOST
-                                                              : MAJORITY_MISSING};
+        .stays_away = !is_over || !set_empty(&erased) || !are_all_running(explain, &absent),
+        .majority = is_over                                          ? MAJORITY_UNKNOWN
+                    : are_too_few_voters_up(missing) && missing->hub ? MAJORITY_LOST
+                                                                     : MAJORITY_MISSING};
     add_cluster_recovery_steps(ladder, &trouble);
     text_close(&erased_names);
     text_close(&names);
 }
 
-static void add_quorum_steps(const struct explain *explain, struct ladder *ladder)
+static void add_quorum_recovery_steps(const struct explain *explain, struct ladder *ladder)
 {
     const struct no_quorum *missing = lasting_quorum_loss(explain);
     add_hung_disk_step(explain, ladder);
@@ -210,7 +210,7 @@ static struct offline find_offline_partitions(const struct explain *explain)
     return offline;
 }
 
-static void add_partition_steps(const struct explain *explain, struct ladder *ladder)
+static void add_offline_partition_steps(const struct explain *explain, struct ladder *ladder)
 {
     const struct scenario *scenario = explain->page.scenario;
     struct offline offline = find_offline_partitions(explain);
@@ -257,8 +257,8 @@ static void add_partition_steps(const struct explain *explain, struct ladder *la
 
 void list_recovery_steps(const struct explain *explain, struct ladder *ladder)
 {
-    add_quorum_steps(explain, ladder);
-    add_partition_steps(explain, ladder);
+    add_quorum_recovery_steps(explain, ladder);
+    add_offline_partition_steps(explain, ladder);
 }
 
 const char *recovery_title(const struct explain *explain)

@@ -11,15 +11,16 @@ static uint64_t link_key(uint32_t from, uint32_t to)
 
 /* ---- watching ---- */
 
-static bool both_running(const struct cluster_state *cluster, const struct record *record)
+static bool are_both_endpoints_running(const struct cluster_state *cluster,
+                                       const struct record *record)
 {
     return record->node && record->peer && cluster->nodes[record->node]->running &&
            cluster->nodes[record->peer]->running;
 }
 
-/* Describes a delayed message, adding why its connection was down. While a streaming channel is
- * down, messages use the next channel instead of waiting for a redial. So follow that fallback
- * chain and report the last channel that failed. */
+/* Converts a stall event into a message delay, and adds why the message's connection was down.
+ * While a streaming channel is down, messages fall back to the next channel. So the failure of the
+ * last channel that failed is used. */
 static struct message_wait delay_from_stall_event(const struct waits *waits,
                                                   const struct cluster_state *cluster,
                                                   struct record stall)
@@ -55,7 +56,7 @@ static struct wait_list *delay_list_for_message(struct waits *waits, const struc
 
 /* Stores a message delay, replacing an earlier observation of the same message. If several delayed
  * messages arrive or are lost at the same instant, only the first is stored. */
-static void store_wait(struct waits *waits, struct message_wait wait)
+static void store_message_delay(struct waits *waits, struct message_wait wait)
 {
     struct wait_list *list = delay_list_for_message(waits, &wait.stall);
     struct message_wait *last = list->count ? &list->items[list->count - 1] : NULL;
@@ -82,13 +83,13 @@ bool find_current_delay(const struct waits *waits, const struct cluster_state *c
         cluster->now_ns - oldest->sent_ns < cluster->shortest_timeout_ns / 10)
         return false;
     *wait = delay_from_stall_event(waits, cluster, stall_record(world_of(cluster), oldest));
-    return both_running(cluster, &wait->stall);
+    return are_both_endpoints_running(cluster, &wait->stall);
 }
 
 /* Stores the messages that are currently delayed on a link. Polling is needed because a message
  * that outlasts the run, its sender or its receiver produces no trace event. */
-static void poll_link(struct waits *waits, const struct cluster_state *cluster, uint32_t from,
-                      uint32_t to)
+static void store_delays_on_link(struct waits *waits, const struct cluster_state *cluster,
+                                 uint32_t from, uint32_t to)
 {
     const uint32_t link[] = {from, to};
     struct message_wait wait;
@@ -96,14 +97,15 @@ static void poll_link(struct waits *waits, const struct cluster_state *cluster, 
         return;
     for (uint32_t kind = 0; kind < RAFT_MSG_KINDS; kind++)
         if (find_current_delay(waits, cluster, link, UINT64_C(1) << kind, &wait))
-            store_wait(waits, wait);
+            store_message_delay(waits, wait);
 }
 
-static void poll_links_of(struct waits *waits, const struct cluster_state *cluster, uint32_t node)
+static void store_delays_on_links_of(struct waits *waits, const struct cluster_state *cluster,
+                                     uint32_t node)
 {
     for (uint32_t other = 1; other <= cluster->node_count; other++) {
-        poll_link(waits, cluster, node, other);
-        poll_link(waits, cluster, other, node);
+        store_delays_on_link(waits, cluster, node, other);
+        store_delays_on_link(waits, cluster, other, node);
     }
 }
 
@@ -112,21 +114,21 @@ static void observe_connection(struct waits *waits, const struct cluster_state *
 {
     *map_put(&waits->failures, link_key(record->node, record->peer), record->index, 0) =
         record->detail;
-    if (record->kind == RECORD_CONNECTED || !both_running(cluster, record))
+    if (record->kind == RECORD_CONNECTED || !are_both_endpoints_running(cluster, record))
         return;
     waits->disconnects = make_room(waits->disconnects, &waits->disconnect_room,
                                    waits->disconnect_count + 1, sizeof *waits->disconnects);
     waits->disconnects[waits->disconnect_count++] = *record;
-    poll_link(waits, cluster, record->node, record->peer);
-    poll_link(waits, cluster, record->peer, record->node);
+    store_delays_on_link(waits, cluster, record->node, record->peer);
+    store_delays_on_link(waits, cluster, record->peer, record->node);
 }
 
-static void observe_message(struct waits *waits, const struct cluster_state *cluster,
-                            const struct record *record)
+static void store_stalled_or_lost_message(struct waits *waits, const struct cluster_state *cluster,
+                                          const struct record *record)
 {
     bool lost = record->kind == RECORD_LOST;
     struct record stall = *record;
-    if (!both_running(cluster, record) ||
+    if (!are_both_endpoints_running(cluster, record) ||
         (lost && record->detail != LOSS_CONNECTION && record->detail != LOSS_CUT))
         return;
     if (lost) {
@@ -136,7 +138,7 @@ static void observe_message(struct waits *waits, const struct cluster_state *clu
     }
     struct message_wait wait = delay_from_stall_event(waits, cluster, stall);
     wait.end = lost ? WAIT_LOST : WAIT_ARRIVED;
-    store_wait(waits, wait);
+    store_message_delay(waits, wait);
 }
 
 static void dispatch_transport_event(void *state, const struct cluster_state *cluster,
@@ -144,14 +146,14 @@ static void dispatch_transport_event(void *state, const struct cluster_state *cl
 {
     struct waits *waits = state;
     if (record->kind == RECORD_STALLED || record->kind == RECORD_LOST)
-        observe_message(waits, cluster, record);
+        store_stalled_or_lost_message(waits, cluster, record);
     else if (record->kind == RECORD_DISCONNECTED || record->kind == RECORD_CONNECTED)
         observe_connection(waits, cluster, record);
     else if (record->kind == RECORD_END)
         for (uint32_t node = 1; node <= cluster->node_count; node++)
-            poll_links_of(waits, cluster, node);
+            store_delays_on_links_of(waits, cluster, node);
     else
-        poll_links_of(waits, cluster, record->node);
+        store_delays_on_links_of(waits, cluster, record->node);
 }
 
 void waits_open(struct waits *waits, const struct cluster_state *cluster)
@@ -200,6 +202,8 @@ static bool is_better_explanation(const struct message_wait *wait, const struct 
     return wait->stall.value > best->stall.value;
 }
 
+/* Returns the delay in `list` that best explains the exchange's period, or `best` if none is
+ * better. */
 static const struct message_wait *delay_best_explaining(const struct wait_list *list,
                                                         const struct exchange *exchange,
                                                         const struct message_wait *best)

@@ -21,6 +21,7 @@ const char *timeout_name(const struct campaign_start *start)
     return start->fetch_timeout ? "fetch timeout" : "election timeout";
 }
 
+/* Lists the nodes' names, as in "n1, n2 and n3". For many nodes, gives only their number. */
 void names_text(const struct explain *explain, const struct raft_set *set, struct text *text)
 {
     enum { NAMED_MAX = 6 };
@@ -232,8 +233,8 @@ void fault_with_times_text(const struct explain *explain, const struct deed *dee
     text_add(text, ")");
 }
 
-/* With -v and several faults in the run, this is always false, so that each outage names its own
- * fault. */
+/* Returns true if the page has already named this fault and should not repeat it. With -v and
+ * several faults in the run, always returns false, so that each outage names its own fault. */
 bool is_fault_already_named(const struct explain *explain, const struct deed *deed)
 {
     return explain->named && (is_brief(explain) || explain->cluster->deed_count == 1) &&
@@ -269,6 +270,8 @@ void cite_fault_line(const struct explain *explain, const struct deed *deed, str
     text_add(text, ".");
 }
 
+/* Returns the fault that was in effect longest in the query's period, or NULL if none lasted
+ * `least_ns`. */
 const struct deed *longest_fault(const struct explain *explain, struct fault_query query,
                                  uint64_t least_ns)
 {
@@ -301,6 +304,7 @@ uint64_t outage_duration_ns(const struct run *run, const struct episode *episode
     return (open ? run->simulated_ns : episode->end_ns) - episode->begin_ns;
 }
 
+/* Creates the context for explaining the report's run. */
 struct explain explain_of(const struct report *report, const struct watch *watch,
                           const struct explain_options *options)
 {

@@ -66,9 +66,9 @@ static const struct deed *first_firing_of(const struct fixes *fixes, const struc
     return fault_next(fixes->run->cluster, &query, NULL);
 }
 
-/* Uses the fault's actual end if it fired, because a later heal action may end a fault that has no
- * duration. */
-static bool is_temporary(const struct fixes *fixes, const struct item *item)
+/* Returns true if the timeline entry's fault ends at some point. Checks the actual end if the fault
+ * fired, because a heal action can end a fault that has no duration. */
+static bool is_fault_temporary(const struct fixes *fixes, const struct item *item)
 {
     const struct deed *deed = first_firing_of(fixes, item);
     return deed ? fault_end_ns(deed) < NS_MAX : item->for_given;
@@ -81,7 +81,7 @@ static enum part infrastructure_affected_by(const struct fixes *fixes, const str
     const struct action *action = item->action;
     if (hits_only_clients(item))
         return CLIENT_LINKS;
-    if (action_does(action, EFFECT(DELAYS)) && !is_temporary(fixes, item))
+    if (action_does(action, EFFECT(DELAYS)) && !is_fault_temporary(fixes, item))
         return DISTANCE;
     if (action_does(action, EFFECT(STALLS_APPLY)))
         return STATE_MACHINES;
@@ -99,10 +99,10 @@ static enum part infrastructure_affected_by(const struct fixes *fixes, const str
     return links >> action->cause & 1 ? LINKS : NO_PART;
 }
 
-/* Adds a fix that removes all faults of one kind of infrastructure. Goes through the timeline
- * backwards, so that removals do not shift the remaining indexes. If the only faults are clean,
- * temporary network partitions, the fix is rated as a mere mitigation: a cluster should tolerate
- * those, as it does crashes. */
+/* Adds a fix that removes all faults of one kind of infrastructure, such as disks. If these faults
+ * are all temporary network partitions, the fix counts only as a mitigation, because a cluster
+ * should tolerate them. Iterates backwards, so that removing a timeline entry does not shift the
+ * indexes still to come. */
 static struct fix *add_fault_removal(struct fixes *fixes, enum part part)
 {
     const struct scenario *scenario = fixes->scenario;
@@ -113,7 +113,7 @@ static struct fix *add_fault_removal(struct fixes *fixes, enum part part)
         if (infrastructure_affected_by(fixes, item) != part)
             continue;
         const struct deed *deed = first_firing_of(fixes, item);
-        accidents &= !deed || (splits_network(scenario, deed) && is_temporary(fixes, item));
+        accidents &= !deed || (splits_network(scenario, deed) && is_fault_temporary(fixes, item));
         bool lasts = item->action->ends_by && part != ADDRESSES;
         fix_set(fix, lasts ? "%s.for=0s" : "%s=null", timeline_entry_path(scenario, item).text);
     }
@@ -124,7 +124,7 @@ static struct fix *add_fault_removal(struct fixes *fixes, enum part part)
 /* ---- permanent conditions ---- */
 
 /* Returns true if the delay's high end is at least a quarter of the election timeout. */
-static bool is_slow(const struct fixes *fixes, const struct distribution *delay)
+static bool is_delay_slow(const struct fixes *fixes, const struct distribution *delay)
 {
     return distribution_high(delay) * 4 >= min_election_timeout_ns(fixes->options);
 }
@@ -132,7 +132,7 @@ static bool is_slow(const struct fixes *fixes, const struct distribution *delay)
 /* Returns true if the delay is slow only occasionally, as on a shared disk or link. */
 static bool has_spikes(const struct fixes *fixes, const struct distribution *delay)
 {
-    return is_slow(fixes, delay) &&
+    return is_delay_slow(fixes, delay) &&
            distribution_median(delay) * 10 <= min_election_timeout_ns(fixes->options) &&
            distribution_median(delay) * 10 < distribution_high(delay);
 }
@@ -142,13 +142,15 @@ static struct short_text rounded_duration(uint64_t ns)
     return duration_write(round_near(ns, 2));
 }
 
-static void set_slow_condition(struct fix *fix, const char *what, const struct distribution *delay)
+/* Sets the cause that the fix removes, such as "disk writes that take up to 2 s". */
+static void name_slowness_as_cause(struct fix *fix, const char *what,
+                                   const struct distribution *delay)
 {
     fix_format(fix, condition, "%s that take up to %s", what,
                short_duration(round_near(distribution_high(delay), 2)).text);
 }
 
-static void add_disk_fix(struct fixes *fixes)
+static void propose_faster_disks(struct fixes *fixes)
 {
     const struct distribution *fsync = &fixes->scenario->fsync;
     struct fix *fix = add_fault_removal(fixes, DISKS);
@@ -159,18 +161,18 @@ static void add_disk_fix(struct fixes *fixes)
      * Then propose a faster disk even if no single write is slow. */
     bool adds_up = fixes->scenario->nodes[1].host.applies_between_writes &&
                    distribution_median(fsync) > FAST_COMMIT_NS / 2;
-    if (!is_slow(fixes, fsync) && !adds_up)
+    if (!is_delay_slow(fixes, fsync) && !adds_up)
         return;
     uint64_t fast_ns = min_u64(min_election_timeout_ns(fixes->options) / 10, FAST_WRITE_NS);
     fix_set(fix, "disk.fsync=%s",
             rounded_duration(has_spikes(fixes, fsync) ? distribution_median(fsync) : fast_ns).text);
-    set_slow_condition(fix, "disk writes", fsync);
+    name_slowness_as_cause(fix, "disk writes", fsync);
     if (has_spikes(fixes, fsync))
         fix_format(fix, does,
                    "Give the Raft log a dedicated, faster disk: write latency must not spike");
 }
 
-static void add_machine_fixes(struct fixes *fixes)
+static void propose_better_cpus_and_clocks(struct fixes *fixes)
 {
     const struct scenario *scenario = fixes->scenario;
     struct fix *fix = add_fault_removal(fixes, CPU);
@@ -178,7 +180,7 @@ static void add_machine_fixes(struct fixes *fixes)
      * from 1 % of the election timeout. */
     if (distribution_high(&scenario->step_time) * 100 >= min_election_timeout_ns(fixes->options)) {
         fix_set(fix, "cluster.step=%s", duration_write(FAST_STEP_NS).text);
-        set_slow_condition(fix, "processing steps", &scenario->step_time);
+        name_slowness_as_cause(fix, "processing steps", &scenario->step_time);
     }
     fix = add_fault_removal(fixes, CLOCKS);
     for (uint32_t id = 1; id <= scenario->node_count; id++)
@@ -206,12 +208,12 @@ static void override_network_key(const struct fixes *fixes, struct fix *fix, con
     }
 }
 
-static void set_latency(const struct fixes *fixes, struct fix *fix,
-                        const struct distribution *latency, uint64_t wanted_ns)
+static void override_network_latency(const struct fixes *fixes, struct fix *fix,
+                                     const struct distribution *latency, uint64_t wanted_ns)
 {
     override_network_key(fixes, fix, "latency", rounded_duration(wanted_ns).text);
     override_network_key(fixes, fix, "rtt", rounded_duration(2 * wanted_ns).text);
-    set_slow_condition(fix, "messages", latency);
+    name_slowness_as_cause(fix, "messages", latency);
 }
 
 static void add_network_fixes(struct fixes *fixes)
@@ -237,20 +239,21 @@ static void add_network_fixes(struct fixes *fixes)
                    short_number(100 * probability_number(loss), 1).text);
     }
     if (has_spikes(fixes, slowest))
-        set_latency(fixes, fix, slowest, distribution_median(slowest));
+        override_network_latency(fixes, fix, slowest, distribution_median(slowest));
     fix->only_mitigates &= !*fix->condition;
     override_network_key(fixes, fix_add(fixes, &wider), "bandwidth", "10Gbit/s");
     fix = add_fault_removal(fixes, DISTANCE);
-    if (is_slow(fixes, slowest) && !has_spikes(fixes, slowest))
-        set_latency(fixes, fix, slowest, min_election_timeout_ns(fixes->options) / 100);
+    if (is_delay_slow(fixes, slowest) && !has_spikes(fixes, slowest))
+        override_network_latency(fixes, fix, slowest,
+                                 min_election_timeout_ns(fixes->options) / 100);
 }
 
 void propose_fault_removals(struct fixes *fixes)
 {
-    add_disk_fix(fixes);
+    propose_faster_disks(fixes);
     add_fault_removal(fixes, DISK_SPACE);
     add_fault_removal(fixes, DURABLE_DISKS);
-    add_machine_fixes(fixes);
+    propose_better_cpus_and_clocks(fixes);
     struct fix *fix = add_fault_removal(fixes, STATE_MACHINES);
     if (fixes->scenario->elector)
         fix_format(fix, does,

@@ -27,12 +27,15 @@ struct fix *fix_add(struct fixes *fixes, const struct fix_kind *kind)
     return fix;
 }
 
+/* Appends the reason from a fix's "instruction: reason" text as its own sentence. `colon` points to
+ * the colon, or to the end of the string if there is no reason. */
 void fix_reason_text(const char *colon, struct text *text)
 {
     if (*colon)
         text_add(text, ". %c%s", toupper((unsigned char)colon[2]), colon + 3);
 }
 
+/* Appends to `pairs` a fix that applies both `first` and `second`. */
 void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix *second)
 {
     struct fix *pair = fix_add(pairs, first->kind);
@@ -64,6 +67,7 @@ void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix
     text_close(&does);
 }
 
+/* Makes the fix set the scenario key `path` to a list of these nodes' names. */
 void fix_set_nodes(struct fix *fix, const char *path, const struct scenario *scenario,
                    const struct raft_set *nodes)
 {
@@ -76,6 +80,7 @@ void fix_set_nodes(struct fix *fix, const char *path, const struct scenario *sce
 
 /* ---- the scenario ---- */
 
+/* Returns a node with the most common election settings. */
 const struct node_plan *typical_node(const struct scenario *scenario)
 {
     const struct node_plan *best = &scenario->nodes[1];
@@ -97,11 +102,13 @@ const struct node_plan *typical_node(const struct scenario *scenario)
     return best;
 }
 
+/* Returns the simulated system's preset name, or NULL if there is none or a user's library runs. */
 const char *system_of(const struct scenario *scenario)
 {
     return scenario->nodes[1].backend.build ? NULL : scenario->preset;
 }
 
+/* Formats a name as one component of a --set path, such as .n1 or ["eu.a"]. */
 struct short_text path_key(const char *name)
 {
     struct short_text key;
@@ -166,21 +173,21 @@ const cJSON *timeline_entry_json(const struct fixes *fixes, const struct item *i
 /* ---- which fixes are possible ---- */
 
 /* Returns true if the real system allows the change on every node, and would still start. */
-static bool system_allows_fix(const struct scenario *was, const struct scenario *is,
+static bool system_allows_fix(const struct scenario *before, const struct scenario *after,
                               const struct fix *fix)
 {
-    for (uint32_t id = 1; id <= was->node_count; id++) {
-        struct node_options from = node_options_of(&was->nodes[id]),
-                            to = node_options_of(&is->nodes[id]);
+    for (uint32_t id = 1; id <= before->node_count; id++) {
+        struct node_options from = node_options_of(&before->nodes[id]),
+                            to = node_options_of(&after->nodes[id]);
         if (fix->by_command)
             to.host.hands_over = from.host.hands_over;
-        if (!system_can_change(is->preset, &from, &to))
+        if (!system_can_change(after->preset, &from, &to))
             return false;
     }
     return true;
 }
 
-static bool is_setting(const struct fix *fix)
+static bool is_configuration_change(const struct fix *fix)
 {
     const uint32_t settings = 1U << EFFORT_SETTING | 1U << EFFORT_DEFAULTS | 1U << EFFORT_NUMBER |
                               1U << EFFORT_LONGER | 1U << EFFORT_SHORTER;
@@ -189,20 +196,20 @@ static bool is_setting(const struct fix *fix)
     return settings >> fix->effort & 1 || (fix->effort == EFFORT_VERSION && *fix->own);
 }
 
-/* Sets the fix's flags, and names the changed settings as the real system does unless the fix
- * already names them. */
-static void complete_description(const struct scenario *was, const struct scenario *is,
+/* Fills in the fix's flags by comparing the scenario before and after it. Also describes the change
+ * in the real system's setting names, unless fix->own already does. */
+static void complete_description(const struct scenario *before, const struct scenario *after,
                                  struct fix *fix)
 {
-    const struct node_options from = node_options_of(typical_node(was)),
-                              to = node_options_of(typical_node(is));
+    const struct node_options from = node_options_of(typical_node(before)),
+                              to = node_options_of(typical_node(after));
     struct text own = {0};
-    system_describe_changes(is->preset, &from, &to, &own);
+    system_describe_changes(after->preset, &from, &to, &own);
     if (!*fix->own)
         fix_format(fix, own, "%s", text_of(&own));
     text_close(&own);
-    fix->is_setting = is_setting(fix);
-    fix->shortens |= shortens_timeouts(was, is);
+    fix->is_setting = is_configuration_change(fix);
+    fix->shortens |= shortens_timeouts(before, after);
     fix->lengthens = min_election_timeout_ns(&to.raft) > min_election_timeout_ns(&from.raft);
     fix->only_mitigates |= fix->effort >= EFFORT_LONGER && fix->traits & TIMERS;
 }
@@ -221,7 +228,7 @@ static bool can_address_harm(const struct fix *fix, const struct fixes *fixes)
 /* Returns true if the fix is worth trying: it suits the harm, the real system allows it, it changes
  * the scenario, and it differs from the first `kept` fixes. If so, also completes its
  * description. */
-static bool is_worth_trying(const struct fixes *fixes, size_t kept, struct fix *fix)
+static bool is_fix_worth_trying(const struct fixes *fixes, size_t kept, struct fix *fix)
 {
     struct scenario changed = {0};
     bool ok = fix->variant.count > 0 && can_address_harm(fix, fixes);
@@ -247,7 +254,7 @@ static void keep_fixes_worth_trying(struct fixes *fixes)
         for (size_t i = 0; i < count; i++) {
             if (all[i].effort != effort)
                 continue;
-            if (is_worth_trying(fixes, fixes->count, &all[i]))
+            if (is_fix_worth_trying(fixes, fixes->count, &all[i]))
                 fixes->items[fixes->count++] = all[i];
             else
                 variant_close(&all[i].variant);

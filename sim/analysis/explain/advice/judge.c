@@ -52,9 +52,9 @@ static bool is_at_most_percent(const uint64_t sum[2], uint64_t percent)
     return (double)sum[1] * 100 <= (double)sum[0] * (double)percent;
 }
 
-/* Rates a fix against a harm that is measured as a count. Whether a run ends in an outage can be
- * luck while elections keep failing. So for such harms, the leaderless time or the clients' wait
- * must improve too. */
+/* Rates a fix for a harm that is measured as a count. If the harm is an outage at the end of the
+ * run, the leaderless time or the clients' wait must improve too. Otherwise the run may have ended
+ * between two outages by luck. */
 static enum level rate_fix_by_harm_count(const struct sums *sums, enum harm_id harm)
 {
     bool in_time = harm_at(harm)->kind != HARM_STATE || harm == HARM_followers_behind ||
@@ -99,6 +99,7 @@ static uint64_t median(uint64_t *numbers, uint32_t count)
     return count ? numbers[(count - 1) / 2] : 0;
 }
 
+/* Rates a fix by comparing runs of the same seeds with and without it. */
 struct judgement judge_fix(const struct trials *trials, const struct trial_variant *before,
                            const struct fix *fix)
 {
@@ -145,6 +146,7 @@ struct judgement judge_fix(const struct trials *trials, const struct trial_varia
     return judgement;
 }
 
+/* Returns true if fix `a` should be advised before fix `b`. */
 bool ranks_before(const struct fix *a, const struct fix *b)
 {
     const struct judgement *of_a = &a->judgement, *of_b = &b->judgement;

@@ -32,8 +32,8 @@ static void append_quoted_node_name(const struct scenario *scenario, uint32_t id
     text_close(&name);
 }
 
-static void set_node_list(const struct fixes *fixes, struct fix *fix, const char *key,
-                          const struct raft_set *nodes)
+static void override_cluster_node_list(const struct fixes *fixes, struct fix *fix, const char *key,
+                                       const struct raft_set *nodes)
 {
     struct text list = {0};
     for (uint32_t id = raft_set_next(nodes, 0); id; id = raft_set_next(nodes, id))
@@ -55,13 +55,13 @@ static void override_members(const struct fixes *fixes, struct fix *fix, const s
     if (shape->count > fixes->scenario->node_count && json_number(json_member(cluster, "nodes")))
         fix_set(fix, "cluster.nodes=%u", shape->count);
     else if (shape->count > fixes->scenario->node_count)
-        set_node_list(fixes, fix, "nodes", &all);
+        override_cluster_node_list(fixes, fix, "nodes", &all);
     if (by_roles || json_member(cluster, "voters") || raft_set_count(&shape->voters) < shape->count)
-        set_node_list(fixes, fix, by_roles ? "controllers" : "voters", &shape->voters);
+        override_cluster_node_list(fixes, fix, by_roles ? "controllers" : "voters", &shape->voters);
     if (by_roles || json_member(cluster, "brokers"))
-        set_node_list(fixes, fix, "brokers", &shape->brokers);
+        override_cluster_node_list(fixes, fix, "brokers", &shape->brokers);
     if (json_member(cluster, "learners"))
-        set_node_list(fixes, fix, "learners", &shape->learners);
+        override_cluster_node_list(fixes, fix, "learners", &shape->learners);
 }
 
 /* ---- zones ---- */
@@ -100,8 +100,8 @@ static bool is_round_robin(const struct raft_set *zones, uint32_t zone_count, ui
 }
 
 /* Assigns zones to the new nodes and to the `moved` nodes. */
-static void set_zones(const struct fixes *fixes, struct fix *fix, const struct shape *shape,
-                      const struct raft_set *moved)
+static void assign_zones_to_nodes(const struct fixes *fixes, struct fix *fix,
+                                  const struct shape *shape, const struct raft_set *moved)
 {
     const struct scenario *scenario = fixes->scenario;
     struct raft_set *zones = allocate(scenario->zone_count, sizeof *zones);
@@ -122,7 +122,7 @@ static void set_zones(const struct fixes *fixes, struct fix *fix, const struct s
         text_add(&key, "zones%s", path_key(scenario->zones[zone].name).text);
         if (listed ? replaces
                    : memcmp(&zones[zone], &scenario->zones[zone].nodes, sizeof *zones) != 0)
-            set_node_list(fixes, fix, text_of(&key), &zones[zone]);
+            override_cluster_node_list(fixes, fix, text_of(&key), &zones[zone]);
         text_close(&key);
     }
     free(zones);
@@ -172,7 +172,7 @@ static void propose_spreading_voters(struct fixes *fixes)
             if (raft_set_has(&shape.voters, id) && ++stay > most)
                 raft_set_add(&moved, id);
         struct fix *fix = fix_add(fixes, &spread);
-        set_zones(fixes, fix, &shape, &moved);
+        assign_zones_to_nodes(fixes, fix, &shape, &moved);
         exempt_moved_voters(fixes, fix, nodes, &moved);
         if (raft_set_count(&moved) > 1)
             fix_format(fix, does,
@@ -225,15 +225,15 @@ static void propose_rack_awareness(struct fixes *fixes)
         return;
     struct fix *fix = fix_add(fixes, &aware);
     for (size_t i = 0; i < countof(keys); i++)
-        set_node_list(fixes, fix, keys[i], &racks[i]);
+        override_cluster_node_list(fixes, fix, keys[i], &racks[i]);
     fix_format(fix, own, "broker.rack, then kafka-reassign-partitions.sh");
 }
 
 /* ---- more voters and brokers ---- */
 
-/* Returns true if an added node would escape the faults only because the scenario does not name it,
- * which would make the fix look too good. With three or more peers, this is assumed if one kind of
- * fault hits them all, or if links are cut between named nodes. */
+/* Returns true if an added node would escape the faults only because the scenario does not name it.
+ * That would make the fix look too good. This is assumed if one kind of fault hits all `peers`, or
+ * if links between named nodes are cut. Always false with fewer than three peers. */
 static bool would_new_node_escape_faults(const struct fixes *fixes, const struct raft_set *peers)
 {
     const struct scenario *scenario = fixes->scenario;
@@ -275,6 +275,8 @@ static void isolate_from_new_nodes(const struct fixes *fixes, struct fix *fix)
     }
 }
 
+/* Extends the fix with `count` non-voting brokers. Returns false if they would escape a fault only
+ * because the scenario does not name them. */
 bool add_brokers(const struct fixes *fixes, struct fix *fix, uint32_t count)
 {
     struct shape shape = initial_members_of(fixes->scenario);
@@ -283,7 +285,7 @@ bool add_brokers(const struct fixes *fixes, struct fix *fix, uint32_t count)
         raft_set_add(&shape.learners, shape.count);
     }
     override_members(fixes, fix, &shape);
-    set_zones(fixes, fix, &shape, &(struct raft_set){0});
+    assign_zones_to_nodes(fixes, fix, &shape, &(struct raft_set){0});
     isolate_from_new_nodes(fixes, fix);
     return !would_new_node_escape_faults(fixes, &fixes->scenario->brokers);
 }
@@ -319,7 +321,7 @@ static void propose_more_voters(struct fixes *fixes)
     }
     struct fix *fix = fix_add(fixes, &more);
     override_members(fixes, fix, &shape);
-    set_zones(fixes, fix, &shape, &(struct raft_set){0});
+    assign_zones_to_nodes(fixes, fix, &shape, &(struct raft_set){0});
     isolate_from_new_nodes(fixes, fix);
     const char *voters = has_controller(fixes->run) ? "controller" : "voter";
     fix_format(fix, does, "Run %u %ss instead of %u%s: the quorum then survives %s", wanted, voters,

@@ -12,10 +12,11 @@
 #include "sim/observe/measure/silent_node.h"
 #include "sim/show/objectives.h"
 
-/* The search budget, in simulated events, grows with --seeds. For a long run, it is raised to allow
- * at least RUNS_LEAST runs. */
+/* The search for fixes may simulate a limited number of events, which grows with --seeds. For a
+ * long scenario, this budget is raised to allow at least RUNS_LEAST reruns. */
 enum { EVENTS_PER_SEED = 400000, EVENTS_LEAST = 2000000, RUNS_LEAST = 12 };
-/* These are the percentages of the budget that may be spent by the end of each stage. */
+/* The percentage of the event budget that may be spent by the end of each search stage: finding the
+ * necessary faults, trying single fixes, and trying pairs. */
 enum { NECESSARY_SHARE = 15, SINGLES_SHARE = 55, PAIRS_SHARE = 70 };
 enum { SCREENING_TRIALS = 4, CONFIRMED_MAX = 6, ADVISED_MAX = 3, FIRSTS_MAX = 4 };
 enum { EXTRA_SETTINGS_MAX = 2 };
@@ -67,14 +68,14 @@ static bool shows_worse_problem(const struct run *run, const struct goal *shown)
             !score_of(run, &goal).ordinary);
 }
 
-static bool loses_leaders(const struct run *run, const struct goal *shown)
+static bool changes_leader_repeatedly(const struct run *run, const struct goal *shown)
 {
     return score_of(run, shown).changes >= 2;
 }
 
-/* Builds a long variant of the scenario without faults, sized to use about 1/40 of the event
- * budget. Returns false if it would not be at least twice as long as the original run, or if there
- * is no slow disk, CPU or network to fix. */
+/* Builds a long variant of the scenario without faults, which uses about 1/40 of search->budget.
+ * Returns false if the scenario has no slow disk, CPU or network to fix. Also returns false if the
+ * variant would be less than twice as long as the original run. */
 static bool make_fault_free_variant(const struct search *search, struct trial_variant *fault_free)
 {
     static const char *const keys[] = {"timeline", "chaos",   "until",
@@ -105,8 +106,9 @@ static bool shows_same_problem(const struct run *run, const struct goal *shown)
     return goal.harm == shown->harm && goal.gauge == shown->gauge && !score_of(run, &goal).ordinary;
 }
 
-/* Shortens a long run to save budget: the variant ends 60 election timeouts after the timeline and
- * the first few leader losses. Returns false if that would save little. */
+/* Builds a shorter variant of a long scenario, so that reruns are cheaper. It ends 60 election
+ * timeouts after the last fault or the first few leader losses, whichever is later. Returns false
+ * if that would save little. */
 static bool make_shortened_variant(const struct search *search, struct trial_variant *shorter)
 {
     enum { LOSSES = 3, TIMEOUTS = 60, SHARE = 200 };
@@ -148,7 +150,7 @@ static bool choose_run_to_advise_on(struct search *search)
         *subject = SUBJECT_PROBED;
     else if (score_of(shown, &goal).ordinary && !exceeds_objective_limit(shown) &&
              make_fault_free_variant(search, &fault_free) &&
-             try_basing_advice_on(search, fault_free, loses_leaders))
+             try_basing_advice_on(search, fault_free, changes_leader_repeatedly))
         *subject = SUBJECT_FAULT_FREE;
     return *subject != SUBJECT_SHOWN ||
            try_basing_advice_on(search, (struct trial_variant){0}, NULL);
@@ -199,9 +201,9 @@ static void sort_by_rank(struct fixes *fixes)
         }
 }
 
-/* Returns true if the fix shortens a timeout too much. Shorter timeouts depose healthy leaders more
- * often, and the reruns cannot show that, because a scenario has few of a real cluster's faults.
- * With `cheaply`, the check skips its long simulation. */
+/* Returns true if the fix shortens a timeout so much that healthy leaders may be deposed. Reruns
+ * cannot show this risk, because a scenario has far fewer faults than a real cluster. If `cheaply`
+ * is set, skips the part of the check that needs a long simulation. */
 static bool shortens_timeout_too_much(struct advice *advice, const struct fix *fix, bool cheaply)
 {
     struct scenario changed = {0};
@@ -218,8 +220,9 @@ static bool shortens_timeout_too_much(struct advice *advice, const struct fix *f
     return vetoed;
 }
 
-/* Returns true if the fix should not even be tried. For example, shorter timeouts are not tried if
- * a running leader was deposed, because the timeouts were then not too long. */
+/* Returns true if the fix is not worth a rerun. Costly fixes are skipped after an ordinary
+ * failover. Shorter timeouts are skipped if they are risky, or if a running leader was already
+ * deposed with the current ones. */
 static bool should_skip_fix(struct advice *advice, const struct fix *fix)
 {
     return (advice->is_ordinary_failover && fix->effort > EFFORT_MACHINES) ||
@@ -268,9 +271,9 @@ static bool is_complete_and_easy_fix(const struct fix *fix)
            fix->judgement.left == HARM_COUNT && fix->effort <= EFFORT_SHAPE;
 }
 
-/* Returns true if `fix` may be combined with `first`. A fix that removes faults is combined only
- * with another such fix that already helps alone, because the two faults may do harm
- * independently. */
+/* Returns true if `fix` may be combined with `first`. A fix that removes faults requires that
+ * `first` also removes faults and helps on its own. Any other fix must be easy to apply and must
+ * not shorten a timeout. */
 static bool may_be_paired(const struct fix *fix, const struct fix *first)
 {
     if (fix->traits & REMOVES_FAULTS)
@@ -301,6 +304,8 @@ static void list_fix_combinations(struct search *search, const struct fix *first
     scenario_close(&changed);
 }
 
+/* Tries pairs of fixes, unless one easy fix already ends every harm or the failover was
+ * ordinary. */
 static void try_fix_combinations(struct search *search)
 {
     struct advice *advice = search->advice;
@@ -327,7 +332,7 @@ static void try_fix_combinations(struct search *search)
 
 /* Returns true if the fix adds nothing: a fix of the same kind is already advised, or it combines
  * two fixes and does no better than one of them alone. */
-static bool is_redundant(const struct fixes *fixes, const struct fix *fix)
+static bool is_fix_redundant(const struct fixes *fixes, const struct fix *fix)
 {
     for (size_t i = 0; i < fixes->count; i++) {
         const struct fix *other = &fixes->items[i];
@@ -344,8 +349,8 @@ static bool is_redundant(const struct fixes *fixes, const struct fix *fix)
     return false;
 }
 
-/* Returns true if the fix introduces a more serious harm. Both runs use the ranking of harms from
- * before the fix, so that an existing harm does not look new just because its rank rose. */
+/* Returns true if the run with the fix has a harm more serious than any without it. Ranks the harms
+ * of both runs in the same order, so that a harm that was already there cannot count as new. */
 static bool adds_more_serious_harm(const struct score *after, const struct score *before)
 {
     return harms_most_serious(before->harms | after->harms, before->outweighed) !=
@@ -419,9 +424,9 @@ static bool misses_objective(const struct search *search, struct fix *fix)
     return *fix->misses;
 }
 
-/* Reruns the best fixes on all seeds to confirm them. A fix that added a harm in the first few runs
- * is included, because that may have been chance; a real harm is reported as a trade-off. If none
- * of the best fixes is a configuration change, also tries the next few configuration changes. */
+/* Reruns the best fixes on all seeds, and sets fix->helps for those that are confirmed. Includes
+ * fixes that added a harm in the first few runs, because that may have been chance. If no confirmed
+ * fix is a configuration change, also tries the next few configuration changes. */
 static void confirm_best_fixes(struct search *search)
 {
     struct advice *advice = search->advice;
@@ -432,7 +437,7 @@ static void confirm_best_fixes(struct search *search)
         struct fix *fix = &advice->fixes.items[i];
         const struct judgement *judgement = &fix->judgement;
         if (judgement->level == LEVEL_SAME || judgement->single_voter || judgement->other_faults ||
-            is_redundant(&advice->fixes, fix))
+            is_fix_redundant(&advice->fixes, fix))
             continue;
         bool enough = advised >= ADVISED_MAX || (confirmed >= CONFIRMED_MAX && advised > 0) ||
                       (confirmed > 0 && trials->spent > search->budget);
@@ -466,6 +471,7 @@ static void add_conditions_as_causes(struct advice *advice)
     }
 }
 
+/* Reruns the scenario to find which faults caused the harm, and which fixes help. */
 void advice_find(const struct explain *explain, struct advice *advice)
 {
     struct search search = {

@@ -16,7 +16,7 @@ static uint64_t entries_to_keep(const struct run *run)
     return late ? round_near(2 * max_u64(late->written, late->outdated_by - late->index), 2) : 0;
 }
 
-static bool delays_syncs(const cJSON *options)
+static bool has_delays_syncs_option(const cJSON *options)
 {
     return json_member(json_member(options, "snapshot"), "delays_syncs") != NULL;
 }
@@ -30,10 +30,10 @@ static void propose_dedicated_log_disk(struct fixes *fixes)
     const cJSON *cluster = json_member(fixes->tree, "cluster");
     const cJSON *overrides = json_member(cluster, "overrides");
     struct fix *fix = fix_add(fixes, &apart);
-    if (delays_syncs(json_member(cluster, "raft")))
+    if (has_delays_syncs_option(json_member(cluster, "raft")))
         fix_set(fix, "cluster.raft.snapshot.delays_syncs=0s");
     for (const cJSON *own = overrides ? overrides->child : NULL; own; own = own->next)
-        if (delays_syncs(own))
+        if (has_delays_syncs_option(own))
             fix_set(fix, "cluster.overrides%s.snapshot.delays_syncs=0s",
                     path_key(own->string).text);
 }

@@ -44,7 +44,7 @@ static struct system_commands commands_of(const struct fixes *fixes)
     return system_commands(system_of(fixes->scenario));
 }
 
-static void set_command(struct fix *fix, const char *command)
+static void set_operator_command(struct fix *fix, const char *command)
 {
     fix_format(fix, own, "%s", command ? command : "");
 }
@@ -62,8 +62,8 @@ static void append_timeline_entry(const struct fixes *fixes, struct fix *fix, ui
             duration_write(round_up(at_ns, 4)).text, more);
 }
 
-static void append_action(const struct fixes *fixes, struct fix *fix, uint64_t at_ns,
-                          const char *action, uint32_t node)
+static void append_node_action_to_timeline(const struct fixes *fixes, struct fix *fix,
+                                           uint64_t at_ns, const char *action, uint32_t node)
 {
     struct text more = {0};
     text_add(&more, "\"do\": \"%s\", \"node\": \"%s\"", action, fixes->scenario->nodes[node].name);
@@ -72,8 +72,8 @@ static void append_action(const struct fixes *fixes, struct fix *fix, uint64_t a
 }
 
 /* Replaces a target such as "leader" in the fault's timeline entry with the nodes that it hit in
- * this run. The fix adds an entry that names one of these nodes, and both entries must hit the same
- * node on every seed. */
+ * this run. The fix adds a step for one of these nodes by name, so the fault must hit that node on
+ * every seed. */
 static void pin_fault_to_nodes_hit(const struct fixes *fixes, struct fix *fix,
                                    const struct deed *deed)
 {
@@ -118,7 +118,7 @@ static bool is_rolling_restart(const struct fixes *fixes, const struct deed *dee
 /* Guesses whether a permanent crash was a planned retirement. Returns true if new servers joined
  * before it. Also returns true if it hit a group that an accident would not: all voters while spare
  * servers exist, or some nodes of every zone. */
-static bool is_retirement(const struct fixes *fixes, const struct deed *deed)
+static bool looks_like_retirement(const struct fixes *fixes, const struct deed *deed)
 {
     const struct scenario *scenario = fixes->scenario;
     const struct deed *joined = next_timeline_action(fixes, EFFECT(ADDS_MEMBER), NULL);
@@ -136,16 +136,19 @@ static bool is_retirement(const struct fixes *fixes, const struct deed *deed)
              (scenario->zone_count > 1 && raft_set_count(&zones) == scenario->zone_count)));
 }
 
+/* Returns true for a crash that the scenario marks as neither planned nor unplanned. */
 static bool may_be_accident(const struct fixes *fixes, const struct deed *deed)
 {
     return !timeline_entry_of(fixes, deed)->planned_given && action_crashes(deed->action);
 }
 
-static bool is_planned(const struct fixes *fixes, const struct deed *deed)
+/* Returns true if the action is an operator's step and not an accident. Guesses if the scenario
+ * does not say. */
+static bool is_planned_operation(const struct fixes *fixes, const struct deed *deed)
 {
     const struct item *item = timeline_entry_of(fixes, deed);
     if (may_be_accident(fixes, deed))
-        return is_permanent_stop(deed) ? is_retirement(fixes, deed)
+        return is_permanent_stop(deed) ? looks_like_retirement(fixes, deed)
                                        : is_rolling_restart(fixes, deed);
     if (item->planned_given)
         return item->planned;
@@ -185,7 +188,8 @@ static void propose_graceful_shutdown(struct fixes *fixes, bool transfers)
          (deed = next_timeline_action(fixes, EFFECTS_ENDING_PROCESS, deed));) {
         bool kills = action_crashes(deed->action) || action_restarts(deed->action);
         const struct short_text path = entry_path_of(fixes, deed);
-        if (!is_planned(fixes, deed) || !(kills || action_does(deed->action, EFFECT(SHUTS_DOWN))))
+        if (!is_planned_operation(fixes, deed) ||
+            !(kills || action_does(deed->action, EFFECT(SHUTS_DOWN))))
             continue;
         any = true;
         add_if_planned_caveat(fixes, fix, deed);
@@ -200,7 +204,7 @@ static void propose_graceful_shutdown(struct fixes *fixes, bool transfers)
     if (any && transfers)
         fix_set(fix, "cluster.raft.stop_hands_over=true");
     fix->by_command = transfers && commands_of(fixes).hand_over;
-    set_command(fix, transfers ? commands_of(fixes).hand_over : NULL);
+    set_operator_command(fix, transfers ? commands_of(fixes).hand_over : NULL);
 }
 
 /* ---- one step at a time ---- */
@@ -213,7 +217,8 @@ struct turns {
     uint64_t free_ns, late_ns;
 };
 
-static void move_replicas(const struct fixes *fixes, struct turns *turns)
+/* Adds timeline entries that move every topic to the brokers that stay in the cluster. */
+static void reassign_from_retiring_brokers(const struct fixes *fixes, struct turns *turns)
 {
     const struct scenario *scenario = fixes->scenario;
     struct raft_set staying = scenario->brokers;
@@ -236,14 +241,16 @@ static void move_replicas(const struct fixes *fixes, struct turns *turns)
     fix_format(turns->fix, own, "kafka-reassign-partitions.sh");
 }
 
+/* Adds the steps that come before retiring node `id`: moving its replicas away, and removing it as
+ * a voter. */
 static void remove_before_stop(const struct fixes *fixes, struct turns *turns, uint32_t id)
 {
     const struct scenario *scenario = fixes->scenario;
     if (scenario->elector && raft_set_has(&scenario->brokers, id) && !turns->moved)
-        move_replicas(fixes, turns);
+        reassign_from_retiring_brokers(fixes, turns);
     if (!is_voter(fixes->run->cluster, id))
         return;
-    append_action(fixes, turns->fix, turns->free_ns, "remove-node", id);
+    append_node_action_to_timeline(fixes, turns->fix, turns->free_ns, "remove-node", id);
     turns->free_ns += turns->wait_ns;
 }
 
@@ -301,8 +308,8 @@ static uint32_t faulty_node(const struct deed *deed)
 /* When a restart is postponed, also postpones the node's temporary faults that began during or just
  * after the restart, because the restart caused them. Returns the restart's duration including
  * these faults. */
-static uint64_t move_related_faults(const struct fixes *fixes, const struct turns *turns,
-                                    const struct deed *step, uint32_t id)
+static uint64_t postpone_faults_of_restart(const struct fixes *fixes, const struct turns *turns,
+                                           const struct deed *step, uint32_t id)
 {
     uint64_t back_ns = fault_end_ns(step), end_ns = back_ns,
              delay_ns = turns->free_ns - step->began_ns;
@@ -312,7 +319,7 @@ static uint64_t move_related_faults(const struct fixes *fixes, const struct turn
         if (!hits || deed->began_ns < step->began_ns ||
             deed->began_ns > back_ns + settling_ns(fixes->scenario) ||
             fault_end_ns(deed) == NS_MAX || !action_is_lasting_fault(deed->action) ||
-            is_planned(fixes, deed))
+            is_planned_operation(fixes, deed))
             continue;
         if (delay_ns && timeline_entry_of(fixes, deed)->at_given)
             postpone_timeline_entry(fixes, turns->fix, deed, deed->began_ns + delay_ns);
@@ -346,6 +353,8 @@ static void lengthen_rolling_interval(const struct fixes *fixes, struct turns *t
         max_u64(turns->late_ns, turns->free_ns - deed->began_ns - item->turns * old_ns);
 }
 
+/* Proposes to run the planned operations one node at a time, with a pause of turns.wait_ns after
+ * each. */
 static void propose_spaced_out_steps(struct fixes *fixes, const struct fix_kind *kind,
                                      struct turns turns)
 {
@@ -353,10 +362,10 @@ static void propose_spaced_out_steps(struct fixes *fixes, const struct fix_kind 
     bool any_retired = false;
     turns.fix = fix_add(fixes, kind);
     if (turns.retires)
-        set_command(turns.fix, commands_of(fixes).leave);
+        set_operator_command(turns.fix, commands_of(fixes).leave);
     for (const struct deed *deed = NULL; (deed = next_timeline_action(fixes, 0, deed));) {
         const struct item *item = timeline_entry_of(fixes, deed);
-        if (!is_planned(fixes, deed))
+        if (!is_planned_operation(fixes, deed))
             continue;
         if (item->turns)
             lengthen_rolling_interval(fixes, &turns, deed);
@@ -372,7 +381,7 @@ static void propose_spaced_out_steps(struct fixes *fixes, const struct fix_kind 
             schedule_step(fixes, &turns, deed, id);
             turns.late_ns = max_u64(turns.late_ns, turns.free_ns - deed->began_ns);
             if (id && fault_end_ns(deed) < NS_MAX)
-                turns.free_ns += move_related_faults(fixes, &turns, deed, id);
+                turns.free_ns += postpone_faults_of_restart(fixes, &turns, deed, id);
             turns.free_ns += distribution_high(&scenario->startup) + turns.wait_ns;
         } while (id && (id = raft_set_next(&deed->hit, id)));
         any_retired |= is_permanent_stop(deed);
@@ -472,7 +481,7 @@ static void propose_removing_dead_voters(struct fixes *fixes)
     fix_add(fixes, &instead);
     struct fix *fix = fix_add(fixes, &removed);
     const struct deed *removal = NULL;
-    set_command(fix, commands_of(fixes).remove);
+    set_operator_command(fix, commands_of(fixes).remove);
     for (uint32_t id = 0; (id = raft_set_next(&cluster->members.voters, id));) {
         const struct deed *deed = fault_keeping_voter_absent(fixes, id);
         uint64_t at_ns = reaction_time_ns(fixes, deed ? deed->began_ns : 0);
@@ -480,7 +489,7 @@ static void propose_removing_dead_voters(struct fixes *fixes)
             continue;
         if (deed)
             pin_fault_to_nodes_hit(fixes, fix, deed);
-        append_action(fixes, fix, at_ns, "remove-node", id);
+        append_node_action_to_timeline(fixes, fix, at_ns, "remove-node", id);
         while ((removal = next_timeline_action(fixes, EFFECT(REMOVES_MEMBER), removal)) &&
                (removal->began_ns < at_ns ||
                 fault_keeping_voter_absent(fixes, raft_set_next(&removal->hit, 0))))
@@ -500,7 +509,7 @@ static void propose_rejoin_as_new_member(struct fixes *fixes)
         "Remove a member before it starts with an empty disk, then add it back as a new member",
         .condition = "a member that votes again after it has lost its disk"};
     struct fix *fix = fix_add(fixes, &anew);
-    set_command(fix, commands_of(fixes).remove);
+    set_operator_command(fix, commands_of(fixes).remove);
     for (const struct deed *deed = NULL;
          (deed = next_timeline_action(fixes, EFFECT(ERASES_DISK), deed));) {
         uint32_t id = raft_set_next(&deed->hit, 0);
@@ -511,8 +520,8 @@ static void propose_rejoin_as_new_member(struct fixes *fixes)
         if (back_ns == NS_MAX)
             continue;
         pin_fault_to_nodes_hit(fixes, fix, deed);
-        append_action(fixes, fix, back_ns - lead_ns, "remove-node", id);
-        append_action(fixes, fix, back_ns + lead_ns, "add-node", id);
+        append_node_action_to_timeline(fixes, fix, back_ns - lead_ns, "remove-node", id);
+        append_node_action_to_timeline(fixes, fix, back_ns + lead_ns, "add-node", id);
     }
 }
 
@@ -561,7 +570,7 @@ static void propose_transfer_before_removal(struct fixes *fixes)
     if (!commands_of(fixes).hand_over && !system_allows_any_option(fixes->scenario->preset))
         return;
     struct fix *fix = fix_add(fixes, &first);
-    set_command(fix, commands_of(fixes).hand_over);
+    set_operator_command(fix, commands_of(fixes).hand_over);
     for (uint32_t i = 1; i < count; i++) {
         const struct deed *deed = NULL;
         while ((deed = next_timeline_action(fixes, EFFECT(REMOVES_MEMBER), deed)) &&
@@ -588,7 +597,7 @@ static void propose_transfer_before_stall(struct fixes *fixes)
     if (!commands_of(fixes).hand_over && !system_allows_any_option(fixes->scenario->preset))
         return;
     struct fix *fix = fix_add(fixes, &before);
-    set_command(fix, commands_of(fixes).hand_over);
+    set_operator_command(fix, commands_of(fixes).hand_over);
     for (const struct deed *deed = NULL;
          (deed = next_timeline_action(fixes, EFFECT(STALLS_APPLY), deed));) {
         const struct item *item = timeline_entry_of(fixes, deed);
@@ -664,7 +673,7 @@ static void propose_replacing_lost_machines(struct fixes *fixes)
                 "the empty machine as a new member"};
     uint64_t step_ns = min_election_timeout_ns(fixes->options);
     struct fix *fix = fix_add(fixes, &replaced);
-    set_command(fix, commands_of(fixes).remove);
+    set_operator_command(fix, commands_of(fixes).remove);
     for (const struct deed *deed = NULL;
          (deed = next_timeline_action(fixes, EFFECT(ERASES_DISK), deed));) {
         uint64_t at_ns = reaction_time_ns(fixes, deed->began_ns);
@@ -676,8 +685,8 @@ static void propose_replacing_lost_machines(struct fixes *fixes)
                 duration_write(round_up(at_ns + step_ns - deed->began_ns, 3)).text);
         if (!raft_set_has(&fixes->scenario->members.voters, id))
             continue;
-        append_action(fixes, fix, at_ns, "remove-node", id);
-        append_action(fixes, fix, at_ns + 2 * step_ns, "add-node", id);
+        append_node_action_to_timeline(fixes, fix, at_ns, "remove-node", id);
+        append_node_action_to_timeline(fixes, fix, at_ns + 2 * step_ns, "add-node", id);
     }
 }
 
@@ -698,13 +707,14 @@ static void propose_stopping_faulty_node(struct fixes *fixes)
             continue;
         struct fix *fix = fix_add(fixes, &stopped);
         pin_fault_to_nodes_hit(fixes, fix, deed);
-        append_action(fixes, fix, deed->began_ns + alert_ns, "crash", id);
+        append_node_action_to_timeline(fixes, fix, deed->began_ns + alert_ns, "crash", id);
         fix_format(fix, does, "Stop the faulty node, %s: the rest of the cluster then carries on",
                    fixes->scenario->nodes[id].name);
         tried++;
     }
 }
 
+/* Proposes changes to what an operator does, such as restarting one server at a time. */
 void propose_procedure_fixes(struct fixes *fixes)
 {
     propose_rejoin_as_new_member(fixes);

@@ -110,7 +110,9 @@ static void propose_option_toggle(struct fixes *fixes, const struct switch_row *
 
 /* ---- the application that hosts Raft ---- */
 
-static void add_host_fixes(struct fixes *fixes)
+/* Proposes equal election priorities, fixing bugs in the code that drives the Raft library, and
+ * stopping removed servers. */
+static void propose_application_fixes(struct fixes *fixes)
 {
     static const struct fix_kind repaired = {
         EFFORT_REPAIR, KEEPS_SAFE | KEEPS_DATA, "Fix the loop that drives the Raft library",
@@ -206,7 +208,7 @@ static void propose_dead_server_settings(struct fixes *fixes)
 
 /* Proposes quorum reads or a shorter lease. The lease must expire before any voter may elect
  * another leader, with a 10 % margin for clock drift. */
-static void add_read_fixes(struct fixes *fixes)
+static void propose_safer_reads(struct fixes *fixes)
 {
     static const struct fix_kind by_index = {
         EFFORT_SETTING, KEEPS_SAFE,
@@ -230,10 +232,11 @@ static void add_read_fixes(struct fixes *fixes)
     fix_set(fix, "cluster.raft.read_lease=%s", duration_write(lease_ns).text);
 }
 
+/* Proposes fixes that turn Raft options on or off. */
 void propose_switch_fixes(struct fixes *fixes)
 {
-    add_host_fixes(fixes);
-    add_read_fixes(fixes);
+    propose_application_fixes(fixes);
+    propose_safer_reads(fixes);
     propose_dead_server_settings(fixes);
     for (size_t i = 0; i < countof(switches); i++)
         propose_option_toggle(fixes, &switches[i]);

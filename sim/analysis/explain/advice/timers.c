@@ -12,23 +12,26 @@
 #define TOO_LONG "a leader crash takes longer to detect (check with `raftsim tune`)"
 
 /* Adds a cluster.raft override for each timer whose value in `wanted` differs from `present`. */
-static void set_timers(struct trial_variant *variant, const struct raft_options *present,
-                       const struct raft_options *wanted)
+static void override_changed_timers(struct trial_variant *variant,
+                                    const struct raft_options *present,
+                                    const struct raft_options *wanted)
 {
-    struct option_text was[TIMER_OPTIONS_MAX], is[TIMER_OPTIONS_MAX];
-    uint32_t before = timer_options(present, was), count = timer_options(wanted, is);
+    struct option_text old_timers[TIMER_OPTIONS_MAX], new_timers[TIMER_OPTIONS_MAX];
+    uint32_t before = timer_options(present, old_timers), count = timer_options(wanted, new_timers);
     for (uint32_t i = 0; i < count; i++) {
-        const char *value = is[i].value.text;
+        const char *value = new_timers[i].value.text;
         bool quoted = *value == '"', same = false;
         for (uint32_t k = 0; k < before; k++)
-            same |= strcmp(was[k].key, is[i].key) == 0 && strcmp(was[k].value.text, value) == 0;
+            same |= strcmp(old_timers[k].key, new_timers[i].key) == 0 &&
+                    strcmp(old_timers[k].value.text, value) == 0;
         if (!same)
-            variant_add_override(variant, "cluster.raft.%s=%.*s", is[i].key,
+            variant_add_override(variant, "cluster.raft.%s=%.*s", new_timers[i].key,
                                  (int)strlen(value) - 2 * quoted, value + quoted);
     }
 }
 
-/* Also shortens the heartbeat interval if it would exceed half the minimum election timeout. */
+/* Multiplies the election timeouts by the fraction by/of, as closely as the system allows. Also
+ * shortens the heartbeat interval if it would exceed half the minimum election timeout. */
 void scale_timeouts(struct trial_variant *variant, const struct scenario *scenario, uint64_t by,
                     uint64_t of)
 {
@@ -39,7 +42,7 @@ void scale_timeouts(struct trial_variant *variant, const struct scenario *scenar
         return;
     if (wanted.heartbeat * 2 > wanted.election_min)
         wanted.heartbeat = wanted.election_min > 5 ? wanted.election_min / 5 : 1;
-    set_timers(variant, present, &wanted);
+    override_changed_timers(variant, present, &wanted);
 }
 
 static void propose_default_timeouts(struct fixes *fixes)
@@ -56,8 +59,8 @@ static void propose_default_timeouts(struct fixes *fixes)
     uint64_t default_ns = min_election_timeout_ns(&preset),
              own_ns = min_election_timeout_ns(fixes->options);
     if (default_ns > own_ns || 3 * default_ns <= own_ns)
-        set_timers(&fix_add(fixes, default_ns > own_ns ? &longer : &shorter)->variant,
-                   fixes->options, &preset);
+        override_changed_timers(&fix_add(fixes, default_ns > own_ns ? &longer : &shorter)->variant,
+                                fixes->options, &preset);
 }
 
 /* ---- longer timeouts ---- */
@@ -65,7 +68,7 @@ static void propose_default_timeouts(struct fixes *fixes)
 /* Returns the longest processing step, disk write or added message delay that this fault causes.
  * Samples the action's callbacks instead of reading its parameters, so that it works however the
  * fault is written. */
-static uint64_t longest_delay_under(const struct scenario *scenario, const struct deed *deed)
+static uint64_t longest_delay_caused_by(const struct scenario *scenario, const struct deed *deed)
 {
     enum { SAMPLES = 200 };
     const struct action *action = deed->action;
@@ -97,7 +100,7 @@ static uint64_t longest_silence_ns(const struct fixes *fixes)
         /* for a flapping link, count one up/down cycle as the longest silence */
         if (deed->turns > 2)
             longest_ns = max_u64(longest_ns, length_ns / (deed->turns / 2));
-        longest_ns = max_u64(longest_ns, longest_delay_under(fixes->scenario, deed));
+        longest_ns = max_u64(longest_ns, longest_delay_caused_by(fixes->scenario, deed));
     }
     return longest_ns;
 }
@@ -111,16 +114,16 @@ static uint64_t broadcast_time_ns(const struct fixes *fixes)
     for (uint32_t i = 0; i < fixes->scenario->class_count; i++)
         link_ns = max_u64(link_ns, distribution_high(&fixes->scenario->classes[i].latency));
     for (const struct deed *deed = NULL; (deed = fault_next(fixes->run->cluster, &delays, deed));)
-        added_ns = max_u64(added_ns, longest_delay_under(fixes->scenario, deed));
+        added_ns = max_u64(added_ns, longest_delay_caused_by(fixes->scenario, deed));
     uint64_t syncs = syncs_of_votes(&typical_node(fixes->scenario)->host);
     return 2 * (link_ns + added_ns) +
            syncs * min_u64(distribution_high(&fixes->scenario->fsync), NS_MAX / syncs);
 }
 
-/* Proposes up to four longer election timeouts, shortest first: 2 and 5 times the current timeout;
- * twice the broadcast time, which must be far below the timeout (Raft paper, section 5.6); and
- * longer than any node was silent. The last two are sized so that the leader's check-quorum timeout
- * is long enough too. */
+/* Proposes up to four longer election timeouts, shortest first. Two are 2 and 5 times the current
+ * timeout. One is twice the broadcast time, which must be far below the timeout (Raft paper,
+ * section 5.6). One outlasts the longest silence of any node. The last two also make the
+ * check-quorum timeout long enough. */
 static void propose_longer_timeouts(struct fixes *fixes)
 {
     static const struct fix_kind long_enough = {
@@ -163,7 +166,8 @@ static void propose_wider_timeout_range(struct fixes *fixes)
     bool alike = width < wanted.election_min / 4 &&
                  width * timer_unit_ns(&wanted) < broadcast_time_ns(fixes);
     wanted.election_max = wanted.election_min + 3 * max_u64(width, wanted.election_min / 4);
-    set_timers(&fix_add(fixes, alike ? &random_enough : &wider)->variant, fixes->options, &wanted);
+    override_changed_timers(&fix_add(fixes, alike ? &random_enough : &wider)->variant,
+                            fixes->options, &wanted);
 }
 
 /* Proposes to send heartbeats twice as often. If the interval is already one tick, halves the tick
@@ -187,7 +191,7 @@ static void propose_faster_heartbeats(struct fixes *fixes)
     } else {
         wanted.heartbeat /= 2;
     }
-    set_timers(&fix_add(fixes, &more)->variant, fixes->options, &wanted);
+    override_changed_timers(&fix_add(fixes, &more)->variant, fixes->options, &wanted);
 }
 
 /* ---- the same timers on all nodes ---- */
@@ -224,7 +228,7 @@ static void propose_same_timers_everywhere(struct fixes *fixes, const struct raf
         text_clear(&text);
     }
     if (fix->variant.count && apply_variant(&fix->variant, scenario, &alike))
-        set_timers(&fix->variant, &typical_node(&alike)->options, wanted);
+        override_changed_timers(&fix->variant, &typical_node(&alike)->options, wanted);
     scenario_close(&alike);
     fix->shortens = shortens;
     system_describe_raft_changes(scenario->preset, NULL, wanted, &text);

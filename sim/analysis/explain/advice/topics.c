@@ -64,7 +64,7 @@ static const struct time_row {
       .price = "acknowledgements wait longer for a follower that hangs"}},
 };
 
-static void add_elector_timer_fixes(struct fixes *fixes)
+static void propose_broker_timer_changes(struct fixes *fixes)
 {
     for (const struct time_row *row = times; row < times + countof(times); row++) {
         uint64_t ns;
@@ -79,7 +79,7 @@ static void add_elector_timer_fixes(struct fixes *fixes)
     }
 }
 
-static void add_election_rule_fixes(struct fixes *fixes)
+static void propose_partition_election_rules(struct fixes *fixes)
 {
     static const struct fix_kind fixed = {
         EFFORT_REPAIR, KEEPS_SAFE | KEEPS_DATA,
@@ -169,9 +169,9 @@ static int adjusted_setting(const struct metadata_topic *topic, enum topic_key k
     return value >= (key <= IN_SYNC) && value <= most[key] ? value : -1;
 }
 
-/* Returns true if this topic change also applies to the consumer offsets topic. Changes that only
- * protect data do not, because only availability matters there. Raising its replicas to three is a
- * separate fix. */
+/* Returns true if this topic change should also be made to the consumer offsets topic. Only
+ * availability matters for that topic, so changes that protect data are skipped. More replicas
+ * apply only above three, because a separate fix raises it to three. */
 static bool applies_to_offsets(const struct topic_row *row, int value)
 {
     return row->key == REPLICAS ? value > 3 : !(row->kind.traits & KEEPS_DATA);
@@ -251,7 +251,7 @@ void propose_topic_fixes(struct fixes *fixes)
 {
     if (!fixes->scenario->elector)
         return;
-    add_election_rule_fixes(fixes);
+    propose_partition_election_rules(fixes);
     propose_more_offsets_replicas(fixes);
     for (const struct topic_row *row = topic_rows; row < topic_rows + countof(topic_rows); row++) {
         /* try two more replicas first, so that one replica becomes three */
@@ -259,7 +259,7 @@ void propose_topic_fixes(struct fixes *fixes)
             propose_topic_setting_change(fixes, row, 2);
         propose_topic_setting_change(fixes, row, row->step);
     }
-    add_elector_timer_fixes(fixes);
+    propose_broker_timer_changes(fixes);
 }
 
 /* ---- clients ---- */

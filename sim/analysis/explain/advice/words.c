@@ -63,7 +63,7 @@ void necessary_causes_text(const struct advice *advice, struct text *text)
 
 /* ---- the advice ---- */
 
-static struct short_text amount_text(const struct goal *goal, uint64_t amount)
+static struct short_text format_problem_size(const struct goal *goal, uint64_t amount)
 {
     return amount_is_time(goal) ? short_span(amount) : short_count(amount);
 }
@@ -95,12 +95,12 @@ static const char *changes_phrase(const struct fix *fix)
     return fix->second ? "both changes" : "this change";
 }
 
-static void score_text(const struct goal *goal, const struct score *score, struct text *text)
+static void problem_size_text(const struct goal *goal, const struct score *score, struct text *text)
 {
     bool open = goal->harm != HARM_COUNT && harm_at(goal->harm)->kind == HARM_STATE &&
                 harms_have(score->harms, goal->harm);
     text_add(text, "%s%s", open && amount_is_time(goal) ? "at least " : "",
-             amount_text(goal, problem_size_to_show(goal, score)).text);
+             format_problem_size(goal, problem_size_to_show(goal, score)).text);
 }
 
 /* Returns true if the fix helps but the reported time would not show it: the run no longer ends in
@@ -114,7 +114,8 @@ static bool is_gain_hidden_by_earlier_outage(const struct advice *advice, const 
            problem_size_to_show(goal, after) >= problem_size_to_show(goal, before);
 }
 
-static void effect_text(const struct advice *advice, const struct fix *fix, struct text *text)
+/* Adds a sentence that compares this run with and without the fix. */
+static void fix_effect_text(const struct advice *advice, const struct fix *fix, struct text *text)
 {
     const struct score *after = fix->variant.scores, *before = advice->before.scores;
     const struct goal *goal = &advice->trials.goal;
@@ -132,9 +133,9 @@ static void effect_text(const struct advice *advice, const struct fix *fix, stru
     }
     text_add(text, " In this run, %s goes from ",
              translate_raft_terms(&advice->scenario, measured_quantity_name(goal)).text);
-    score_text(goal, before, text);
+    problem_size_text(goal, before, text);
     text_add(text, " to ");
-    score_text(goal, after, text);
+    problem_size_text(goal, after, text);
     if (after->terms != before->terms && goal->gauge != GAUGE_TERMS)
         text_add(
             text, ", with %s instead of %u",
@@ -148,8 +149,8 @@ static void other_seeds_result_text(const struct advice *advice, const struct fi
 {
     const struct judgement *judgement = &fix->judgement;
     const struct trials *trials = &advice->trials;
-    const struct short_text before = amount_text(&trials->goal, judgement->median_before),
-                            after = amount_text(&trials->goal, judgement->median);
+    const struct short_text before = format_problem_size(&trials->goal, judgement->median_before),
+                            after = format_problem_size(&trials->goal, judgement->median);
     if (trials->goal.harm == HARM_safety)
         text_add(text,
                  " raftsim tried %u more runs with the faults shifted by up to %s. The problem "
@@ -212,20 +213,21 @@ static const char *instruction_text(const struct advice *advice, const struct fi
     return why;
 }
 
-static void fix_text(const struct advice *advice, const struct fix *fix, struct text *text)
+/* Adds the fix's instruction, why it works, and its effect on this run. */
+static void describe_fix(const struct advice *advice, const struct fix *fix, struct text *text)
 {
     fix_reason_text(instruction_text(advice, fix, text), text);
     text_add(text, ".");
-    effect_text(advice, fix, text);
+    fix_effect_text(advice, fix, text);
 }
 
-static void fix_lines(const struct explain *explain, const struct advice *advice,
-                      const struct fix *fix, struct lines *lines)
+static void add_advised_fix_lines(const struct explain *explain, const struct advice *advice,
+                                  const struct fix *fix, struct lines *lines)
 {
     char label[16];
     snprintf(label, sizeof label, "%u", (uint32_t)(fix - advice->fixes.items) + 1);
     struct text *text = lines_add(lines, label);
-    fix_text(advice, fix, text);
+    describe_fix(advice, fix, text);
     other_seeds_result_text(advice, fix, text);
     drawbacks_text(fix, text);
     add_rerun_command_line(explain, &advice->staging, &fix->variant, lines);
@@ -244,7 +246,7 @@ static void add_best_setting_lines(const struct explain *explain, const struct a
     struct text *text = lines_add(lines, "setting");
     instruction_text(advice, fix, text);
     text_add(text, ".");
-    effect_text(advice, fix, text);
+    fix_effect_text(advice, fix, text);
     if (!fix->judgement.seeds)
         other_seeds_result_text(advice, fix, text);
     drawbacks_text(fix, text);
@@ -275,7 +277,7 @@ static const struct fix_kind *add_trade_off_line(const struct advice *advice, st
         struct text *text = lines_add(lines, "trade-off");
         text_add(text, saves_data ? "Consider this only if data matters more than availability. "
                                   : "raftsim does not advise the following change. ");
-        fix_text(advice, fix, text);
+        describe_fix(advice, fix, text);
         if (*fix->loss)
             text_add(text, " But across all seeds the result is worse: %s.", fix->loss);
         else if (judgement->single_voter)
@@ -297,8 +299,8 @@ static const struct fix_kind *add_trade_off_line(const struct advice *advice, st
 
 /* Describes the best fix that is rejected only because it misses an objective. Returns false if
  * there is none. */
-static bool objective_conflict_line(const struct explain *explain, const struct advice *advice,
-                                    struct lines *lines)
+static bool add_objective_conflict_line(const struct explain *explain, const struct advice *advice,
+                                        struct lines *lines)
 {
     for (size_t i = 0; i < advice->fixes.count; i++) {
         const struct fix *fix = &advice->fixes.items[i];
@@ -312,7 +314,7 @@ static bool objective_conflict_line(const struct explain *explain, const struct 
             text_add(text, " this run, which is outside %s %s", beyond->objective->text,
                      beyond->limit->text);
         text_add(text, ", but is not advised because it misses the objective %s. ", fix->misses);
-        fix_text(advice, fix, text);
+        describe_fix(advice, fix, text);
         return true;
     }
     return false;
@@ -337,9 +339,9 @@ static const struct fix_kind *suggest_risk_reducing_action(const struct advice *
     return NULL;
 }
 
-/* Returns true if the fix may help, and so must not be listed under "no help". Fixes are rated by
- * one value, such as the longest wait, which can hide a gain: an operator's intervention may come
- * after that wait but prevent all later ones. */
+/* Returns true if the fix may help, and so must not be listed under "no help". That includes every
+ * operator intervention: it may come too late for the longest wait, by which fixes are rated, but
+ * still prevent later waits. */
 static bool may_help(const struct advice *advice, const struct fix *fix)
 {
     return fix->judgement.level != LEVEL_SAME || fix->judgement.other_faults ||
@@ -348,7 +350,7 @@ static bool may_help(const struct advice *advice, const struct fix *fix)
             !fix->variant.scores[0].missed);
 }
 
-static void unhelpful_fixes_line(const struct advice *advice, const struct fix_kind *traded,
+static void list_unhelpful_fixes(const struct advice *advice, const struct fix_kind *traded,
                                  struct lines *lines)
 {
     struct text tried = {0};
@@ -452,6 +454,7 @@ static bool compare_with_real_cluster(const struct run *run, struct lines *lines
     return true;
 }
 
+/* Adds the advice section: the fixes that help, their trade-offs, and what did not help. */
 void advice_lines(const struct explain *explain, const struct advice *advice, struct lines *lines)
 {
     const struct fix *fixes = advice->fixes.items;
@@ -476,8 +479,8 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
         text_add(lines_add(lines, "long run"), "The advice is based on the first %s of the run.",
                  short_duration(advice->scenario.duration_ns).text);
     const struct fix_kind *safer = any ? NULL : suggest_risk_reducing_action(advice, lines);
-    bool conflicts =
-        !any && !advice->is_ordinary_failover && objective_conflict_line(explain, advice, lines);
+    bool conflicts = !any && !advice->is_ordinary_failover &&
+                     add_objective_conflict_line(explain, advice, lines);
     if (!any && !safer && !conflicts &&
         !(advice->is_ordinary_failover && (warn_of_rare_delays(advice, lines) || warned)))
         explain_why_no_fix(advice, lines);
@@ -486,13 +489,13 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
                  "The impact was no worse than a normal failover, but you can still reduce it.");
     bool brief = any && is_brief(explain);
     for (size_t i = 0; i < (brief ? 1 : advice->fixes.count) && fixes[i].helps; i++) {
-        fix_lines(explain, advice, &fixes[i], lines);
+        add_advised_fix_lines(explain, advice, &fixes[i], lines);
         missed |= fixes[i].variant.scores[0].missed;
     }
     if (brief)
         add_best_setting_lines(explain, advice, lines);
     else if (any)
-        objective_conflict_line(explain, advice, lines);
+        add_objective_conflict_line(explain, advice, lines);
     if (missed && !advice->before.scores[0].missed)
         text_add(lines_add(lines, "expected"),
                  "If you apply a fix, you may need to update the scenario's checks.");
@@ -501,7 +504,7 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
         return;
     }
     if (!brief)
-        unhelpful_fixes_line(advice, safer ? safer : add_trade_off_line(advice, lines), lines);
+        list_unhelpful_fixes(advice, safer ? safer : add_trade_off_line(advice, lines), lines);
     else if (advice->trials.goal.harm == HARM_data_lost)
         add_trade_off_line(advice, lines);
     if (advice->veto.count)

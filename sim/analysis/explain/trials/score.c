@@ -66,6 +66,7 @@ static uint32_t count_unnecessary_terms(const struct run *run)
     return needless;
 }
 
+/* Returns true if the fault partitions the network, whichever action it uses. */
 bool splits_network(const struct scenario *scenario, const struct deed *deed)
 {
     const struct action *action = deed->action;
@@ -89,8 +90,9 @@ static bool began_with_network_split(const struct run *run, const struct episode
 }
 
 /* Counts the leader losses, and clears score->ordinary unless all were normal failovers. Losing a
- * crashed or removed leader is normal, even if a split vote adds a term. One loss to another fault
- * of the leader is also normal. A lost quorum, or a leader deposed by another node, is not. */
+ * crashed or removed leader is normal, even if a split vote adds a term. Losing an isolated or
+ * stalled leader is normal once. Losing the quorum is not normal, nor is a healthy leader being
+ * deposed. */
 static void count_leader_losses(const struct run *run, const struct goal *goal, struct score *score)
 {
     const uint32_t gone = CAUSE_BIT(CRASH) | CAUSE_BIT(REMOVAL);
@@ -153,6 +155,7 @@ static uint64_t measure_problem_size(const struct run *run, const struct goal *g
     return 0;
 }
 
+/* Measures a finished run's harms, outages and waits, so that runs can be compared. */
 struct score score_of(const struct run *run, const struct goal *goal)
 {
     const struct harm_view view = harm_view_of(run->cluster, run->measures);
@@ -236,6 +239,7 @@ struct goal choose_quantity_to_reduce(const struct run *run)
     return goal;
 }
 
+/* Returns true if the problem's size is shown as a duration, and false if it is a count. */
 bool amount_is_time(const struct goal *goal)
 {
     return goal->gauge != GAUGE_TERMS &&

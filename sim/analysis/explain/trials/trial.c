@@ -66,6 +66,7 @@ void add_rerun_command_line(const struct explain *explain, const struct trial_va
     }
 }
 
+/* Returns the number of timeline entries, not counting random (chaos) faults. */
 uint32_t timeline_count(const struct scenario *scenario)
 {
     uint32_t count = 0;
@@ -103,8 +104,9 @@ bool add_writing_client(const struct scenario *scenario, struct trial_variant *v
     return true;
 }
 
-/* Gives the clients a timeout so that they wait for replies. A leader whose disk hangs may keep
- * committing, and only a waiting client reveals the problem. */
+/* Ensures that some client writes and waits for replies, by giving clients a timeout. A leader
+ * whose disk hangs may keep committing, and only a waiting client reveals the problem. Returns
+ * false if no change is needed. */
 bool add_waiting_client(const struct scenario *scenario, struct trial_variant *variant)
 {
     const struct short_text timeout =
@@ -119,7 +121,7 @@ bool add_waiting_client(const struct scenario *scenario, struct trial_variant *v
 
 /* Applies the changes in `more` to the scenario, unless the result is invalid, and frees `more`.
  * For example, adding a writing client is invalid if the user's library accepts no commands. */
-static void apply_if_valid(struct scenario *scenario, struct trial_variant *more)
+static void apply_changes_if_valid(struct scenario *scenario, struct trial_variant *more)
 {
     struct scenario changed = {0};
     if (more->count && apply_variant(more, scenario, &changed)) {
@@ -214,12 +216,12 @@ static uint64_t prepare_trial(const struct trials *trials, uint32_t number,
         return trials->seed;
     if (!trials->moved_ns) {
         add_writing_client(scenario, &more);
-        apply_if_valid(scenario, &more);
+        apply_changes_if_valid(scenario, &more);
         if (trials->first_leader && !is_first_leader_left_random(number))
             variant_add_override(
                 &more, "timeline[%u]={\"at\": \"1ms\", \"do\": \"campaign\", \"node\": \"%s\"}",
                 timeline_count(scenario), scenario->nodes[trials->first_leader].name);
-        apply_if_valid(scenario, &more);
+        apply_changes_if_valid(scenario, &more);
         seed_entries_by_action_and_time(scenario, trials->scenario);
     }
     if (moved)
@@ -254,8 +256,8 @@ static void attach_trial_observer(void *context, const struct cluster_state *clu
         (struct subscription){.observe = track_actions_and_voter_count, .state = context});
 }
 
-/* Repeats the run, this time detecting outages with the original scenario's timeouts, so that a fix
- * cannot hide an outage by lengthening them. Does not change score->harms, which must match
+/* Repeats the run, detecting outages with the original scenario's timeouts. A fix then cannot hide
+ * an outage by lengthening the timeouts. Leaves score->harms unchanged, because it must match
  * `raftsim run`. */
 static void measure_with_original_timeouts(const struct trials *trials, struct run *run,
                                            struct score *score)
@@ -272,8 +274,9 @@ static void measure_with_original_timeouts(const struct trials *trials, struct r
         score->amount = strict.amount;
 }
 
-static struct score run_trial(const struct trials *trials, struct run *run,
-                              const struct trial_variant *variant, uint32_t number)
+/* Runs the changed scenario once, as rerun `number`, and returns its score. */
+static struct score run_and_score_variant(const struct trials *trials, struct run *run,
+                                          const struct trial_variant *variant, uint32_t number)
 {
     struct scenario scenario = {0};
     struct score score = {0};
@@ -308,14 +311,15 @@ struct round {
     uint64_t budget;
 };
 
-static void run_job(void *context, struct run **worlds, uint64_t job, struct bytes *result)
+static void run_variant_in_worker(void *context, struct run **worlds, uint64_t job,
+                                  struct bytes *result)
 {
     const struct round *round = context;
     const struct trial_variant *variant = round->variants[round->same ? job : 0];
     uint32_t first = round->same ? 0 : round->first + (uint32_t)job;
     for (uint32_t number = first; number < (round->same ? round->same->tried : first + 1);
          number++) {
-        struct score score = run_trial(round->trials, worlds[0], variant, number);
+        struct score score = run_and_score_variant(round->trials, worlds[0], variant, number);
         bytes_add(result, &score, sizeof score);
         /* Stop if the variant changed nothing. Compare the harm's size as well as the hash, because
          * the hash does not cover partition logs and so misses lost records. */
@@ -325,6 +329,7 @@ static void run_job(void *context, struct run **worlds, uint64_t job, struct byt
     }
 }
 
+/* Appends a finished job's scores to its variant. Returns false once the event budget is spent. */
 static bool collect_scores(void *context, uint64_t job, const struct bytes *result)
 {
     const struct round *round = context;
@@ -338,13 +343,15 @@ static bool collect_scores(void *context, uint64_t job, const struct bytes *resu
     return round->trials->spent < round->budget;
 }
 
+/* Runs the variant on more seeds, until it has `count` scores. */
 void trials_run(struct trials *trials, struct trial_variant *variant, uint32_t count)
 {
     struct round round = {trials, &variant, .first = variant->tried, .budget = UINT64_MAX};
 
     if (count > variant->tried)
         batch_run_in_order(&(struct job_batch){"runs", count - variant->tried, trials->jobs, &round,
-                                               .work = run_job, .take = collect_scores});
+                                               .work = run_variant_in_worker,
+                                               .take = collect_scores});
 }
 
 void run_variants_against_baseline(struct trials *trials, struct trial_variant *const *variants,
@@ -354,5 +361,6 @@ void run_variants_against_baseline(struct trials *trials, struct trial_variant *
     struct round round = {trials, variants, same, .budget = budget};
     if (variant_count && trials->spent < budget)
         batch_run_in_order(&(struct job_batch){"changes", variant_count, trials->jobs, &round,
-                                               .work = run_job, .take = collect_scores});
+                                               .work = run_variant_in_worker,
+                                               .take = collect_scores});
 }

@@ -136,8 +136,9 @@ static inline bool is_first_leader_left_random(uint32_t number)
 }
 /* Runs those of the variant's first `count` trials that have not been run yet. */
 void trials_run(struct trials *trials, struct trial_variant *variant, uint32_t count);
-/* Runs each variant on the seeds that the baseline `same` has run, until trials->spent exceeds the
- * budget. Skips a variant's other seeds if its first run is identical to the baseline's. */
+/* Runs each variant on the seeds that the baseline (`same`) has run. Stops when trials->spent
+ * exceeds `budget`, in simulated events. Skips a variant's other seeds if its first run is
+ * identical to the baseline's. */
 void run_variants_against_baseline(struct trials *trials, struct trial_variant *const *variants,
                                    size_t variant_count, const struct trial_variant *same,
                                    uint64_t budget);

@@ -14,14 +14,14 @@ struct pool {
     uint32_t count;
 };
 
-static struct pool text_table_create(cJSON *tree, const char *name)
+static struct pool create_text_table(cJSON *tree, const char *name)
 {
     struct pool pool = {.list = cJSON_AddArrayToObject(tree, name), .count = 1};
     cJSON_AddItemToArray(pool.list, cJSON_CreateString(""));
     return pool;
 }
 
-static uint32_t text_table_append(struct pool *pool, const struct text *text)
+static uint32_t append_to_text_table(struct pool *pool, const struct text *text)
 {
     cJSON_AddItemToArray(pool->list, cJSON_CreateString(text_of(text)));
     return pool->count++;
@@ -42,6 +42,8 @@ static bool add_generic_sentence(const struct record *record, const char *node, 
     return true;
 }
 
+/* Hashes an event's index and value, to tell its sentence from others. Returns 0 for the kinds of
+ * event that share a sentence whatever those numbers are. */
 static uint64_t hash_of_index_and_value(const struct record *record)
 {
     const uint8_t *plain = KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST, RECORD_WRITE,
@@ -52,6 +54,7 @@ static uint64_t hash_of_index_and_value(const struct record *record)
                : (record->index + 1) * UINT64_C(0x9e3779b97f4a7c15) + record->value;
 }
 
+/* Returns the index of the event's sentence in the text table, adding the sentence if it is new. */
 static uint32_t intern_event_sentence(const struct facts *facts, struct pool *pool,
                                       const struct recorded_event *recorded)
 {
@@ -72,7 +75,7 @@ static uint32_t intern_event_sentence(const struct facts *facts, struct pool *po
                  user_log_line(facts->report->run->cluster, record->value)->text);
     else if (!add_generic_sentence(record, node, &text))
         describe_run_record(&told, record, &text);
-    *known = text_table_append(pool, &text);
+    *known = append_to_text_table(pool, &text);
     text_close(&text);
     return (uint32_t)*known;
 }
@@ -101,7 +104,7 @@ static uint32_t intern_event_label(struct pool *pool, const struct record *recor
     if (!*known) {
         struct text text = {0};
         text_add(&text, "%s", word);
-        *known = text_table_append(pool, &text);
+        *known = append_to_text_table(pool, &text);
         text_close(&text);
     }
     return (uint32_t)*known;
@@ -112,8 +115,8 @@ static uint32_t intern_event_label(struct pool *pool, const struct record *recor
 struct picture_record *build_page_events(const struct facts *facts, cJSON *tree)
 {
     const struct recording *recording = facts->recording;
-    struct pool sentences = text_table_create(tree, "sentences"),
-                words = text_table_create(tree, "words");
+    struct pool sentences = create_text_table(tree, "sentences"),
+                words = create_text_table(tree, "words");
     struct picture_record *records = allocate(recording->count + 1, sizeof *records);
     for (size_t i = 0; i < recording->count; i++) {
         const struct recorded_event *recorded = &recording->recorded_events[i];

@@ -21,7 +21,8 @@ static struct explained_run explained_run_of(const struct facts *facts)
 
 /* ---- JSON helpers ---- */
 
-/* The cast to double is safe: a JavaScript number holds up to 285 years of microseconds exactly. */
+/* Returns a time as JSON in microseconds, or null for NS_MAX and above. A JavaScript number holds
+ * up to 285 years of microseconds exactly. */
 cJSON *microseconds_json(uint64_t ns)
 {
     return ns >= NS_MAX ? cJSON_CreateNull() : cJSON_CreateNumber((double)ns_to_us_rounded_up(ns));
@@ -32,7 +33,7 @@ static void add_time_in_us(cJSON *object, const char *name, uint64_t ns)
     cJSON_AddItemToObject(object, name, microseconds_json(ns));
 }
 
-static void add_text(cJSON *object, const char *name, struct text *text)
+static void move_text_into_json(cJSON *object, const char *name, struct text *text)
 {
     cJSON_AddStringToObject(object, name, text_of(text));
     text_close(text);
@@ -47,6 +48,7 @@ static void add_node_id_array(cJSON *object, const char *name, const struct raft
 
 /* ---- nodes ---- */
 
+/* Returns 1 + the index of the campaign that made the node a candidate or pre-candidate, or 0. */
 static uint32_t campaign_number_for_role(const struct facts *facts, uint32_t node,
                                          const struct look_change *look)
 {
@@ -87,7 +89,7 @@ static cJSON *role_history_json(const struct facts *facts, uint32_t node)
     return list;
 }
 
-static void add_nodes(const struct facts *facts, cJSON *tree)
+static void add_nodes_json(const struct facts *facts, cJSON *tree)
 {
     cJSON *nodes = cJSON_AddArrayToObject(tree, "nodes");
     for (uint32_t node = 1; node <= scenario_of(facts)->node_count; node++) {
@@ -117,14 +119,14 @@ static cJSON *fault_to_json(const struct facts *facts, const struct span *span)
     struct text words = {0};
     cJSON *item = cJSON_CreateObject();
     deed_text(&page, deed, &words);
-    add_text(item, "words", &words);
+    move_text_into_json(item, "words", &words);
     add_time_in_us(item, "at", span->begin_ns);
     add_time_in_us(item, "end", deed_is_lasting(deed) ? span->end_ns : span->begin_ns);
     add_node_id_array(item, "nodes", &deed->hit);
     return item;
 }
 
-static void add_faults(const struct facts *facts, cJSON *tree)
+static void add_faults_json(const struct facts *facts, cJSON *tree)
 {
     const struct span *spans;
     size_t count = strip_spans(facts->report->strip, &spans);
@@ -148,7 +150,7 @@ static cJSON *page_campaign_json(const struct facts *facts, uint32_t at)
     add_time_in_us(item, "heard", last_leader_contact_ns(&told, at));
     struct text silence = {0};
     describe_delayed_heartbeat(&told, at, &silence);
-    add_text(item, "silence", &silence);
+    move_text_into_json(item, "silence", &silence);
     tree_add_count(item, "term", campaign->term);
     if (campaign->episode != UINT32_MAX)
         cJSON_AddNumberToObject(item, "outage", campaign->episode);
@@ -160,11 +162,11 @@ static cJSON *page_campaign_json(const struct facts *facts, uint32_t at)
     cJSON_AddStringToObject(item, "failure",
                             campaign->ended ? failure_name(campaign->failure) : "");
     describe_campaign(&told, at, &words);
-    add_text(item, "words", &words);
+    move_text_into_json(item, "words", &words);
     return item;
 }
 
-static void add_campaigns(const struct facts *facts, cJSON *tree)
+static void add_campaigns_json(const struct facts *facts, cJSON *tree)
 {
     const struct campaign *campaigns;
     uint32_t count = measures_campaigns(facts->report->run->measures, &campaigns);
@@ -183,7 +185,7 @@ void add_outage_phase(cJSON *parts, const char *words, uint64_t end_ns)
     cJSON_AddItemToArray(parts, part);
 }
 
-static void add_phases(cJSON *item, const struct episode *episode)
+static void add_failover_phases_json(cJSON *item, const struct episode *episode)
 {
     static const char *const words[PHASE_COUNT] = {
         [PHASE_NO_QUORUM] = "too few nodes for a majority",
@@ -217,14 +219,14 @@ static cJSON *page_outage_json(const struct facts *facts, uint32_t at)
     add_time_in_us(item, "at", episode->begin_ns);
     add_time_in_us(item, "end", episode->end_ns);
     describe_episode_cause(&told, at, &cause);
-    add_text(item, "cause", &cause);
+    move_text_into_json(item, "cause", &cause);
     cJSON_AddNumberToObject(item, "leader", episode->leader);
-    add_phases(item, episode);
+    add_failover_phases_json(item, episode);
     cJSON_AddItemToObject(item, "told", episode_paragraphs(&told, at));
     return item;
 }
 
-static void add_outages(const struct facts *facts, cJSON *tree)
+static void add_outages_json(const struct facts *facts, cJSON *tree)
 {
     const struct episode *episodes;
     uint32_t count = measures_episodes(facts->report->run->measures, &episodes);
@@ -256,27 +258,27 @@ static void add_verdict_and_summary(const struct facts *facts, cJSON *tree)
     cJSON_AddStringToObject(tree, "schema", "raftsim-picture/1");
     settings_words(run->scenario, &settings);
     text_add(&settings, ", seed %" PRIu64, run->seed);
-    add_text(tree, "settings", &settings);
+    move_text_into_json(tree, "settings", &settings);
     cJSON_AddStringToObject(tree, "verdict", verdict_headline(run));
     cJSON_AddStringToObject(tree, "joint", verdict_joint(run));
     tree_add_harms(tree, run);
     notes_add_json(tree, run->scenario);
     silent_node_add_json(tree, silent_node_find(run->silence, run->cluster));
     verdict_text(run, &verdict);
-    add_text(tree, "judged", &verdict);
+    move_text_into_json(tree, "judged", &verdict);
     cJSON_AddBoolToObject(tree, "passed", run_verdict_with_objectives(run) == VERDICT_PASS);
     describe_run(&told, &summary);
     if (scenario_is_kraft(run->scenario))
         cJSON_AddBoolToObject(tree, "kraft", true);
-    add_text(tree, "gist", &summary);
+    move_text_into_json(tree, "gist", &summary);
     report_replay(facts->report, &replay);
-    add_text(tree, "replay", &replay);
+    move_text_into_json(tree, "replay", &replay);
     add_time_in_us(tree, "end", run->simulated_ns);
     tree_add_count(tree, "count", facts->recording->count);
     tree_add_count(tree, "seen", facts->recording->seen);
 }
 
-static void add_results(const struct run *run, cJSON *tree)
+static void add_results_json(const struct run *run, cJSON *tree)
 {
     const struct results results = results_of_run(run);
     cJSON *list = cJSON_AddArrayToObject(tree, "results");
@@ -285,12 +287,12 @@ static void add_results(const struct run *run, cJSON *tree)
         cJSON *item = cJSON_CreateObject();
         cJSON_AddStringToObject(item, "what", result_name(kind));
         results_text(&results, kind, &text);
-        add_text(item, "text", &text);
+        move_text_into_json(item, "text", &text);
         cJSON_AddItemToArray(list, item);
     }
 }
 
-static void add_objectives(const struct run *run, cJSON *tree)
+static void add_objectives_json(const struct run *run, cJSON *tree)
 {
     const struct objective_answers answers = run_objectives(run);
     cJSON *list = cJSON_AddArrayToObject(tree, "objectives");
@@ -299,7 +301,7 @@ static void add_objectives(const struct run *run, cJSON *tree)
         cJSON *item = cJSON_CreateObject();
         cJSON_AddStringToObject(item, "what", objective_answer_word(&answers.items[i]));
         objective_text(&answers.items[i], &text);
-        add_text(item, "text", &text);
+        move_text_into_json(item, "text", &text);
         cJSON_AddItemToArray(list, item);
     }
 }
@@ -308,14 +310,14 @@ cJSON *page_data_json(const struct facts *facts)
 {
     cJSON *tree = cJSON_CreateObject();
     add_verdict_and_summary(facts, tree);
-    add_objectives(facts->report->run, tree);
-    add_results(facts->report->run, tree);
+    add_objectives_json(facts->report->run, tree);
+    add_results_json(facts->report->run, tree);
     add_broken_rule(facts, tree);
     picture_add_names(tree);
-    add_nodes(facts, tree);
-    add_faults(facts, tree);
-    add_campaigns(facts, tree);
-    add_outages(facts, tree);
+    add_nodes_json(facts, tree);
+    add_faults_json(facts, tree);
+    add_campaigns_json(facts, tree);
+    add_outages_json(facts, tree);
     add_what_if_menu(facts, tree);
     return tree;
 }

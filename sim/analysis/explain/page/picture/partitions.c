@@ -78,8 +78,8 @@ static bool add_session_expiry_span(const struct facts *facts,
     return true;
 }
 
-static void add_phases(const struct facts *facts, const struct partition_episode *episode,
-                       cJSON *item)
+static void add_failover_phases_json(const struct facts *facts,
+                                     const struct partition_episode *episode, cJSON *item)
 {
     bool session = add_session_expiry_span(facts, episode, item);
     cJSON *parts = cJSON_AddArrayToObject(item, "parts");
@@ -99,8 +99,9 @@ static void add_phases(const struct facts *facts, const struct partition_episode
 }
 
 /* Attaches the outage's explanation, which exists only for the worst outages. */
-static void add_explanation(const struct facts *facts, const struct partition_episode *episode,
-                            const cJSON *told, cJSON *item)
+static void attach_outage_explanation(const struct facts *facts,
+                                      const struct partition_episode *episode, const cJSON *told,
+                                      cJSON *item)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
     uint32_t count = run_partition_outages(facts->report->run, outages);
@@ -114,8 +115,8 @@ static void add_explanation(const struct facts *facts, const struct partition_ep
 
 /* Adds the cause, such as "its leader's broker crashed". For several partitions, "its" becomes
  * "their". */
-static void add_cause(const struct run *run, const struct partition_episode *episode, bool several,
-                      struct text *text)
+static void append_leader_loss_cause(const struct run *run, const struct partition_episode *episode,
+                                     bool several, struct text *text)
 {
     struct text cause = {0};
     partition_loss_text(run->cluster, episode, &cause);
@@ -143,7 +144,7 @@ static cJSON *grouped_outage_json(const struct facts *facts, const struct partit
     }
     if (count > NAMES_MAX)
         text_add(&names, " and %u more", count - NAMES_MAX);
-    add_cause(run, items, count > 1, &names);
+    append_leader_loss_cause(run, items, count > 1, &names);
     cJSON *item = cJSON_CreateObject();
     cJSON_AddNumberToObject(item, "partitions", count);
     cJSON_AddItemToObject(item, "at", microseconds_json(items->begin_ns));
@@ -152,15 +153,15 @@ static cJSON *grouped_outage_json(const struct facts *facts, const struct partit
         microseconds_json(longest->outcome == PARTITION_OPEN ? NS_MAX : longest->end_ns));
     cJSON_AddStringToObject(item, "cause", text_of(&names));
     cJSON_AddNumberToObject(item, "leader", longest->leader);
-    add_phases(facts, longest, item);
-    add_explanation(facts, items, told, item);
+    add_failover_phases_json(facts, longest, item);
+    attach_outage_explanation(facts, items, told, item);
     text_close(&names);
     return item;
 }
 
 /* Adds the periods in which producers waited although their partition had a leader most of the
  * time. */
-static void add_stalls(const struct facts *facts, const cJSON *told, cJSON *outages)
+static void add_write_stalls_json(const struct facts *facts, const cJSON *told, cJSON *outages)
 {
     const struct run *run = facts->report->run;
     struct partition_outage stalls[PARTITION_OUTAGES_MAX];
@@ -203,7 +204,7 @@ static void add_partition_outages(const struct facts *facts, cJSON *outages)
             cJSON_AddItemToArray(outages,
                                  grouped_outage_json(facts, &items[first], end - first, told));
     }
-    add_stalls(facts, told, outages);
+    add_write_stalls_json(facts, told, outages);
     cJSON_Delete(told);
 }
 

@@ -52,7 +52,8 @@ static bool is_routine_change(const struct picture_state *before, const struct p
            before->vote == state->vote && before->lead == state->lead;
 }
 
-static void update_node(struct states *states, const struct cluster_state *cluster, uint32_t id)
+static void store_node_state_if_changed(struct states *states, const struct cluster_state *cluster,
+                                        uint32_t id)
 {
     struct picture_state state = current_node_state(cluster, id), *latest = &states->latest[id];
     if (is_routine_change(latest, &state) && latest->due_us == state.due_us &&
@@ -89,7 +90,8 @@ static void drop_routine_states(struct states *states, uint32_t node_count)
 /* ---- links and partitions ---- */
 
 /* Appends [at, from, to...] if the set of nodes that `from` cannot reach has changed. */
-static void update_links(struct states *states, const struct cluster_state *cluster, uint32_t from)
+static void store_cut_links_if_changed(struct states *states, const struct cluster_state *cluster,
+                                       uint32_t from)
 {
     struct raft_set cut = {{0}};
     for (uint32_t to = 1; to <= cluster->node_count; to++)
@@ -107,7 +109,8 @@ static void update_links(struct states *states, const struct cluster_state *clus
 }
 
 /* Appends [at, text] if the description of the unhealthy partitions has changed. */
-static void update_partitions(struct states *states, const struct cluster_state *cluster)
+static void store_partition_health_if_changed(struct states *states,
+                                              const struct cluster_state *cluster)
 {
     struct troubled troubled = find_unhealthy_partitions(cluster);
     struct text words = {0};
@@ -136,6 +139,7 @@ static void flag_link_or_partition_change(void *state, const struct cluster_stat
     states->partitions_changed |= cluster->brokers && record->kind != RECORD_LINKS;
 }
 
+/* Starts collecting the state of nodes, links and partitions for the HTML page. */
 struct states *states_open(const struct recording *recording, const struct cluster_state *cluster)
 {
     struct states *states = allocate(1, sizeof *states);
@@ -153,15 +157,16 @@ struct states *states_open(const struct recording *recording, const struct clust
     return states;
 }
 
+/* Stores each node, link and partition state that has changed since the last call. */
 void states_update(struct states *states, const struct cluster_state *cluster)
 {
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
-        update_node(states, cluster, id);
+        store_node_state_if_changed(states, cluster, id);
         if (states->links_changed)
-            update_links(states, cluster, id);
+            store_cut_links_if_changed(states, cluster, id);
     }
     if (states->partitions_changed)
-        update_partitions(states, cluster);
+        store_partition_health_if_changed(states, cluster);
     states->links_changed = states->partitions_changed = false;
     if (states->whole_from_ns != states->recording->whole_from_ns)
         drop_routine_states(states, cluster->node_count);
