@@ -52,8 +52,8 @@ struct tail {
     double chance, from;
 };
 
-/* Finds the threshold at which `a` has the most significant excess of large values over `b`. Values
- * of `b` that are not far below the threshold count as reaching it. */
+/* Finds the threshold above which `a` has significantly more outliers than `b`, and returns it with
+ * its p-value. A value of `b` counts as an outlier too, unless it is far below the threshold. */
 static struct tail most_significant_tail(const struct figure_samples *a,
                                          const struct figure_samples *b, double slack)
 {
@@ -115,12 +115,14 @@ static void measure_difference(struct distance *distance, const struct figure_sa
 
 /* ---- noise ---- */
 
+/* Returns how far a sample may be off if the machine stalled for `late_ms` while it was
+ * measured. */
 static double measurement_error_of(double late_ms, struct figure_tolerance tolerance)
 {
     return tolerance.counts ? late_ms > tolerance.stall_ms : fmax(late_ms, tolerance.calm_noise_ms);
 }
 
-static double tail_slack(struct figure_tolerance tolerance)
+static double outlier_tolerance(struct figure_tolerance tolerance)
 {
     return fmax(tolerance.slack, SLIGHT_SHARE * tolerance.whole);
 }
@@ -129,7 +131,7 @@ static bool is_significantly_larger(const struct figure_samples *a, const struct
                                     struct figure_tolerance tolerance, double critical)
 {
     return cdf_excess(b, a, tolerance.slack) > critical ||
-           most_significant_tail(a, b, tail_slack(tolerance)).chance < TAIL_LEVEL;
+           most_significant_tail(a, b, outlier_tolerance(tolerance)).chance < TAIL_LEVEL;
 }
 
 /* Decides whether measurement noise can explain the difference. The real samples count as larger
@@ -177,12 +179,13 @@ static double min_detectable_shift(const struct figure_samples *samples, double 
     return least;
 }
 
+/* Tests whether a metric's real samples differ from its simulated ones, and by how much. */
 struct distance figure_distance(const struct figure_samples *real,
                                 const struct figure_samples *simulated,
                                 struct figure_tolerance tolerance)
 {
     const double one_percent = 1.6276; /* sqrt(-ln(0.01 / 2) / 2) */
-    double slack = tolerance.slack, far_slack = tail_slack(tolerance);
+    double slack = tolerance.slack, far_slack = outlier_tolerance(tolerance);
     struct distance distance = {
         .ks = fmax(cdf_excess(real, simulated, 0), cdf_excess(simulated, real, 0)),
         .critical = one_percent * sqrt(1 / (double)real->count + 1 / (double)simulated->count)};

@@ -15,6 +15,7 @@ static size_t chart_priority(const struct live_study *study, size_t at)
     return kind == FIGURE_WHOLE ? 1 + study->real[at].count : kind == FIGURE_TIME;
 }
 
+/* Returns the index of the metric to chart, or FIGURES if there is nothing to draw. */
 size_t live_study_chart_figure(const struct live_study *study)
 {
     size_t best = FIGURES;
@@ -34,6 +35,7 @@ static struct drawn_samples finite_samples(const struct figure_samples *samples)
     return drawn;
 }
 
+/* Draws a chart of one metric's real and simulated distributions into `folder`. */
 enum drawn live_study_draw(const void *of, const char *folder, const char *name,
                            struct error *error)
 {

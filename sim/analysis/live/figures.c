@@ -23,6 +23,8 @@ struct figure_source {
     struct bytes *packed;
 };
 
+/* Serialises one sample of the current metric. `late_ns` is how long the machine stalled while it
+ * was measured. */
 static void pack_sample(const struct figure_source *source, double value, uint64_t late_ns)
 {
     struct packed_sample sample = {source->figure, value, value_ms(late_ns).number};
@@ -56,7 +58,7 @@ static uint64_t machine_stall_in_all_outages_ns(const struct figure_source *sour
 
 /* Counts the terms that began after the first leader was working, because the cold start of a real
  * cluster is not timed. */
-static uint64_t count_terms(const struct run *run, bool only_won)
+static uint64_t count_terms_after_startup(const struct run *run, bool only_won)
 {
     const struct episode *episodes;
     const struct term_begun *terms;
@@ -71,13 +73,13 @@ static uint64_t count_terms(const struct run *run, bool only_won)
 
 static void pack_election_count(const struct figure_source *source)
 {
-    pack_sample(source, (double)count_terms(source->run, true),
+    pack_sample(source, (double)count_terms_after_startup(source->run, true),
                 machine_stall_in_all_outages_ns(source));
 }
 
 static void pack_term_count(const struct figure_source *source)
 {
-    pack_sample(source, (double)count_terms(source->run, false),
+    pack_sample(source, (double)count_terms_after_startup(source->run, false),
                 machine_stall_in_all_outages_ns(source));
 }
 
@@ -221,6 +223,7 @@ static const struct figure figures[] = {
 };
 _Static_assert(countof(figures) == FIGURES, "FIGURES counts the rows");
 
+/* Returns the definition of a metric that real and simulated runs are compared by. */
 const struct figure *figure_at(size_t index)
 {
     must(index < FIGURES);
@@ -288,7 +291,7 @@ static void pack_partition_failovers(const struct figure_source *source,
         pack_sample(source, longest, stalls_during_ns(source->stalls, during));
 }
 
-static void pack_metric(const struct figure_source *source)
+static void pack_samples_of_named_metric(const struct figure_source *source)
 {
     const struct figure *figure = figure_at(source->figure);
     struct metric_ref ref;
@@ -309,12 +312,13 @@ static void pack_metric(const struct figure_source *source)
     }
 }
 
+/* Serialises a finished run's samples of all compared metrics into `packed`. */
 void figures_pack(const struct run *run, const struct machine_stalls *stalls, struct bytes *packed)
 {
     static const struct machine_stalls none = {0};
     for (size_t i = 0; i < FIGURES; i++) {
         const struct figure_source source = {run, stalls ? stalls : &none, i, packed};
-        (figures[i].pack ? figures[i].pack : pack_metric)(&source);
+        (figures[i].pack ? figures[i].pack : pack_samples_of_named_metric)(&source);
     }
 }
 
@@ -329,6 +333,7 @@ void figure_samples_add(struct figure_samples *samples, double value, double lat
     samples->late_ms[at] = late_ms;
 }
 
+/* Adds the serialised samples of one run to `samples`, which has one list per metric. */
 void figures_unpack(const struct bytes *packed, struct figure_samples *samples)
 {
     struct packed_sample sample;

@@ -30,7 +30,7 @@ static const char *difference_size_name(bool differs, bool large)
     return !differs ? NULL : large ? "large" : "slight";
 }
 
-static void add_difference(cJSON *object, const struct distance *distance)
+static void add_difference_json(cJSON *object, const struct distance *distance)
 {
     char statistic[24] = "mean";
     if (distance->percent)
@@ -66,7 +66,7 @@ static cJSON *figure_to_json(const struct live_study *study, size_t at)
     tree_add_number(object, "ks", study->distances[at].ks);
     tree_add_number(object, "ks_limit", study->distances[at].critical);
     cJSON_AddBoolToObject(object, "differs", study->distances[at].differs);
-    add_difference(object, &study->distances[at]);
+    add_difference_json(object, &study->distances[at]);
     tree_add_text(object, "verdict", live_study_figure_verdict(study, at));
     cJSON_AddBoolToObject(object, "judged", live_study_judges_figure(study, at));
     tree_add_number(object, "noise", study->distances[at].noise);

@@ -25,6 +25,7 @@ void keep_declare_files(struct out_folder *folder, const struct scenario *scenar
     }
 }
 
+/* Creates the output folder of `live --keep`, and opens the log, fault and trace files. */
 bool keep_open(struct keep *keep, const char *folder, const struct scenario *scenario,
                struct error *error)
 {
@@ -43,6 +44,7 @@ bool keep_open(struct keep *keep, const char *folder, const struct scenario *sce
     return ok;
 }
 
+/* Appends a line to the saved log of node `id`. */
 void keep_write_log_line(void *context, uint32_t id, const char *line)
 {
     const struct keep *keep = context;
@@ -50,7 +52,8 @@ void keep_write_log_line(void *context, uint32_t id, const char *line)
         fprintf(keep->logs[id].stream, "%s\n", line);
 }
 
-static void write_fault(FILE *out, const struct cluster_state *cluster, const struct record *record)
+static void write_fault_tsv_line(FILE *out, const struct cluster_state *cluster,
+                                 const struct record *record)
 {
     const struct deed *deed = &cluster->deeds[record->value];
     const char *gap = "";
@@ -80,7 +83,7 @@ static void write_trace_event(void *state, const struct cluster_state *cluster,
     const struct keep *keep = state;
     output_trace.record(cluster, record, keep->trace.stream);
     if (record->kind == RECORD_ACTION_BEGIN || record->kind == RECORD_ACTION_END)
-        write_fault(keep->faults.stream, cluster, record);
+        write_fault_tsv_line(keep->faults.stream, cluster, record);
     if (!keep->narrates || !kinds_have(logged, record->kind))
         return;
     struct text sentence = {0};
@@ -90,6 +93,7 @@ static void write_trace_event(void *state, const struct cluster_state *cluster,
     text_close(&sentence);
 }
 
+/* Starts writing the cluster's trace events to the files of `live --keep`, if they are open. */
 void keep_subscribe(struct keep *keep, const struct cluster_state *cluster)
 {
     keep->narrates = cluster_knows(cluster, KNOWS_MESSAGES);
@@ -106,6 +110,7 @@ static bool save_or_discard_file(struct file_out *file, bool ok, struct error *e
     return ok;
 }
 
+/* Closes the files of `live --keep`, and moves them to their final place. */
 bool keep_close(struct keep *keep, struct error *error)
 {
     bool ok =

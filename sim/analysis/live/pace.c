@@ -3,14 +3,16 @@
 enum { FIRST_RUNS_PER_PROCESSOR = 4 };
 #define MEMORY_RESERVE (UINT64_C(1) << 30)
 
+/* Returns the initial limit on concurrent real runs, which is at most `jobs`. */
 struct live_pace live_pace_open(uint32_t jobs, uint32_t processors)
 {
     uint32_t first = FIRST_RUNS_PER_PROCESSOR * processors;
     return (struct live_pace){.limit = first < jobs ? first : jobs, .jobs = jobs};
 }
 
-/* Admits a run only if half of the CPU time is spare. A hypervisor steals time only from a guest
- * that wants to run, so assume that it would take the same fraction of the idle time. */
+/* Returns true if another real run may start. Fewer than pace->limit runs must be running, memory
+ * must be free, and more than half of the CPU time must be spare. Idle time is reduced by the
+ * fraction that the hypervisor currently steals from busy time. */
 bool live_pace_allows_run(const struct live_pace *pace, uint32_t running, struct system_load before,
                           struct system_load now)
 {
@@ -20,6 +22,8 @@ bool live_pace_allows_run(const struct live_pace *pace, uint32_t running, struct
     return running < pace->limit && now.free_bytes > MEMORY_RESERVE && 2 * spare > all;
 }
 
+/* Adapts the limit on concurrent runs after a run ends. If machine load disturbed the run, the
+ * limit drops to half of `running`. Otherwise it grows by one. */
 void live_pace_update(struct live_pace *pace, uint64_t number, uint32_t running, bool disturbed)
 {
     if (number < pace->lowered_at) /* ignore runs that began before the limit was last lowered */

@@ -117,6 +117,7 @@ static void add_detectable_difference(const struct live_study *study, struct tex
         text_add(text, "no figure differs, but no failover or client wait could be measured");
 }
 
+/* Appends the reason for the verdict, such as which metric differs and by how much. */
 void live_study_reason(const struct live_study *study, struct text *text)
 {
     switch (study->agreement) {
@@ -260,6 +261,7 @@ static void add_verdict(const struct live_study *study, struct doc *doc)
                  study->plan.server->system->has_topics ? "" : ". Add a client that writes often");
 }
 
+/* Writes the text report that compares the real runs with the simulated ones. */
 void live_study_page(const struct live_study *study, struct doc *doc)
 {
     struct text *text = doc_paragraph(doc, "", 0);

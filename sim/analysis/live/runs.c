@@ -114,6 +114,7 @@ static bool poll_start_permission(void *context)
            read(gate->socket, &byte, 1) >= 0;
 }
 
+/* Runs one seed on real servers in a forked child, writes the result to `out`, and exits. */
 static _Noreturn void run_child(const struct live_study *study, uint64_t seed, uint64_t number,
                                 int out)
 {
@@ -176,6 +177,8 @@ static void fork_next_run(struct pool *pool)
         study->most_at_once = pool->count;
 }
 
+/* Returns true if the machine can take another run. Takes a new load reading, at most once per
+ * LOAD_INTERVAL_NS while runs are active. */
 static bool can_start_run(struct pool *pool)
 {
     if (pool->count > 0 && wall_ns() < pool->load_read_ns + LOAD_INTERVAL_NS)
@@ -217,8 +220,8 @@ static void advance_batch(struct pool *pool)
 /* Returns true if the machine delayed this run enough for a client to notice. The result only
  * lowers the number of concurrent runs. It must never exclude a run, because client waits are among
  * the results being measured. */
-static bool was_disturbed(const struct live_study *study, const struct run_summary *outcome,
-                          size_t calm_before)
+static bool was_run_disturbed_by_load(const struct live_study *study,
+                                      const struct run_summary *outcome, size_t calm_before)
 {
     /* Ignore client waits here: a JVM answers its first requests slowly, however few runs are
      * concurrent. */
@@ -232,6 +235,8 @@ static bool was_disturbed(const struct live_study *study, const struct run_summa
     return outcome->spoiled || noise_ms > criterion_min_change_ms("client.wait_ms", 0, 0);
 }
 
+/* Adds a real run's results to the study. If scheduling delays spoiled the run, discards its
+ * samples and queues its seed again, up to the repeat limit. */
 static void add_finished_run(struct pool *pool, const struct child *child,
                              const struct run_summary *outcome)
 {
@@ -263,10 +268,11 @@ static void add_finished_run(struct pool *pool, const struct child *child,
         figures_unpack(&samples, study->real);
     }
     live_pace_update(&pool->pace, child->number, pool->count + 1,
-                     was_disturbed(study, outcome, calm_before));
+                     was_run_disturbed_by_load(study, outcome, calm_before));
 }
 
-static void handle_child_exit(struct pool *pool, const struct child *child, int status)
+/* Adds an exited child's result to the study. Stops all runs if the child failed. */
+static void collect_child_result(struct pool *pool, const struct child *child, int status)
 {
     struct live_study *study = pool->study;
     struct run_summary outcome;
@@ -305,7 +311,7 @@ static void read_from_child(struct pool *pool, uint32_t at)
     while (waitpid(child.pid, &status, 0) < 0 && errno == EINTR)
         ;
     pool->children[at] = pool->children[--pool->count];
-    handle_child_exit(pool, &child, status);
+    collect_child_result(pool, &child, status);
     free(child.sent.data);
 }
 
@@ -320,6 +326,7 @@ static void wait_for_children(struct pool *pool)
             read_from_child(pool, i);
 }
 
+/* Runs all seeds on real servers, as many at once as the machine can handle. */
 enum live_end live_study_run_real(struct live_study *study)
 {
     struct progress progress = progress_begin("real runs");

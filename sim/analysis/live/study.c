@@ -55,6 +55,7 @@ static bool add_simulated_run(void *context, uint64_t job, const struct bytes *r
     return true;
 }
 
+/* Runs the scenario in the simulation, and then on real servers. */
 enum live_end live_study_run(struct live_study *study)
 {
     interrupt_watch();
@@ -67,7 +68,8 @@ enum live_end live_study_run(struct live_study *study)
     return live_study_run_real(study);
 }
 
-static bool is_comparable(const struct live_study *study, enum figure_use use)
+/* Returns true if the real servers log enough to compare a metric with this requirement. */
+static bool can_compare_metric(const struct live_study *study, enum figure_use use)
 {
     if (use == (study->results.followers_unseen ? USE_WITHOUT_FOLLOWERS : USE_WITH_FOLLOWERS))
         use = USE_FROM_LOSS;
@@ -76,21 +78,24 @@ static bool is_comparable(const struct live_study *study, enum figure_use use)
            use == (study->unseen_stalls > 0 ? USE_FROM_FAULT : USE_FROM_LOSS);
 }
 
+/* Returns true if metric `at` has real and simulated samples that can be compared. */
 bool live_study_has_figure(const struct live_study *study, size_t at)
 {
     const struct figure *figure = figure_at(at);
     const struct figure_samples *real = &study->real[at], *simulated = &study->simulated[at];
-    if (!real->count || !simulated->count || !is_comparable(study, figure->use))
+    if (!real->count || !simulated->count || !can_compare_metric(study, figure->use))
         return false;
     return (figure->pack && figure->kind == FIGURE_COUNT) || real->items[real->count - 1] > 0 ||
            simulated->items[simulated->count - 1] > 0;
 }
 
+/* Returns true if metric `at` can be compared and counts towards the verdict. */
 bool live_study_judges_figure(const struct live_study *study, size_t at)
 {
     return figure_at(at)->criterion && live_study_has_figure(study, at);
 }
 
+/* Returns a word for how the real samples of metric `at` compare with the simulated ones. */
 const char *live_study_figure_verdict(const struct live_study *study, size_t at)
 {
     return study->distances[at].differs             ? "differs"
@@ -137,6 +142,8 @@ static size_t most_different_phase(const struct live_study *study, size_t whole)
     return culprit;
 }
 
+/* Returns the time difference that is put down to real processing time: a fraction of the shortest
+ * election timeout. */
 static double processing_allowance_ms(const struct scenario *scenario)
 {
     uint64_t timeout_ns = NS_MAX;
@@ -155,6 +162,8 @@ static size_t count_finite_samples(const struct figure_samples *samples)
     return count;
 }
 
+/* Returns how many real failovers the verdict rests on, or the number of usable runs if no failover
+ * time is compared. */
 uint64_t live_study_sample_count(const struct live_study *study)
 {
     uint64_t fewest = UINT64_MAX;
@@ -243,6 +252,7 @@ static enum agreement decide_agreement(const struct live_study *study)
     return AGREEMENT_AGREES;
 }
 
+/* Compares the real and simulated samples of each metric, and sets the overall verdict. */
 void live_study_judge(struct live_study *study)
 {
     for (size_t i = 0; i < FIGURES; i++) {

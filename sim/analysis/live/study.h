@@ -78,8 +78,8 @@ static inline uint64_t live_study_max_repeats(const struct live_study *study)
  * real run. After LIVE_INTERRUPTED, the finished runs can still be judged. */
 enum live_end live_study_run(struct live_study *study);
 void live_study_judge(struct live_study *study);
-/* Returns true if the metric has comparable real and simulated samples. A metric whose samples are
- * all 0 is excluded, unless it is a count with its own `pack` function. */
+/* Returns true if the metric has real and simulated samples that can be compared. Returns false if
+ * all samples are 0, except for a count that has its own `pack` function. */
 bool live_study_has_figure(const struct live_study *study, size_t figure);
 /* Returns true if the metric has comparable samples and counts towards the verdict. */
 bool live_study_judges_figure(const struct live_study *study, size_t figure);
