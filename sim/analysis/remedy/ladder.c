@@ -12,7 +12,7 @@ struct text *add_recovery_step(struct ladder *ladder, enum rung rung, const char
 }
 
 /* Marks the last step as one that can lose data. */
-static void mark_destructive(struct ladder *ladder, const char *loses)
+static void add_data_loss_warning(struct ladder *ladder, const char *loses)
 {
     struct step *step = &ladder->steps[ladder->count - 1];
     step->loses = loses;
@@ -48,7 +48,7 @@ static void add_sentence(struct text *text, const char *sentence)
 
 /* ---- steps that lose nothing ---- */
 
-static void add_bring_back_step(struct ladder *ladder, const struct trouble *trouble)
+static void add_restore_absent_voters_step(struct ladder *ladder, const struct trouble *trouble)
 {
     uint32_t needed = trouble->voters / 2 + 1,
              present = trouble->voters - trouble->absent_count - trouble->erased_count;
@@ -76,7 +76,7 @@ static void add_bring_back_step(struct ladder *ladder, const struct trouble *tro
 
 /* Returns true if too few voters still have their data to form a quorum, even if all of them
  * return. */
-static bool too_few_have_data(const struct trouble *trouble)
+static bool too_few_voters_have_data(const struct trouble *trouble)
 {
     return trouble->erased_count && trouble->voters - trouble->erased_count <= trouble->voters / 2;
 }
@@ -90,10 +90,11 @@ static void add_lost_disk_step(struct ladder *ladder, const struct trouble *trou
              "Do not start %s without data under the old %s, because an empty voter can help elect "
              "a leader that lacks acknowledged writes.",
              one ? "it" : "them", one ? "identity" : "identities");
-    if (too_few_have_data(trouble))
+    if (too_few_voters_have_data(trouble))
         text_add(text, " Too few voters still have their data to form a quorum.");
 }
 
+/* Adds the steps that get stopped members running again, depending on why they failed. */
 static void add_start_steps(struct ladder *ladder, const struct advice_context *advice)
 {
     const struct trouble *trouble = advice->trouble;
@@ -188,8 +189,8 @@ static void add_network_step(struct ladder *ladder, const struct advice_context 
 
 /* ---- membership changes ---- */
 
-static void add_replace_steps(struct ladder *ladder, const struct advice_context *advice,
-                              const char *which)
+static void add_replace_member_steps(struct ladder *ladder, const struct advice_context *advice,
+                                     const char *which)
 {
     if (advice->trouble->too_few_left) {
         text_add(add_recovery_step(ladder, RUNG_MEMBERS, "check"),
@@ -206,7 +207,7 @@ static void add_replace_steps(struct ladder *ladder, const struct advice_context
     text_add(add_recovery_step(ladder, RUNG_MEMBERS, "replace"),
              "Stop only that member and move its data directory aside. %s",
              advice->phrases[HOW_REPLACE]);
-    mark_destructive(ladder, "This loses any data that exists only on this member.");
+    add_data_loss_warning(ladder, "This loses any data that exists only on this member.");
 }
 
 static void add_membership_steps(struct ladder *ladder, const struct advice_context *advice)
@@ -214,24 +215,24 @@ static void add_membership_steps(struct ladder *ladder, const struct advice_cont
     const struct trouble *trouble = advice->trouble;
     const char *const *phrases = advice->phrases;
     if (trouble->reason == REASON_DATA && trouble->majority != MAJORITY_LOST) {
-        add_replace_steps(ladder, advice, "the damaged member");
+        add_replace_member_steps(ladder, advice, "the damaged member");
     } else if (trouble->reason == REASON_CLUSTER) {
         text_add(add_recovery_step(ladder, RUNG_MEMBERS, "compare"),
                  "%s If a member uses the wrong data directory or connects to another cluster, fix "
                  "only that.",
                  phrases[HOW_IDS]);
-        add_replace_steps(ladder, advice, "the mismatched member");
+        add_replace_member_steps(ladder, advice, "the mismatched member");
         if (!trouble->has_leader && phrases[HOW_BOOTSTRAP]) {
             text_add(add_recovery_step(ladder, RUNG_MEMBERS, "anew"),
                      "Use this alternative only if the cluster is new and has never stored "
                      "anything. Stop all members and move their data directories aside. %s",
                      phrases[HOW_BOOTSTRAP]);
-            mark_destructive(ladder, "This loses all data in the cluster.");
+            add_data_loss_warning(ladder, "This loses all data in the cluster.");
         }
     } else if (trouble->reason == REASON_STRANGER) {
         add_sentence(add_recovery_step(ladder, RUNG_MEMBERS, "compare"), phrases[HOW_LISTS]);
     }
-    if (!trouble->stays_away || trouble->voters == 1 || too_few_have_data(trouble))
+    if (!trouble->stays_away || trouble->voters == 1 || too_few_voters_have_data(trouble))
         return;
     struct text *text = add_recovery_step(ladder, RUNG_MEMBERS, "remove");
     const char *command = system_commands(trouble->system).remove;
@@ -260,9 +261,11 @@ static void add_restore_steps(struct ladder *ladder, const struct advice_context
                    "because even a damaged one may contain writes that no snapshot has.");
     text_add(add_recovery_step(ladder, rung, "restore"), "Restore the latest snapshot: %s",
              how ? how : "follow the procedure in your system's manual.");
-    mark_destructive(ladder, "This loses all writes since the snapshot.");
+    add_data_loss_warning(ladder, "This loses all writes since the snapshot.");
 }
 
+/* Adds the last-resort steps for a lost majority: forcing a new cluster, or restoring a
+ * snapshot. */
 static void add_force_cluster_steps(struct ladder *ladder, const struct advice_context *advice)
 {
     const char *const *phrases = advice->phrases;
@@ -285,7 +288,7 @@ static void add_force_cluster_steps(struct ladder *ladder, const struct advice_c
         "will have two clusters. Copy every remaining data directory.%s",
         trouble->damaged ? " A damaged member counts as missing." : "");
     add_sentence(add_recovery_step(ladder, RUNG_FORCE, "force"), phrases[HOW_FORCE]);
-    mark_destructive(
+    add_data_loss_warning(
         ladder, "This can lose acknowledged writes. Any write that the remaining members have not "
                 "committed may be lost.");
     if (!phrases[HOW_RESTORE])
@@ -293,7 +296,7 @@ static void add_force_cluster_steps(struct ladder *ladder, const struct advice_c
     text_add(add_recovery_step(ladder, RUNG_FORCE, "restore"),
              "Restore a snapshot only if no member's data is intact. To do so, %s",
              phrases[HOW_RESTORE]);
-    mark_destructive(ladder, "This loses all writes since the snapshot.");
+    add_data_loss_warning(ladder, "This loses all writes since the snapshot.");
 }
 
 static void add_do_not_force_step(struct ladder *ladder, const struct advice_context *advice)
@@ -326,11 +329,11 @@ void add_cluster_recovery_steps(struct ladder *ladder, const struct trouble *tro
         add_lost_disk_step(ladder, trouble);
     else
         add_start_steps(ladder, &advice);
-    if (trouble->absent_count && !too_few_have_data(trouble))
-        add_bring_back_step(ladder, trouble);
+    if (trouble->absent_count && !too_few_voters_have_data(trouble))
+        add_restore_absent_voters_step(ladder, trouble);
     add_network_step(ladder, &advice);
     add_membership_steps(ladder, &advice);
-    if (trouble->majority == MAJORITY_LOST || too_few_have_data(trouble))
+    if (trouble->majority == MAJORITY_LOST || too_few_voters_have_data(trouble))
         add_force_cluster_steps(ladder, &advice);
     else if (trouble->majority == MAJORITY_MISSING || trouble->unsure)
         add_do_not_force_step(ladder, &advice);
@@ -355,7 +358,7 @@ static void add_unclean_election_step(struct ladder *ladder,
                  offline->topic, offline->partition);
     else
         text_add(text, ", and request an unclean election.");
-    mark_destructive(
+    add_data_loss_warning(
         ladder, "This loses the acknowledged records that the new leader lacks, even if the other "
                 "replicas return later.");
 }
@@ -383,7 +386,7 @@ void add_partition_recovery_steps(struct ladder *ladder, const struct offline_pa
     text_add(add_recovery_step(ladder, RUNG_FORCE, "empty"),
              "Do this only if every replica's disk is lost. Start a broker with an empty disk and "
              "a lost broker's id, and request an unclean election if it does not become leader.");
-    mark_destructive(ladder, "This loses all records in the partition.");
+    add_data_loss_warning(ladder, "This loses all records in the partition.");
 }
 
 /* ---- JSON ---- */
@@ -421,6 +424,7 @@ cJSON *recovery_steps_json(const struct ladder *ladder)
     return list;
 }
 
+/* Frees the list of recovery steps. */
 void ladder_close(struct ladder *ladder)
 {
     for (uint32_t i = 0; i < ladder->count; i++)
