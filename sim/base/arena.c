@@ -34,6 +34,7 @@ void arena_grow(struct arena *arena, size_t bytes)
         system_prefer_huge_pages(arena->next, bytes / HUGE_PAGE * HUGE_PAGE);
 }
 
+/* Returns `array` if it can hold `need` elements, or else a larger copy in the arena. */
 void *arena_make_room(struct arena *arena, void *array, size_t *room, size_t need, size_t size)
 {
     if (__builtin_expect(need <= *room, 1))

@@ -10,6 +10,7 @@ static void begin_cell(struct csv *csv)
         fputc(',', csv->out);
 }
 
+/* Writes one text cell, quoted if needed. A leading apostrophe defuses spreadsheet formulas. */
 void csv_text(struct csv *csv, const char *words)
 {
     const char *quote = strpbrk(words, ",\"\r\n") ? "\"" : "";
@@ -31,6 +32,7 @@ void csv_number(struct csv *csv, double number)
         fputs(short_number(number, 6).text, csv->out);
 }
 
+/* Writes one cell that holds a whole number. */
 void csv_count(struct csv *csv, uint64_t count)
 {
     begin_cell(csv);

@@ -28,6 +28,7 @@ const char *embedded_text(const char *path)
     return NULL;
 }
 
+/* Returns the next embedded file below `folder` after `previous`, or NULL after the last. */
 const char *embedded_next(const char *folder, const char *previous)
 {
     const char *wanted = without_root(folder);

@@ -32,6 +32,7 @@ void html_element(struct text *html, const char *tag, const char *words)
     text_add(html, "</%.*s>", (int)strcspn(tag, " "), tag);
 }
 
+/* Appends multi-line text to the page, HTML-escaped and with its newlines kept. */
 void html_lines(struct text *html, const char *lines)
 {
     struct text line = {0};

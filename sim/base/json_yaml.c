@@ -116,6 +116,7 @@ static const char *syntax_hint(const struct loader *loader, const char *problem)
     return "";
 }
 
+/* Advances to the next libyaml event. Returns false after reporting a syntax error. */
 static bool next_event(struct loader *loader)
 {
     const yaml_parser_t *parser = &loader->parser;
@@ -152,7 +153,7 @@ static bool check_no_tag_directives(const struct loader *loader)
 
 /* Adds a value of `bytes` bytes to the totals. Fails if the document then exceeds the JSON parser's
  * limit on depth, number of values or size. */
-static bool charge_value_against_limits(struct loader *loader, unsigned depth, size_t bytes)
+static bool count_value_within_limits(struct loader *loader, unsigned depth, size_t bytes)
 {
     loader->bytes += bytes;
     if (depth >= SCAN_DEPTH_MAX)
@@ -249,13 +250,15 @@ static cJSON *load_scalar(const struct loader *loader)
 
 /* ---- aliases and merge keys ---- */
 
-static bool charge_copy_against_limits(struct loader *loader, const cJSON *node, unsigned depth)
+/* Adds a subtree that is about to be copied to the document's totals. Fails if the document then
+ * has too many values or bytes, or is nested too deeply. */
+static bool count_subtree_within_limits(struct loader *loader, const cJSON *node, unsigned depth)
 {
     size_t bytes = (node->string ? strlen(node->string) : 0) +
                    (node->valuestring ? strlen(node->valuestring) : 0);
-    bool ok = charge_value_against_limits(loader, depth, bytes);
+    bool ok = count_value_within_limits(loader, depth, bytes);
     for (const cJSON *child = node->child; ok && child; child = child->next)
-        ok = charge_copy_against_limits(loader, child, depth + 1);
+        ok = count_subtree_within_limits(loader, child, depth + 1);
     return ok;
 }
 
@@ -269,7 +272,7 @@ static cJSON *load_alias(struct loader *loader, unsigned depth)
         return NULL;
     }
     const cJSON *original = loader->marks[*index].node;
-    if (!charge_copy_against_limits(loader, original, depth))
+    if (!count_subtree_within_limits(loader, original, depth))
         return NULL;
     cJSON *copy = cJSON_Duplicate(original, true);
     cJSON_free(copy->string);
@@ -277,6 +280,7 @@ static cJSON *load_alias(struct loader *loader, unsigned depth)
     return copy;
 }
 
+/* Copies the members of `from` into `object`, except those whose key is already in `keys`. */
 static bool merge_members(struct loader *loader, cJSON *object, const cJSON *from, struct map *keys)
 {
     if (!cJSON_IsObject(from))
@@ -288,7 +292,7 @@ static bool merge_members(struct loader *loader, cJSON *object, const cJSON *fro
         uint64_t source = (uint64_t)from->valueint + 1;
         if (*map_put(keys, name_hash(member->string), 0, source) != source)
             continue;
-        if (!charge_copy_against_limits(loader, member, 0))
+        if (!count_subtree_within_limits(loader, member, 0))
             return false;
         cJSON_AddItemToObject(object, member->string, cJSON_Duplicate(member, true));
     }
@@ -394,8 +398,7 @@ static cJSON *load_value(struct loader *loader, unsigned depth)
     bool anchored = anchor != NULL;
     uint64_t name = anchored ? name_hash((const char *)anchor) : 0;
     struct spot spot = line_and_column_of(event->start_mark);
-    if (!alias &&
-        !charge_value_against_limits(loader, depth, scalar ? event->data.scalar.length : 0))
+    if (!alias && !count_value_within_limits(loader, depth, scalar ? event->data.scalar.length : 0))
         return NULL;
     if (anchored)
         *map_put(&loader->anchors, name, 0, 0) = OPEN_ANCHOR;
@@ -463,8 +466,8 @@ static void assign_source_positions(struct json *json, const struct loader *load
         assign_source_positions(json, loader, child, inner);
 }
 
-/* Checks the size limit again after conversion, because results files and baselines store the
- * document as JSON. */
+/* Fails if the YAML document exceeds 16 MiB once it is written as JSON. Results files and baselines
+ * store it in that form. */
 static bool check_size_as_json(struct json *json, struct error *error)
 {
     char *text = json_text(json->root);

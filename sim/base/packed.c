@@ -151,8 +151,9 @@ static void repack_oldest_pages(struct packed_pages *pages, const struct row_typ
     pages->open_count = count;
 }
 
-/* Unpacks a page. If a reader keeps cycling through the same pages, as with a long backlog, the
- * limit on open pages grows, so that repacking does not dominate the run time. */
+/* Decompresses a page and caches it. If a reader keeps cycling through the same pages, as with a
+ * long backlog, enlarges the cache (`open_max`), so that recompression does not dominate the run
+ * time. */
 static void open_page(struct packed_pages *pages, const struct row_type *type, size_t number)
 {
     if (++pages->opened > 2 * pages->count) {
@@ -213,6 +214,7 @@ static void pack_older_half(struct packed *array, const struct row_type *type)
     pages->opened = 0;
 }
 
+/* Frees space for another row, by compressing the older rows or by doubling the buffer. */
 void packed_make_room(struct packed *array, const struct row_type *type)
 {
     if (array->room >= PACKED_RECENT && array->room / 2 >= array->min_unpacked &&

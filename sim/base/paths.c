@@ -66,6 +66,7 @@ static struct joined_path folder_of(const char *path)
     return folder;
 }
 
+/* Returns true if writing to either path would write the same regular file, new or existing. */
 bool path_is_same_output(const char *one, const char *other)
 {
     struct stat file;
@@ -86,6 +87,7 @@ bool path_is_folder(const char *path)
     return embedded_next(path, NULL) || (stat(path, &status) == 0 && S_ISDIR(status.st_mode));
 }
 
+/* Appends the paths of the folder's entries, sorted and without hidden ones. */
 bool paths_add_entries(struct paths *paths, const char *folder, struct error *error)
 {
     DIR *stream = opendir(folder);

@@ -7,6 +7,7 @@
 #pragma STDC FP_CONTRACT OFF
 #endif
 
+/* Adds one run to the sums: `hits` of its `count` cases had the outcome of interest. */
 void run_hits_add(struct run_hits *sums, uint64_t hits, uint64_t count)
 {
     if (count == 0)
@@ -61,8 +62,8 @@ struct confidence hit_rate_interval(const struct run_hits *sums)
                          effective);
 }
 
-/* Hits that cluster in a few runs are treated as fewer independent events of several hits each,
- * which widens the interval. */
+/* Returns the 95 % confidence interval for the total number of hits. If the hits cluster in a few
+ * runs, they count as fewer independent events, which widens the interval. */
 struct confidence hit_total_interval(const struct run_hits *sums)
 {
     must(sums->count == sums->runs);
@@ -83,6 +84,8 @@ struct run_values {
     uint32_t count, above[LIMITS];
 };
 
+/* Begins estimating how strongly the values within a run are correlated. Stores the sample's p50,
+ * p90 and p99, with which dependence_add compares each value. */
 struct dependence dependence_open(struct sorted_values values, size_t run_count)
 {
     static const uint64_t percents[LIMITS] = {50, 90, 99};
@@ -95,6 +98,7 @@ struct dependence dependence_open(struct sorted_values values, size_t run_count)
     return dependence;
 }
 
+/* Counts a value for its run, and whether it exceeds the overall p50, p90 and p99. */
 void dependence_add(struct dependence *dependence, size_t run, double value)
 {
     must(run < dependence->run_count);
@@ -104,8 +108,9 @@ void dependence_add(struct dependence *dependence, size_t run, double value)
         values->above[i] += value > dependence->limits[i];
 }
 
-/* Uses the smallest effective size among p50, p90 and p99, because the few values in the tail can
- * hide a dependence that the median shows. */
+/* Frees the state and returns the effective sample size. Estimates that size at p50, p90 and p99
+ * and takes the smallest, because the few values in the tail can hide a correlation that the median
+ * shows. */
 uint64_t dependence_finish(struct dependence *dependence)
 {
     struct run_hits sums[LIMITS] = {{0}};
@@ -122,6 +127,7 @@ uint64_t dependence_finish(struct dependence *dependence)
     return max_u64((uint64_t)effective, 1);
 }
 
+/* Finds the two ranks that bound a quantile's 95 % confidence interval. */
 bool quantile_interval_ranks(uint64_t all, uint64_t independent, uint64_t share, uint64_t of,
                              struct ranks *ranks)
 {

@@ -16,6 +16,7 @@ uint64_t wall_ns(void)
     return clock_ns(CLOCK_MONOTONIC);
 }
 
+/* Returns the nanoseconds since 1970. */
 uint64_t date_ns(void)
 {
     return clock_ns(CLOCK_REALTIME);
@@ -26,11 +27,13 @@ double wall_s(void)
     return (double)wall_ns() / 1e9;
 }
 
+/* Returns the seconds since 1970. */
 int64_t date_s(void)
 {
     return (int64_t)(clock_ns(CLOCK_REALTIME) / NS_PER_S);
 }
 
+/* Returns the CPU seconds that this process has used. */
 double processor_s(void)
 {
     return (double)clock_ns(CLOCK_PROCESS_CPUTIME_ID) / 1e9;

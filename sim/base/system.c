@@ -89,6 +89,7 @@ uint32_t system_cpu_limit(const char *root)
     return (uint32_t)limit;
 }
 
+/* Returns how many CPUs this process may use. */
 uint32_t system_processors(void)
 {
     long count = sysconf(_SC_NPROCESSORS_ONLN);

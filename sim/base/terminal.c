@@ -54,6 +54,7 @@ static bool is_progress_update_due(const struct progress *progress)
            (progress->shown_s > 0 ? progress->shown_s : progress->since_s) + LOG_EVERY_S;
 }
 
+/* Prints a progress line to stderr, unless the previous one was printed too recently. */
 void progress_line(struct progress *progress, const char *format, ...)
 {
     if (!is_progress_update_due(progress))
