@@ -106,9 +106,9 @@ static bool is_kafka(const struct starter *starter)
     return preset_is_of("kraft", starter->preset->name);
 }
 
-/* Reads the settings file by applying it to a minimal scenario. Also fills the entries of `values`
- * that are not given yet. The scenario's only topic is named "*", which matches no per-topic
- * setting, so it receives just the broker-wide settings. */
+/* Reads the user's settings file, and copies its settings to the entries of `values` that are still
+ * unset. The reader needs a scenario, so this builds a minimal one. For Kafka it has one topic
+ * named "*", which matches no per-topic setting and so receives only the broker-wide ones. */
 static bool read_settings_file(struct described_cluster *cluster, const char *file,
                                bool may_be_empty, struct system_value *values, struct error *error)
 {
@@ -117,8 +117,8 @@ static bool read_settings_file(struct described_cluster *cluster, const char *fi
     cJSON *raft = cJSON_AddObjectToObject(cJSON_AddObjectToObject(root, "cluster"), "raft");
     cJSON_AddStringToObject(raft, "preset", starter->preset->name);
     cJSON_AddStringToObject(raft, "settings", file);
-    /* To allow a file without any known setting, mark its path as coming from the command line:
-     * only such files may be empty. */
+    /* If `may_be_empty` is set, pretend that the file was named on the command line. Only such a
+     * file is accepted when it contains no known setting. */
     static const char *const flag[] = {DEPLOYED_KEY};
     cluster->deployed = (struct json){.file = "new", .root = root, .settings = flag};
     json_adopt(&cluster->deployed, root, &(struct json_mark){.setting = may_be_empty});
@@ -130,6 +130,8 @@ static bool read_settings_file(struct described_cluster *cluster, const char *fi
     return true;
 }
 
+/* Computes the Raft options from the settings file and from flags such as --election-timeout. The
+ * flags win. */
 static bool resolve_settings(struct described_cluster *cluster, const struct cluster_flags *flags,
                              const char *file, struct error *error)
 {
@@ -182,8 +184,8 @@ static bool check_count_in_range(const struct starter_origin *origin, uint64_t c
     return false;
 }
 
-static bool resolve_voters(struct described_cluster *cluster, const struct cluster_flags *flags,
-                           struct error *error)
+static bool choose_voter_count(struct described_cluster *cluster, const struct cluster_flags *flags,
+                               struct error *error)
 {
     struct starter *starter = &cluster->starter;
     struct starter_origin *origin = &starter->origins[STARTER_VOTERS];
@@ -197,8 +199,8 @@ static bool resolve_voters(struct described_cluster *cluster, const struct clust
                                 error);
 }
 
-static bool resolve_replicas(struct described_cluster *cluster, const struct cluster_flags *flags,
-                             struct error *error)
+static bool choose_replication_factors(struct described_cluster *cluster,
+                                       const struct cluster_flags *flags, struct error *error)
 {
     struct starter *starter = &cluster->starter;
     uint64_t brokers = starter->brokers, usual = min_u64(brokers, 3);
@@ -224,8 +226,8 @@ static bool resolve_replicas(struct described_cluster *cluster, const struct clu
                " (the number of brokers) as offsets.topic.replication.factor", error);
 }
 
-static bool resolve_brokers(struct described_cluster *cluster, const struct cluster_flags *flags,
-                            struct error *error)
+static bool choose_broker_and_replica_counts(struct described_cluster *cluster,
+                                             const struct cluster_flags *flags, struct error *error)
 {
     struct starter *starter = &cluster->starter;
     struct starter_origin *origin = &starter->origins[STARTER_BROKERS];
@@ -249,7 +251,7 @@ static bool resolve_brokers(struct described_cluster *cluster, const struct clus
         *origin = flag_origin("--brokers");
     }
     return check_count_in_range(origin, starter->brokers, BROKERS_MAX, " brokers", error) &&
-           resolve_replicas(cluster, flags, error);
+           choose_replication_factors(cluster, flags, error);
 }
 
 static bool resolve_zones(struct described_cluster *cluster, const struct cluster_flags *flags,
@@ -270,6 +272,7 @@ static bool resolve_zones(struct described_cluster *cluster, const struct cluste
                    starter->zones.count, starter->nodes));
 }
 
+/* Takes the round-trip times from --rtt or --metrics, and the fsync times from --metrics. */
 static bool resolve_latencies(struct described_cluster *cluster, const struct cluster_flags *flags,
                               struct error *error)
 {
@@ -326,6 +329,7 @@ static void build_reproducing_flags(struct described_cluster *cluster,
         append_flag_if_given(text, system_setting_name(starter->preset->name, i), flags->own[i]);
 }
 
+/* Copies the --objective flags among `changes` into the cluster's description. */
 static bool resolve_objectives(struct described_cluster *cluster, const struct settings *changes,
                                struct error *error)
 {
@@ -341,15 +345,17 @@ static bool resolve_objectives(struct described_cluster *cluster, const struct s
     return true;
 }
 
+/* Works out the cluster's size, settings and latencies from the flags and the settings file. */
 bool cluster_resolve_from_flags(struct described_cluster *cluster,
                                 const struct cluster_flags *flags, const char *file,
                                 const struct settings *changes, struct error *error)
 {
     *cluster = (struct described_cluster){.starter = {flags->preset, .file = file}};
     struct starter *starter = &cluster->starter;
-    if (!resolve_settings(cluster, flags, file, error) || !resolve_voters(cluster, flags, error) ||
-        !resolve_brokers(cluster, flags, error) || !resolve_zones(cluster, flags, error) ||
-        !resolve_latencies(cluster, flags, error))
+    if (!resolve_settings(cluster, flags, file, error) ||
+        !choose_voter_count(cluster, flags, error) ||
+        !choose_broker_and_replica_counts(cluster, flags, error) ||
+        !resolve_zones(cluster, flags, error) || !resolve_latencies(cluster, flags, error))
         return false;
     build_reproducing_flags(cluster, flags, file);
     bool ok = resolve_objectives(cluster, changes, error);

@@ -12,9 +12,9 @@ struct cluster_flags {
     uint64_t nodes, brokers, replicas;
     const char *zones, *rtt, *metrics;
     const char *own[SYSTEM_SETTINGS_MAX]; /* values of flags such as --election-timeout */
-    /* True for `raftsim new`, which writes a scenario for the user to edit. The default is then
-     * five Raft voters instead of three, and a replication factor above the number of brokers is
-     * capped instead of refused. */
+    /* True for `raftsim new`, which writes a scenario for the user to edit. A Raft cluster then
+     * defaults to five voters instead of three. A replication factor from the settings file is then
+     * capped at the number of brokers instead of refused. */
     bool to_edit;
     bool needs_zones; /* assume three zones unless a flag or the file gives a number */
     /* True when two settings files are compared. A file without any known setting is then accepted,

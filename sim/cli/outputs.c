@@ -102,6 +102,8 @@ const char *protected_file_kind(const char *path)
     return is_scenario ? "a scenario" : NULL;
 }
 
+/* Refuses to write a scenario over a results file, a baseline or a scenario that `is_own`
+ * rejects. */
 bool check_scenario_output(const char *path, bool (*is_own)(const cJSON *scenario),
                            struct error *error)
 {
@@ -114,6 +116,8 @@ bool check_scenario_output(const char *path, bool (*is_own)(const cJSON *scenari
                   path, kind);
 }
 
+/* Checks that writing to the folder overwrites none of the command's inputs. Returns an exit
+ * status. */
 int check_output_folder(struct out_folder *folder, const struct folder_flag *flag)
 {
     struct error error;

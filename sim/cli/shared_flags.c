@@ -27,6 +27,8 @@ void print_errors(const struct scenario *scenario, const struct error *error)
     text_close(&lines);
 }
 
+/* Runs a command that takes one scenario: parses the flags, loads the scenario, and calls
+ * command->work. Returns the exit status. */
 int scenario_command(const struct scenario_command *command, int argc, char **argv)
 {
     struct scenario scenario;
@@ -43,6 +45,7 @@ int scenario_command(const struct scenario_command *command, int argc, char **ar
     return status;
 }
 
+/* Sets a bool to true, for a flag without an argument. */
 bool take_switch(void *field, const char *argument, struct error *error)
 {
     (void)argument, (void)error;
@@ -180,6 +183,7 @@ static void warn_of_override(const char *later, const char *earlier)
         fprintf(stderr, "note: %s\n", note.text);
 }
 
+/* Parses --set PATH=VALUE, and adds it to the scenario overrides. */
 bool take_setting(void *field, const char *argument, struct error *error)
 {
     const struct settings_flag *flag = field;
@@ -188,6 +192,7 @@ bool take_setting(void *field, const char *argument, struct error *error)
     return take_assignment(field, argument, "PATH=VALUE", error);
 }
 
+/* Parses a flag's metric name, and appends it to the list of requested metrics. */
 bool take_metrics(void *field, const char *argument, struct error *error)
 {
     enum { ASKED_MAX = 6 };
@@ -204,6 +209,7 @@ bool take_metrics(void *field, const char *argument, struct error *error)
     return true;
 }
 
+/* Parses --matrix PATH=VALUES, which lists the values to try for one scenario key. */
 bool take_matrix(void *field, const char *argument, struct error *error)
 {
     return take_assignment(field, argument, "PATH=VALUES, such as cluster.nodes=3,5,7", error);
@@ -267,6 +273,7 @@ bool take_accepted_rule(void *field, const char *argument, struct error *error)
     return size || add_scenario_override(flag, item, error);
 }
 
+/* Handles --until-failover, which ends each run after its failover. */
 bool take_until_failover(void *field, const char *argument, struct error *error)
 {
     (void)argument;
@@ -308,6 +315,7 @@ bool take_backend(void *field, const char *argument, struct error *error)
     return library_load(name, file, error);
 }
 
+/* Parses --elector FILE, and loads the user's code that elects partition leaders. */
 bool take_elector(void *field, const char *argument, struct error *error)
 {
     struct settings_flag *flag = field;

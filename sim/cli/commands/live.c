@@ -102,6 +102,7 @@ static int print_failure(const char *lines, int status)
     return status;
 }
 
+/* Prints why a live run was interrupted or failed, and returns the exit status. */
 static int report_early_end(enum live_end end, const struct text *trouble)
 {
     if (end == LIVE_INTERRUPTED)
@@ -120,7 +121,7 @@ static void append_flag_if_given(struct text *text, const char *name, const char
     text_shell(text, value);
 }
 
-static int check_folder_for_kept_run(const struct prepared *prepared, const char *path)
+static int check_keep_folder_is_usable(const struct prepared *prepared, const char *path)
 {
     struct out_folder folder = {.path = path};
     keep_declare_files(&folder, &prepared->scenario);
@@ -129,10 +130,10 @@ static int check_folder_for_kept_run(const struct prepared *prepared, const char
     return status;
 }
 
-/* Checks that the existing seed-N and seed-N-repeat-K subfolders of --keep that these runs would
- * use may be overwritten. Returns an exit status. */
-static int check_folders_for_kept_runs(const struct prepared *prepared,
-                                       const struct live_study *study)
+/* Checks that --keep may overwrite the folders of earlier runs. Looks only at the subfolders seed-N
+ * and seed-N-repeat-K whose seed N is about to run. Returns an exit status. */
+static int check_seed_folders_are_usable(const struct prepared *prepared,
+                                         const struct live_study *study)
 {
     struct paths existing = {0};
     int status = STATUS_HELD;
@@ -145,7 +146,7 @@ static int check_folders_for_kept_runs(const struct prepared *prepared,
         char *rest;
         uint64_t seed = strtoull(name + strlen("seed-"), &rest, 10);
         if (seed - study->first_seed < study->runs && (!*rest || starts_with(rest, "-repeat-")))
-            status = check_folder_for_kept_run(prepared, existing.items[i]);
+            status = check_keep_folder_is_usable(prepared, existing.items[i]);
     }
     paths_close(&existing);
     return status;
@@ -154,7 +155,7 @@ static int check_folders_for_kept_runs(const struct prepared *prepared,
 static int run_once(const struct prepared *prepared)
 {
     const struct live_flags *given = prepared->given;
-    int status = check_folder_for_kept_run(prepared, given->keep.path);
+    int status = check_keep_folder_is_usable(prepared, given->keep.path);
     if (status != STATUS_HELD)
         return status;
     struct text replay_flags = {0};
@@ -254,7 +255,7 @@ static int run_repeatedly_and_compare(const struct prepared *prepared)
     text_add(&name, "-live-%s", study.plan.server->system->name);
     const struct drawing_wanted chart = {"live", &folder, text_of(&name), &study, live_study_draw};
     draw_file_names(&folder.declared, "%s", chart.name);
-    int status = check_folders_for_kept_runs(prepared, &study);
+    int status = check_seed_folders_are_usable(prepared, &study);
     if (status == STATUS_HELD)
         status = check_output_folder(&folder, &given->out);
     if (status == STATUS_HELD)
@@ -275,6 +276,7 @@ static bool check_flags(const struct live_flags *given, struct error *error)
     return true;
 }
 
+/* Reloads the scenario with the user's overrides plus those that real servers need. */
 static bool prepare_scenario(struct prepared *prepared, const struct scenario *scenario,
                              struct error *error)
 {
