@@ -62,6 +62,7 @@ bool read_connections(struct reader *reader, const cJSON *value, void *member)
     return true;
 }
 
+/* Refuses this scenario key unless the network uses TCP. */
 bool bind_require_tcp(const struct reader *reader, const cJSON *value)
 {
     if (reader->scenario->tcp)
@@ -110,8 +111,8 @@ uint64_t append_entries_max(const struct scenario *scenario)
                                : style->append_entries;
 }
 
-/* Sets a default limit on entries per append. If commands have a size, an unlimited append could
- * take longer than any timeout. */
+/* Limits the entries per append message on each node that has no limit of its own. Otherwise an
+ * append with many large commands could take longer to send than any timeout. */
 static void set_default_append_limit(struct scenario *scenario)
 {
     uint64_t entries = append_entries_max(scenario);
@@ -130,6 +131,7 @@ static uint64_t reroute_snapshots_for_kraft(uint64_t kinds)
            (kinds & RAFT_MSG_BIT(METADATA_FETCH_REPLY) ? RAFT_MSG_BIT(SNAPSHOT) : 0);
 }
 
+/* Builds the scenario's list of TCP channels, and assigns each kind of message to one. */
 void connections_build_channels(struct scenario *scenario)
 {
     struct connections *connections = &scenario->connections;

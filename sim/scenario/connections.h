@@ -42,8 +42,8 @@ struct channel_rule {
     /* After a heartbeat call ends, the leader waits between 1 and 2 times `beat_ns` before it sends
      * the next heartbeat. */
     uint64_t beat_ns;
-    /* These make dial_ns, retry_max_ns and beat_ns depend on the scenario: each is increased by
-     * this percentage of the minimum election timeout. */
+    /* Percentages of the scenario's minimum election timeout. They give dial_ns, retry_max_ns and
+     * beat_ns a part that grows with that timeout. */
     uint64_t dial_percent, retry_max_percent, beat_percent;
 };
 
@@ -63,8 +63,9 @@ extern const struct channel_rule common_channels[COMMON_CHANNELS];
 struct connection_style {
     const char *systems; /* the systems that use this style by default; may be "" */
     const char *name, *help;
-    /* Set if only some versions of a system use connections this way, so that reports can warn
-     * about it: `versions` names those versions and `versions_of` their presets. Otherwise NULL. */
+    /* `versions` names the versions of the system that use connections this way, and `versions_of`
+     * names their presets. Reports use them in a warning. Both are NULL if all versions behave
+     * alike. */
     const char *versions, *versions_of;
     uint64_t append_bytes, append_entries; /* limits per append message, or 0 for none */
     struct channel_rule channels[STYLE_CHANNELS_MAX + 1];

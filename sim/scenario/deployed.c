@@ -75,8 +75,8 @@ struct deployment {
 
 /* ---- names to search for ---- */
 
-/* Adds a setting name to search the file for. A name that differs from an earlier one only by the
- * program's prefix replaces it: etcd's election-timeout replaces Kubespray's
+/* Adds a setting name to search the file for. If an earlier name is this name plus the program's
+ * prefix, the new name replaces it. For example, election-timeout replaces Kubespray's
  * etcd_election_timeout. */
 static void add_wanted_name(struct deployment *deployment, struct wanted wanted, struct row row)
 {
@@ -102,8 +102,9 @@ static const char *strip_flag_prefix(const char *name)
     return argument ? argument + 1 : name + strspn(name, "-");
 }
 
-/* Returns false for a setting of the offsets topic if the scenario has no consumer. That topic's
- * replication factor is still needed if the caller sizes the cluster itself (`only_values`). */
+/* Returns true if this broker setting should be read from the file. Settings of the offsets topic
+ * matter only if the scenario has a consumer. The exception is its replication factor, which a
+ * caller that sets `only_values` needs to choose the number of brokers. */
 static bool is_broker_setting_relevant(const struct deployment *deployment,
                                        const struct broker_setting *setting)
 {
@@ -236,10 +237,10 @@ static bool is_from_flag(const struct deployment *deployment, const cJSON *value
     return deployment->json->marks[value->valueint].setting != 0;
 }
 
-/* Sets a scenario key to a value from the settings file, unless an existing value takes precedence.
- * From highest to lowest: a --set flag, a file given with --settings, the scenario's own value, a
- * file that the scenario names. --settings must beat the scenario, or a comparison could miss a
- * change to that file. Errors in the new value point to the "settings" key. */
+/* Sets a scenario key to a value from the settings file. A value from --set is always kept. The
+ * scenario's own value is kept too, unless the file was given with --settings: otherwise a
+ * comparison could miss a change to that file. Errors in the new value point to the "settings"
+ * key. */
 static void set_key_unless_overridden(struct deployment *deployment, cJSON *object, const char *key,
                                       const char *value)
 {
@@ -282,8 +283,8 @@ static void set_option(struct deployment *deployment, const struct option_text *
                                   option->value.text);
 }
 
-static void set_broker_key(struct deployment *deployment, cJSON *object,
-                           const struct broker_setting *setting, double number)
+static void write_broker_setting_as_key(struct deployment *deployment, cJSON *object,
+                                        const struct broker_setting *setting, double number)
 {
     struct text value = {0};
     if (setting->kind == VALUE_MS || setting->kind == VALUE_SECONDS)
@@ -306,10 +307,10 @@ static void apply_broker_setting(struct deployment *deployment,
     cJSON *root = deployment->json->root;
     if (!json_member(root, setting->part))
         set_key_unless_overridden(deployment, root, setting->part, "{}");
-    set_broker_key(deployment, json_member(root, setting->part), setting, number);
+    write_broker_setting_as_key(deployment, json_member(root, setting->part), setting, number);
     for (size_t t = 0; strcmp(setting->part, "topics") == 0 && t < deployment->topic_count; t++)
         if (!setting->of_offsets || deployment->topics[t].object == deployment->offsets)
-            set_broker_key(deployment, deployment->topics[t].object, setting, number);
+            write_broker_setting_as_key(deployment, deployment->topics[t].object, setting, number);
 }
 
 /* Applies all broker settings. Per-topic settings come last, so that they override the rest. */
@@ -322,8 +323,9 @@ static void apply_broker_settings(struct deployment *deployment)
     for (size_t t = 0; t < deployment->topic_count; t++)
         for (size_t i = 0; i < countof(broker_settings); i++)
             if (deployment->topics[t].hits[i].finding)
-                set_broker_key(deployment, deployment->topics[t].object, &broker_settings[i],
-                               deployment->topics[t].hits[i].number);
+                write_broker_setting_as_key(deployment, deployment->topics[t].object,
+                                            &broker_settings[i],
+                                            deployment->topics[t].hits[i].number);
 }
 
 /* ---- what was read ---- */
@@ -424,6 +426,8 @@ bool settings_file_apply(struct json *json, struct deployed_file *found, struct 
     return settings_file_apply_and_extract(json, NULL, found, error);
 }
 
+/* Replaces cluster.raft.settings with the Raft options that the file sets. Also copies the file's
+ * settings to the unset entries of `values`, unless that is NULL. */
 bool settings_file_apply_and_extract(struct json *json,
                                      struct system_value values[SYSTEM_SETTINGS_MAX],
                                      struct deployed_file *found, struct error *error)
@@ -512,8 +516,8 @@ static bool is_raft_option(const char *name)
     return false;
 }
 
-/* Accepts only the setting's exact name or its environment variable. A looser spelling may be a
- * mistyped option, or another system's setting: election-timeout is not hashicorp's
+/* Returns true if `name` is the setting's exact name or its environment variable. A looser spelling
+ * may be a mistyped option, or another system's setting: election-timeout is not hashicorp's
  * ElectionTimeout. */
 static bool names_setting_exactly(const char *preset, size_t position, const char *name)
 {
@@ -548,6 +552,7 @@ static struct named parse_assignment(const char *preset, const char *item)
     return named;
 }
 
+/* Returns true if this --set argument names a real system's setting, such as election-timeout. */
 bool assigns_system_setting(const struct json *json, const char *item)
 {
     struct named named = parse_assignment(preset_of(json), item);
@@ -652,8 +657,8 @@ static bool derive_settings_from_timers(struct deployment *deployment, const cha
                   item, preset);
 }
 
-/* Removes the timer options from cluster.raft. Keeps "timeout_grain", which no system's setting
- * would restore, unless the new timers count in ticks. */
+/* Removes the timer options from cluster.raft. Keeps "timeout_grain" if the new timers do not use
+ * ticks, because no system setting would write it back. */
 static void drop_timers(cJSON *raft, const struct raft_options *wanted)
 {
     for (size_t i = 0; i < option_count(); i++) {
@@ -687,8 +692,9 @@ static bool write_options_to_scenario(struct deployment *deployment, bool timers
     return true;
 }
 
-/* Applies one of two groups of --set overrides. With `timers`, applies those of timers and related
- * durations, and validates them together. Without it, applies all the others, one at a time. */
+/* Applies some of the --set overrides. If `timers` is true, applies only the overrides of timers
+ * and of related durations, and validates them together. If it is false, applies all other
+ * overrides, one at a time. */
 static bool apply_assignments(struct deployment *deployment, const uint32_t *positions,
                               uint32_t count, bool timers, struct error *error)
 {
@@ -701,8 +707,9 @@ static bool apply_assignments(struct deployment *deployment, const uint32_t *pos
         if (timers != (setting && setting->parts & (TIMERS | COMPANIONS)))
             continue;
         deployment->mark.setting = positions[i] + 1;
-        /* Start from the defaults, unless the current timers must be kept. A profile setting
-         * replaces all timers, so it keeps none. */
+        /* Choose the values that this override is applied on top of. The first timer override
+         * starts from the scenario's current timers. A profile, which replaces all timers, and a
+         * non-timer setting start from the system's defaults. */
         if (!timers || setting->unit == UNIT_OF_PROFILE)
             memset(deployment->values, 0, sizeof deployment->values);
         else if (!parts && !derive_settings_from_timers(deployment, named.item, error))

@@ -64,6 +64,7 @@ static void add_node_and_zone_counts(struct json *json, struct json_mark mark, c
     add_json_member(json, mark, cluster, "zones", zones);
 }
 
+/* Flags a count from the settings file as overridden if the scenario's `value` contradicts it. */
 static void mark_if_overridden(struct shape_fact *fact, uint32_t value)
 {
     if (shape_is_known(fact) ? value != fact->value : value < fact->value) {
@@ -73,8 +74,8 @@ static void mark_if_overridden(struct shape_fact *fact, uint32_t value)
 }
 
 /* Returns the largest replication factor that a settings file may give to this scenario's topics.
- * With a "reassign" action this is the default of 3, because the action lists only enough target
- * brokers for that factor. */
+ * If the timeline has a "reassign" action, returns 3: that action lists only enough target brokers
+ * for the default factor. */
 static uint32_t max_replicas(const cJSON *root)
 {
     const cJSON *timeline = json_member(root, "timeline");

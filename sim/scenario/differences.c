@@ -37,8 +37,8 @@ static bool has_same_json_text(const cJSON *first, const cJSON *second)
     return same;
 }
 
-/* Stores a differing key, together with the second scenario's text as it would be with the key's
- * `old` value. To get that text, swaps the old value in temporarily. */
+/* Adds `key` to the list of differences. Also stores a copy of the second scenario's JSON in which
+ * only this key is reverted to `old`. */
 static void add_difference(struct walk *walk, const cJSON *old, cJSON *object, const char *key)
 {
     struct differences *found = &walk->found;
@@ -141,6 +141,7 @@ void differences_close(struct differences *differences)
 
 /* ---- differences in the parsed settings ---- */
 
+/* Returns the name of the real system's setting that turns `undone` into `changed`, or NULL. */
 const char *system_setting_for_difference(const struct scenario *undone,
                                           const struct scenario *changed)
 {

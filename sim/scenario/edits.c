@@ -23,6 +23,7 @@ struct effective_key {
     const char *kafka_name;
 };
 
+/* Returns the options of the first node without per-node overrides, or else of the last node. */
 static struct node_options shared_node_options(const struct scenario *scenario)
 {
     uint32_t id = 1;
@@ -36,6 +37,7 @@ static struct short_text bool_text(bool on)
     return on ? (struct short_text){"true"} : (struct short_text){"false"};
 }
 
+/* Stores `value` and `kafka_name` in `key` if its path is `part` followed by `name`. */
 static void fill_if_path_matches(struct effective_key *key, const char *part, const char *name,
                                  struct short_text value, const char *kafka_name)
 {
@@ -45,6 +47,7 @@ static void fill_if_path_matches(struct effective_key *key, const char *part, co
     key->kafka_name = kafka_name;
 }
 
+/* If key->path is a Kafka option, stores its effective value and Kafka's name for it in `key`. */
 static void fill_kafka_value(const struct scenario *scenario, struct effective_key *key)
 {
     static const struct short_text acks[] = {{"0"}, {"1"}, {"all"}};

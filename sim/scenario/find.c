@@ -15,6 +15,7 @@
  * are often kept beside scenarios. */
 static const char *const endings[] = {".json", ".scenario.yaml"};
 
+/* Returns the length of the path without its ".json" or ".scenario.yaml" ending. */
 size_t scenario_stem_size(const char *path)
 {
     for (size_t i = 0; i < countof(endings); i++)
@@ -41,9 +42,10 @@ static void remove_last_component(struct text *path)
         path->data[path->count] = '\0';
 }
 
-/* Adds the prefixes under which to look for "scenarios/": the current folder, PREFIX/ for
- * PREFIX/build/raftsim, and PREFIX/share/raftsim/ for PREFIX/bin/raftsim. A program with embedded
- * scenarios uses those instead of the last two, because it may have been copied anywhere. */
+/* Lists the folders in which to look for "scenarios/". The current folder comes first. If the
+ * program has embedded scenarios, they are the only other place, because it may have been copied
+ * anywhere. Otherwise adds PREFIX/ and PREFIX/share/raftsim/, where the program is
+ * PREFIX/build/raftsim or PREFIX/bin/raftsim. */
 static void add_search_prefixes(struct paths *places)
 {
     char program[4096];
@@ -240,6 +242,7 @@ char *scenario_find_path(const char *name)
     return strcmp(name, INPUT_STANDARD) == 0 ? copy_text(name) : find_existing_path("", name);
 }
 
+/* Finds a scenario by its name in the scenarios/ folders; a path is refused. */
 bool scenario_find_name(const char *name, char **path, struct error *error)
 {
     return search_scenarios(name, true, path, error);
@@ -262,6 +265,7 @@ bool scenario_is_shipped(const char *found)
     return shipped;
 }
 
+/* Returns the first scenarios/ folder that contains a scenario, or NULL. */
 char *scenario_folder(void)
 {
     struct paths places = {0}, found = {0};

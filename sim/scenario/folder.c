@@ -137,6 +137,7 @@ static void add_referenced_files(struct paths *inputs, const char *scenario, con
     }
 }
 
+/* Adds to `inputs` the settings files and sample files that the scenario refers to. */
 void scenario_add_inputs(struct paths *inputs, const char *path, const cJSON *root)
 {
     add_referenced_files(inputs, path, root, false);

@@ -6,10 +6,10 @@
 #include "sim/base/paths.h"
 #include "sim/scenario/scenario.h"
 
-/* Lists the scenario files in the folder and its subfolders; both lists must start empty.
- * `scenarios` gets every file with a scenario's extension, even a broken one, except raftsim's
- * output and files that a scenario or `settings` (which may be NULL) uses as input. `misnamed` gets
- * the files that look like scenarios but have another extension, such as ".yml". */
+/* Lists the scenario files in the folder and its subfolders. `scenarios` gets every file with a
+ * scenario's extension, even a broken one. `misnamed` gets files that look like scenarios but have
+ * another extension, such as ".yml". raftsim's own output is left out. So are the input files named
+ * by a scenario or by `settings`, which may be NULL. Both lists must start empty. */
 bool list_folder_scenarios(const char *folder, const struct settings *settings,
                            struct paths *scenarios, struct paths *misnamed, struct error *error);
 

@@ -89,6 +89,7 @@ uint32_t group_hash(const char *group)
     return (hash > INT32_MAX ? 0 - hash : hash) & INT32_MAX;
 }
 
+/* Refuses a consumer whose group is already in use, or whose topic has no producer. */
 static bool check_consumer(const struct reader *reader, const cJSON *value,
                            const struct client_plan *consumer)
 {
@@ -111,6 +112,7 @@ static bool check_consumer(const struct reader *reader, const cJSON *value,
                         consumer->until_ns == NS_MAX ? "" : " that starts before it stops");
 }
 
+/* Validates the consumers, and picks the offsets partition whose leader coordinates each group. */
 bool consumer_groups_set_up(const struct reader *reader, const cJSON *clients)
 {
     struct scenario *scenario = reader->scenario;

@@ -293,6 +293,7 @@ static bool embed_histograms_below(struct json *json, cJSON *value, const char *
     return true;
 }
 
+/* Replaces each histogram's file name in the scenario with the buckets from that file. */
 bool histograms_embed(struct json *json, struct error *error)
 {
     return embed_histograms_below(json, json->root, NULL, error);

@@ -8,6 +8,7 @@
 /* Each partition's list of brokers has this many slots until store_layout compacts the lists. */
 enum { ROOM = METADATA_REPLICAS_MAX };
 
+/* Chooses the brokers that initially hold each of the topic's partitions. */
 static void place_topic(struct scenario *scenario, uint32_t topic, uint16_t *positions)
 {
     const struct metadata_topic *own = &scenario->topics[topic];
@@ -159,6 +160,7 @@ static bool place_all_replicas(const struct reader *reader)
     return ok;
 }
 
+/* Assigns every partition's replicas to brokers, initially and after each reassignment. */
 bool lay_out(const struct reader *reader)
 {
     struct scenario *scenario = reader->scenario;
@@ -173,9 +175,9 @@ bool lay_out(const struct reader *reader)
     if (place_all_replicas(
             &(struct reader){.json = reader->json, .scenario = scenario, .error = &ignored}))
         return true;
-    /* Kafka's placement failed, so retry with the "fixed" elector's placement. A scenario's
-     * reassignments may have been written for that placement, and under Kafka's they can involve
-     * too many brokers for one partition. */
+    /* The default elector's placement failed, so retry with the "fixed" elector's. The scenario's
+     * reassignments may have been written for the fixed placement. With Kafka's placement, they can
+     * give one partition more brokers than raftsim allows. */
     const struct elector_rules *rules = scenario->elector;
     free(scenario->targets);
     scenario->targets = NULL;

@@ -9,8 +9,8 @@
 #include "sim/logs/stamp.h"
 #include "sim/scenario/histogram.h"
 
-/* If a scrape has no timestamp, the time of Go's last garbage collection stands in for it. That can
- * be two minutes early, so it is used only if the uptime is at least this long. */
+/* The minimum uptime at which an undated scrape is dated by Go's last garbage collection. That time
+ * can be two minutes early, which would distort a shorter uptime too much. */
 #define COLLECTED_MIN_NS (600 * NS_PER_S)
 /* Compare two scrapes only if they are at least this far apart; closer ones may come from different
  * members. */
@@ -115,9 +115,9 @@ static struct leader_changes changes_since_start(const struct scrape *scrape)
                                    values[SYNCS]};
 }
 
-/* Returns the leader changes between two scrapes. Returns those since the process started instead
- * if its uptime is known, or if the scrapes cannot be compared: they are undated or too close, or a
- * counter decreased because of a restart. */
+/* Returns the leader changes up to the scrape `last`. Counts from the process's start if its uptime
+ * is known, and otherwise from the scrape `first`. Also counts from the start if the two scrapes
+ * cannot be compared: they are undated or too close, or a restart reset a counter. */
 static struct leader_changes changes_between(const struct scrape *first, const struct scrape *last)
 {
     struct leader_changes all = changes_since_start(last);

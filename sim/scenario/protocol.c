@@ -52,8 +52,9 @@ static const char *option_kraft_lacks(const struct raft_options *raft,
 }
 
 /* Returns a feature that this action parameter needs and KRaft lacks, or NULL. */
-static const char *kraft_gap_in_action_field(const struct scenario *scenario,
-                                             const struct item *item, const struct field *field)
+static const char *kraft_unsupported_in_parameter(const struct scenario *scenario,
+                                                  const struct item *item,
+                                                  const struct field *field)
 {
     const void *member = (const char *)item->params + field->offset;
     if (field->kind == FIELD_KINDS) {
@@ -74,25 +75,25 @@ static const char *kraft_gap_in_action_field(const struct scenario *scenario,
 }
 
 /* Returns a feature that this timeline entry needs and KRaft lacks, or NULL. */
-static const char *kraft_gap_in_timeline_entry(const struct scenario *scenario,
+static const char *kraft_unsupported_in_action(const struct scenario *scenario,
                                                const struct item *item)
 {
     const char *lacked = NULL;
     if (item->action->inputs >> ABILITY_JOINT_CHANGES & 1)
         return "joint membership changes";
     for (const struct field *field = item->action->fields; field && field->name && !lacked; field++)
-        lacked = kraft_gap_in_action_field(scenario, item, field);
+        lacked = kraft_unsupported_in_parameter(scenario, item, field);
     return lacked;
 }
 
 /* Returns a feature that the scenario needs and KRaft lacks, or NULL. */
-static const char *kraft_gap_in_scenario(const struct scenario *scenario)
+static const char *kraft_unsupported_in_scenario(const struct scenario *scenario)
 {
     const char *lacked = scenario->any_reads ? "client reads" : NULL;
     for (uint32_t id = 1; id <= scenario->node_count && !lacked; id++)
         lacked = option_kraft_lacks(&scenario->nodes[id].options, &scenario->nodes[id].host);
     for (uint32_t i = 0; i < scenario->item_count && !lacked; i++)
-        lacked = kraft_gap_in_timeline_entry(scenario, &scenario->items[i]);
+        lacked = kraft_unsupported_in_action(scenario, &scenario->items[i]);
     return lacked;
 }
 
@@ -117,7 +118,7 @@ bool choose_protocol(const struct reader *reader, const cJSON *cluster)
         demanded |= node->backend.fetches;
         other |= node->backend.open && !node->backend.fetches;
     }
-    const char *lacked = wanted && !other ? kraft_gap_in_scenario(scenario) : NULL;
+    const char *lacked = wanted && !other ? kraft_unsupported_in_scenario(scenario) : NULL;
     if (demanded && (other || !wanted))
         return refuse_value(reader, cluster,
                             "the kraft backend needs a KRaft preset on all nodes, and cannot be "

@@ -115,9 +115,9 @@ static bool has_unknown_word(struct sample_cell name, const char *key)
     return false;
 }
 
-/* Returns true for a column name such as "jitter" or "timeout", which holds a deviation or a
- * setting rather than samples. "dev" counts as deviation, except as the first word, where it means
- * device. */
+/* Returns true if the column's name suggests a deviation or a setting rather than samples, as
+ * "jitter" and "timeout" do. The word "dev" means deviation, unless it starts the name: there it
+ * means device. */
 static bool names_deviation_or_setting(struct sample_cell name)
 {
     struct sample_cell first = {0};
@@ -256,8 +256,8 @@ static bool is_competing_column(const struct sample_column *best, const struct s
     /* With equally good names, `best` wins only if it has a unit and `other` does not. */
     if (column_rank(other) == column_rank(best))
         return has_unit(other) || !has_unit(best) || is_any_of_words(other->name, PLAIN_NAMES);
-    /* A better name does not settle the choice: that column may hold a summary, a counter or
-     * timestamps. */
+    /* Even though `best` has the better name, it may hold a summary, a counter or timestamps. The
+     * next two checks treat those cases as ambiguous. */
     if (is_statistic(best) && (other_is_duration || (!has_unit(other) && is_statistic(other))))
         return true;
     if (other_is_duration && !may_be_timestamps(other))

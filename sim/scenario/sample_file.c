@@ -14,6 +14,7 @@ const char *sample_next_line(const char *line)
     return line + strlen(line) + 1;
 }
 
+/* Stores an error message with the cell's file, line and column. Always returns false. */
 bool sample_refuse(struct sample_file *file, struct sample_cell cell, const char *format, ...)
 {
     struct text sentence = {0};
@@ -36,6 +37,7 @@ bool sample_is_blank_or_comment(const char *line, bool in_table)
     return !*line || (*line == '#' && !(in_table && isalnum((unsigned char)line[1])));
 }
 
+/* Returns the nanoseconds in a unit such as "ms", or 0 if the word is no unit from ns to s. */
 uint64_t sample_unit(const char *word, size_t size)
 {
     for (size_t i = 0; i < duration_unit_count(); i++)
@@ -85,6 +87,7 @@ bool sample_parse_number(struct sample_cell cell, double *number, bool *has_unit
     return measure_parse(copy, number, has_unit);
 }
 
+/* Parses the cell as a duration and appends it to the samples. Refuses an invalid number. */
 bool sample_add(struct sample_file *file, struct sample_cell cell)
 {
     struct text copy = {0};

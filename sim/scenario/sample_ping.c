@@ -87,6 +87,7 @@ static uint64_t lost_packets(const struct ping *ping)
     return sent ? sent - min_u64(sent, ping->replies) : ping->failures;
 }
 
+/* Updates the count of sent or failed pings from one line of output. */
 static void count_requests(struct ping *ping, const char *line)
 {
     static const char *const marks[] = {"seq=", "_seq =", "_seq ", " pořadí="};

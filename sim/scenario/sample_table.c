@@ -65,9 +65,9 @@ static struct sample_cell strip_comment_marker(const char *line)
     return (struct sample_cell){line, at, strlen(at)};
 }
 
-/* Finds the header above the first data row, `row`. Prefers the last line with a name such as
- * "rtt_ms", then the first line with the most words, then a header in a comment, as numpy writes
- * it. The result's size is 0 if there is no header. */
+/* Finds the table's header among the lines above the first data row, `row`. The last line with a
+ * column name such as "rtt_ms" wins. Otherwise the line with the most words wins. A header inside a
+ * comment, as numpy writes it, is the last resort. The result's size is 0 if there is no header. */
 static struct sample_cell find_header(const struct sample_file *file, const char *row, char blank)
 {
     struct sample_cell header = {row, row, 0}, comment = header;

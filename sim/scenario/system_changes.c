@@ -53,6 +53,8 @@ static bool can_recommend_value(const struct setting *setting, double value)
            (!setting->effective_to || value <= setting->effective_to);
 }
 
+/* Returns true if users of the real system can turn the options `from` into `to` through its
+ * settings, and the system would still start. */
 bool system_can_change(const char *preset, const struct node_options *from,
                        const struct node_options *to)
 {
@@ -105,8 +107,8 @@ static double round_for_operator(double value)
     return step < 1 ? floor(value) : round(value / step) * step;
 }
 
-/* Scales the upper bound of a random timeout. A time is rounded to four significant digits, which
- * is enough because users do not set this bound directly. */
+/* Returns `number`, the upper bound of the random election timeout, multiplied by `by`. A bound in
+ * ns is rounded to four significant digits, because users do not set it directly. */
 static uint64_t scaled_maximum(const struct raft_options *was, uint64_t number, double by)
 {
     return was->tick_ns ? multiply_and_round(number + 1, by) - 1
@@ -212,8 +214,9 @@ static bool is_same_value(double a, double b)
     return fabs(a - b) <= 1e-6;
 }
 
-/* Returns true if the user must set this setting to get from `from` to `to`. A setting whose
- * default follows another timer is left out if that default already gives the right value. */
+/* Returns true if advice must mention this setting to get from the options `from` to `to`. Some
+ * settings have a default that scales with another timer. Such a setting is left out if its default
+ * already gives the right value. */
 static bool should_list_setting(const struct setting *setting, const struct node_options *was,
                                 const struct node_options *from, const struct node_options *to)
 {

@@ -62,6 +62,7 @@ static const char *bare_name(const struct setting *setting)
     return argument ? argument + 1 : setting->name;
 }
 
+/* Returns true if the preset's system has this setting, as its own or by inheritance. */
 bool setting_applies(const struct setting *setting, const char *preset)
 {
     if (!is_own_or_inherited(setting, preset))
@@ -73,6 +74,7 @@ bool setting_applies(const struct setting *setting, const char *preset)
     return true;
 }
 
+/* Resolves an alias: returns the preset's first setting that controls the same options. */
 const struct setting *setting_primary(const struct setting *setting, const char *preset)
 {
     for (const struct setting *earlier = settings; earlier < setting; earlier++)
@@ -177,6 +179,7 @@ double node_option_ratio(const struct node_options *a, const struct node_options
     return before > 0 ? node_option_value(a, part) / before : 1;
 }
 
+/* Returns true if `a` is within 1 % of `b`. */
 bool is_near(double a, double b)
 {
     return fabs(a - b) * 100 <= fabs(b);
@@ -202,6 +205,7 @@ static double find_profile_index(const struct node_options *options)
     return -1;
 }
 
+/* Returns the value that this setting needs in order to produce `options`. */
 double setting_value(const struct setting *setting, const struct node_options *preset,
                      const struct node_options *options)
 {
@@ -244,6 +248,7 @@ double setting_default(const struct setting *setting, const struct node_options 
                                           : value;
 }
 
+/* Returns true if some value of this setting can produce `options`. */
 bool setting_can_express(const struct setting *setting, const struct node_options *preset,
                          const struct node_options *options)
 {
@@ -258,6 +263,7 @@ bool setting_can_express(const struct setting *setting, const struct node_option
     return true;
 }
 
+/* Appends the setting and its value, such as "election-timeout = 150 ms". */
 void setting_text(const struct setting *setting, double value, struct text *text)
 {
     text_add(text, "%s", setting->name);

@@ -101,6 +101,7 @@ static inline bool setting_is_time(const struct setting *setting)
     return setting->unit <= UNIT_OF_TIME;
 }
 
+/* Returns the bit of the first option that the setting controls. */
 static inline uint32_t first_part(const struct setting *setting)
 {
     return setting->parts & -setting->parts;

@@ -115,6 +115,8 @@ static struct side evaluate_rule_operand(const char *preset, const struct system
     return side;
 }
 
+/* Returns true for a duration such as the read lease, if the user has not set it. Advice can then
+ * choose a value for it that satisfies the rule. */
 static bool is_unset_dependent_duration(const struct side *side)
 {
     return side->setting && side->setting->parts & COMPANIONS && !side->given;
@@ -174,27 +176,29 @@ enum system_start system_check_would_start(const char *preset,
 void options_to_setting_values(const char *preset, const struct node_options *options,
                                struct system_value values[SYSTEM_SETTINGS_MAX])
 {
-    const struct node_options was = system_preset_options(preset);
-    bool same_way = !was.raft.tick_ns == !options->raft.tick_ns;
+    const struct node_options defaults = system_preset_options(preset);
+    bool same_way = !defaults.raft.tick_ns == !options->raft.tick_ns;
     for (size_t i = 0; i < system_setting_count(); i++) {
         const struct setting *setting = setting_at(i);
         values[i] = (struct system_value){0};
         if (!(setting->parts & (TIMERS | COMPANIONS)) || setting->unit == UNIT_OF_PROFILE ||
             !setting_applies(setting, preset))
             continue;
-        double value = setting_value(setting, &was, options);
+        double value = setting_value(setting, &defaults, options);
         bool differs = setting->parts & COMPANIONS
                            ? node_option_value(options, setting->parts) > 0
-                           : value != setting_default(setting, &was, options);
+                           : value != setting_default(setting, &defaults, options);
         /* Treat a value below the minimum as not given if the system would replace it with its
          * default. */
         bool ignored = setting->low == LESS_IS_DEFAULT && value < setting->least;
         values[i].number = value;
-        if (differs && !ignored && same_way && setting_can_express(setting, &was, options))
+        if (differs && !ignored && same_way && setting_can_express(setting, &defaults, options))
             values[i].given = GIVEN;
     }
 }
 
+/* Checks whether the real system would start with these options. If not, appends the reason to
+ * `why`, unless that is NULL. */
 enum system_start system_start_verdict(const char *preset, const struct node_options *options,
                                        struct text *why)
 {

@@ -52,8 +52,9 @@ bool system_scale_election_timeouts(const char *preset, struct raft_options *opt
 /* Sets the heartbeat interval, in ns, as closely as the system's setting allows. Does nothing if no
  * setting controls only heartbeats. The options must not use ticks. */
 void system_set_heartbeat(const char *preset, struct raft_options *options, uint64_t heartbeat);
-/* Returns true if `quorum_timeout` should be scaled along with the election timeout: either it is
- * no longer than the maximum election timeout, or one setting controls both. */
+/* Returns true if the leader's lease (`quorum_timeout`) should be scaled along with the election
+ * timeout. This holds if the lease is at most the maximum election timeout, or if one setting
+ * controls both. */
 bool lease_scales_with_election(const char *preset, const struct raft_options *options);
 
 /* ---- the table (system_rows.c) ---- */

@@ -30,11 +30,13 @@ struct program_table system_programs(void)
     return (struct program_table){programs, countof(programs)};
 }
 
+/* Returns the names of the preset's server in deployment files, or NULL for a library. */
 const struct program *system_program(const char *preset)
 {
     return preset_row_in(programs, preset, INHERITS_TOOLS);
 }
 
+/* Returns the system's operator commands, such as how to remove a voter. */
 struct system_commands system_commands(const char *preset)
 {
     const struct system_commands *own =
@@ -52,6 +54,7 @@ struct system_commands system_commands(const char *preset)
     return all;
 }
 
+/* Returns the description of the system that writes logs of this format and program. */
 const struct system_logs *system_logs(const char *format, const char *program)
 {
     static const struct system_logs unknown = {.system = "paper", .preset = "paper"};
@@ -71,6 +74,7 @@ static bool remedy_applies_to_version(const struct system_remedies *row, const c
            (major == row->before[0] && strtoul(end + 1, NULL, 10) < row->before[1]);
 }
 
+/* Returns the system's recovery advice on the topic `how`, or NULL. */
 const char *system_remedy(const char *preset, const char *version, enum how how)
 {
     const struct system_remedies *row =

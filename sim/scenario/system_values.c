@@ -125,8 +125,8 @@ bool system_value_parse(size_t position, const char *text, struct system_value *
 
 /* ---- timers ---- */
 
-/* Rounds and clamps to 0..NS_MAX, because out-of-range values are refused only after the options
- * are computed. */
+/* Rounds the number and clamps it to 0..NS_MAX. It may still be out of range here, because ranges
+ * are checked only after the options are computed. */
 static uint64_t round_and_clamp(double number)
 {
     return number > 0 ? (uint64_t)llround(fmin(number, (double)NS_MAX)) : 0;
@@ -315,6 +315,8 @@ static size_t position_as_given(const char *preset, const struct system_value *g
     return system_setting_count();
 }
 
+/* Computes all node options from a real system's settings, using its defaults for those not given.
+ * Fails if the system would not start. */
 bool system_resolve_settings(const char *preset,
                              const struct system_value given[SYSTEM_SETTINGS_MAX],
                              struct system_setup *setup, struct error *error)
@@ -340,6 +342,7 @@ bool system_resolve_settings(const char *preset,
     return true;
 }
 
+/* Computes the Raft options from a real system's settings. Fails if the system would not start. */
 bool system_options(const char *preset, const struct system_value values[SYSTEM_SETTINGS_MAX],
                     struct raft_options *options, struct error *error)
 {

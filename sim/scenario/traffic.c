@@ -11,6 +11,8 @@ static bool any_restart_changes_options(const struct scenario *scenario)
     return false;
 }
 
+/* Returns the kinds of Raft message that the node can send. With `any`, assumes that its options
+ * may change. */
 static uint64_t raft_messages_of_node(const struct traffic *traffic, const struct node_plan *node,
                                       bool any)
 {
@@ -86,6 +88,7 @@ static uint64_t broker_messages_on_link(const struct traffic *traffic, uint32_t 
     return kinds;
 }
 
+/* Returns the kinds of message that can travel from node `from` to node `to`. */
 uint64_t traffic_on_link(const struct traffic *traffic, uint32_t from, uint32_t to)
 {
     const uint64_t to_leader = RAFT_MSGS_OF_FOLLOWER | RAFT_MSG_BIT(PROPOSE) |

@@ -50,6 +50,7 @@ static const char *advice_for_key(const char *key)
     return NULL;
 }
 
+/* Returns true if `name` is one of the valid keys. */
 bool keys_have(const struct keys *keys, const char *name)
 {
     if (field_find(keys->tables[0], name) || field_find(keys->tables[1], name))
@@ -98,8 +99,8 @@ static void append_valid_keys(struct text *text, const struct reader *reader,
     text_add(text, "%s", example_hint(reader).text);
 }
 
-/* Appends the missing required keys to the same error, because the unknown key may have been meant
- * as one of them. */
+/* Appends to the error message each required key that the object lacks. The unknown key may have
+ * been meant as one of them. */
 static void append_missing_required_keys(struct text *text, const cJSON *object,
                                          const struct keys *keys)
 {
@@ -109,9 +110,9 @@ static void append_missing_required_keys(struct text *text, const cJSON *object,
                 text_add(text, "; \"%s\" is required", field->name);
 }
 
-/* Returns the valid key that the user most likely meant, or NULL if the best match is a poor guess.
- * A guess is poor if a short key needs two edits, which can turn it into almost any word, or if the
- * action already has the suggested key. */
+/* Returns the valid key that the user most likely meant, or NULL. A key under six characters must
+ * be within one edit, because two edits can turn it into almost any word. In an action, a key that
+ * is already present is not suggested. Neither restriction applies to a key from --set. */
 static const char *likely_intended_key(const struct reader *reader, const cJSON *object,
                                        const cJSON *value, const struct suggestion *suggestion)
 {
@@ -163,9 +164,10 @@ static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *objec
     bool close = nearest && suggestion.distance <= 1;
     const struct field *inner =
         keys->tables[0] == client_fields ? client_operation_with_key(key) : NULL;
-    /* If the key is a real system's setting, say so instead of suggesting a similar key. The
-     * similar key is still preferred outside the Raft options, and for a boolean or a string with a
-     * unit, since only those values mean the same under both names. */
+    /* Decide whether to tell the user that the key is a real system's setting. If a similar valid
+     * key exists, suggest that key instead, except for a Raft option whose value is neither a
+     * boolean nor a string. Such a value, like a bare number, may mean something else under the
+     * other name. */
     bool setting = is_setting_name(key) &&
                    !(nearest && (!keys->options || cJSON_IsBool(value) || cJSON_IsString(value)));
     if (keys->open && !(close && !json_member(object, nearest) &&
