@@ -30,6 +30,8 @@ static uint64_t longest_stall_ns(const struct incident *incident, enum lost_caus
     return most_ns;
 }
 
+/* Runs each seed without and with the changed setting, and sums the outage times in
+ * `simulation`. */
 static void run_before_and_after(const struct scenario *logged, struct trial_variant *with,
                                  uint32_t seeds, struct simulation *simulation)
 {
@@ -50,8 +52,8 @@ static void run_before_and_after(const struct scenario *logged, struct trial_var
 }
 
 /* Simulates the logged faults with and without the setting that should prevent this cause. For a
- * stalled leader, the new election timeout is about twice the old one plus the length of the
- * stall. */
+ * stalled leader, that setting is a longer election timeout: about twice the old timeout, plus the
+ * length of the stall. */
 static struct simulation simulate_fix(const struct incident *incident, enum lost_cause cause,
                                       uint32_t seeds)
 {
@@ -69,10 +71,10 @@ static struct simulation simulate_fix(const struct incident *incident, enum lost
             scale_timeouts(&fix, &logged, stalled + 2, 1);
     }
     if (fix.count && apply_variant(&fix, &logged, &changed)) {
-        const struct raft_options *was = &typical_node(&logged)->options,
-                                  *is = &typical_node(&changed)->options;
-        system_describe_raft_changes(logged.preset, was, is, &simulation.setting);
-        if (system_can_change_raft_options(logged.preset, was, is))
+        const struct raft_options *before = &typical_node(&logged)->options,
+                                  *after = &typical_node(&changed)->options;
+        system_describe_raft_changes(logged.preset, before, after, &simulation.setting);
+        if (system_can_change_raft_options(logged.preset, before, after))
             run_before_and_after(&logged, &fix, seeds, &simulation);
     }
     variant_close(&fix);
@@ -170,6 +172,8 @@ static void add_advice_for_cause(const struct incident *incident, enum lost_caus
     }
 }
 
+/* Stores advice for each outage cause in the incident. A setting is first tested in a simulation of
+ * up to `seeds` seeds. */
 void diagnose_advise(struct incident *incident, uint32_t seeds)
 {
     bool occurs[LOST_COUNT + 1] = {false};
@@ -180,6 +184,7 @@ void diagnose_advise(struct incident *incident, uint32_t seeds)
             add_advice_for_cause(incident, cause, seeds, &incident->advice[cause]);
 }
 
+/* Appends advice that would have prevented or shortened the outage, if there is any. */
 void advice_text(const struct incident *incident, const struct logged_outage *outage,
                  struct text *text)
 {

@@ -71,6 +71,8 @@ static bool ends_without_controller(const struct logged_brokers *brokers)
     return incident->outage_count && !incident->outages[incident->outage_count - 1].after;
 }
 
+/* Returns true if a partition is unhealthy, or a broker lost its partitions other than by a
+ * preferred election or a reassignment. */
 bool brokers_have_trouble(const struct logged_brokers *brokers)
 {
     for (size_t i = 0; brokers && i < brokers->handover_count; i++)
@@ -80,6 +82,8 @@ bool brokers_have_trouble(const struct logged_brokers *brokers)
                           brokers->healths[HEALTH_HEALTHY] + brokers->healths[HEALTH_UNKNOWN];
 }
 
+/* Returns true if more logs would help: it is unknown why a broker lost its partitions, or there is
+ * a problem and the state of some partitions is unknown. */
 bool brokers_need_more_logs(const struct logged_brokers *brokers)
 {
     for (size_t i = 0; brokers && i < brokers->handover_count; i++)
@@ -99,7 +103,7 @@ static void add_partition_name_or_count(const struct handover *handover, struct 
         text_add(text, "%s partitions", short_count(handover->led).text);
 }
 
-static void add_new_leaders(const struct handover *handover, struct text *text)
+static void describe_partition_moves(const struct handover *handover, struct text *text)
 {
     size_t shown = min_u64(handover->successor_count, NAMES_SHOWN), rest = handover->led;
     size_t count = shown + (shown < handover->successor_count);
@@ -133,7 +137,7 @@ static void handover_text(const struct logs *logs, const struct handover *handov
     bool stopped = handover->cause == HANDOVER_STOP && !handover->timed_out;
     if (handover->broker == KAFKA_NOBODY) {
         text_add(text, "After a period without a leader, ");
-        add_new_leaders(handover, text);
+        describe_partition_moves(handover, text);
         text_add(text, ".");
     } else {
         text_add(text, "Broker %" PRId32 " %s", handover->broker,
@@ -150,7 +154,7 @@ static void handover_text(const struct logs *logs, const struct handover *handov
         text_add(text, handover->led ? ". " : ".");
     }
     if (handover->led && handover->broker != KAFKA_NOBODY) {
-        add_new_leaders(handover, text);
+        describe_partition_moves(handover, text);
         text_add(text, ".");
     } else if (handover->changed > 0) {
         text_add(text, " The leader or ISR of %s partition%s changed.",
@@ -290,7 +294,7 @@ static void add_still_fenced_brokers(const struct logged_brokers *brokers, size_
     text_add(text, " %s still fenced.", count == 1 ? "is" : "are");
 }
 
-static void broker_history_text(const struct logged_brokers *brokers, struct text *text)
+static void describe_broker_history(const struct logged_brokers *brokers, struct text *text)
 {
     size_t fenced = 0, out = 0, moves = 0;
     const struct handover *last = NULL;
@@ -329,7 +333,7 @@ void brokers_summary_text(const struct logged_brokers *brokers, struct text *tex
         return;
     begin_sentence(text);
     partition_health_text(brokers, text);
-    broker_history_text(brokers, text);
+    describe_broker_history(brokers, text);
 }
 
 /* ---- the page ---- */
@@ -421,6 +425,7 @@ static void add_line_references(const struct logs *logs, const struct handover *
     text_add(text, ")");
 }
 
+/* Prints the BROKERS section: the latest events in which a broker lost its partitions. */
 static void print_handovers(struct doc *doc, const struct logged_brokers *brokers)
 {
     size_t count = brokers->handover_count, first = count - min_u64(count, HANDOVERS_SHOWN);
@@ -500,6 +505,7 @@ static void json_add_line_reference(cJSON *object, const char *name, const struc
     text_close(&at);
 }
 
+/* Returns JSON for one event in which a broker lost its partitions. */
 static cJSON *handover_to_json(const struct logged_brokers *brokers,
                                const struct handover *handover)
 {
@@ -532,6 +538,7 @@ static cJSON *handover_to_json(const struct logged_brokers *brokers,
     return tree;
 }
 
+/* Adds the arrays "partitions" and "handovers" (brokers losing their partitions) to `object`. */
 void brokers_json(cJSON *object, const struct logged_brokers *brokers)
 {
     if (!brokers)

@@ -26,6 +26,7 @@ static struct instant logged_time_span(const struct logs *logs)
     return span;
 }
 
+/* Returns true if the logs cover more than one calendar day. */
 bool spans_days(const struct logs *logs)
 {
     struct instant span = logged_time_span(logs);
@@ -41,6 +42,7 @@ struct short_text date_text(struct instant at)
     return text;
 }
 
+/* Returns the time of day, preceded by the date if the logs span several days. */
 struct short_text time_text(const struct logs *logs, struct instant at)
 {
     struct short_text text = clock_text(at);
@@ -65,6 +67,7 @@ struct short_text date_range_text(const struct logs *logs)
     return spans_days(logs) ? both : first;
 }
 
+/* Appends the times given with --since and --until, as " from DATE TIME until DATE TIME". */
 void since_until_text(const struct logs *logs, struct text *text)
 {
     struct instant since = whole_second_containing(logs->since.at_ns),
@@ -75,6 +78,8 @@ void since_until_text(const struct logs *logs, struct text *text)
         text_add(text, " until %s %s", date_text(until).text, clock_text(until).text);
 }
 
+/* Sets `day` to the date of `at`. Returns true if a table needs a new date heading, because the
+ * logs span several days and the date has changed. */
 bool update_day_heading(const struct logs *logs, struct instant at, struct short_text *day)
 {
     struct short_text before = *day;

@@ -114,8 +114,8 @@ static void add_leader_hint(const struct incident *incident, struct text *text)
     }
 }
 
-/* Appends a sentence about one member that lost its data. The latest loss that reset the term
- * numbers is preferred; otherwise the latest loss is used. */
+/* Appends a sentence about the latest member that lost its data. If some data loss made the term
+ * numbers start over, the latest such loss is reported instead. */
 static void add_data_loss_sentence(const struct incident *incident, struct text *text)
 {
     const struct wipe *wipe = NULL;
@@ -149,6 +149,8 @@ static void add_host_reboots(const struct incident *incident, struct text *text)
     }
 }
 
+/* Describes the cluster at the end of the logs: whether it has a leader, and any remaining
+ * problem. */
 void end_state_text(const struct incident *incident, struct text *text)
 {
     const struct obstacle obstacle = obstacle_of(incident);
@@ -250,8 +252,9 @@ static void member_state_text(const struct incident *incident, const struct memb
     }
 }
 
-/* Returns false if the summary or the peer being down already implies this broken link. Only
- * verbose output lists such links. */
+/* Returns true if the broken link should be listed even in non-verbose output. It should not if the
+ * summary already reports the failure, or if the failure merely follows from the peer being
+ * down. */
 static bool is_link_worth_listing(const struct incident *incident, const struct broken_link *link)
 {
     const struct obstacle obstacle = obstacle_of(incident);
@@ -314,8 +317,9 @@ static struct end_lines collect_end_evidence(const struct incident *incident)
     return lines;
 }
 
-/* Prints the log lines that support the end state. Unless `verbose` is set, it omits shutdowns, and
- * link failures that have no specific reason and are not the main problem. */
+/* Prints the log lines that support the end state. Two kinds of line are printed only if `verbose`
+ * is set: shutdowns, and link failures that neither give a specific reason nor are the main
+ * problem. */
 static void print_end_evidence(struct doc *doc, const struct incident *incident, bool verbose)
 {
     const struct end_lines lines = collect_end_evidence(incident);
@@ -395,6 +399,7 @@ void print_end_state(struct doc *doc, const struct incident *incident, bool verb
 
 /* ---- JSON ---- */
 
+/* Adds the text that `write_text` produces to `object`, or null if that text is empty. */
 static void json_add_text_from(cJSON *object, const char *name, const struct incident *incident,
                                void (*write_text)(const struct incident *, struct text *))
 {

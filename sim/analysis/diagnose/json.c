@@ -8,7 +8,7 @@
 #include "sim/logs/stamp.h"
 #include "sim/show/json/tree.h"
 
-static void add_text_and_close(cJSON *object, const char *name, struct text *text)
+static void json_add_and_free_text(cJSON *object, const char *name, struct text *text)
 {
     if (text->count)
         cJSON_AddStringToObject(object, name, text_of(text));
@@ -23,7 +23,7 @@ static void json_add_timestamp(cJSON *object, const char *name, uint64_t at_ns)
     struct text text = {0};
     text_add(&text, "%sT%sZ", date_text((struct instant){at_ns, at_ns}).text,
              clock_text((struct instant){at_ns, at_ns}).text);
-    add_text_and_close(object, name, &text);
+    json_add_and_free_text(object, name, &text);
 }
 
 static void json_add_member_name(cJSON *object, const char *name, const struct incident *incident,
@@ -43,7 +43,7 @@ cJSON *log_line_to_json(const struct logs *logs, const struct fact *fact)
     tree_add_count(item, "line", fact->line);
     json_add_timestamp(item, "at", fact->low_ns);
     log_message_text(fact, &text);
-    add_text_and_close(item, "text", &text);
+    json_add_and_free_text(item, "text", &text);
     return item;
 }
 
@@ -83,11 +83,11 @@ static cJSON *outage_to_json(const struct incident *incident, const struct logge
                        (outage->most_ns + NS_PER_MS - 1) / NS_PER_MS);
     }
     outage_text(incident, outage, &text);
-    add_text_and_close(tree, "text", &text);
+    json_add_and_free_text(tree, "text", &text);
     logs_to_collect_text(incident, outage, &text);
-    add_text_and_close(tree, "fetch", &text);
+    json_add_and_free_text(tree, "fetch", &text);
     advice_text(incident, outage, &text);
-    add_text_and_close(tree, "advice", &text);
+    json_add_and_free_text(tree, "advice", &text);
     json_add_evidence(tree, incident, outage);
     return tree;
 }
@@ -167,6 +167,7 @@ static void json_add_warnings_and_counts(cJSON *tree, const struct logs *logs)
 #undef X
 }
 
+/* Prints JSON with only the warnings, errors and line counts, for logs that allow no diagnosis. */
 void diagnose_unread_json(const struct logs *logs, FILE *out)
 {
     cJSON *tree = cJSON_CreateObject();
@@ -177,6 +178,7 @@ void diagnose_unread_json(const struct logs *logs, FILE *out)
     cJSON_Delete(tree);
 }
 
+/* Prints the whole diagnosis as JSON. */
 void diagnose_json(const struct diagnosis *diagnosis)
 {
     const struct incident *incident = diagnosis->incident;
@@ -187,9 +189,9 @@ void diagnose_json(const struct diagnosis *diagnosis)
     cJSON_AddStringToObject(tree, "system", logs->format->name);
     tree_add_text(tree, "version", *logs->version ? logs->version : NULL);
     answer_with_caveats_text(incident, &text);
-    add_text_and_close(tree, "answer", &text);
+    json_add_and_free_text(tree, "answer", &text);
     mixed_members_text(logs, &text);
-    add_text_and_close(tree, "mixed_members", &text);
+    json_add_and_free_text(tree, "mixed_members", &text);
     cJSON *end = end_state_to_json(incident);
     cJSON_AddBoolToObject(end, "in_doubt", unread_contradicting_end(incident) != NULL);
     cJSON_AddItemToObject(tree, "end", end);

@@ -6,6 +6,7 @@
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/base/quantity.h"
 
+/* Returns the character and name with which a timeline of real logs shows this node state. */
 struct glyph logged_glyph(enum look look)
 {
     return look == LOOK_UNKNOWN      ? (struct glyph){'?', look, "unknown"}
@@ -121,9 +122,9 @@ static void end_lost_leadership(const struct incident *incident, uint64_t node, 
     add_state_change(lane, change);
 }
 
-/* Returns when the member went down. For a leader whose process ended, that is the start of the
- * outage; otherwise it is `from_ns`. A former leader without a log also gets `from_ns`, because it
- * may have run again since the outage. */
+/* Returns when the member went down. If its exit as the leader caused an outage, that is the start
+ * of the outage. Otherwise it is `from_ns`. A former leader without a log also gets `from_ns`,
+ * because it may have run again since the outage. */
 static uint64_t went_down_at_ns(const struct incident *incident, uint64_t node,
                                 const struct lane *lane, uint64_t from_ns, uint64_t to_ns)
 {
@@ -238,6 +239,7 @@ static void add_leaderships(const struct incident *incident, uint64_t node, size
     }
 }
 
+/* Returns the member's roles over time, for its row in a timeline. The caller frees `items`. */
 struct lane lane_of(const struct incident *incident, const struct member *member)
 {
     const struct logs *logs = incident->logs;

@@ -50,6 +50,8 @@ static bool has_remote_peer(const struct logs *logs, const struct member *member
     return false;
 }
 
+/* Returns the log line that shows the member listening only on a loopback address although its
+ * peers are on other hosts, or NULL. */
 const struct fact *loopback_listener(const struct incident *incident, const struct member *member)
 {
     const struct logs *logs = incident->logs;
@@ -76,7 +78,7 @@ const struct fact *loopback_listener(const struct incident *incident, const stru
         else
             other = fact;
     }
-    /* Return NULL if a non-loopback listener was logged later or up to a second earlier: only the
-     * latest start counts, and one start may log several listeners. */
+    /* Ignore the loopback address if the member also logged another address, either later or up to
+     * a second earlier. Only the latest start counts, and one start may log several listeners. */
     return loopback && other && other->high_ns + NS_PER_S > loopback->low_ns ? NULL : loopback;
 }

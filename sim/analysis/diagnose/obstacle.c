@@ -47,6 +47,8 @@ static void names_close(struct names *names)
         text_close(&names->items[i]);
 }
 
+/* Appends the names of the members whose end state is `activity`, such as "m1 and m2", and returns
+ * their number. */
 size_t names_by_activity_text(const struct incident *incident, enum activity activity,
                               struct text *text)
 {
@@ -124,6 +126,8 @@ bool lacks_quorum(const struct incident *incident)
     return logs_prove(incident, STATEMENT_QUORUM_DOWN);
 }
 
+/* Returns the main problem at the end of the logs that keeps the cluster from electing a leader, or
+ * a member from taking part. */
 struct obstacle obstacle_of(const struct incident *incident)
 {
     const struct end *end = &incident->end;
@@ -164,6 +168,7 @@ struct obstacle obstacle_of(const struct incident *incident)
 
 /* ---- describing the obstacle ---- */
 
+/* Appends the failure reason that the log line gives, such as "connections time out". */
 void reason_text(const struct logs *logs, const struct fact *fact, struct text *text)
 {
     static const char *const clauses[REASON_COUNT] = {
@@ -299,6 +304,7 @@ static void describe_down_members(const struct incident *incident, const struct 
                  incident->voters);
 }
 
+/* Appends a clause that describes the remaining problem, such as "m1 is down". */
 void obstacle_text(const struct incident *incident, const struct obstacle *obstacle,
                    struct text *text)
 {
@@ -361,7 +367,7 @@ static void add_voter_list(const struct logs *logs, const struct member_state *s
         text_add(text, "%s %s", i ? "," : "", name_text(logs, state->voters[i]).text);
 }
 
-static void add_conflicting_lists(const struct incident *incident, struct text *text)
+static void describe_voter_list_conflict(const struct incident *incident, struct text *text)
 {
     const struct member_state *all = incident->end.member_states,
                               *end = all + incident->logs->member_count;
@@ -393,5 +399,5 @@ void misconfiguration_text(const struct incident *incident, struct text *text)
     }
     names_close(&names);
     if (obstacle_of(incident).kind != OBSTACLE_VOTERS)
-        add_conflicting_lists(incident, text);
+        describe_voter_list_conflict(incident, text);
 }

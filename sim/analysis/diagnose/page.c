@@ -137,6 +137,7 @@ static void describe_election_settings(const struct incident *incident, struct t
     text_add(text, logs->prevote ? ". Pre-vote is on." : ".");
 }
 
+/* Appends which logs were analysed and, if `verbose` is set, the settings that they show. */
 void analysed_logs_text(const struct incident *incident, bool verbose, struct text *text)
 {
     const struct logs *logs = incident->logs;
@@ -170,6 +171,7 @@ void analysed_logs_text(const struct incident *incident, bool verbose, struct te
                 .text);
 }
 
+/* Prints only the unrecognized errors and warnings, for logs that allow no diagnosis. */
 void diagnose_unread_page(const struct logs *logs, FILE *out)
 {
     struct doc doc = doc_terminal();
@@ -183,6 +185,7 @@ void diagnose_unread_page(const struct logs *logs, FILE *out)
     doc_write(&doc, out);
 }
 
+/* Prints the whole diagnosis as text. */
 void diagnose_page(const struct diagnosis *diagnosis)
 {
     const struct incident *incident = diagnosis->incident;

@@ -60,7 +60,7 @@ static cJSON *json_number(uint64_t value)
     return cJSON_CreateNumber((double)value);
 }
 
-static void add_text_and_close(cJSON *object, const char *name, struct text *text)
+static void json_add_and_free_text(cJSON *object, const char *name, struct text *text)
 {
     cJSON_AddStringToObject(object, name, text_of(text));
     text_close(text);
@@ -68,7 +68,7 @@ static void add_text_and_close(cJSON *object, const char *name, struct text *tex
 
 /* ---- trace records ---- */
 
-static uint32_t add_record(struct drawing *drawing, struct picture_record record)
+static uint32_t append_trace_record(struct drawing *drawing, struct picture_record record)
 {
     const struct picture_record *last =
         drawing->count ? &drawing->records[drawing->count - 1] : NULL;
@@ -89,7 +89,7 @@ static uint32_t store_caption(struct drawing *drawing, struct text *text)
 
 /* Stores a caption for the log line, such as "m2: became candidate at term 3 (m2.log:76)", and
  * returns the caption's index. */
-static uint32_t add_fact_caption(struct drawing *drawing, const struct fact *fact)
+static uint32_t add_log_line_caption(struct drawing *drawing, const struct fact *fact)
 {
     struct text text = {0};
     text_add(&text, "%s: ", name_text(drawing->logs, fact->node).text);
@@ -125,8 +125,8 @@ static uint32_t add_message_arrival(struct drawing *drawing, enum sent what,
         return 0;
     uint64_t *known = what == SENT_OTHER ? NULL : sent_record_slot(drawing, what, &message);
     arrival.kind = RECORD_DELIVERED;
-    arrival.cause = known && *known ? (uint32_t)*known : add_record(drawing, message);
-    return add_record(drawing, arrival);
+    arrival.cause = known && *known ? (uint32_t)*known : append_trace_record(drawing, message);
+    return append_trace_record(drawing, arrival);
 }
 
 static void add_sent_message(struct drawing *drawing, enum sent what, struct picture_record message)
@@ -134,7 +134,7 @@ static void add_sent_message(struct drawing *drawing, enum sent what, struct pic
     message.kind = RECORD_SENT;
     message.flags |= RECORDED_ARROW;
     if (message.peer)
-        *sent_record_slot(drawing, what, &message) = add_record(drawing, message);
+        *sent_record_slot(drawing, what, &message) = append_trace_record(drawing, message);
 }
 
 /* Turns a voter's log line into trace records: the request's arrival, the decision and the
@@ -151,7 +151,7 @@ static uint32_t add_voter_records(struct drawing *drawing, const struct fact *fa
     record.kind = votes ? RECORD_VOTED : RECORD_REFUSED;
     uint32_t line = record.cause;
     if (!fact->prevote)
-        line = add_record(drawing, record);
+        line = append_trace_record(drawing, record);
     if (ignores)
         return line;
     record.message = fact->prevote ? RAFT_MSG_PREVOTE_REPLY : RAFT_MSG_VOTE_REPLY;
@@ -185,7 +185,7 @@ static uint32_t add_term_change_record(struct drawing *drawing, const struct fac
 {
     if (!fact->by_reply && !fact->by_leader) {
         record.kind = RECORD_TERM;
-        return add_record(drawing, record);
+        return append_trace_record(drawing, record);
     }
     record.message = fact->by_leader ? RAFT_MSG_APPEND : MESSAGE_TERM;
     return add_message_arrival(drawing, SENT_OTHER, record);
@@ -228,7 +228,7 @@ static uint32_t add_records_for_line(struct drawing *drawing, const struct fact 
                                     .term = fact->term,
                                     .node = node_number_of(drawing, fact->node),
                                     .peer = node_number_of(drawing, fact->peer),
-                                    .sentence = add_fact_caption(drawing, fact),
+                                    .sentence = add_log_line_caption(drawing, fact),
                                     .flags = fact->prevote ? RECORDED_PREVOTE : 0};
     switch ((int)fact->kind) {
     case FACT_ASKED:
@@ -255,7 +255,7 @@ static uint32_t add_records_for_line(struct drawing *drawing, const struct fact 
         break;
     }
     record.kind = (uint8_t)record_kind_of(fact);
-    return add_record(drawing, record);
+    return append_trace_record(drawing, record);
 }
 
 /* Adds a trace record for the start of a campaign. It uses the candidate's own log line or, if that
@@ -266,10 +266,10 @@ static void add_campaign(struct drawing *drawing, const struct logged_campaign *
     struct picture_record record = {.at_us = page_time_us(drawing, fact->point_ns),
                                     .term = campaign->term,
                                     .node = node_number_of(drawing, campaign->node),
-                                    .sentence = add_fact_caption(drawing, fact),
+                                    .sentence = add_log_line_caption(drawing, fact),
                                     .kind = RECORD_CAMPAIGN,
                                     .flags = campaign->prevote ? RECORDED_PREVOTE : 0};
-    drawing->lines[campaign->at] = add_record(drawing, record);
+    drawing->lines[campaign->at] = append_trace_record(drawing, record);
 }
 
 static int by_start_time(const void *a, const void *b)
@@ -300,11 +300,12 @@ static void compute_lanes_and_downtime(struct drawing *drawing)
     stable_sort(drawing->downs, drawing->down_count, sizeof *drawing->downs, by_start_time);
 }
 
-static void add_crash(struct drawing *drawing, const struct down *down)
+static void add_crash_record(struct drawing *drawing, const struct down *down)
 {
     struct text text = {0};
     text_add(&text, "%s: its process exited", name_text(drawing->logs, down->node).text);
-    add_record(drawing, (struct picture_record){.at_us = page_time_us(drawing, down->from_ns),
+    append_trace_record(drawing,
+                        (struct picture_record){.at_us = page_time_us(drawing, down->from_ns),
                                                 .node = node_number_of(drawing, down->node),
                                                 .sentence = store_caption(drawing, &text),
                                                 .kind = RECORD_CRASHED});
@@ -319,7 +320,7 @@ static void add_all_trace_records(struct drawing *drawing)
     for (size_t i = 0; i < logs->count; i++) {
         const struct fact *fact = &logs->facts[i];
         for (; ended < drawing->down_count && downs[ended].from_ns <= fact->point_ns; ended++)
-            add_crash(drawing, &downs[ended]);
+            add_crash_record(drawing, &downs[ended]);
         for (; campaign < incident->campaign_count && incident->campaigns[campaign].at == i;
              campaign++)
             add_campaign(drawing, &incident->campaigns[campaign]);
@@ -446,7 +447,7 @@ static void json_add_fault(const struct drawing *drawing, cJSON *faults, const s
     struct text text = {0};
     cJSON *item = cJSON_CreateObject();
     text_add(&text, "%s %s", name_text(drawing->logs, span->node).text, words);
-    add_text_and_close(item, "words", &text);
+    json_add_and_free_text(item, "words", &text);
     cJSON_AddItemToObject(item, "at", json_number(page_time_us(drawing, span->from_ns)));
     cJSON_AddItemToObject(item, "end",
                           span->to_ns ? json_number(page_time_us(drawing, span->to_ns))
@@ -500,6 +501,7 @@ static void json_add_campaigns(const struct drawing *drawing, cJSON *tree)
 
 /* ---- outages ---- */
 
+/* Returns the time on the page at which the next leader was elected, or at which the logs end. */
 static uint64_t elected_us(const struct drawing *drawing, const struct logged_outage *outage)
 {
     return outage->after
@@ -594,7 +596,7 @@ static void json_add_outages(const struct drawing *drawing, cJSON *tree)
         cJSON_AddItemToObject(item, "end",
                               outage->after ? json_number(end_us) : cJSON_CreateNull());
         cause_label_text(incident, outage, &cause);
-        add_text_and_close(item, "cause", &cause);
+        json_add_and_free_text(item, "cause", &cause);
         cJSON_AddItemToObject(
             item, "leader",
             json_number(outage->after ? node_number_of(drawing, outage->after->leader) : 0));
@@ -627,9 +629,9 @@ static void json_add_summary(const struct drawing *drawing, const char *command,
     cJSON_AddStringToObject(tree, "settings", "");
     cJSON_AddStringToObject(tree, "judged", "");
     answer_with_caveats_text(incident, &text);
-    add_text_and_close(tree, "verdict", &text);
+    json_add_and_free_text(tree, "verdict", &text);
     remedy_text(incident, &text);
-    add_text_and_close(tree, "gist", &text);
+    json_add_and_free_text(tree, "gist", &text);
     cJSON_AddBoolToObject(tree, "passed", !diagnosis_is_inconclusive(incident));
     cJSON_AddStringToObject(tree, "replay", command);
     cJSON_AddItemToObject(tree, "origin", json_number(drawing->origin_ns / NS_PER_MS));
@@ -660,6 +662,7 @@ static char *warnings_html(const struct incident *incident)
     return doc_take(&doc);
 }
 
+/* Writes the diagnosis to `path` as an HTML page with a timeline. */
 bool diagnose_picture(const struct incident *incident, const char *command, const char *path,
                       struct error *error)
 {

@@ -337,8 +337,9 @@ static int by_time(const void *a, const void *b)
     return (one->at_ns > other->at_ns) - (one->at_ns < other->at_ns);
 }
 
-/* Returns true if the fault hits a member that was a follower when it began, and no overlapping
- * fault targets a specific member. */
+/* Returns true if the scenario may aim this fault at any follower, not at one named member. The
+ * member must have been a follower when the fault began. Also, no overlapping fault may target a
+ * named member. */
 static bool can_target_any_follower(const struct replay *replay, const struct fault *fault)
 {
     const struct incident *incident = replay->incident;
@@ -545,7 +546,8 @@ struct seed_search {
 
 /* Runs one seed and stops at the first leader that differs from the logs. Most seeds differ early,
  * so they cost little. */
-static void try_seed(void *context, struct run **worlds, uint64_t job, struct bytes *result)
+static void simulate_and_score_seed(void *context, struct run **worlds, uint64_t job,
+                                    struct bytes *result)
 {
     const struct seed_search *search = context;
     enum { COMPARE_EVERY = 64 };
@@ -561,6 +563,8 @@ static void try_seed(void *context, struct run **worlds, uint64_t job, struct by
     bytes_add(result, &likeness, sizeof likeness);
 }
 
+/* Keeps the seed that matches the logs best so far. Returns false to end the search once EVENTS_MAX
+ * events have been simulated. */
 static bool keep_best_seed(void *context, uint64_t job, const struct bytes *result)
 {
     struct seed_search *search = context;
@@ -574,7 +578,7 @@ static bool keep_best_seed(void *context, uint64_t job, const struct bytes *resu
 
 /* ---- building the replay ---- */
 
-static void begin_replay(struct replay *replay, const struct incident *incident)
+static void plan_replay_from_incident(struct replay *replay, const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
     uint64_t first_ns = logs->facts[incident->leaderships[0].at].low_ns;
@@ -602,8 +606,8 @@ static bool build_and_parse_scenario(const struct replay *replay, struct scenari
 }
 
 /* Writes the scenario with the seed that best matches the logs. The logs do not show whether
- * clients were writing, so it tries seeds with client writes first, and without them if none
- * matches. */
+ * clients were writing. So the search first runs with client writes, and is repeated without them
+ * if no seed matches. */
 static bool write_best_match(struct replay *replay, struct text *text, struct likeness *best,
                              struct error *error)
 {
@@ -614,7 +618,8 @@ static bool write_best_match(struct replay *replay, struct text *text, struct li
         bool read = build_and_parse_scenario(replay, &search.scenario, error);
         if (read)
             batch_run_in_order(&(struct job_batch){"seeds", SEEDS_MAX, .context = &search,
-                                                   .work = try_seed, .take = keep_best_seed});
+                                                   .work = simulate_and_score_seed,
+                                                   .take = keep_best_seed});
         scenario_close(&search.scenario);
         if (!read)
             return false;
@@ -626,19 +631,22 @@ static bool write_best_match(struct replay *replay, struct text *text, struct li
     return true;
 }
 
+/* Builds a scenario with the logged faults. Returns false if the logs allow none. */
 bool replay_scenario(const struct incident *incident, struct scenario *scenario)
 {
     if (!incident->leadership_count)
         return false;
     struct replay *replay = allocate(1, sizeof *replay);
     struct error error;
-    begin_replay(replay, incident);
+    plan_replay_from_incident(replay, incident);
     bool read = build_and_parse_scenario(replay, scenario, &error);
     free(replay->marks);
     free(replay);
     return read;
 }
 
+/* Writes to `text` a scenario that behaves like the logged cluster, and to `match_summary` how well
+ * it matches the logs. */
 bool replay_text(const struct incident *incident, struct text *text, struct text *match_summary,
                  struct error *error)
 {
@@ -647,7 +655,7 @@ bool replay_text(const struct incident *incident, struct text *text, struct text
                       "--scenario: these logs show no leader, so there is nothing to replay");
     struct replay *replay = allocate(1, sizeof *replay);
     struct likeness likeness = {0};
-    begin_replay(replay, incident);
+    plan_replay_from_incident(replay, incident);
     bool written = write_best_match(replay, text, &likeness, error);
     if (likeness.alike == incident->leadership_count && !likeness.differs)
         text_add(match_summary,

@@ -193,8 +193,8 @@ static struct campaign_row campaign_row_of(const struct logs *logs,
     return row;
 }
 
-/* Returns true if at least two members are known and all have logs. The caller then assumes that
- * there are no other members. */
+/* Returns true if the logs seem to come from the whole cluster: they name at least two members, and
+ * each has a log. */
 static bool has_all_logs(const struct logs *logs)
 {
     size_t count = 0;

@@ -95,14 +95,16 @@ static bool has_logged_vote_requests(const struct incident *incident)
     return search_first(incident->logs, &requests) != NULL;
 }
 
-/* Returns true if the reason shows that the member still exists: it rejects others, or logs why it
- * exits. */
+/* Returns true if this failure reason shows that the failing member still exists. Such a member
+ * rejects requests, or logs why it exits. */
 static bool shows_member_exists(enum reason reason)
 {
     return reason == REASON_ERROR ||
            (reason_specificity(reason) == SPECIFICITY_CONFIG_ERROR && reason != REASON_NAME);
 }
 
+/* Returns whether a majority of voters is permanently lost, only missing for now, or not known to
+ * be missing. */
 static enum majority majority_status(const struct incident *incident, enum reason reason)
 {
     bool answers = shows_member_exists(reason) && !lacks_quorum(incident);
@@ -188,6 +190,7 @@ static void append_sentence(struct text *text, const char *words)
     text_add(text, "%s%s", text->count ? " " : "", words);
 }
 
+/* Appends the recovery steps for the problem at the end of the logs. */
 void remedy_text(const struct incident *incident, struct text *text)
 {
     struct ladder ladder = {.count = 0};
@@ -197,6 +200,7 @@ void remedy_text(const struct incident *incident, struct text *text)
     ladder_close(&ladder);
 }
 
+/* Adds the recovery steps to the JSON object `end`. */
 void remedies_json(cJSON *end, const struct incident *incident)
 {
     static const char *const names[] = {"warning", "to_do", "last_resort"};

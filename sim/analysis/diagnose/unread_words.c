@@ -52,8 +52,9 @@ static bool mentions_network_error(const char *text)
 }
 
 /* Returns true if these errors contradict the finding that the link's peer is unreachable.
- * Certificate, authorisation and disk errors do, because an unreachable peer cannot cause them. So
- * do non-network errors that name the peer after the last failure to reach it. */
+ * Certificate, authorisation and disk errors contradict it, because an unreachable peer cannot
+ * cause them. Other non-network errors contradict it if they name the peer after the last failure
+ * to reach it. */
 static bool contradicts_unreachable_peer(const struct logs *logs, const struct unread *group,
                                          const struct broken_link *link)
 {
@@ -66,6 +67,8 @@ static bool contradicts_unreachable_peer(const struct logs *logs, const struct u
            !mentions_network_error(group->text);
 }
 
+/* Returns a group of unrecognized errors that contradicts the diagnosed problem at the end of the
+ * logs, or NULL. */
 const struct unread *unread_contradicting_end(const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
@@ -108,6 +111,7 @@ static const struct unread *unread_contradicting_outage(const struct incident *i
     return NULL;
 }
 
+/* Marks an outage's cause as unproven if unrecognized errors in the logs contradict it. */
 void diagnose_downgrade_contradicted(struct incident *incident)
 {
     for (size_t i = 0; i < incident->outage_count; i++)
@@ -206,6 +210,8 @@ static void add_file_and_line(const struct unread *group, struct text *text)
     text_add(text, ":%" PRIu64 ")", group->line);
 }
 
+/* Appends a sentence about the most important failure reason that the unrecognized lines mention,
+ * if any. */
 void unread_reason_text(const struct logs *logs, bool has_leader, struct text *text)
 {
     for (size_t i = 0; i < logs->unread_count; i++) {
@@ -261,6 +267,7 @@ static void add_short_stalls(const struct incident *incident, struct text *text)
     }
 }
 
+/* Appends a warning if lines with different prefixes were attributed to one member. */
 void mixed_members_text(const struct logs *logs, struct text *text)
 {
     const struct merged *merged = &logs->merged;
@@ -384,7 +391,7 @@ static void print_sample_line(struct doc *doc, const struct unread *group)
                     doc_paragraph(doc, "", INDENT));
 }
 
-static bool is_in_group(const struct fact *fact, const struct unread *group)
+static bool line_matches_warning_group(const struct fact *fact, const struct unread *group)
 {
     return fact && warning_subject_of(fact) == group->subject &&
            (!group->reason || fact->reason == group->reason);
@@ -395,16 +402,16 @@ static bool is_in_group(const struct fact *fact, const struct unread *group)
 static bool is_warning_already_explained(const struct incident *incident,
                                          const struct unread *group)
 {
-    bool found =
-        (!group->subject && !group->reason) || is_in_group(obstacle_of(incident).fact, group);
+    bool found = (!group->subject && !group->reason) ||
+                 line_matches_warning_group(obstacle_of(incident).fact, group);
     for (size_t i = 0; i < incident->end.link_count; i++)
-        found |= is_in_group(incident->end.links[i].shown, group);
+        found |= line_matches_warning_group(incident->end.links[i].shown, group);
     for (size_t i = 0; i < incident->outage_count; i++) {
         const struct logged_outage *outage = &incident->outages[i];
         found |=
             outage->before && outage->is_proven && group->subject == WARNING_LINK && !group->reason;
         for (uint32_t j = 0; outage->before && j < outage->evidence_count; j++)
-            found |= is_in_group(&incident->logs->facts[outage->evidence[j]], group);
+            found |= line_matches_warning_group(&incident->logs->facts[outage->evidence[j]], group);
     }
     return found;
 }

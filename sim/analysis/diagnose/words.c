@@ -14,6 +14,7 @@
 
 /* ---- times ---- */
 
+/* Returns the time range in which the log line was written. */
 struct instant instant_of(const struct fact *fact)
 {
     return (struct instant){fact->low_ns, fact->high_ns};
@@ -38,6 +39,7 @@ static uint64_t round_to_decimals(uint64_t ns, int decimals, uint64_t *unit)
     return (ns + NS_PER_S / *unit / 2) / (NS_PER_S / *unit);
 }
 
+/* Formats a time of day as precisely as it is known: "20:24:07.076", "20:24:07.1" or "20:24:07". */
 struct short_text clock_text(struct instant at)
 {
     struct short_text text;
@@ -73,6 +75,7 @@ struct short_text elapsed_text(struct instant from, struct instant to)
     return text;
 }
 
+/* Lowercases the letter at `start`, so that the sentence there continues the one before it. */
 void lower_initial(struct text *text, size_t start)
 {
     text->data[start] = (char)tolower((unsigned char)text->data[start]);
@@ -85,6 +88,7 @@ struct instant leader_loss_instant(const struct logged_outage *outage)
     return (struct instant){outage->low_ns, outage->high_ns};
 }
 
+/* Returns when the next leader was elected, or the end of the logs if none was. */
 struct instant elected_instant(const struct incident *incident, const struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
@@ -93,6 +97,7 @@ struct instant elected_instant(const struct incident *incident, const struct log
     return logs->count ? instant_of(&logs->facts[logs->count - 1]) : (struct instant){0, 0};
 }
 
+/* Returns true if the estimated length of the outage may be off by more than a second. */
 bool is_length_uncertain(const struct incident *incident, const struct logged_outage *outage)
 {
     struct instant elected = elected_instant(incident, outage);
@@ -218,6 +223,8 @@ static void describe_forced_step_down(const struct incident *incident, const str
              search_first(logs, &silence) ? ", which had been silent, came back" : " answered it");
 }
 
+/* Appends a summary of one outage: which leader was lost, when and why, and who was elected
+ * next. */
 void outage_text(const struct incident *incident, const struct logged_outage *outage,
                  struct text *text)
 {
@@ -286,6 +293,7 @@ const char *certainty_name(const struct logged_outage *outage)
     return outage->is_proven ? "confirmed" : "likely";
 }
 
+/* Appends the outage's cause and how certain it is, or the possible causes if it is unknown. */
 void certainty_text(const struct logged_outage *outage, struct text *text)
 {
     enum { LISTED_MAX = 6 };
@@ -504,6 +512,7 @@ static bool logs_show_received_message(const struct incident *incident)
     return search_first(incident->logs, &received) != NULL;
 }
 
+/* Appends which logs to collect, if nothing explains why no leader is known at the end. */
 void end_logs_to_collect_text(const struct incident *incident, struct text *text)
 {
     if (incident->end.leading == LEADING_YES || obstacle_of(incident).kind != OBSTACLE_NONE ||
@@ -520,6 +529,7 @@ void end_logs_to_collect_text(const struct incident *incident, struct text *text
                        : ".");
 }
 
+/* Returns how often a leader was lost. Sets `same` to whether the cause was always the same. */
 static size_t count_outages(const struct incident *incident, bool *same)
 {
     size_t count = 0;
@@ -535,8 +545,8 @@ static size_t count_outages(const struct incident *incident, bool *same)
     return count;
 }
 
-/* Appends whether the logs prove that no leader was lost, or merely show no loss. Call it only if
- * they show none. */
+/* Appends a sentence for logs that show no lost leader. It says whether they prove that none was
+ * lost. */
 static void add_whether_leader_was_lost(const struct incident *incident, struct text *text)
 {
     if (logs_prove(incident, STATEMENT_NONE_LOST))
@@ -580,6 +590,7 @@ static void add_outage_history(const struct incident *incident, struct text *tex
         add_failed_campaigns(incident, text);
 }
 
+/* Appends the summary of the diagnosis: the state at the end of the logs, and the outages. */
 void answer_text(const struct incident *incident, struct text *text)
 {
     const struct logs *logs = incident->logs;
@@ -662,6 +673,7 @@ void log_message_text(const struct fact *fact, struct text *text)
     text_close(&plain);
 }
 
+/* Appends a log line with its file, line number and time. */
 void line_text(const struct logs *logs, const struct fact *fact, struct text *text)
 {
     file_and_line_text(logs, fact, text);

@@ -85,8 +85,9 @@ static bool may_have_kept_leading(const struct incident *incident,
            facts[outage->after->at].low_ns;
 }
 
-/* Returns the time by which the leader was certainly lost: when its own log shows that it no longer
- * leads, or else when its successor was elected, or else when the logs end. */
+/* Returns the time by which the leader was certainly lost. That is when its own log shows that it
+ * no longer leads. Without such a line, it is when the successor was elected. Without a successor,
+ * it is the end of the logs. */
 static uint64_t latest_loss_ns(const struct incident *incident, const struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
@@ -99,7 +100,7 @@ static uint64_t latest_loss_ns(const struct incident *incident, const struct log
     return (end ? end : &logs->facts[ends.to])->high_ns;
 }
 
-static void bound_outage_start(const struct incident *incident, struct logged_outage *outage)
+static void set_bounds_on_loss_time(const struct incident *incident, struct logged_outage *outage)
 {
     const struct fact *facts = incident->logs->facts;
     const uint32_t possible = outage->possible ? outage->possible : UINT32_MAX;
@@ -109,8 +110,8 @@ static void bound_outage_start(const struct incident *incident, struct logged_ou
     if (!outage->before || !outage->before->leader || (outage->is_dated && has_cause))
         return;
     uint64_t heard_ns = leader_last_heard_ns(incident, outage);
-    /* Move the bound two election timeouts earlier: a leader that has lost its quorum keeps sending
-     * heartbeats until it notices. */
+    /* If the leader may have lost its quorum, the loss may be two election timeouts before it was
+     * last heard: it keeps sending heartbeats until it notices. */
     if (possible & (BIT(QUORUM) | BIT(LATE)))
         heard_ns -= min_u64(heard_ns, 2 * incident->election_ns);
     heard_ns = max_u64(heard_ns, facts[outage->before->at].low_ns);
@@ -155,7 +156,7 @@ static uint64_t earliest_election_ns(const struct incident *incident,
 
 void compute_outage_bounds(const struct incident *incident, struct logged_outage *outage)
 {
-    bound_outage_start(incident, outage);
+    set_bounds_on_loss_time(incident, outage);
     if (!outage->before || !outage->after)
         return;
     const struct fact *known = &incident->logs->facts[outage->after->at];

@@ -51,7 +51,7 @@ static struct broker *find_or_add_broker(struct reading *reading, int32_t id)
     return &reading->items[position];
 }
 
-static struct handover *handover_at(const struct reading *reading, size_t number)
+static struct handover *handover_by_number(const struct reading *reading, size_t number)
 {
     return number ? &reading->brokers->handovers[number - 1] : NULL;
 }
@@ -86,8 +86,8 @@ static void set_cause(struct handover *handover, enum handover_cause cause, cons
     handover->sign = sign;
 }
 
-/* A broker session lasts 9 s by default. Lines that are older than this limit are taken to be about
- * an unrelated problem. */
+/* A broker's log line can explain its fencing only if it is at most this many seconds older. A
+ * broker session lasts 9 s by default. */
 enum { SESSION_MOST_S = 60 };
 
 static bool is_shortly_before(const struct fact *sign, const struct fact *fact)
@@ -117,9 +117,9 @@ static void apply_broker_fencing(struct reading *reading, const struct fact *fac
     if (broker->out)
         return;
     size_t number = add_handover(reading->brokers, line->broker, fact);
-    struct handover *handover = handover_at(reading, number);
+    struct handover *handover = handover_by_number(reading, number);
     if (broker->latest)
-        handover_at(reading, broker->latest)->next = number;
+        handover_by_number(reading, broker->latest)->next = number;
     else
         broker->current = number;
     reading->decided = broker->latest = number;
@@ -134,7 +134,7 @@ static void apply_broker_fencing(struct reading *reading, const struct fact *fac
         set_cause_from_broker_log(broker, handover);
 }
 
-static void clear_evidence(struct broker *broker)
+static void forget_broker_lifecycle_lines(struct broker *broker)
 {
     broker->started = broker->stopped = broker->disk_failed = broker->heartbeat_failed = NULL;
 }
@@ -142,9 +142,9 @@ static void clear_evidence(struct broker *broker)
 static void apply_broker_unfencing(struct reading *reading, const struct fact *fact, int32_t id)
 {
     struct broker *broker = find_or_add_broker(reading, id);
-    struct handover *handover = broker->out ? handover_at(reading, broker->latest) : NULL;
+    struct handover *handover = broker->out ? handover_by_number(reading, broker->latest) : NULL;
     broker->out = false;
-    clear_evidence(broker);
+    forget_broker_lifecycle_lines(broker);
     if (!handover)
         return;
     handover->back = fact;
@@ -159,9 +159,9 @@ static void apply_broker_unfencing(struct reading *reading, const struct fact *f
         handover->cause = HANDOVER_SURVIVED;
 }
 
-/* Returns true if the last active controller made this decision after losing its quorum. A leader
- * resigns when no majority has fetched for 1.5 fetch timeouts, and what it decides during that time
- * is committed only if a later leader has it. */
+/* Returns true if the last active controller made this decision after losing its quorum, so that it
+ * was never committed. A controller resigns when no majority has fetched for 1.5 fetch timeouts.
+ * Its decisions from that period can be committed only by a later leader. */
 static bool is_never_committed(const struct reading *reading, const struct fact *decision)
 {
     const struct fact *resigns = reading->last_resignation;
@@ -180,6 +180,8 @@ static const struct fact *find_last_resignation(const struct incident *incident,
                                                          .to = fact_count});
 }
 
+/* Updates the brokers' history from a line in which the controller decides to fence or unfence a
+ * broker, or reports a related change. */
 static void apply_controller_decision(struct reading *reading, const struct fact *fact,
                                       const struct kafka_line *line)
 {
@@ -192,7 +194,7 @@ static void apply_controller_decision(struct reading *reading, const struct fact
         active_controller(reading->brokers->incident, fact->low_ns + NEAR_NS) != fact->node &&
         member_log_covers(reading->logs, active, fact->low_ns - NEAR_NS, fact->low_ns - NEAR_NS))
         return;
-    struct handover *decided = handover_at(reading, reading->decided);
+    struct handover *decided = handover_by_number(reading, reading->decided);
     reading->decider = fact->node;
     reading->decided = 0;
     if (line->event == KAFKA_PARTITIONS_CHANGE) {
@@ -202,11 +204,12 @@ static void apply_controller_decision(struct reading *reading, const struct fact
         apply_broker_unfencing(reading, fact, line->broker);
     } else if (line->event == KAFKA_EXIT_GRANTED) {
         apply_broker_fencing(reading, fact, line);
-        handover_at(reading, find_or_add_broker(reading, line->broker)->latest)->exit = fact;
+        handover_by_number(reading, find_or_add_broker(reading, line->broker)->latest)->exit = fact;
     } else if (line->event != KAFKA_REGISTERED_AGAIN) {
         apply_broker_fencing(reading, fact, line);
     } else if (find_or_add_broker(reading, line->broker)->out) {
-        handover_at(reading, find_or_add_broker(reading, line->broker)->latest)->registered = true;
+        handover_by_number(reading, find_or_add_broker(reading, line->broker)->latest)->registered =
+            true;
     }
 }
 
@@ -249,7 +252,7 @@ static void apply_broker_event(struct reading *reading, const struct fact *fact,
                                enum kafka_event event, size_t lost)
 {
     struct broker *broker = broker_that_logged(reading, fact);
-    struct handover *handover = handover_at(reading, lost);
+    struct handover *handover = handover_by_number(reading, lost);
     if (event == KAFKA_STOPS)
         broker->stopped = fact;
     if (event == KAFKA_DISK_FAILED)
@@ -369,18 +372,18 @@ static struct handover *find_or_add_handover(struct reading *reading, int32_t fr
                                              const struct fact *fact)
 {
     struct broker *broker = find_or_add_broker(reading, from);
-    struct handover *fencing = handover_at(reading, broker->current);
+    struct handover *fencing = handover_by_number(reading, broker->current);
     while (fencing && fencing->next &&
-           handover_at(reading, fencing->next)->at->low_ns < fact->low_ns + NEAR_NS)
-        fencing = handover_at(reading, broker->current = fencing->next);
+           handover_by_number(reading, fencing->next)->at->low_ns < fact->low_ns + NEAR_NS)
+        fencing = handover_by_number(reading, broker->current = fencing->next);
     if (fencing && fencing->at->low_ns < fact->low_ns + NEAR_NS &&
         (!fencing->back || fact->low_ns < fencing->back->high_ns + NEAR_NS))
         return fencing;
-    struct handover *moves = handover_at(reading, broker->moves);
+    struct handover *moves = handover_by_number(reading, broker->moves);
     if (moves && moves->last->high_ns + NEAR_NS >= fact->low_ns)
         return moves;
     broker->unexplained = broker->moves = add_handover(reading->brokers, from, fact);
-    moves = handover_at(reading, broker->moves);
+    moves = handover_by_number(reading, broker->moves);
     if (from >= 0 && logs_would_show_fencing(reading, fact->low_ns))
         moves->cause = HANDOVER_MOVE;
     else
@@ -443,7 +446,7 @@ static void apply_partition_state(struct reading *reading, const struct fact *fa
     else if (line->event == KAFKA_ISR_UPDATED && partition->leader == KAFKA_NOT_LOGGED)
         partition->leader = line->leader;
     if (line->unclean && line->leader >= 0 && partition->moved) {
-        handover_at(reading, partition->moved)->unclean++;
+        handover_by_number(reading, partition->moved)->unclean++;
         partition->moved = 0;
     }
     partition->under_min_isr |= line->under_min_isr;
@@ -476,7 +479,7 @@ static void read_partition_line(struct reading *reading, const struct fact *fact
         apply_broker_event(reading, fact, line.event,
                            broker_that_logged(reading, fact)->unexplained);
     if (line.event == KAFKA_LEADS)
-        clear_evidence(broker_that_logged(reading, fact));
+        forget_broker_lifecycle_lines(broker_that_logged(reading, fact));
     if (line.event >= KAFKA_STARTS && line.event <= KAFKA_ISR_UPDATED)
         broker_that_logged(reading, fact)->unexplained = 0;
 }
@@ -508,7 +511,7 @@ static bool fencing_changed_later(struct reading *reading, const struct logged_p
 {
     for (int32_t i = 0; i < brokers->count; i++) {
         const struct handover *fencing =
-            handover_at(reading, find_or_add_broker(reading, brokers->ids[i])->latest);
+            handover_by_number(reading, find_or_add_broker(reading, brokers->ids[i])->latest);
         const struct fact *change = !fencing ? NULL : unfenced ? fencing->back : fencing->at;
         if (change && change->low_ns > partition->at->high_ns + NEAR_NS)
             return true;
@@ -611,7 +614,7 @@ static int by_name(const void *a, const void *b)
     return topic < other_topic ? -1 : 1;
 }
 
-static void finish_reading(struct reading *reading)
+static void finalize_partitions_and_handovers(struct reading *reading)
 {
     struct logged_brokers *brokers = reading->brokers;
     for (size_t i = 0; i < brokers->partition_count; i++) {
@@ -639,6 +642,8 @@ static void finish_reading(struct reading *reading)
                 by_name);
 }
 
+/* Reconstructs the history of Kafka's brokers and partitions. Returns NULL if the logs show
+ * none. */
 struct logged_brokers *brokers_open(const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
@@ -656,10 +661,10 @@ struct logged_brokers *brokers_open(const struct incident *incident)
     for (size_t i = 0; i < count; i++)
         read_broker_line(&reading, &logs->facts[i]);
     for (size_t i = 0; i < reading.count; i++)
-        clear_evidence(&reading.items[i]);
+        forget_broker_lifecycle_lines(&reading.items[i]);
     for (size_t i = 0; i < count; i++)
         read_partition_line(&reading, &logs->facts[i]);
-    finish_reading(&reading);
+    finalize_partitions_and_handovers(&reading);
     free(reading.items);
     map_close(&reading.positions);
     map_close(&reading.partitions);

@@ -90,7 +90,7 @@ static const struct fact *next_line_near_loss(const struct context *context, uin
     return fact;
 }
 
-/* ---- rules: each try_ function returns true if it has set the outage's cause ---- */
+/* ---- rules: each returns true if it has set the outage's cause ---- */
 
 /* Returns true if the leader's process may have ended right after that line. The shutdown signal
  * may be in a line that is unrecognized, was cut from the log, or has no known member. */
@@ -106,7 +106,7 @@ static bool leader_may_have_exited(const struct context *context, const struct f
                               after->low_ns - min_u64(NS_PER_S, after->low_ns), 0);
 }
 
-static bool try_leadership_transfer(const struct context *context)
+static bool diagnose_as_leadership_transfer(const struct context *context)
 {
     const struct search now = {.kinds = KIND(TIMEOUT_NOW),
                                .peer = context->leader,
@@ -143,7 +143,7 @@ static bool try_leadership_transfer(const struct context *context)
                : conclude_possible(context, BIT(TRANSFER));
 }
 
-static bool try_leader_removal(const struct context *context)
+static bool diagnose_as_leader_removal(const struct context *context)
 {
     for (const struct fact *fact = next_line_near_loss(context, KIND(REMOVED), 0, NULL); fact;
          fact = next_line_near_loss(context, KIND(REMOVED), 0, fact))
@@ -196,7 +196,7 @@ static uint32_t count_restarted_or_logging(const struct context *context, const 
 
 /* Checks whether the leader was lost because members restarted together, before any of them
  * campaigned. */
-static bool try_cluster_restart(const struct context *context)
+static bool diagnose_as_cluster_restart(const struct context *context)
 {
     const struct search starts = {
         .kinds = KIND(START), .from = context->begin, .to = line_index(context, context->first)};
@@ -245,7 +245,7 @@ static bool try_cluster_restart(const struct context *context)
 
 /* Checks whether the leader logged a shutdown signal. That may be long before the election, because
  * the leader first tries to transfer its leadership. */
-static bool try_leader_shutdown(const struct context *context)
+static bool diagnose_as_leader_shutdown(const struct context *context)
 {
     const struct search signals = {.kinds = KIND(STOPPED) | KIND(START),
                                    .node = context->leader,
@@ -308,9 +308,9 @@ static uint32_t count_lost_peers(const struct context *context, enum reason reas
     return count;
 }
 
-/* Estimates when the leader was lost from a connection that timed out. The last data arrived
- * silence_ns before the timeout. Idle etcd peers send data three times per silence_ns, so the loss
- * came at most a third of that period later. */
+/* Estimates when the leader was lost, given a line about a connection that timed out. The last data
+ * arrived silence_ns before the timeout. Idle etcd peers send data three times per silence_ns, so
+ * the loss came at most a third of that period later. */
 static void set_loss_time_from_timeout(const struct context *context, const struct fact *timed_out)
 {
     uint64_t silence_ns = context->logs->format->silence_ns;
@@ -350,8 +350,8 @@ static const struct fact *find_silent_follower_warning(const struct context *con
     return NULL;
 }
 
-/* Returns true if the leader's log is complete, yet empty from its successor's election until
- * shortly before the line `woke`. */
+/* Returns true if the old leader logged nothing from its successor's election until shortly before
+ * the line `woke`. Returns false if lines may be missing from its log. */
 static bool logged_nothing_until(const struct context *context, const struct fact *woke)
 {
     const struct logs *logs = context->logs;
@@ -424,7 +424,7 @@ static const struct fact *find_slow_sync(const struct context *context)
 
 /* Checks whether the leader itself logged that too few members replied, and if so, finds out
  * why. */
-static bool try_quorum_step_down(const struct context *context)
+static bool diagnose_as_quorum_step_down(const struct context *context)
 {
     enum { SLACK_S = 3 };
     const struct fact *step_down = context->no_quorum;
@@ -512,7 +512,7 @@ static const struct fact *find_closed_port(const struct context *context)
     return NULL;
 }
 
-static bool try_leader_exit(const struct context *context)
+static bool diagnose_as_leader_exit(const struct context *context)
 {
     const struct search again = {.kinds = KIND(START),
                                  .node = context->leader,
@@ -560,7 +560,7 @@ static bool try_leader_exit(const struct context *context)
 
 /* Checks whether the leader's own log shows that it was stalled when the others began to campaign.
  * Such lines are written after the stall and give its length. */
-static bool try_leader_stall(const struct context *context)
+static bool diagnose_as_leader_stall(const struct context *context)
 {
     const struct incident *incident = context->incident;
     uint64_t until_ns =
@@ -593,7 +593,7 @@ static bool try_leader_stall(const struct context *context)
     return false;
 }
 
-static bool try_late_step_down(const struct context *context)
+static bool diagnose_as_paused_leader(const struct context *context)
 {
     const struct fact *notice = find_late_step_down(context);
     if (!notice)
@@ -660,7 +660,7 @@ static bool led_while_disconnected(const struct context *context, const struct f
 
 /* Checks whether a member that could not win reached a higher term and so forced the leader to step
  * down. */
-static bool try_disruptive_candidate(const struct context *context)
+static bool diagnose_as_disruptive_candidate(const struct context *context)
 {
     const struct search higher = {.kinds = KIND(HIGHER_TERM),
                                   .above_term = context->term,
@@ -736,10 +736,11 @@ static bool looks_like_transfer(const struct context *context)
            !search_first(logs, &timeouts);
 }
 
-/* If the old leader's log is missing, checks whether the other logs show that its process exited:
- * they then report a closed connection or port, not a timeout. If the connections close only after
- * the successor has campaigned, it was a shutdown, which transfers the leadership first. */
-static bool try_exit_seen_by_peers(const struct context *context)
+/* Checks whether the other members' logs show that the old leader's process exited. It applies only
+ * if the leader's own log is missing. Peers report an exit as a closed connection or port, not as a
+ * timeout. If the connections close only after the successor has campaigned, the cause is a
+ * shutdown, which transfers the leadership first. */
+static bool diagnose_as_exit_seen_by_peers(const struct context *context)
 {
     const struct logs *logs = context->logs;
     const struct fact *elected = context->outage->after ? &logs->facts[context->end] : NULL;
@@ -804,6 +805,7 @@ static bool conclude_unknown(const struct context *context)
     return conclude_possible(context, possible);
 }
 
+/* Returns the line in which the old leader learned of a later term, or NULL. */
 static const struct fact *find_later_term_line(const struct context *context)
 {
     const struct search search = {.kinds = KIND(FOLLOWER) | KIND(CANDIDATE) | KIND(HIGHER_TERM) |
@@ -869,9 +871,17 @@ static uint64_t earliest_silence_ns(const struct context *context)
 void find_outage_cause(const struct incident *incident, struct logged_outage *outage)
 {
     static bool (*const rules[])(const struct context *) = {
-        try_leadership_transfer,  try_leader_removal,     try_cluster_restart, try_leader_shutdown,
-        try_quorum_step_down,     try_leader_exit,        try_leader_stall,    try_late_step_down,
-        try_disruptive_candidate, try_exit_seen_by_peers, conclude_unknown,
+        diagnose_as_leadership_transfer,
+        diagnose_as_leader_removal,
+        diagnose_as_cluster_restart,
+        diagnose_as_leader_shutdown,
+        diagnose_as_quorum_step_down,
+        diagnose_as_leader_exit,
+        diagnose_as_leader_stall,
+        diagnose_as_paused_leader,
+        diagnose_as_disruptive_candidate,
+        diagnose_as_exit_seen_by_peers,
+        conclude_unknown,
     };
     const struct logs *logs = incident->logs;
     must(logs->facts != NULL);

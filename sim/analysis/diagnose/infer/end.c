@@ -86,9 +86,9 @@ static bool is_stale_failure(const struct broken_link *link, const struct logs *
            fact->low_ns < contact->low_ns + logs->format->probe_ns;
 }
 
-/* Returns true if the later failure should be shown instead of the earlier one. A vaguer line wins
- * only once the specific one has stopped recurring, because a failed TLS handshake, for example, is
- * also logged as a closed connection. */
+/* Returns true if the later failure should be shown instead of the earlier one. A vague line
+ * replaces a specific line only once the specific line has stopped recurring. The reason is that
+ * one problem may log both: a failed TLS handshake is also logged as a closed connection. */
 static bool should_replace_failure(const struct fact *later, const struct fact *earlier)
 {
     const int specificity = reason_specificity(later->reason);
@@ -119,6 +119,7 @@ static void record_link_failure(struct broken_link *link, const struct logs *log
     link->last_ns = fact->low_ns;
 }
 
+/* Marks the link as working again, because `fact` shows contact. `link` may be NULL. */
 static void record_link_contact(struct broken_link *link, const struct fact *fact)
 {
     if (!link)
@@ -262,9 +263,9 @@ static bool is_during_shutdown(const struct member_state *state, const struct fa
     return fact->low_ns < state->since->high_ns + longest_ns;
 }
 
-/* Returns true if a "no leader" error does not show a current outage. A request may fail some
- * seconds after the next election, and one that the leader itself refuses was meant for another
- * cluster. */
+/* Returns true if a "no leader" error should be ignored. It is ignored for some seconds after an
+ * election, because earlier requests may still fail then. It is also ignored if the leader itself
+ * logs it: that request was meant for another cluster. */
 static bool is_stale_no_leader_error(const struct end *end, const struct member_state *state,
                                      const struct fact *fact)
 {
@@ -417,9 +418,9 @@ static void infer_followers(struct end *end, const struct logs *logs, const stru
     }
 }
 
-/* When `fact` is the last leader's election, resets `doubt` (the line where a member lost its
- * leader) for members whose logs end before it. Having no leader before that election is no
- * evidence that the winner was lost. */
+/* Forgets that a member had lost its leader (`doubt`) if its log ends before the last leader's
+ * election. Having no leader before that election is no evidence that the winner was lost. Does
+ * nothing unless `fact` is the line of that election. */
 static void clear_outdated_leader_losses(struct end *end, const struct logs *logs,
                                          const struct fact *fact)
 {
@@ -561,7 +562,7 @@ static void mark_readdressed_members(struct end *end, const struct logs *logs)
     }
 }
 
-static void conclude_end_state(struct incident *incident)
+static void decide_quorum_and_leader_state(struct incident *incident)
 {
     const struct logs *logs = incident->logs;
     struct end *end = &incident->end;
@@ -581,6 +582,8 @@ static void conclude_end_state(struct incident *incident)
                                                                : LEADING_UNKNOWN;
 }
 
+/* Computes incident->end, the cluster's state at the end of the logs. Lines after `until_ns` are
+ * ignored. */
 void end_open(struct incident *incident, uint64_t until_ns)
 {
     struct end *end = &incident->end;
@@ -624,11 +627,12 @@ void end_open(struct incident *incident, uint64_t until_ns)
         if (incident->wipes[i].start->low_ns <= until_ns)
             member_state_of(end, logs, incident->wipes[i].start->node)->wiped =
                 incident->wipes[i].start;
-    conclude_end_state(incident);
+    decide_quorum_and_leader_state(incident);
     filter_links(end, incident, is_link_relevant);
     sort_links(end, logs);
 }
 
+/* Frees the end state that end_open computed. */
 void end_close(struct end *end)
 {
     free(end->member_states);

@@ -15,21 +15,25 @@ static const struct cause_texts *cause_texts_of(enum lost_cause cause)
     return &all[cause];
 }
 
+/* Returns the identifier of this cause of a lost leader, such as "exit". */
 const char *lost_name(enum lost_cause cause)
 {
     return cause_texts_of(cause)->name;
 }
 
+/* Returns the words that tables print for this cause, such as "crash of". */
 const char *lost_table_label(enum lost_cause cause)
 {
     return cause_texts_of(cause)->row;
 }
 
+/* Returns what happened to the leader, as a phrase such as "was shut down". */
 const char *lost_sentence(enum lost_cause cause)
 {
     return cause_texts_of(cause)->sentence;
 }
 
+/* Returns this cause of a lost leader as a noun phrase, such as "a slow disk". */
 const char *lost_noun(enum lost_cause cause)
 {
     return cause_texts_of(cause)->noun;
@@ -43,6 +47,7 @@ enum lost_cause outage_cause(const struct logged_outage *outage)
     return LOST_COUNT;
 }
 
+/* Returns the node's latest vote or pre-vote campaign for that term, or NULL. */
 struct logged_campaign *campaign_of(const struct incident *incident, uint64_t node, uint64_t term,
                                     bool prevote)
 {
@@ -54,6 +59,7 @@ struct logged_campaign *campaign_of(const struct incident *incident, uint64_t no
     (KIND(NAME) | KIND(SELF) | KIND(ADDED) | KIND(ADDRESS) | KIND(VOTERS) | KIND(VOTER) |          \
      KIND(BOOT) | KIND(JOINS) | KIND(JOINED))
 
+/* Returns true if the line is of a kind that a starting process writes before it logs its start. */
 bool is_startup_preamble(const struct logs *logs, const struct fact *fact)
 {
     const struct search own = {.kinds = ~SETTINGS, .node = fact->node, .to = logs->count};

@@ -281,8 +281,8 @@ static void find_cold_start(struct incident *incident, struct logged_outage *out
     }
 }
 
-/* Returns true if the member had run before this start. Bootstrapping writes one entry in term 1,
- * so only more entries or a first campaign beyond term 2 show an earlier run. */
+/* Returns true if the member had run before this start. Bootstrapping writes one entry in term 1.
+ * So an earlier run shows as more than one entry, or as a first campaign beyond term 2. */
 static bool member_ran_before(const struct incident *incident, const struct logged_outage *outage,
                               const struct fact *start)
 {
@@ -496,8 +496,8 @@ static uint64_t line_time_ns(const struct incident *incident, size_t at)
     return incident->logs->facts[at].point_ns;
 }
 
-/* Keeps only the outages that overlap the time range. Of the outage before them, it keeps only the
- * election that ended it, which shows who led when the range began. */
+/* Keeps only the outages that overlap the range of --since and --until. The last election before
+ * that range is kept too, because it shows who led when the range began. */
 static void trim_outages_to_range(struct incident *incident)
 {
     size_t from = 0, to = incident->outage_count;
@@ -579,6 +579,7 @@ static void trim_restarts_to_range(struct incident *incident)
     incident->wipe_count = kept;
 }
 
+/* Reconstructs the leaders, campaigns, outages and end state from the parsed logs. */
 void incident_open(struct incident *incident, struct logs *logs)
 {
     *incident = (struct incident){.logs = logs};

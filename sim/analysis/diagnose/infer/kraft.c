@@ -67,8 +67,9 @@ static void set_cause_and_evidence(const struct logs *logs, struct logged_outage
 
 /* Attributes the outage to a member that rejoined with a higher epoch, if its campaign is logged.
  * The leader had its quorum until it learned of that epoch. */
-static void explain_higher_epoch(const struct incident *incident, struct logged_outage *outage,
-                                 const struct fact *higher_term)
+static void diagnose_as_rejoined_member(const struct incident *incident,
+                                        struct logged_outage *outage,
+                                        const struct fact *higher_term)
 {
     const struct logs *logs = incident->logs;
     const struct search campaigns = {.kinds = KIND(CANDIDATE),
@@ -198,8 +199,9 @@ static void allow_causes_besides_crash(const struct incident *incident,
         outage->possible |= BIT(STOP) | BIT(ISOLATE) | BIT(REJOIN);
 }
 
-/* Moves the time of the loss later if a majority kept following after one follower timed out. Each
- * of them had an answer from the leader less than a fetch timeout before it left. */
+/* Moves the time of the loss later if a majority kept following the leader after one follower timed
+ * out. Each of those followers still had an answer from the leader less than a fetch timeout before
+ * it moved to a later epoch. */
 static void set_loss_time_from_majority(const struct incident *incident,
                                         struct logged_outage *outage, uint64_t fetch_ns)
 {
@@ -250,6 +252,8 @@ static void clamp_loss_after_win(const struct incident *incident, struct logged_
     outage->high_ns = max_u64(outage->high_ns, won->high_ns);
 }
 
+/* Refines the outage's time and cause using KRaft's fixed timeouts. Does nothing for other
+ * systems. */
 void kraft_refine_outage(const struct incident *incident, struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
@@ -268,7 +272,7 @@ void kraft_refine_outage(const struct incident *incident, struct logged_outage *
     if (elected && !own && outage_cause(outage) == LOST_EXIT && outage->evidence_count)
         allow_causes_besides_crash(incident, outage);
     if (own && own->kind == FACT_FOLLOWER && (!elected || own < elected) && had_quorum) {
-        explain_higher_epoch(incident, outage, own);
+        diagnose_as_rejoined_member(incident, outage, own);
     } else if (timeouts.last && outage_cause(outage) != LOST_EXIT &&
                timeouts.last->low_ns > timeouts.fetch_ns) {
         outage->low_ns = timeouts.last->low_ns - timeouts.fetch_ns;

@@ -70,7 +70,7 @@ static bool has_long_been_leaderless(const struct incident *incident,
            state->since->low_ns + persistence_threshold_ns(incident) <= until_ns;
 }
 
-/* Returns true if there are lines from as many voters as the cluster is thought to have. Three logs
+/* Returns true if every voter seems to have a log. If the number of voters is unknown, three logs
  * that name no fourth member are assumed to be the whole cluster. */
 static bool has_all_logs(const struct incident *incident)
 {
@@ -258,8 +258,8 @@ static bool leader_outlasted_reported_loss(const struct incident *incident,
     return false;
 }
 
-static bool has_unexplained_leader_loss(const struct incident *incident,
-                                        const struct member_state *state)
+static bool reports_unrefuted_leader_loss(const struct incident *incident,
+                                          const struct member_state *state)
 {
     const struct member_state *leader = last_leader(incident);
     if (state == leader || state->activity == ACTIVITY_DOWN)
@@ -270,9 +270,11 @@ static bool has_unexplained_leader_loss(const struct incident *incident,
            is_link_broken(&incident->end, state->id, leader->id);
 }
 
+/* Returns true if, for every voter that reports losing the leader, other lines show that the leader
+ * kept leading. */
 static bool all_leader_losses_refuted(const struct incident *incident)
 {
-    return count_voters_where(incident, has_unexplained_leader_loss) == 0;
+    return count_voters_where(incident, reports_unrefuted_leader_loss) == 0;
 }
 
 static bool is_leader_still_member(const struct incident *incident)
@@ -293,6 +295,8 @@ static const struct fact *last_parsed_line_of(const struct incident *incident, u
     return NULL;
 }
 
+/* Returns the file and line number of a host reboot after the member's last recognized log line.
+ * The line number is 0 if there is none. */
 struct fact final_reboot(const struct incident *incident, uint64_t node)
 {
     const struct fact *last = last_parsed_line_of(incident, node);
@@ -302,8 +306,8 @@ struct fact final_reboot(const struct incident *incident, uint64_t node)
     return (struct fact){.source = last->source, .line = source->reboot_line};
 }
 
-/* Returns false if the leader's log ends with a panic, a kill or a reboot. These end a process even
- * if raftsim has no rule for the line. */
+/* Returns true unless the leader's log ends with a panic, a kill or a reboot. These end a process
+ * even if raftsim does not recognize the line. */
 static bool leader_log_has_no_fatal_end(const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
@@ -392,6 +396,7 @@ static bool no_restart_hides_a_loss(const struct incident *incident)
 
 /* ---- the table ---- */
 
+/* Returns true if the logs meet every condition for making this statement in the diagnosis. */
 bool logs_prove(const struct incident *incident, enum statement statement)
 {
     enum { NEEDS_MAX = 7 };
