@@ -12,6 +12,8 @@
 
 /* ---- one value ---- */
 
+/* Returns `value` as a number that the file states, with the key and line of `mention` as its
+ * source. */
 struct shape_fact value_from_mention(const struct mention *mention, uint32_t value)
 {
     struct shape_fact fact = {.state = SHAPE_STATED, .value = value, .line = mention->line};
@@ -45,6 +47,8 @@ static struct shape_fact unreadable_value_for(const struct outline_walk *walk,
                                                       : "has a value that raftsim cannot count");
 }
 
+/* Parses the key's value as a count. The result is marked unreadable if it is not a plain
+ * number. */
 struct shape_fact number_from_mention(const struct outline_walk *walk,
                                       const struct mention *mention)
 {
@@ -137,6 +141,8 @@ static struct shape_fact contradiction_between(struct shape_fact a, struct shape
                                  b.value);
 }
 
+/* Merges a second statement of the same number into `fact`. If the two disagree, `fact` becomes
+ * unreadable. */
 static void merge_stated_value(struct shape_fact *fact, struct shape_fact next)
 {
     if (fact->state == SHAPE_UNREADABLE)
@@ -201,6 +207,8 @@ static void apply_zone_key(const struct outline_walk *walk, const struct clue *c
     }
 }
 
+/* Records what one key, such as a member list or a zone, says about the cluster's size and
+ * layout. */
 static void apply_layout_key(const struct outline_walk *walk, const struct clue *clue,
                              struct evidence *evidence, struct cluster_shape *shape)
 {
@@ -258,8 +266,8 @@ static struct shape_fact as_lower_bound(struct shape_fact fact)
     return fact;
 }
 
-static struct shape_fact derive_voters(const struct evidence *evidence,
-                                       const struct server_count *servers)
+static struct shape_fact derive_voter_count(const struct evidence *evidence,
+                                            const struct server_count *servers)
 {
     struct shape_fact stated = evidence->members.state ? evidence->members : evidence->expected;
     struct shape_fact counted = servers->voters;
@@ -279,8 +287,8 @@ static struct shape_fact derive_voters(const struct evidence *evidence,
     return evidence->join.state ? as_lower_bound(evidence->join) : counted;
 }
 
-static void derive_brokers(const struct evidence *evidence, const struct server_count *servers,
-                           struct shape_fact *facts)
+static void derive_broker_count(const struct evidence *evidence, const struct server_count *servers,
+                                struct shape_fact *facts)
 {
     const struct shape_fact *voters = &facts[SHAPE_VOTERS];
     facts[SHAPE_BROKERS] = servers->brokers;
@@ -300,8 +308,8 @@ static void derive_brokers(const struct evidence *evidence, const struct server_
 
 /* Returns the number of zones. It is marked unreadable unless the servers and voters are spread
  * evenly, because a scenario cannot simulate any other layout. */
-static struct shape_fact derive_zones(const struct evidence *evidence,
-                                      const struct shape_fact *facts)
+static struct shape_fact derive_zone_count(const struct evidence *evidence,
+                                           const struct shape_fact *facts)
 {
     const struct shape_fact *servers =
         &facts[facts[SHAPE_BROKERS].state ? SHAPE_BROKERS : SHAPE_VOTERS];
@@ -320,6 +328,8 @@ static struct shape_fact derive_zones(const struct evidence *evidence,
     return zones;
 }
 
+/* Fills in the cluster's numbers of voters, brokers, zones and replicas from the keys that `walk`
+ * found. */
 void derive_cluster_shape(const struct outline_walk *walk, bool is_whole,
                           struct cluster_shape *shape)
 {
@@ -336,9 +346,9 @@ void derive_cluster_shape(const struct outline_walk *walk, bool is_whole,
             apply_layout_key(walk, &walk->clues[i], &evidence, shape);
     struct server_count servers = count_deployed_servers(walk);
     if (!facts[SHAPE_VOTERS].state)
-        facts[SHAPE_VOTERS] = derive_voters(&evidence, &servers);
-    derive_brokers(&evidence, &servers, facts);
-    facts[SHAPE_ZONES] = derive_zones(&evidence, facts);
+        facts[SHAPE_VOTERS] = derive_voter_count(&evidence, &servers);
+    derive_broker_count(&evidence, &servers, facts);
+    facts[SHAPE_ZONES] = derive_zone_count(&evidence, facts);
     /* Do not assume defaults for a dedicated controller's file: the brokers' files may set these
      * keys. */
     is_whole = is_whole && evidence.has_server && evidence.roles.value != SERVER_VOTES;

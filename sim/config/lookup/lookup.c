@@ -36,6 +36,7 @@ static struct reason make_reason(const char *before, const char *name, const cha
     return reason;
 }
 
+/* Adds a setting to the list of ignored settings, with its line and the reason `why`. */
 void lookup_add_unused(struct lookup *lookup, const char *name, uint32_t line, const char *why)
 {
     struct text *text = &lookup->unused;
@@ -52,6 +53,8 @@ void lookup_add_unused(struct lookup *lookup, const char *name, uint32_t line, c
 
 /* ---- who owns a setting, and whether the system reads it ---- */
 
+/* Returns how closely the prefix of a setting's name, such as "ETCD_", is related to the simulated
+ * system. */
 static enum kinship kinship_of_prefix(const struct outline_walk *walk,
                                       const struct mention *mention)
 {
@@ -373,6 +376,8 @@ static void list_unsimulated_settings(struct lookup *lookup, const struct outlin
     map_close(&of_shape);
 }
 
+/* Accepts or ignores each occurrence of a setting, and derives the cluster's size. Returns false if
+ * the file is refused. */
 static bool classify_mentions(struct judge *judge, bool is_whole_config)
 {
     struct lookup *lookup = judge->lookup;
@@ -425,8 +430,9 @@ static uint32_t find_defaults_mark(struct excerpt file)
     return 0;
 }
 
-/* Returns true if the file holds all settings of its servers: it is the system's own file, or it
- * configures containers by variables and refers to no other source. */
+/* Returns true if the file holds all settings of its servers. That is true of the system's own
+ * configuration file. It is also true of a file that configures containers by variables and refers
+ * to no other source. */
 static bool is_whole_config(const struct outline_walk *walk, enum syntax syntax, const char *text)
 {
     static const char *const references[] = {"env_file", "envFrom", "extends", ".properties"};
@@ -446,6 +452,8 @@ static bool is_whole_config(const struct outline_walk *walk, enum syntax syntax,
     return false;
 }
 
+/* Parses a deployment file and finds the values of the wanted settings. Returns false if the file
+ * is refused. */
 bool lookup_run(struct lookup *lookup, const char *text, struct error *error)
 {
     must(lookup->wanted_count <= WANTED_MAX);

@@ -47,6 +47,7 @@ static bool is_name_of_any_program(struct program_table programs, const char *wo
     return false;
 }
 
+/* Returns how closely a name is related to the system that `program` describes. */
 enum kinship kinship_of(struct program_table programs, const struct program *program,
                         const char *name, size_t size)
 {
@@ -77,6 +78,7 @@ enum kinship kinship_of(struct program_table programs, const struct program *pro
     return unknown ? KIN_NONE : foreign ? KIN_FOREIGN : KIN_NEUTRAL;
 }
 
+/* Returns how closely the last component of a path or image name is related to the system. */
 enum kinship kinship_of_path(struct program_table programs, const struct program *program,
                              const char *path)
 {
@@ -114,6 +116,8 @@ bool is_companion_tool_name(const struct program *program, const char *name)
     return companion;
 }
 
+/* Returns true if `word` ends in `name` at a word boundary, ignoring case and separators. Sets
+ * `prefix` to the length of the part before the name. */
 bool ends_in_name(const char *word, size_t size, const char *name, size_t *prefix)
 {
     for (size_t left = strlen(name); left-- > 0;) {
@@ -128,6 +132,7 @@ bool ends_in_name(const char *word, size_t size, const char *name, size_t *prefi
     return !size || !isalnum((unsigned char)word[size - 1]) || begins_camel_word(word, size);
 }
 
+/* Returns true if `text` is `name` spelled as an environment variable, such as ELECTION_TIMEOUT. */
 bool is_variable_of(const char *text, const char *name)
 {
     for (; *name; name++, text++)

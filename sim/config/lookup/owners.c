@@ -28,6 +28,7 @@ static bool is_our_program(const struct owner *owner)
     return is_program_or_command(owner) && owner->kinship == KIN_OURS;
 }
 
+/* Returns the innermost scope of this kind that is or encloses scope `index`, or NULL. */
 struct owner *owners_nearest(const struct owners *owners, uint32_t index, enum owner_kind kind)
 {
     struct owner *owner = &owners->items[index];
@@ -54,6 +55,8 @@ static void claim_referenced_config_maps(struct owners *owners)
     map_close(&used);
 }
 
+/* Marks each scope that contains a program, section or setting of the simulated system. Call it
+ * after the last owners_add. */
 void owners_finish(struct owners *owners)
 {
     for (size_t i = owners->count; i-- > 1;) {
@@ -67,6 +70,8 @@ void owners_finish(struct owners *owners)
     claim_referenced_config_maps(owners);
 }
 
+/* Treats the containers marked `assumed`, and all others with the same images, as running the
+ * simulated system. */
 void owners_claim_assumed(struct owners *owners)
 {
     struct map images = {0};
@@ -110,6 +115,8 @@ static bool is_other_section(const struct owners *owners, const struct owner *ow
                                              owners->items[owner->parent].has_our_children);
 }
 
+/* Returns the enclosing section or program that shows that a setting in scope `index` belongs to
+ * other software, or NULL. */
 const struct owner *owners_find_foreign(const struct owners *owners, uint32_t index, bool prefixed)
 {
     const struct owner *section = NULL;
@@ -130,6 +137,8 @@ const struct owner *owners_find_foreign(const struct owners *owners, uint32_t in
 
 /* ---- settings per node ---- */
 
+/* Adds the `settings` bits and the `role` hash to the program or node that encloses scope
+ * `index`. */
 void owners_add_settings(struct owners *owners, uint32_t index, uint64_t settings, uint64_t role)
 {
     bool in_program = false, anywhere = false;
@@ -145,6 +154,8 @@ void owners_add_settings(struct owners *owners, uint32_t index, uint64_t setting
     }
 }
 
+/* Returns true, and fills `difference`, if one node has a setting that another node of the same
+ * role lacks. */
 bool owners_find_node_difference(const struct owners *owners, struct owner_difference *difference)
 {
     /* Group the nodes by (peers, role). For each group, `first` holds its first node and `settings`

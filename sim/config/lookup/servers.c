@@ -17,6 +17,7 @@ static const struct owner *parent_of(const struct outline_walk *walk, const stru
     return &walk->owners.items[owner->parent];
 }
 
+/* Returns how closely a name or path is related to the simulated system. `word` may be NULL. */
 static enum kinship kinship_of_word(const struct outline_walk *walk, const char *word)
 {
     return word ? kinship_of_path(walk->programs, walk->program, word) : KIN_NONE;
@@ -32,8 +33,9 @@ static struct mention mention_from_entry(const struct entry *member)
 
 /* ---- paths ---- */
 
-/* Returns true if these Helm values are for another application: their top-level image is not the
- * system's or, without an image, the system appears as a subchart. */
+/* Returns true if these Helm values are for another application. If they name a top-level image,
+ * that image decides. Otherwise they are for another application if the simulated system appears as
+ * a subchart. */
 static bool is_other_chart(const struct outline_walk *walk, const struct entry *values)
 {
     const struct entry *image = entry_member(values, "image");
@@ -154,7 +156,8 @@ static void add_servers_from_replica_key(const struct outline_walk *walk, const 
     add_servers(walk, servers, count, roles);
 }
 
-static void count_replicas(const struct outline_walk *walk, struct server_count *servers)
+static void count_servers_from_replica_keys(const struct outline_walk *walk,
+                                            struct server_count *servers)
 {
     bool has_pools = false;
     for (size_t k = 0; k < walk->shape_key_count; k++) {
@@ -175,7 +178,8 @@ static void count_replicas(const struct outline_walk *walk, struct server_count 
 
 /* Marks the server counts as unreadable if the file has two cluster resources, such as two of kind
  * Kafka. Node pools of different clusters must not be added up. */
-static void flag_second_cluster(const struct outline_walk *walk, struct server_count *servers)
+static void discard_counts_if_two_clusters(const struct outline_walk *walk,
+                                           struct server_count *servers)
 {
     for (size_t i = 0, seen = 0; i < walk->owners.count; i++) {
         const struct owner *owner = &walk->owners.items[i];
@@ -316,7 +320,8 @@ static struct shape_fact replica_count_of(const struct outline_walk *walk,
     return number_from_mention(walk, &mention);
 }
 
-static void count_containers(const struct outline_walk *walk, struct server_count *servers)
+static void count_servers_from_containers(const struct outline_walk *walk,
+                                          struct server_count *servers)
 {
     struct container *all = settings_of_containers(walk);
     const struct owner *counted = NULL;
@@ -353,9 +358,9 @@ struct server_count count_deployed_servers(const struct outline_walk *walk)
     struct server_count servers = {0};
     if (!system_has_key_of_kind(walk, CLUE_REPLICAS) && !system_has_key_of_kind(walk, CLUE_SERVER))
         return servers;
-    count_replicas(walk, &servers);
+    count_servers_from_replica_keys(walk, &servers);
     if (!servers.voters.state && !servers.brokers.state)
-        count_containers(walk, &servers);
-    flag_second_cluster(walk, &servers);
+        count_servers_from_containers(walk, &servers);
+    discard_counts_if_two_clusters(walk, &servers);
     return servers;
 }

@@ -28,6 +28,7 @@ static void describe_stated_value(size_t part, const struct shape_fact *fact, st
         text_add(text, "%s", fact->state ? "unknown" : "not set");
 }
 
+/* Appends the cluster's sizes and their sources, as in "; 3 voters (initial-cluster, line 4)". */
 void shape_describe_sizes(const struct cluster_shape *shape, struct text *text)
 {
     for (size_t part = 0; part <= SHAPE_REPLICAS; part++) {
@@ -77,6 +78,7 @@ static bool is_replica_count_setting(const char *key, const char *value)
             ends_in_name(key, size, "replication.factor", &prefix));
 }
 
+/* Records a setting that raftsim does not simulate, so that two files can be compared on it. */
 void shape_add_unsimulated(struct cluster_shape *shape, const char *key, const char *value,
                            uint32_t line)
 {
@@ -158,9 +160,9 @@ static uint64_t stated_server_count(const struct cluster_shape *shape, enum shap
     return shape->facts[part].state == SHAPE_STATED ? shape->facts[part].value : 0;
 }
 
-/* Returns true if the setting differs between the two files. Repeating the same value more often is
- * no difference if the number of servers changed in proportion, because a file may repeat a setting
- * for each server. */
+/* Returns true if the setting differs between the two files. A file may repeat a setting once per
+ * server. So the same value repeated more or less often counts as equal if the number of servers
+ * changed in proportion. */
 static bool settings_differ(const struct shape_pair *pair, const struct unsimulated_setting *a,
                             const struct unsimulated_setting *b)
 {
@@ -212,6 +214,8 @@ static void report_setting_difference(struct shape_pair *pair, const char *key)
         text_add(text, " on line %u", b->line);
 }
 
+/* Appends the differences between two settings files that the simulation does not reflect. Returns
+ * their number. */
 uint32_t shape_add_differences(const struct cluster_shape *a, const struct cluster_shape *b,
                                enum shape_comparison comparison, struct text *text)
 {

@@ -35,7 +35,7 @@ static void visit_entry(struct outline_walk *walk, const struct entry *entry,
 static void visit_text(struct outline_walk *walk, struct excerpt text,
                        const struct context *context);
 
-static struct owner *owner_at(const struct outline_walk *walk, const struct context *context)
+static struct owner *current_scope(const struct outline_walk *walk, const struct context *context)
 {
     return &walk->owners.items[context->owner];
 }
@@ -45,10 +45,11 @@ static struct owner *owner_at(const struct outline_walk *walk, const struct cont
 static void enter_scope(struct outline_walk *walk, struct context *context, struct owner owner)
 {
     owner.parent = context->owner;
-    if (owner_at(walk, context)->kind != OWNER_PROSE)
+    if (current_scope(walk, context)->kind != OWNER_PROSE)
         context->owner = owners_add(&walk->owners, owner);
 }
 
+/* Returns how closely a name is related to the simulated system. A NULL name is neutral. */
 static enum kinship kinship_of_name(const struct outline_walk *walk, const char *name)
 {
     return name ? kinship_of(walk->programs, walk->program, name, strlen(name)) : KIN_NEUTRAL;
@@ -451,6 +452,7 @@ static bool is_in_wrong_section(const struct outline_walk *walk, const char *key
            !is_among(section, key, strcspn(key, "."));
 }
 
+/* Records a map's member if its key is a setting, and searches its value for further settings. */
 static void visit_member(struct outline_walk *walk, const struct entry *member,
                          const struct context *map)
 {
@@ -511,7 +513,8 @@ static const char *outer_key(const struct context *context)
     return context->outer ? context->outer->key : NULL;
 }
 
-static struct owner owner_of_object(const struct outline_walk *walk, const struct entry *map)
+static struct owner scope_of_kubernetes_object(const struct outline_walk *walk,
+                                               const struct entry *map)
 {
     const char *kind = entry_text(map, "kind"),
                *name = entry_text(entry_member(map, "metadata"), "name");
@@ -527,8 +530,8 @@ static struct owner owner_of_object(const struct outline_walk *walk, const struc
     return (struct owner){.kind = OWNER_OBJECT, .name = name, .kinship = kinship};
 }
 
-static struct owner owner_of_program(const struct outline_walk *walk, const struct entry *map,
-                                     const char *key)
+static struct owner scope_of_container(const struct outline_walk *walk, const struct entry *map,
+                                       const char *key)
 {
     const char *name = key ? key : entry_text(map, "name"), *image = entry_text(map, "image");
     enum kinship by_name = kinship_of_name(walk, name);
@@ -549,8 +552,8 @@ static bool ends_with_word(const char *text, const char *ending)
 
 /* Classifies an entry as the scope of the settings inside it: a section, a Kubernetes object, a
  * container, a node, a topic or a description. */
-static struct owner owner_of(const struct outline_walk *walk, const struct entry *entry,
-                             const struct context *context)
+static struct owner scope_of_entry(const struct outline_walk *walk, const struct entry *entry,
+                                   const struct context *context)
 {
     const char *key = context->key, *outer = outer_key(context);
     const struct entry *map = entry->kind == ENTRY_MAP ? entry : NULL;
@@ -562,7 +565,7 @@ static struct owner owner_of(const struct outline_walk *walk, const struct entry
     if (is_one_of(PROSE_KEYS, key) || (plain && key))
         return (struct owner){.kind = OWNER_PROSE, .name = key};
     if (entry_text(map, "kind") && entry_member(map, "metadata spec apiVersion"))
-        return owner_of_object(walk, map);
+        return scope_of_kubernetes_object(walk, map);
     if (map && (ends_with_word(outer, "topics") || is_one_of("kafka_topic", outer) ||
                 (is_one_of("topic", key) && !entry_member(map, "image")))) {
         const char *topic = entry_text(map, "name topic");
@@ -571,7 +574,7 @@ static struct owner owner_of(const struct outline_walk *walk, const struct entry
     if (map &&
         (entry_text(map, "image") || is_one_of("services containers initContainers task", outer) ||
          (context->syntax == SYNTAX_UNIT && context->level == 0)))
-        return owner_of_program(walk, map, key);
+        return scope_of_container(walk, map, key);
     struct owner owner = {.name = name, .kinship = kinship_of_name(walk, key)};
     if (is_one_of("configMap configMapRef configMapKeyRef secret secretRef", key))
         owner.uses = entry_text(map, "name secretName");
@@ -600,7 +603,7 @@ static void visit_entry(struct outline_walk *walk, const struct entry *entry,
         walk->work = WORK_MAX + 1;
     if (walk->work > WORK_MAX)
         return;
-    struct owner owner = owner_of(walk, entry, &context);
+    struct owner owner = scope_of_entry(walk, entry, &context);
     owner.line = entry->line;
     owner.entry = entry->kind == ENTRY_MAP ? entry : NULL;
     /* Open no scope for a plain value such as `etcd: true`. It holds no settings, and does not show
@@ -626,9 +629,10 @@ static void visit_entry(struct outline_walk *walk, const struct entry *entry,
 
 /* ---- documents ---- */
 
-/* Returns true if this document is the system's own configuration file, not a deployment file. YAML
- * can be either. It qualifies if it has one of the keys in program->marks or an exactly spelled
- * setting, or if it is flat and looks like neither variables nor Helm values. */
+/* Returns true if this document is the system's own configuration file, not a deployment file. A
+ * YAML document can be either. It counts as the system's own if it has a key from program->marks or
+ * an exactly spelled setting. A flat document also counts, unless it looks like variables or Helm
+ * values. */
 static bool is_native_config_file(const struct outline_walk *walk, const struct entry *document,
                                   enum syntax syntax)
 {
@@ -703,6 +707,8 @@ static void visit_text(struct outline_walk *walk, struct excerpt text, const str
         search_text_for_settings(walk, text, outer);
 }
 
+/* Collects every occurrence of a setting in the parsed file. Returns false if the file is too large
+ * or too deep once its aliases are expanded. */
 bool walk_file(struct outline_walk *walk, const struct entry *documents, enum syntax syntax)
 {
     owners_add(&walk->owners, (struct owner){.kinship = KIN_NEUTRAL});

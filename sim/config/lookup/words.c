@@ -13,6 +13,7 @@ bool is_assignment(const char *word)
     return name_size(word) && word[name_size(word)] == '=';
 }
 
+/* Returns the item's text, or "" if the item is NULL or is not text. */
 const char *word_of(const struct entry *item)
 {
     return item && item->kind == ENTRY_TEXT ? item->value.text : "";
@@ -34,6 +35,7 @@ const char *flag_value(const struct entry *words, const char *flags)
     return NULL;
 }
 
+/* Returns the word that names the command's program, or NULL. Skips wrappers such as `sudo`. */
 const struct entry *program_word(struct program_table programs, const struct program *system,
                                  const struct entry *words)
 {

@@ -98,6 +98,7 @@ static enum syntax syntax_of_line(const char *line, enum syntax *likely)
     }
 }
 
+/* Guesses a file's syntax from the extension of `name`, or else from its first distinctive line. */
 enum syntax syntax_of(const char *name, const char *text)
 {
     const char *dot = name ? strrchr(name, '.') : NULL;
@@ -130,6 +131,7 @@ static enum syntax fallback_syntax(enum syntax syntax, const char *text)
                                                                        : SYNTAX_UNKNOWN;
 }
 
+/* Parses the source, trying `syntax` first. Returns the syntax that worked, or SYNTAX_UNKNOWN. */
 enum syntax syntax_parse(struct parse *parse, enum syntax syntax)
 {
     if (parse_as(parse, syntax))

@@ -49,7 +49,8 @@ static void parse_unit_line(struct outline *outline, struct entry *unit, struct 
     }
 }
 
-/* An empty "ExecStart=" clears the earlier values; that is how a drop-in replaces the command. */
+/* Clears the values that come before an empty assignment of the same key, such as "ExecStart=". A
+ * systemd drop-in uses that to replace the command. */
 static void clear_overridden_values(struct entry *unit)
 {
     struct map resets = {0}; /* hash of a key -> the position of its last reset */

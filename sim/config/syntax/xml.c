@@ -9,7 +9,7 @@ struct element {
     struct excerpt_builder text;
 };
 
-/* Moves *at past the next `mark`. */
+/* Moves *at past the next `mark`. Returns false if there is none. */
 static bool skip_past(const char *text, size_t *at, const char *mark)
 {
     size_t size = strlen(mark);
