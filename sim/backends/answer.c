@@ -55,6 +55,7 @@ static const char *ability_name(uint32_t number)
     return number < INPUTS + countof(settings) ? settings[number - INPUTS] : NULL;
 }
 
+/* Returns the bit in the greeting's `takes` mask for optional feature `number`. */
 static uint32_t ability_bit(uint32_t number)
 {
     uint32_t input = RAFTSIM_CAMPAIGN + number;
@@ -220,6 +221,7 @@ static bool skip_value(struct cursor *cursor, int depth)
     return next == '-' || (next >= '0' && next <= '9') ? skip_number(cursor) : skip_literal(cursor);
 }
 
+/* Skips the next JSON value, and sets `piece` to its unparsed text. */
 static bool read_raw_value(struct cursor *cursor, struct piece *piece)
 {
     peek_char(cursor);
@@ -289,6 +291,7 @@ static struct piece strip_quotes(struct piece string)
     return (struct piece){string.at + 1, string.size - 2};
 }
 
+/* Reads a string, and sets `number` to the enum value that has that name. */
 static bool read_enum_name(struct cursor *cursor, const char *key, name_of *name, uint32_t *number)
 {
     struct piece piece;
@@ -385,7 +388,7 @@ static bool read_object_line(struct cursor *cursor, const char *const *keys, key
 
 /* ---- the greeting ---- */
 
-static bool read_ability(struct cursor *cursor, void *context)
+static bool read_supported_feature(struct cursor *cursor, void *context)
 {
     struct program_greeting *greeting = context;
     uint32_t number = 0;
@@ -412,7 +415,7 @@ static bool read_greeting_field(struct cursor *cursor, uint32_t key, void *conte
     if (key == 0)
         return read_u64(cursor, "version", &greeting->version);
     if (key == 2)
-        return read_list(cursor, "takes", read_ability, greeting);
+        return read_list(cursor, "takes", read_supported_feature, greeting);
     if (key == 3)
         return read_u32(cursor, "one_node", &greeting->one_node);
     if (key == 4)
@@ -529,7 +532,7 @@ static bool read_entry(struct cursor *cursor, void *context)
 }
 
 /* Reads the answer to one read request: [read, index]. */
-static bool read_read_result(struct cursor *cursor, void *context)
+static bool read_client_read_result(struct cursor *cursor, void *context)
 {
     struct program_answer *answer = context;
     uint32_t number = answer->read_count++;
@@ -718,7 +721,7 @@ static bool read_answer_field(struct cursor *cursor, uint32_t key, void *context
     case TRANSFEREE:
         return read_u32(cursor, "transferee", &state->transferee);
     case READS:
-        return read_list(cursor, "reads", read_read_result, answer);
+        return read_list(cursor, "reads", read_client_read_result, answer);
     case COMPACT:
         return read_u64(cursor, "compact", &answer->compact);
     case SAVE_COMMIT:

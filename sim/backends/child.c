@@ -31,7 +31,7 @@ struct keeper {
     char tail[TAIL_SIZE]; /* the end of standard error, terminated by NUL */
 };
 
-static void append_to_tail(struct keeper *keeper, const char *bytes, size_t size)
+static void append_to_stderr_tail(struct keeper *keeper, const char *bytes, size_t size)
 {
     size_t added = min_u64(size, TAIL_SIZE - 1);
     size_t kept = min_u64(keeper->size, TAIL_SIZE - 1 - added);
@@ -55,11 +55,12 @@ static void forward_stderr(struct keeper *keeper)
         keeper->errors = -1;
         return;
     }
-    append_to_tail(keeper, bytes, (size_t)size);
+    append_to_stderr_tail(keeper, bytes, (size_t)size);
     for (ssize_t done = 0, sent = 1; done < size && sent > 0; done += sent)
         sent = write(STDERR_FILENO, bytes + done, (size_t)(size - done));
 }
 
+/* Waits up to GRACE_MS for the program to exit, and forwards its standard error meanwhile. */
 static void await_exit(struct keeper *keeper)
 {
     for (int waited = 0; keeper->program && waited < GRACE_MS; waited += LOOK_MS) {
@@ -150,6 +151,8 @@ bool child_start(struct child *child, const char *file)
     return false;
 }
 
+/* Copies the end of the child's standard error into `output`. If `exits` is set, first gives the
+ * child time to exit. */
 void child_last_output(const struct child *child, bool exits, struct last_output *output)
 {
     char tail[TAIL_SIZE];
@@ -169,6 +172,8 @@ void child_kill(struct child *child)
     child_end(child);
 }
 
+/* Closes the pipes to the child. In the process that started the child, also waits until it is
+ * gone. */
 void child_end(struct child *child)
 {
     if (!child->owner)

@@ -101,8 +101,8 @@ static bool parse_line(struct json *json, const struct answer_line *line, struct
 
 /* ---- the greeting ---- */
 
-static bool read_time_options(struct elector_options *options, const cJSON *root,
-                              struct error *error)
+static bool read_timeouts_and_intervals(struct elector_options *options, const cJSON *root,
+                                        struct error *error)
 {
     const struct {
         const char *key;
@@ -178,9 +178,10 @@ static bool read_greeting(struct elector_greeting *greeting, const cJSON *root, 
         return refuse(
             error,
             "asked for \"local_fallback\", which needs the liveness \"produce\" or \"stream\"");
-    return read_time_options(&greeting->rules.options, root, error);
+    return read_timeouts_and_intervals(&greeting->rules.options, root, error);
 }
 
+/* Parses and validates the elector's answer to the "hello" call. */
 bool elector_greeting_read(struct elector_greeting *greeting, const struct answer_line *line,
                            struct error *error)
 {
@@ -378,6 +379,7 @@ static bool read_answer(const struct reading *reading, const cJSON *root)
     return true;
 }
 
+/* Parses and validates one answer of the elector. An invalid answer yields no commands. */
 bool elector_answer_read(const struct elector_answer *answer, const struct answer_line *line,
                          struct error *error)
 {

@@ -8,13 +8,14 @@
 #include "sim/backends/guard.h"
 #include "sim/base/quantity.h"
 
-/* An elector triggers calls to itself through timers and proposals. More than about OWN_CALLS_MAX
- * of them within OWN_CALLS_NS count as an endless loop, which would stop the simulated clock. */
+/* Limits for detecting an endless loop, which would stop the simulated clock. An elector's timers
+ * and proposals cause further calls to it. It may cause about OWN_CALLS_MAX such calls within
+ * OWN_CALLS_NS. */
 enum { OWN_CALLS_MAX = 1000 };
 #define OWN_CALLS_NS (10 * NS_PER_MS)
 enum { RESTARTS_MAX = 30 };
-/* The id for guard_call. It only matters for calls that are first tried in a fork, and elector
- * calls never are, so they all share one id. */
+/* All elector calls pass this same id to guard_call. Distinct ids are needed only for calls that
+ * are first tried in a forked process, and elector calls never are. */
 #define CALL_ID UINT64_C(0xe1ec)
 
 struct program {
@@ -193,6 +194,8 @@ static void send_and_receive(void *context)
         link_ask(&program->link, &program->question, &program->line, &program->error);
 }
 
+/* Sends the pending question to the program and reads its answer. Returns false if the program
+ * hangs or fails to answer. */
 static bool ask_guarded(struct program *program)
 {
     const char *ended = guard_call(guard_of_process(), CALL_ID, send_and_receive, program);
@@ -200,8 +203,8 @@ static bool ask_guarded(struct program *program)
     return ended ? refuse(&program->error, "%s", ended) : program->answered;
 }
 
-/* Passes on `read`, which tells whether the answer was parsed. If not, and the answer contains a
- * stray debug print, the error is changed to quote that line. */
+/* Returns `read`, which is true if the answer was parsed. If parsing failed because of a stray
+ * debug print, changes the error message to quote that print. */
 static bool explain_if_unparsed(struct program *program, bool read)
 {
     if (!read)
@@ -221,7 +224,9 @@ static bool start_process(struct program *program, struct elector_greeting *gree
 
 /* ---- a node's elector ---- */
 
-static bool check_call_limit(struct node *node, const struct elector_input *input)
+/* Counts the calls that the elector's own timers and proposals cause. Returns false and sets the
+ * error if there are too many within OWN_CALLS_NS. */
+static bool check_for_endless_loop(struct node *node, const struct elector_input *input)
 {
     if (input->now_ns >= node->own_calls_ns + OWN_CALLS_NS) {
         node->own_calls_ns = input->now_ns;
@@ -260,7 +265,7 @@ static bool call_elector(struct node *node, const struct elector_input *input,
     question_add(question, "}");
     const struct elector_answer answer = {&node->config, input, output, &node->wake_ns,
                                           &program->log};
-    return check_call_limit(node, input) && ask_guarded(program) &&
+    return check_for_endless_loop(node, input) && ask_guarded(program) &&
            explain_if_unparsed(program,
                                elector_answer_read(&answer, &program->line, &program->error));
 }
@@ -331,6 +336,7 @@ const struct elector_rules *elector_program_open(const char *file, uint64_t buil
     return rules;
 }
 
+/* Makes later runs fail at once if the program has hung, or has failed many times in a worker. */
 void elector_program_skip_after_hang(const struct elector_rules *rules)
 {
     struct program *program = (struct program *)(uintptr_t)rules;
@@ -338,6 +344,7 @@ void elector_program_skip_after_hang(const struct elector_rules *rules)
     program->suite = getpid();
 }
 
+/* Returns the buffer that receives the program's standard error when it fails. */
 struct last_output *elector_program_last_output(const struct elector_rules *rules)
 {
     return &((struct program *)(uintptr_t)rules)->last_output;

@@ -24,9 +24,9 @@
  * limit is safe even on a busy machine. */
 enum { STACK_SIZE = 65536, WATCHDOG_TICKS_MAX = 30 };
 
-/* A worker process rehearses its first FIRST_RUNS runs in a fork, so that it survives its first
- * job. One job has at most four runs: two compared runs, an extended rerun, and a run that collects
- * evidence for the report. */
+/* A worker process first tries each of its first FIRST_RUNS runs in a forked copy, so that user
+ * code cannot kill it during its first job. A job has at most four runs: two compared runs, an
+ * extended rerun, and a run that collects evidence for the report. */
 enum { FIRST_RUNS = 4 };
 
 enum { EXITED = -1, FORKED = -2 };
@@ -78,6 +78,8 @@ static struct guard *current_guard(void)
     return (struct guard *)(void *)((char *)stack.ss_sp + STACK_SIZE);
 }
 
+/* Abandons the running call into user code: jumps back to guard_call, or exits if this process is a
+ * forked copy. */
 static void abort_call(struct guard *guard, int why)
 {
     guard->why = why;
@@ -125,6 +127,7 @@ static void on_fork(void)
         abort_call(guard, FORKED);
 }
 
+/* Forks without the guard reporting it as a fork() by the user's code. */
 pid_t guard_fork(void)
 {
     struct guard *guard = current_guard();
@@ -173,6 +176,7 @@ static struct guard *create_guard(void)
     return guard;
 }
 
+/* Registers a resource that is closed when the process exits. */
 void guard_add_resource(struct process_resource *kept)
 {
     struct guard *guard = current_guard();
@@ -182,12 +186,14 @@ void guard_add_resource(struct process_resource *kept)
     guard->kept = kept;
 }
 
+/* Returns the head of the list of resources that are closed at exit, or NULL. */
 struct process_resource *guard_resources(void)
 {
     struct guard *guard = current_guard();
     return guard ? guard->kept : NULL;
 }
 
+/* Returns this process's guard. Creates it and starts its watchdog timer if needed. */
 struct guard *guard_of_process(void)
 {
     struct guard *guard = current_guard();
@@ -238,8 +244,8 @@ static void exit_if_process_state_changed(struct guard *guard)
     }
 }
 
-_Noreturn static void run_as_copy(struct guard *guard, void (*act)(void *context), void *context,
-                                  FILE *stderr_file)
+_Noreturn static void run_in_child_and_exit(struct guard *guard, void (*act)(void *context),
+                                            void *context, FILE *stderr_file)
 {
     system_die_with_parent();
     redirect_output(stderr_file);
@@ -296,7 +302,10 @@ static void store_last_line(struct guard *guard, FILE *stderr_file)
     guard->repeated = true;
 }
 
-static const char *run_in_copy(struct guard *guard, void (*act)(void *context), void *context)
+/* Calls `act` in a forked copy of this process and waits for it. Returns a description of how the
+ * copy failed, or NULL. */
+static const char *run_in_forked_copy(struct guard *guard, void (*act)(void *context),
+                                      void *context)
 {
     int status = 0;
     FILE *stderr_file = tmpfile();
@@ -306,7 +315,7 @@ static const char *run_in_copy(struct guard *guard, void (*act)(void *context), 
     fflush(NULL);
     pid_t copy = fork();
     if (copy == 0)
-        run_as_copy(guard, act, context, stderr_file);
+        run_in_child_and_exit(guard, act, context, stderr_file);
     while (copy > 0 && waitpid(copy, &status, 0) < 0 && errno == EINTR)
         ;
     guard->report = *guard->shared;
@@ -325,7 +334,7 @@ struct attempt {
     void *context;
 };
 
-static void make_guarded_attempt(void *context)
+static void call_action_under_guard(void *context)
 {
     const struct attempt *attempt = context;
     guard_call(attempt->guard, 1, attempt->act, attempt->context);
@@ -333,9 +342,13 @@ static void make_guarded_attempt(void *context)
 
 const char *guard_call_in_fork(struct guard *guard, void (*act)(void *context), void *context)
 {
-    return run_in_copy(guard, make_guarded_attempt, &(struct attempt){guard, act, context});
+    return run_in_forked_copy(guard, call_action_under_guard,
+                              &(struct attempt){guard, act, context});
 }
 
+/* Tries the run in a forked copy first, to find a call into user code that would kill or damage
+ * this process. A worker skips this after FIRST_RUNS runs, unless some process has been killed or
+ * damaged. */
 void guard_rehearse(void (*run)(void *context), void *context)
 {
     struct guard *guard = current_guard();
@@ -346,11 +359,11 @@ void guard_rehearse(void (*run)(void *context), void *context)
     if (guard->unrehearsed)
         return;
     guard->rehearsals += guard->root != getpid() && guard->rehearsals < FIRST_RUNS;
-    const char *ended = run_in_copy(guard, run, context);
+    const char *ended = run_in_forked_copy(guard, run, context);
     capture_process_state(&guard->around);
     if (ended && guard->report.changed) { /* rerun to find the call that changed it */
         guard->checks_each_call = true;
-        ended = run_in_copy(guard, run, context);
+        ended = run_in_forked_copy(guard, run, context);
         guard->checks_each_call = false;
     }
     if (!ended)
@@ -366,6 +379,7 @@ _Noreturn static void restart_worker(struct guard *guard)
     _exit(WORKER_AGAIN);
 }
 
+/* Exits a worker if the run changed process-wide state, such as file descriptors. */
 void guard_check_after_run(void)
 {
     struct guard *guard = current_guard();
@@ -377,6 +391,7 @@ void guard_check_after_run(void)
     _exit(1);
 }
 
+/* Returns the last stderr line of call `id` if that call killed the forked copy, or else "". */
 const char *guard_last_output(const struct guard *guard, uint64_t id)
 {
     const char *line = id == guard->fatal_call ? guard->last_output : "";
@@ -394,6 +409,7 @@ const char *guard_last_output(const struct guard *guard, uint64_t id)
 
 /* ---- a call ---- */
 
+/* Calls user code. Returns NULL if it returned, or else a message about its crash, exit or hang. */
 const char *guard_call(struct guard *guard, uint64_t id, void (*call)(void *context), void *context)
 {
     if (id == guard->fatal_call)

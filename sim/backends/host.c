@@ -129,15 +129,15 @@ static void report_snapshot(struct hosted *hosted, enum record_kind kind, uint64
 
 /* ---- callbacks that the library calls ---- */
 
-static bool is_node(const struct hosted *hosted, uint32_t id)
+static bool is_valid_node_id(const struct hosted *hosted, uint32_t id)
 {
     return id >= 1 && id <= hosted->config.nodes;
 }
 
-static void host_save(void *sim, uint64_t term, uint32_t vote)
+static void host_save_term_and_vote(void *sim, uint64_t term, uint32_t vote)
 {
     struct hosted *hosted = sim;
-    if (vote && !is_node(hosted, vote))
+    if (vote && !is_valid_node_id(hosted, vote))
         fail_node(hosted, "saved a vote for node %u, which does not exist", vote);
     if (term != hosted->saved_term)
         hosted->draws = 0;
@@ -153,6 +153,7 @@ static void host_save_commit(void *sim, uint64_t index)
     hosted->saved_commit = index;
 }
 
+/* Records that this step changed the log from index `from` on, and so needs a disk write. */
 static void mark_log_changed(struct hosted *hosted, uint64_t from)
 {
     if (!hosted->changed_from || from < hosted->changed_from)
@@ -186,6 +187,8 @@ static size_t packed_log_offset(uint32_t size)
     return ((size_t)size + 7) / 8 * 8;
 }
 
+/* Returns the packed size of the log entries that a snapshot message replaces, or 0 for any other
+ * message. */
 static size_t snapshot_log_size(const struct hosted *hosted, const struct raftsim_message *message)
 {
     bool stands_for_log = message->kind == RAFTSIM_SNAPSHOT && message->index <= hosted->log.last;
@@ -198,7 +201,7 @@ static void host_send(void *sim, const struct raftsim_message *message)
     struct raft_output *output = hosted->output;
     if (message->kind > RAFTSIM_OTHER_MESSAGE)
         fail_node(hosted, "sent a message of unknown kind %u", message->kind);
-    else if (!is_node(hosted, message->peer) || message->peer == hosted->config.id)
+    else if (!is_valid_node_id(hosted, message->peer) || message->peer == hosted->config.id)
         fail_node(hosted, "sent a message (%s) to node %u, which is %s",
                   raft_message_name((enum raft_message_kind)message->kind), message->peer,
                   message->peer == hosted->config.id ? "itself" : "nobody");
@@ -256,7 +259,7 @@ static void mark_quoted_text(struct raft_output *output, size_t from)
     output->own_from = (uint8_t)min_u64(from, output->own_to);
 }
 
-static void host_fail(void *sim, const char *why)
+static void host_fail_with_reason(void *sim, const char *why)
 {
     static const char gave_up[] = "cannot go on: ";
     struct hosted *hosted = sim;
@@ -278,6 +281,7 @@ void host_set_failure_callback(void *sim, void (*failed)(void *node), void *node
     hosted->failure_node = node;
 }
 
+/* Returns the library that the node `sim` runs. */
 const struct raftsim_library *host_library(const void *sim)
 {
     return ((const struct hosted *)sim)->library;
@@ -300,7 +304,7 @@ static uint64_t last_durable_index(const struct hosted *hosted)
     return stored;
 }
 
-static void host_compact(void *sim, uint64_t index)
+static void host_compact_log(void *sim, uint64_t index)
 {
     struct hosted *hosted = sim;
     if (index > last_durable_index(hosted))
@@ -313,7 +317,7 @@ static void host_compact(void *sim, uint64_t index)
         report_snapshot(hosted, RECORD_MACHINE_RESTORED, index);
 }
 
-static void host_restore(void *sim)
+static void host_restore_snapshot(void *sim)
 {
     struct hosted *hosted = sim;
     const struct raft_input *input = hosted->input;
@@ -329,7 +333,7 @@ static void host_restore(void *sim)
     report_snapshot(hosted, RECORD_MACHINE_RESTORED, message->index);
 }
 
-static void host_apply(void *sim, uint64_t index, uint64_t value)
+static void host_report_applied_entry(void *sim, uint64_t index, uint64_t value)
 {
     struct hosted *hosted = sim;
     if (!reports_applied_entries(hosted))
@@ -355,17 +359,17 @@ static void host_log(void *sim, const char *line)
 /* ---- calls into the library ---- */
 
 static const struct raftsim_host host = {
-    .save = host_save,
+    .save = host_save_term_and_vote,
     .append = host_append,
     .send = host_send,
     .wake = host_set_wake_time,
     .random_between = host_random,
-    .fail = host_fail,
+    .fail = host_fail_with_reason,
     .answer_read = host_answer_read,
-    .compact = host_compact,
-    .restore = host_restore,
+    .compact = host_compact_log,
+    .restore = host_restore_snapshot,
     .save_commit = host_save_commit,
-    .apply = host_apply,
+    .apply = host_report_applied_entry,
     .log = host_log,
 };
 
@@ -545,7 +549,7 @@ static void check_progress(struct hosted *hosted)
         fail_node(hosted, "shows the progress of %u followers at NULL", state->progress_count);
     for (uint32_t i = 0; i < state->progress_count && !hosted->failed; i++) {
         uint32_t id = state->progress[i].node;
-        if (!is_node(hosted, id))
+        if (!is_valid_node_id(hosted, id))
             fail_node(hosted, "shows the progress of node %u, which does not exist", id);
         else if (raft_set_has(&seen, id))
             fail_node(hosted, "shows the progress of node %u twice", id);
@@ -561,13 +565,13 @@ static void read_voters(struct hosted *hosted)
     const struct raftsim_state *state = &hosted->state;
     hosted->voters = (struct raft_set){{0}};
     for (uint32_t i = 0; i < state->voter_count && !hosted->failed; i++)
-        if (is_node(hosted, state->voters[i]))
+        if (is_valid_node_id(hosted, state->voters[i]))
             raft_set_add(&hosted->voters, state->voters[i]);
         else
             fail_node(hosted, "counts node %u as a voter, which does not exist", state->voters[i]);
 }
 
-static void call_library(void *context)
+static void step_library_and_read_state(void *context)
 {
     struct hosted *hosted = context;
     if (hosted->input->kind == RAFT_START)
@@ -596,11 +600,11 @@ static void check_reported_state(struct hosted *hosted)
     const struct raftsim_state *state = &hosted->state;
     if (state->role > RAFTSIM_LEADER)
         fail_node(hosted, "says that its role is %u, which is none", state->role);
-    if (state->vote && !is_node(hosted, state->vote))
+    if (state->vote && !is_valid_node_id(hosted, state->vote))
         fail_node(hosted, "voted for node %u, which does not exist", state->vote);
-    if (state->leader && !is_node(hosted, state->leader))
+    if (state->leader && !is_valid_node_id(hosted, state->leader))
         fail_node(hosted, "follows node %u, which does not exist", state->leader);
-    if (state->transferee && !is_node(hosted, state->transferee))
+    if (state->transferee && !is_valid_node_id(hosted, state->transferee))
         fail_node(hosted, "transfers leadership to node %u, which does not exist",
                   state->transferee);
     check_index_in_log(hosted, "committed", state->commit);
@@ -614,7 +618,8 @@ static void check_reported_state(struct hosted *hosted)
                   hosted->snapshot_index, state->applied);
 }
 
-static void count_message(struct instant *instant, const struct raft_message *message)
+static void count_message_and_top_sender(struct instant *instant,
+                                         const struct raft_message *message)
 {
     instant->messages++;
     if (instant->lead == 0) {
@@ -644,7 +649,7 @@ static void check_for_loop(struct hosted *hosted)
     instant->timeouts += input->kind == RAFT_TIMEOUT;
     instant->writes += input->kind == RAFT_PERSISTED && hosted->writes;
     if (input->kind == RAFT_RECEIVE)
-        count_message(instant, input->message);
+        count_message_and_top_sender(instant, input->message);
     if (instant->timeouts > SAME_TIME_MAX)
         fail_node(hosted, "was called %d times at one instant (does it wake itself at once?)",
                   SAME_TIME_MAX);
@@ -682,6 +687,8 @@ static void remember_campaign_request(struct hosted *hosted)
             campaign_request_of(input), hosted->state.term, input->now_ns + timeout_ns};
 }
 
+/* Infers why the node started a campaign: a request, a won pre-vote, or else its election
+ * timeout. */
 static enum raft_note_kind reason_to_campaign(const struct hosted *hosted)
 {
     const struct campaign_request *campaign_request = &hosted->campaign_request;
@@ -695,8 +702,8 @@ static enum raft_note_kind reason_to_campaign(const struct hosted *hosted)
     return RAFT_NOTE_CAMPAIGN_TIMEOUT;
 }
 
-/* Reports a campaign if this step started one. A node that became leader without being a candidate
- * counts too: a sole voter campaigns and wins within one call. */
+/* Reports a campaign if this step started one. Becoming leader without first being a candidate is
+ * also reported as a campaign, because a sole voter campaigns and wins within one call. */
 static void emit_campaign_note(struct hosted *hosted)
 {
     const struct raftsim_state *state = &hosted->state;
@@ -716,6 +723,7 @@ static void emit_campaign_note(struct hosted *hosted)
     hosted->campaign_request.until_ns = 0;
 }
 
+/* If the library refused the current read, proposal, campaign or transfer, reports that. */
 static void emit_refused_input(struct hosted *hosted)
 {
     const struct raft_input *input = hosted->input;
@@ -780,7 +788,7 @@ static void emit_vote_refusal(struct hosted *hosted)
 
 /* Emits a note if a leader aborted a transfer, or stepped down when its timer fired (lost
  * quorum). */
-static void emit_leader_notes(struct hosted *hosted)
+static void emit_step_down_or_aborted_transfer(struct hosted *hosted)
 {
     const struct raftsim_state *state = &hosted->state;
     const struct raft_view *before = &hosted->view;
@@ -820,7 +828,7 @@ static void report_wrong_voters(struct hosted *hosted)
     }
 }
 
-static void update_view(struct hosted *hosted)
+static void copy_library_state_to_view(struct hosted *hosted)
 {
     const struct raft_options *options = &hosted->config.options;
     const struct raftsim_state *state = &hosted->state;
@@ -848,7 +856,7 @@ static void update_view(struct hosted *hosted)
         hosted->output->apply_to = view->applied = state->applied;
 }
 
-static void issue_write(struct hosted *hosted)
+static void issue_disk_write(struct hosted *hosted)
 {
     const struct hosted_log *log = &hosted->log;
     uint64_t from = hosted->changed_from;
@@ -917,8 +925,8 @@ static void add_last_output(const struct hosted *hosted, struct raft_output *out
     text_close(&text);
 }
 
-/* Keeps only the log lines of a failed step. Its other reports, such as applied entries, are
- * dropped: the node's view is out of date, so the safety rules must not check them. */
+/* After a failed step, drops all its reports except logged lines. The node's view is then out of
+ * date, so the safety rules must not check reports such as applied entries. */
 static void keep_only_log_lines(struct hosted *hosted)
 {
     uint32_t kept = 0;
@@ -940,7 +948,8 @@ static void step_hosted_node(void *self, const struct raft_input *input, struct 
     if (!hosted->failed) {
         uint32_t steps = input->now_ns == hosted->instant.at_ns ? hosted->instant.steps : 0;
         hosted->call = chance_draw(input->chance_key + input->now_ns, steps);
-        const char *ended = guard_call(hosted->guard, hosted->call, call_library, hosted);
+        const char *ended =
+            guard_call(hosted->guard, hosted->call, step_library_and_read_state, hosted);
         if (ended) {
             /* Report the crash or hang instead of any earlier failure. The call was interrupted, so
              * do not touch the node's memory again. */
@@ -965,10 +974,10 @@ static void step_hosted_node(void *self, const struct raft_input *input, struct 
     emit_campaign_note(hosted);
     emit_refused_input(hosted);
     emit_vote_refusal(hosted);
-    emit_leader_notes(hosted);
-    update_view(hosted);
+    emit_step_down_or_aborted_transfer(hosted);
+    copy_library_state_to_view(hosted);
     if (hosted->writes)
-        issue_write(hosted);
+        issue_disk_write(hosted);
 }
 
 /* Returns the snapshot index that survives a restart. If the disk lost entries that the snapshot
@@ -1030,7 +1039,7 @@ static void crash_hosted_node(void *self)
     free_node(self);
 }
 
-static void close_host(void *self)
+static void close_hosted_node(void *self)
 {
     struct hosted *hosted = self;
     if (!hosted)
@@ -1059,6 +1068,7 @@ static const struct {
     {ABILITY_CHECK_QUORUM, RAFTSIM_CHECK_QUORUM, 2},
 };
 
+/* Wraps a user's library as a Raft backend, and marks the features that the library lacks. */
 struct raft_backend host_backend(const struct raftsim_library *library)
 {
     uint32_t lacks = 1u << RAFT_SET_TIMEOUT | 1u << RAFT_COMPACT | 1u << ABILITY_LATE_APPLY;
@@ -1086,6 +1096,6 @@ struct raft_backend host_backend(const struct raftsim_library *library)
         .view = get_view,
         .entry = get_entry,
         .crash = crash_hosted_node,
-        .close = close_host,
+        .close = close_hosted_node,
     };
 }

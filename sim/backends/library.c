@@ -115,6 +115,8 @@ bool library_load(const char *name, const char *file, struct error *error)
     return true;
 }
 
+/* Returns true if the backend is a user's and a shared library is loaded, so that user code may run
+ * inside raftsim's own process. */
 bool library_shares_process(const struct raft_backend *backend)
 {
     for (struct process_resource *kept = backend->context ? guard_resources() : NULL; kept;
@@ -142,6 +144,7 @@ const struct raft_backend *library_find(const char *name)
     return loaded ? &loaded->backend : NULL;
 }
 
+/* Returns a copy of the backend's name that lasts until exit, or NULL if it is not loaded. */
 const char *library_name(const char *name)
 {
     const struct loaded *loaded = find_loaded(name);
@@ -177,6 +180,7 @@ const struct elector_rules *library_find_elector(const char *file)
     return NULL;
 }
 
+/* Moves the saved standard error of a user's program that has failed into `output`. */
 void library_take_last_output(struct last_output *output)
 {
     for (struct process_resource *kept = guard_resources(); kept; kept = kept->next) {

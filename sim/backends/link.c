@@ -48,6 +48,7 @@ static bool is_stray_line(const char *line)
     return (*line != '"' && *line != '}') || starts_with(line, "\"call\"");
 }
 
+/* If the answer contains accidental output, such as a debug print, makes `error` quote it. */
 void link_report_stray_line(const struct answer_line *answer, struct error *error)
 {
     for (size_t at = 0; at <= answer->size;) {
@@ -97,6 +98,7 @@ static bool read_answer_line(const struct program_link *link, struct answer_line
     }
 }
 
+/* Sends one line to the program, and reads its one-line answer. */
 bool link_ask(const struct program_link *link, struct text *question, struct answer_line *answer,
               struct error *error)
 {
@@ -115,6 +117,7 @@ bool link_ask(const struct program_link *link, struct text *question, struct ans
     return true;
 }
 
+/* Marks the program's process as unusable, so that the next run starts a new one. */
 void link_mark_failed(const struct program_link *link)
 {
     if (link->lease)
@@ -145,11 +148,13 @@ void link_end(struct program_link *link)
     link->lease = NULL;
 }
 
+/* Returns true if the program can take a question, and if so claims it for this process. */
 bool link_is_ready(const struct program_link *link)
 {
     return link->lease && !link->lease->asked && acquire_lease(link);
 }
 
+/* Starts a new process of the program, after ending the previous one. */
 bool link_start(struct program_link *link, const char *file, struct error *error)
 {
     link_end(link);

@@ -154,6 +154,8 @@ struct raftsim_entry hosted_log_entry(const struct hosted_log *log, uint64_t ind
     return (struct raftsim_entry){entry->term, kind, payload->size, payload->data};
 }
 
+/* Returns the membership as of entry `index`. Sets `from` to the index of the last membership
+ * change up to there, or 0. */
 struct raft_members hosted_log_members(const struct hosted_log *log,
                                        const struct raft_members *first, uint64_t index,
                                        uint64_t *from)
@@ -194,6 +196,8 @@ void hosted_log_pack(const struct hosted_log *log, uint64_t index, unsigned char
     }
 }
 
+/* Replaces the log with a snapshot's packed entries. Returns the first index that changed, or
+ * `index` + 1. */
 uint64_t hosted_log_unpack(struct hosted_log *log, uint64_t index, const unsigned char *from)
 {
     const unsigned char *payload = from + (size_t)index * sizeof *log->entries;

@@ -41,9 +41,8 @@ struct raft_members hosted_log_members(const struct hosted_log *log,
                                        const struct raft_members *first, uint64_t index,
                                        uint64_t *from);
 
-/* A snapshot message secretly carries the log entries that it replaces, so that the safety rules
- * can still compare logs. These functions measure and serialise the entries up to `index` for
- * that. */
+/* Measure and serialise the log entries up to `index`, to attach them to a snapshot message. The
+ * library never sees these entries. The safety rules need them to compare logs after a restore. */
 size_t hosted_log_packed_size(const struct hosted_log *log, uint64_t index);
 void hosted_log_pack(const struct hosted_log *log, uint64_t index, unsigned char *to);
 /* Replaces the log with the packed entries. Returns the index of the first entry that changed, or

@@ -107,9 +107,9 @@ static void copy_progress(struct node *node, const struct program_answer *answer
     }
 }
 
-/* Updates the applied index. An answer without "applied" is assumed to have applied all committed
- * entries. That assumption may be too high, so the index moves back only if the program reports
- * less than it reported before. */
+/* Updates the node's applied index. If the answer has no "applied" key, all committed entries are
+ * assumed to be applied. That guess may be too high, so the index decreases only if "applied" is
+ * below the program's own previous "applied". */
 static void update_applied(struct node *node, const struct program_answer *answer)
 {
     uint64_t applied = answer->shows_applied ? node->state.applied : node->state.commit;
@@ -120,6 +120,7 @@ static void update_applied(struct node *node, const struct program_answer *answe
     node->state.applied = node->highest_applied = max_u64(node->highest_applied, applied);
 }
 
+/* Performs the writes, sends and other effects that the program's answer asks for. */
 static void carry_out_answer(struct node *node)
 {
     const struct program_answer *answer = &node->program->answer;
@@ -358,6 +359,7 @@ const struct raftsim_library *program_open(const char *file, struct error *error
     return NULL;
 }
 
+/* Returns the buffer that receives the program's standard error when it fails. */
 struct last_output *program_last_output(const struct raftsim_library *library)
 {
     return &((struct program *)(uintptr_t)library)->last_output;

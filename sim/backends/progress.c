@@ -21,8 +21,8 @@ void hosted_progress_close(struct hosted_progress *progress)
     free(progress->changed);
 }
 
-/* A leader resets its followers' progress in each new term, and may do so after a membership
- * change. In both cases all followers are reported again. */
+/* Lists in `view` the followers whose next or match index has changed. Lists all followers after a
+ * new term or a membership change, because the leader may then have reset their progress. */
 void hosted_progress_update(struct hosted_progress *progress, const struct raftsim_state *state,
                             uint32_t leader, struct raft_view *view)
 {
