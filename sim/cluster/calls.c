@@ -1,7 +1,7 @@
 #include "sim/cluster/calls.h"
 
-/* Clears the unneeded fields of ended calls, so that a page packs better. A timed-out call keeps
- * more, because it may still reach its node and be answered. */
+/* Zeroes the fields that finished client calls no longer need, so that they compress better. A
+ * timed-out call keeps more fields, because it may still reach its node and be answered. */
 static void clear_fields_of_ended_calls(void *rows)
 {
     for (struct call *call = rows; call < (struct call *)rows + PACKED_PAGE; call++) {
@@ -14,6 +14,7 @@ static void clear_fields_of_ended_calls(void *rows)
 
 const struct row_type call_type = {sizeof(struct call), clear_fields_of_ended_calls, NULL};
 
+/* Returns the id of the last command applied to the call's key when the call was answered, or 0. */
 uint64_t call_value(const struct cluster_state *cluster, const struct call *call)
 {
     for (uint32_t at = call->prefix; at;) {

@@ -85,6 +85,7 @@ static void add_shortened_call(const char *call, const char *answer, struct text
     text_add(text, "%s", strstr(answer, "\"wake\"") ? now : now + 1 + strcspn(now + 1, ",}"));
 }
 
+/* Formats a call to a user's elector, and its answer, for a failure report. */
 struct exchange_text exchange_describe(const struct cluster_state *cluster,
                                        const struct exchange_source *source)
 {

@@ -30,6 +30,7 @@ struct reach {
     uint64_t healed_ns; /* when all queried parts were healed, or NS_MAX */
 };
 
+/* If the fault hit this link, records that in `reach`, along with when the link was healed. */
 static void add_link_to_reach(const struct cluster_state *cluster, const struct deed *deed,
                               uint32_t from, uint32_t to, struct reach *reach)
 {
@@ -54,6 +55,7 @@ static void add_node_to_reach(const struct cluster_state *cluster, const struct 
         add_link_to_reach(cluster, deed, peer, node, reach);
 }
 
+/* Returns whether the fault hit the query's node or link, and when that was healed. */
 static struct reach fault_reach(const struct cluster_state *cluster, const struct deed *deed,
                                 const struct fault_query *query)
 {
@@ -89,6 +91,7 @@ bool fault_applies_to_kinds(const struct deed *deed, uint64_t kinds)
     return !chosen || chosen & kinds;
 }
 
+/* Checks the query's filters that do not depend on time, node or link. */
 static bool matches_action_filters(const struct deed *deed, const struct fault_query *query)
 {
     const struct action *action = deed->action;
@@ -114,6 +117,7 @@ bool fault_matches(const struct cluster_state *cluster, const struct deed *deed,
     return !query->running && (end_ns > during->from_ns || deed->began_ns >= during->from_ns);
 }
 
+/* Returns true unless the fault is a network partition that does not cut the query's link. */
 bool fault_affects_link(const struct cluster_state *cluster, const struct deed *deed,
                         struct fault_query query)
 {
@@ -150,6 +154,7 @@ uint64_t fault_end_ns(const struct deed *deed)
     return deed->running ? min_u64(deed->planned_end_ns, NS_MAX) : deed->ended_ns;
 }
 
+/* Returns when the fault ended for the query's node or link, which may have been healed early. */
 uint64_t fault_end_for_ns(const struct cluster_state *cluster, const struct deed *deed,
                           const struct fault_query *query)
 {
@@ -158,6 +163,7 @@ uint64_t fault_end_for_ns(const struct cluster_state *cluster, const struct deed
     return min_u64(fault_end_ns(deed), reach.healed_ns);
 }
 
+/* Returns when some of the fault's nodes or links were first healed ahead of its end, or NS_MAX. */
 uint64_t fault_partly_healed_ns(const struct cluster_state *cluster, const struct deed *deed)
 {
     const struct raft_set *healed = &deed->healed;

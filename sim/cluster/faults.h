@@ -60,9 +60,9 @@ uint64_t raft_message_kinds(void);
 bool fault_applies_to_kinds(const struct deed *deed, uint64_t kinds);
 bool fault_matches(const struct cluster_state *cluster, const struct deed *deed,
                    const struct fault_query *query);
-/* Call this after a fault has matched a query by node or link. Returns false if the fault is a
- * network partition that does not cut the query's link, such as when an isolated node has been
- * reconnected to that peer. */
+/* Returns false if the fault is a network partition that does not cut the query's link, and true
+ * otherwise. Call it on a fault that has matched the query: it may have matched only by its node,
+ * such as an isolated node that was since reconnected to that peer. */
 bool fault_affects_link(const struct cluster_state *cluster, const struct deed *deed,
                         struct fault_query query);
 /* Returns the matching fault that began last, or NULL. */

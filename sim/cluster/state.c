@@ -36,6 +36,8 @@ bool is_voter(const struct cluster_state *cluster, uint32_t id)
     return members_vote(&cluster->members, id);
 }
 
+/* Returns true if the committed membership has changed since log index `*seen`, and updates
+ * `*seen`. Returns false during a joint configuration. */
 bool members_changed(const struct cluster_state *cluster, uint64_t *seen)
 {
     if (cluster->members_from == *seen || members_joint(&cluster->members))
@@ -61,6 +63,7 @@ static struct raft_set nodes_across_partition(const struct deed *deed, uint32_t 
     return far;
 }
 
+/* Returns the nodes whose link from `from` the fault still affects. */
 struct raft_set deed_peers(const struct deed *deed, uint32_t from)
 {
     struct raft_set peers = {0};
@@ -76,6 +79,7 @@ struct raft_set deed_peers(const struct deed *deed, uint32_t from)
     return peers;
 }
 
+/* Returns true if the fault hit this link, and the link has not been healed since. */
 bool deed_covers(const struct deed *deed, uint32_t from, uint32_t to)
 {
     return !(raft_set_has(&deed->healed, from) && raft_set_has(&deed->healed, to)) &&

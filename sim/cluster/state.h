@@ -74,9 +74,9 @@ struct node_state {
     struct disk disk; /* valid only with KNOWS_DISKS */
 };
 
-/* etcd's FAQ calls a disk fast enough if a database commit, which is two syncs, takes less than
- * 25 ms. Such commits are simulated as instant, so a run with fast disks needs no events for them.
- */
+/* A database commit, which is two syncs, is simulated as instant if it takes at most this long. So
+ * a run with fast disks needs no events for commits. etcd's FAQ calls a disk fast enough if commits
+ * take less than 25 ms. */
 #define FAST_COMMIT_NS (25 * NS_PER_MS)
 
 static inline bool syncs_may_be_slow(const struct scenario *scenario)
@@ -113,8 +113,8 @@ struct deed {
 
 struct cluster_state {
     const struct scenario *scenario;
-    /* Another scenario, or NULL. Outages are measured against its election timeouts if they are
-     * shorter than this scenario's. */
+    /* A scenario to compare with, or NULL. If its election timeouts are shorter than this
+     * scenario's, outages are measured against the shorter ones. */
     const struct scenario *yardstick;
     uint64_t now_ns, end_ns;
     uint64_t shortest_timeout_ns; /* shortest election timeout of any node; see node_runs */

@@ -50,6 +50,7 @@ static inline void notify_group(void *subscribers, const struct cluster_state *c
     }
 }
 
+/* Passes the trace event to the observers that subscribed to its kind. */
 void stream_notify(const struct cluster_state *cluster, const struct record *record)
 {
     notify_group(&cluster->stream->first, cluster, record);
@@ -112,7 +113,7 @@ static bool shows_data_loss(const char *rule)
     return false;
 }
 
-static bool continues_after(const struct scenario *scenario, const char *rule)
+static bool continues_after_violation(const struct scenario *scenario, const char *rule)
 {
     bool ends_all = shows_data_loss(rule) || strcmp(rule, LIBRARY_FAILED) == 0;
     for (uint32_t i = 0; i < scenario->continue_after.count; i++) {
@@ -123,6 +124,7 @@ static bool continues_after(const struct scenario *scenario, const char *rule)
     return false;
 }
 
+/* Returns the violation of the named rule in this run, or NULL. */
 const struct judge *stream_find_break(const struct stream *stream, const char *rule)
 {
     for (uint32_t i = 0; i < stream->damage_count; i++)
@@ -131,6 +133,7 @@ const struct judge *stream_find_break(const struct stream *stream, const char *r
     return stream->judge.broken && strcmp(stream->judge.rule, rule) == 0 ? &stream->judge : NULL;
 }
 
+/* Returns the first violation that shows a loss of data, or NULL. */
 const struct judge *stream_find_loss(const struct stream *stream)
 {
     if (stream->judge.broken && shows_data_loss(stream->judge.rule))
@@ -141,7 +144,7 @@ const struct judge *stream_find_loss(const struct stream *stream)
     return NULL;
 }
 
-static bool accepts_rule(const struct scenario *scenario, const char *rule)
+static bool accepts_violation_of(const struct scenario *scenario, const char *rule)
 {
     for (uint32_t i = 0; i < scenario->accept.count; i++)
         if (strcmp(scenario->accept.items[i].name, rule) == 0)
@@ -160,17 +163,17 @@ static struct judge *add_accepted_violation(struct stream *stream, const char *r
     return &stream->accepted[stream->accepted_count++];
 }
 
-/* Returns the slot for a newly broken rule, and stops the run unless the scenario accepts the rule
- * or continues after it. Returns NULL if the rule is already stored, or if an earlier rule has
- * stopped the run. */
+/* Returns the slot in which to describe a new rule violation. Returns NULL if this rule's violation
+ * is already stored, or if an earlier violation has stopped the run. Also stops the run, unless the
+ * scenario lists the rule in `accept` or `continue_after`. */
 static struct judge *add_violation(const struct cluster_state *cluster, const char *rule)
 {
     struct stream *stream = cluster->stream;
-    if (accepts_rule(cluster->scenario, rule))
+    if (accepts_violation_of(cluster->scenario, rule))
         return add_accepted_violation(stream, rule);
     if (stream->judge.broken && (stream->stopped || stream_find_break(stream, rule)))
         return NULL;
-    if (!continues_after(cluster->scenario, rule))
+    if (!continues_after_violation(cluster->scenario, rule))
         stream->stopped = true;
     if (!stream->judge.broken)
         return &stream->judge;
@@ -179,6 +182,7 @@ static struct judge *add_violation(const struct cluster_state *cluster, const ch
     return &stream->damage[stream->damage_count++];
 }
 
+/* Reports that an invariant was violated. `a` and `b` are the nodes involved, or 0. */
 void cluster_break(const struct cluster_state *cluster, const char *rule, uint32_t a, uint32_t b,
                    const char *format, ...)
 {
@@ -200,6 +204,7 @@ void cluster_break(const struct cluster_state *cluster, const char *rule, uint32
     va_end(arguments);
 }
 
+/* Reports the failure of a node's user-supplied Raft library as a violation. */
 void cluster_library_failed(const struct cluster_state *cluster, uint32_t id,
                             const struct raft_output *output)
 {
@@ -219,11 +224,13 @@ bool only_elector_is_user_code(const struct scenario *scenario)
     return scenario->elector && scenario->elector->build && !scenario->nodes[1].backend.build;
 }
 
+/* Returns true if the violation is a failure of the user's code, not of a safety rule. */
 bool judge_library_failed(const struct judge *judge)
 {
     return judge->broken && strcmp(judge->rule, LIBRARY_FAILED) == 0;
 }
 
+/* Returns the headline that the report prints for a violation of this rule. */
 const char *rule_headline(const struct scenario *scenario, const char *rule)
 {
     if (strcmp(rule, LIBRARY_FAILED) != 0)

@@ -134,8 +134,8 @@ const struct judge *stream_find_break(const struct stream *stream, const char *r
 /* Returns the first broken rule that shows a loss of committed or acknowledged data, or NULL. */
 const struct judge *stream_find_loss(const struct stream *stream);
 
-/* Has the observers check the cluster again after the first step at or after `at_ns`. Unlike
- * cluster_alarm, this does not cause a step. */
+/* Asks for the observers to check the cluster again after the first step at or after `at_ns`. It
+ * does not schedule a step; cluster_alarm does. */
 static inline void cluster_wake_by(const struct cluster_state *cluster, uint64_t at_ns)
 {
     cluster->stream->deadline_ns = min_u64(cluster->stream->deadline_ns, at_ns);

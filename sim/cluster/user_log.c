@@ -7,13 +7,14 @@
 
 enum { KEPT = 1 << 14 };
 
+/* Stores a line that a user's code logged on this node, and emits a trace event for it. */
 void cluster_log(const struct cluster_state *cluster, uint32_t node, const char *text)
 {
     struct stream *stream = cluster->stream;
     if (!stream->user_lines)
         stream->user_lines = allocate(KEPT, sizeof *stream->user_lines);
-    /* After a broken rule, stop storing at half of the ring, so that the lines that led up to it
-     * are not overwritten. */
+    /* Once a rule has broken, store at most KEPT / 2 more lines. Otherwise the ring buffer would
+     * overwrite the lines that led up to the violation. */
     if (!stream->judge.broken)
         stream->user_lines_unbroken = stream->user_line_count;
     else if (stream->user_line_count - stream->user_lines_unbroken >= KEPT / 2)
@@ -55,6 +56,8 @@ static size_t collect_last_lines(const struct cluster_state *cluster, const stru
     return count;
 }
 
+/* Fills `found` with the user code's last log lines before the first violation or the end of the
+ * run. Returns their count. */
 size_t user_log_last(const struct cluster_state *cluster,
                      const struct user_line *found[USER_LINES_SHOWN])
 {

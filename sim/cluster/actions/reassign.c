@@ -46,7 +46,8 @@ static void request_reassignments(struct world *world, struct deed *deed, uint8_
                                                     .reassignment = number});
 }
 
-static bool is_in_progress(const struct world *world, const struct deed *deed, uint8_t number)
+static bool is_reassignment_in_progress(const struct world *world, const struct deed *deed,
+                                        uint8_t number)
 {
     const struct metadata_layout *layout = &world->state.scenario->layout;
     if (deed->turns < deed->partition_count)
@@ -64,7 +65,7 @@ static void poll_reassignment(struct world *world, struct deed *deed)
 {
     uint8_t number = ((const struct reassignment *)deed->params)->number;
     request_reassignments(world, deed, number);
-    if (is_in_progress(world, deed, number))
+    if (is_reassignment_in_progress(world, deed, number))
         deed_wake_at(world, deed, world->state.now_ns + 100 * NS_PER_MS);
     else
         deed_end(world, deed->number);

@@ -11,6 +11,8 @@
 
 /* ---- positions ---- */
 
+/* Marks whether the partition's read offset is validated, and updates the count of unvalidated
+ * partitions. */
 static void set_position_valid(struct consumer *consumer, struct assigned_partition *assigned,
                                bool valid)
 {
@@ -34,7 +36,7 @@ static bool update_leader(const struct world *world, struct consumer *consumer,
     return true;
 }
 
-static void group_by_leader(const struct world *world, struct consumer *consumer)
+static void group_partitions_by_leader(const struct world *world, struct consumer *consumer)
 {
     for (uint32_t broker = 0; broker <= world->state.node_count; broker++)
         consumer->sources[broker].partitions = NULL;
@@ -104,9 +106,9 @@ static void disconnect_if_timed_out(struct world *world, struct consumer *consum
     poll_soon(world, consumer);
 }
 
-/* Runs one iteration of the consumer's poll(). Positions are not validated while the coordinator is
- * unknown, as in Kafka's updateAssignmentMetadataIfNeeded. So a partition whose leader changes then
- * stalls, while the others are still fetched. */
+/* Runs one iteration of the consumer's poll(). While the group coordinator is unknown, read offsets
+ * are not validated with new leaders, as in Kafka's updateAssignmentMetadataIfNeeded. A partition
+ * whose leader changes during that time stalls; the other partitions are still fetched. */
 static void poll_once(struct world *world, struct consumer *consumer)
 {
     struct group_member *member = &consumer->member;
@@ -166,7 +168,7 @@ static void apply_partition_replies(struct world *world, struct consumer *consum
                                               .value = each->reply.record});
     }
     if (moved)
-        group_by_leader(world, consumer);
+        group_partitions_by_leader(world, consumer);
     if (received)
         send_leader_request(world, consumer, broker, API_FETCH);
 }
@@ -203,6 +205,7 @@ static void on_request_event(struct world *world, struct consumer *consumer,
     }
 }
 
+/* Handles a consumer's poll timer, or an event for one of its requests. */
 void consumer_event(struct world *world, struct event *event)
 {
     struct consumer *consumer = consumer_of(world, (uint32_t)event->number);
@@ -245,7 +248,7 @@ static bool on_metadata(struct world *world, uint32_t number)
         news |=
             update_leader(world, consumer, &consumer->partitions[i], consumer->client.listed[i]);
     if (news)
-        group_by_leader(world, consumer);
+        group_partitions_by_leader(world, consumer);
     poll_soon(world, consumer);
     return news;
 }
@@ -273,7 +276,7 @@ static void consumer_open(struct world *world, uint32_t number)
     memset(consumer->sources, 0, sources * sizeof *consumer->sources);
     for (uint32_t i = 0; i < topic->count; i++)
         consumer->partitions[i] = (struct assigned_partition){.partition = topic->first + i};
-    group_by_leader(world, consumer);
+    group_partitions_by_leader(world, consumer);
     consumer_due_or_schedule(world, consumer,
                              consumer->client.plan->from_ns + 1); /* after faults at from_ns */
 }

@@ -36,6 +36,7 @@ static bool park_until_timeout(struct world *world, const struct consumer *consu
     return world->state.now_ns >= request->parked_until_ns;
 }
 
+/* Makes the broker look at this request again now, if the request is parked or queued there. */
 static void wake_request(struct world *world, const struct consumer *consumer,
                          const struct consumer_request *request, uint32_t broker)
 {
@@ -44,7 +45,8 @@ static void wake_request(struct world *world, const struct consumer *consumer,
                    request_event(consumer, request, ANSWER_DUE));
 }
 
-/* A broker handles one request of a connection at a time, so a parked fetch delays the others. */
+/* Returns true if the consumer's fetch is waiting for records at this broker. Other requests on
+ * that connection must then wait too, because a broker handles one at a time. */
 static bool has_parked_fetch(const struct consumer *consumer, uint32_t broker)
 {
     const struct consumer_request *fetch = &consumer->sources[broker].fetch;
@@ -127,8 +129,8 @@ static void serve_group_write(struct world *world, struct consumer *consumer,
         send_reply(world, consumer, request, ANSWER_NOT_LEADER);
 }
 
-/* Serves a request to the group coordinator. The group's writes are replicated only if the brokers
- * have leader epochs. */
+/* Serves a join, sync, heartbeat or offset commit at the group coordinator. Syncs and commits wait
+ * for replication only if the brokers use leader epochs. */
 static void serve_group_request(struct world *world, struct consumer *consumer,
                                 struct consumer_request *request)
 {
@@ -155,8 +157,9 @@ static void serve_group_request(struct world *world, struct consumer *consumer,
 
 /* ---- events ---- */
 
-/* Returns true if the broker reads the request now. A connection is ready only once the broker's
- * process has answered ApiVersions, which a paused one does not. */
+/* Delivers the request to its broker, and returns true if the broker reads it now. A broker that is
+ * down or starting resets the connection. A paused broker does not answer ApiVersions, so the
+ * connection is not yet marked as ready. */
 static bool receive_request(struct world *world, struct consumer *consumer,
                             const struct consumer_request *request, struct event *event)
 {
@@ -178,6 +181,7 @@ static bool receive_request(struct world *world, struct consumer *consumer,
     return true;
 }
 
+/* Handles a consumer's request at its broker, on arrival or after it has waited there. */
 void consumer_serve(struct world *world, struct consumer *consumer,
                     struct consumer_request *request, struct event *event)
 {
@@ -224,6 +228,7 @@ static void on_partition_change(void *state, const struct cluster_state *cluster
     }
 }
 
+/* Subscribes to partition changes, in order to wake the consumers' parked requests. */
 void consumers_watch(struct world *world)
 {
     cluster_subscribe(&world->state,
@@ -250,6 +255,7 @@ static void reset_connections(struct world *world, struct consumer *consumer, ui
     }
 }
 
+/* Resets every consumer's connections to a broker whose process has ended. */
 void consumers_reset(struct world *world, uint32_t broker)
 {
     uint32_t count = world->state.brokers->consumers ? world->state.scenario->client_count : 0;

@@ -47,6 +47,7 @@ static void send_group_request(struct world *world, struct consumer *consumer)
     request_send(world, consumer, &member->request, api, member->coordinator);
 }
 
+/* Sends the consumer-group request that is due, if any, and updates consumer->blocked. */
 void member_poll(struct world *world, struct consumer *consumer)
 {
     const struct group_member *member = &consumer->member;
@@ -78,7 +79,7 @@ void member_on_coordinator_found(struct world *world, struct consumer *consumer)
     emit_coordinator_change(world, consumer, COORDINATOR_FOUND);
 }
 
-static void lose_coordinator(struct world *world, struct consumer *consumer)
+static void forget_coordinator_and_back_off(struct world *world, struct consumer *consumer)
 {
     struct group_member *member = &consumer->member;
     uint64_t now_ns = world->state.now_ns;
@@ -96,15 +97,16 @@ static void lose_coordinator(struct world *world, struct consumer *consumer)
     emit_coordinator_change(world, consumer, COORDINATOR_LOST);
 }
 
-/* A consumer that rejoins keeps its positions. A real one would go back to its committed offsets,
- * but would get the old records in the same fetch as the new ones. */
+/* Handles the coordinator's answer, or the loss of its connection (ANSWER_NOTHING). A consumer that
+ * must rejoin keeps its read offsets. A real one would rewind to its committed offsets, but one
+ * fetch would then return both the old and the new records. */
 void member_on_reply(struct world *world, struct consumer *consumer, enum produce_answer answer)
 {
     struct group_member *member = &consumer->member;
     if (answer == ANSWER_NOTHING)
         request_metadata_refresh(world, &consumer->client);
     if (answer == ANSWER_NOTHING || answer == ANSWER_NOT_LEADER) {
-        lose_coordinator(world, consumer);
+        forget_coordinator_and_back_off(world, consumer);
     } else if (answer == ANSWER_REFUSED) {
         member->next_step = API_JOIN;
     } else if (member->request.api == API_JOIN) {

@@ -1,6 +1,7 @@
 /* Implements a consumer's timer and sends its requests, like Kafka's ConsumerNetworkClient. */
 #include "sim/cluster/brokers/consumer.h"
 
+/* Returns true if `at_ns` has been reached. Otherwise schedules a poll for that time. */
 bool consumer_due_or_schedule(struct world *world, struct consumer *consumer, uint64_t at_ns)
 {
     if (at_ns <= world->state.now_ns)
@@ -10,6 +11,7 @@ bool consumer_due_or_schedule(struct world *world, struct consumer *consumer, ui
     return false;
 }
 
+/* Builds a simulation event that refers to this request. */
 struct event request_event(const struct consumer *consumer, const struct consumer_request *request,
                            enum produce_answer what)
 {
@@ -19,6 +21,7 @@ struct event request_event(const struct consumer *consumer, const struct consume
                           .number = consumer->client.number | (uint64_t)request->number << 32};
 }
 
+/* Builds a trace event about this request or its reply. */
 struct record request_trace_record(enum record_kind kind, const struct consumer *consumer,
                                    const struct consumer_request *request, enum produce_answer what)
 {
@@ -34,6 +37,8 @@ struct record request_trace_record(enum record_kind kind, const struct consumer 
                            .value = request->number};
 }
 
+/* Puts one message on the network: the request (ANSWER_REQUEST), a connection reset
+ * (ANSWER_NOTHING), or else the broker's answer. */
 void request_transmit(struct world *world, struct consumer *consumer,
                       const struct consumer_request *request, enum produce_answer what)
 {
@@ -62,6 +67,7 @@ void request_send(struct world *world, struct consumer *consumer, struct consume
     request_transmit(world, consumer, request, ANSWER_REQUEST);
 }
 
+/* Marks the request as no longer in flight. */
 void request_end(struct consumer *consumer, struct consumer_request *request)
 {
     consumer->client.links[request->to].requests -= request->api < API_JOIN;

@@ -29,6 +29,7 @@ void view_close(struct controller_view *view)
 
 /* ---- sessions ---- */
 
+/* Returns the heartbeat history of the broker's registered incarnation, or {0}. */
 struct view_session view_session_of(const struct controller_view *view, uint32_t broker)
 {
     uint64_t incarnation = view->intended.brokers[broker].incarnation;
@@ -41,18 +42,23 @@ static uint64_t elapsed_ns(const struct controller_view *view, uint64_t at_ns)
     return view->now_ns - min_u64(at_ns, view->now_ns);
 }
 
+/* Returns the longest time without a heartbeat that a correct elector could measure for the
+ * broker. */
 uint64_t view_longest_silence_ns(const struct controller_view *view, uint32_t broker)
 {
     return elapsed_ns(view, max_u64(view_session_of(view, broker).renewed_ns, view->elected_ns));
 }
 
+/* Returns the shortest time without a heartbeat that a correct elector could measure for the
+ * broker. */
 uint64_t view_shortest_silence_ns(const struct controller_view *view, uint32_t broker)
 {
     uint64_t start_ns = max_u64(view->sessions_ns, view->brokers[broker].unfenced_ns);
     return elapsed_ns(view, max_u64(view_session_of(view, broker).heard_ns, start_ns));
 }
 
-/* The timeout check allows 1 ms of slack, because an elector may round times to milliseconds. */
+/* Returns true if the broker's session has timed out, it has asked to shut down, or it has
+ * restarted. The timeout has 1 ms of slack, because an elector may round times to milliseconds. */
 static bool has_reason_to_fence(const struct controller_view *view, uint32_t broker)
 {
     return view_longest_silence_ns(view, broker) + NS_PER_MS >= view->options->timeout_ns ||
@@ -79,11 +85,14 @@ bool view_may_unfence(const struct controller_view *view, uint32_t broker)
     return view_permits(view, view->brokers[broker].unfence) || has_reason_to_unfence(view, broker);
 }
 
+/* Returns a permission to propose a command, valid for one grace period of idle time. */
 static struct view_permit new_permit(const struct controller_view *view)
 {
     return (struct view_permit){view->idle_ns + view_grace_ns(view) + 1};
 }
 
+/* Extends the elector's permission to fence or unfence each broker for which it has a reason
+ * now. */
 static void renew_fencing_permits(struct controller_view *view)
 {
     for (uint32_t id = 1; view->active && id <= view->applied->layout->broker_count; id++) {
@@ -124,6 +133,7 @@ uint16_t view_unfenced_replicas(const struct controller_view *view, uint32_t par
     return set;
 }
 
+/* Returns a mask of the replicas whose brokers are unfenced and may not be fenced. */
 uint16_t view_healthy_replicas(const struct controller_view *view, uint32_t partition)
 {
     const struct metadata_layout *layout = view->applied->layout;
@@ -134,8 +144,8 @@ uint16_t view_healthy_replicas(const struct controller_view *view, uint32_t part
     return set;
 }
 
-/* Stores an ISR request. A duplicate replaces its original, and if the list is full, the request
- * with the oldest epoch is evicted. */
+/* Adds an ISR change request to the front of the partition's list. An identical earlier request is
+ * removed. Otherwise, if the list is full, the request with the oldest epoch is removed. */
 static void receive_isr_request(struct controller_view *view, const struct elector_input *input)
 {
     struct view_isr_request *requests = view->partitions[input->partition].requests;
@@ -196,6 +206,7 @@ static void sync_with_applied_metadata(struct controller_view *view)
     }
 }
 
+/* Updates the record of what the elector knows with one input that it was given. */
 void view_receive(struct controller_view *view, const struct elector_input *input)
 {
     advance_clock(view, input->now_ns);
@@ -233,14 +244,14 @@ void view_receive(struct controller_view *view, const struct elector_input *inpu
     }
 }
 
-static uint32_t apply_to_intended(struct controller_view *view,
-                                  const struct metadata_command *command)
+static uint32_t apply_to_intended_metadata(struct controller_view *view,
+                                           const struct metadata_command *command)
 {
     return metadata_apply(&view->intended, command, view->intended.applied + 1, NULL, NULL);
 }
 
-/* Fencing a broker revokes the elector's permission to unfence it, and vice versa. Registering the
- * broker revokes both permissions. */
+/* Applies a command's register, fence or unfence part to the intended metadata. Fencing revokes the
+ * elector's permission to unfence that broker, and vice versa. Registering revokes both. */
 void view_apply_broker(struct controller_view *view, const struct metadata_command *command)
 {
     if (command->kind == METADATA_CHANGE)
@@ -250,15 +261,17 @@ void view_apply_broker(struct controller_view *view, const struct metadata_comma
         broker->fence = (struct view_permit){0};
     if (command->kind != METADATA_UNFENCE)
         broker->unfence = (struct view_permit){0};
-    apply_to_intended(view, &(struct metadata_command){.kind = command->kind,
-                                                       .broker = command->broker,
-                                                       .incarnation = command->incarnation});
+    apply_to_intended_metadata(view,
+                               &(struct metadata_command){.kind = command->kind,
+                                                          .broker = command->broker,
+                                                          .incarnation = command->incarnation});
 }
 
+/* Applies one partition change to the intended metadata. Returns false if it has no effect. */
 bool view_apply_change(struct controller_view *view, const struct metadata_change *change)
 {
     struct metadata_change copy = *change;
-    return apply_to_intended(view, &(struct metadata_command){.kind = METADATA_CHANGE,
-                                                              .change_count = 1,
-                                                              .changes = &copy}) > 0;
+    return apply_to_intended_metadata(view, &(struct metadata_command){.kind = METADATA_CHANGE,
+                                                                       .change_count = 1,
+                                                                       .changes = &copy}) > 0;
 }

@@ -21,9 +21,9 @@ struct view_session {
     bool has_stopped;     /* some heartbeat asked for a shutdown */
 };
 
-/* Allows the elector to propose a command until its idle time (controller_view.idle_ns) reaches
- * `until_ns`. A permit outlasts the reason for the command, because an elector may queue
- * commands. */
+/* Permission for the elector to propose a command. It expires when controller_view.idle_ns reaches
+ * `until_ns`. It stays valid for a while after the reason for the command has gone, because an
+ * elector may queue commands. */
 struct view_permit {
     uint64_t until_ns;
 };
@@ -99,9 +99,8 @@ static inline bool view_is_unfenced(const struct controller_view *view, uint32_t
 
 /* Returns the heartbeats of the broker's registered incarnation; {0} if there were none. */
 struct view_session view_session_of(const struct controller_view *view, uint32_t broker);
-/* The longest and the shortest time for which a correct elector may consider the broker silent.
- * There is a range, because electors differ in which heartbeats they count and in when they start
- * sessions. */
+/* Upper and lower bounds on how long the broker has been silent, as a correct elector may measure
+ * it. Electors differ in which heartbeats they count and in when they start sessions. */
 uint64_t view_longest_silence_ns(const struct controller_view *view, uint32_t broker);
 uint64_t view_shortest_silence_ns(const struct controller_view *view, uint32_t broker);
 bool view_may_fence(const struct controller_view *view, uint32_t broker);

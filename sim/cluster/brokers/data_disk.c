@@ -42,7 +42,7 @@ static void begin_write(struct world *world, struct node *node)
     broker_timer(world, node, BROKER_WRITTEN, world->state.now_ns + took_ns, ++disk->writes);
 }
 
-static void end_write(struct world *world, struct node *node)
+static void store_batch_and_start_next_write(struct world *world, struct node *node)
 {
     struct data_disk *disk = &broker_of(world, node->state.id)->disk;
     for (size_t i = 0; i < disk->batch; i++) {
@@ -96,6 +96,7 @@ __attribute__((noinline)) static bool queue_write(struct world *world, struct no
     return true;
 }
 
+/* Returns true if the record or fetch reply must wait for the disk, which then takes it over. */
 bool data_disk_defers_write(struct world *world, struct node *node, uint32_t record,
                             const struct packet *packet)
 {
@@ -104,6 +105,7 @@ bool data_disk_defers_write(struct world *world, struct node *node, uint32_t rec
            queue_write(world, node, record, packet);
 }
 
+/* Completes the disk write when its timer fires, unless the disk is stalled. */
 void data_disk_written(struct world *world, struct node *node, uint64_t number)
 {
     struct data_disk *disk = &broker_of(world, node->state.id)->disk;
@@ -112,9 +114,10 @@ void data_disk_written(struct world *world, struct node *node, uint64_t number)
     if (node->state.disk.stalls > 0)
         disk->overdue = true;
     else
-        end_write(world, node);
+        store_batch_and_start_next_write(world, node);
 }
 
+/* Completes an overdue write once the disk stall has ended. */
 void broker_disk_changed(struct world *world, struct node *node)
 {
     struct data_disk *disk = &broker_of(world, node->state.id)->disk;
@@ -124,6 +127,7 @@ void broker_disk_changed(struct world *world, struct node *node)
     broker_timer(world, node, BROKER_WRITTEN, world->state.now_ns, disk->writes);
 }
 
+/* Drops the broker's pending writes. */
 void data_disk_forget(struct world *world, uint32_t id)
 {
     struct data_disk *disk = &broker_of(world, id)->disk;
@@ -153,12 +157,14 @@ static void sync_old_dirty_records(struct replica *replica, uint64_t now_ns)
         cache->synced = replica->end;
 }
 
+/* Updates which records have been written back to disk. Call it just before an append. */
 void page_cache_store(struct replica *replica, uint64_t now_ns)
 {
     sync_old_dirty_records(replica, now_ns);
     replica->cache.stored_ns = now_ns;
 }
 
+/* Marks the whole log as synced, if its topic flushes every write. */
 void page_cache_flush(struct world *world, struct replica *replica, uint32_t partition)
 {
     const struct brokers *brokers = world->state.brokers;
@@ -177,6 +183,7 @@ static uint64_t log_end_after_power_loss(const struct world *world, const struct
     return chance_between(chance_draw(key, node->state.incarnation), synced, replica->end - 1);
 }
 
+/* After a power loss, drops all or some of the broker's unsynced records. */
 void broker_lose_cache(struct world *world, uint32_t id, enum cache_loss loss)
 {
     struct node *node = &world->nodes[id];

@@ -137,6 +137,8 @@ static void send_fetch(struct world *world, struct node *node, uint32_t leader,
     send_message(world, node, leader, RAFT_MSG_FETCH, draft);
 }
 
+/* Makes the replica fetch from its partition's current leader, or stop fetching if this broker
+ * leads or no longer holds it. `anew` restarts fetching even if the leader is unchanged. */
 void fetch_follow(struct world *world, struct node *node, struct replica *replica, bool anew)
 {
     const struct metadata_partition *known =
@@ -159,6 +161,7 @@ void fetch_follow(struct world *world, struct node *node, struct replica *replic
     broker_of(world, node->state.id)->fetches_more = true;
 }
 
+/* If the broker follows new partitions, sends a fetch to each leader that has none in flight. */
 void fetch_begin(struct world *world, struct node *node)
 {
     struct broker *broker = broker_of(world, node->state.id);
@@ -199,6 +202,7 @@ static bool is_fetch_in_flight(const struct world *world, uint32_t follower, uin
             transport_oldest_undelivered(world, leader, follower, RAFT_MSG_BIT(FETCH_REPLY)));
 }
 
+/* Resends the fetches that seem lost, and schedules the next such check. */
 void fetch_again(struct world *world, struct node *node)
 {
     for (uint32_t id = 1; id <= world->state.node_count; id++) {
@@ -252,6 +256,7 @@ static bool apply_partition_reply(struct world *world, struct node *node, struct
     return fetched->kind != FETCHED_RECORDS || fetched->count > 0;
 }
 
+/* Applies a fetch reply to the follower's replicas, and sends the next fetch. */
 void fetch_take(struct world *world, struct node *node, const struct packet *packet)
 {
     const struct fetch_head *head = (const void *)packet->body;
@@ -279,14 +284,16 @@ static struct fetch_session *session_of(const struct world *world, const struct 
     return &broker_of(world, node->state.id)->sessions[follower];
 }
 
+/* Returns the incarnation that the follower reported in its latest fetch. */
 uint64_t fetch_incarnation(const struct world *world, const struct node *node, uint32_t follower)
 {
     return session_of(world, node, follower)->incarnation;
 }
 
 /* Updates the leader's state for a follower after a fetch, like Kafka's
- * Replica.updateFetchStateOrThrow. A follower that has reached the log end that the leader had at
- * the previous fetch counts as caught up as of that previous fetch. */
+ * Replica.updateFetchStateOrThrow. A follower at the leader's log end is caught up now. A follower
+ * that has only reached the log end as of its previous fetch counts as caught up at that earlier
+ * time. */
 static void update_fetch_state(struct follower *follower, uint64_t end, uint64_t at_ns,
                                uint64_t leader_end)
 {
@@ -365,7 +372,7 @@ static bool is_parked(const struct world *world, const struct parked_fetch *park
     return session->parked && session->received_ns + WAIT_MAX_NS == parked->due.at_ns;
 }
 
-static inline struct parked_fetch *parked_at(const struct parked_fetches *all, size_t number)
+static inline struct parked_fetch *parked_fetch_at(const struct parked_fetches *all, size_t number)
 {
     return &all->items[number & (all->room - 1)];
 }
@@ -374,12 +381,12 @@ static void schedule_next_fetch_expiry(struct world *world)
 {
     struct parked_fetches *all = &world->state.brokers->parked;
     size_t first = all->first;
-    while (first < all->end && !is_parked(world, parked_at(all, first)))
+    while (first < all->end && !is_parked(world, parked_fetch_at(all, first)))
         first++;
     all->first = first;
     all->planned = first < all->end;
     if (all->planned)
-        queue_push_at(&world->queue, parked_at(all, first)->due,
+        queue_push_at(&world->queue, parked_fetch_at(all, first)->due,
                       (struct event){.kind = EVENT_BROKER, .input = BROKER_PARKED});
 }
 
@@ -389,16 +396,17 @@ __attribute__((noinline)) static void grow_parked_fetch_ring(struct parked_fetch
     all->room = max_u64(old.room * 2, 16);
     all->items = allocate(all->room, sizeof *all->items);
     for (size_t number = old.first; number < old.end; number++)
-        *parked_at(all, number) = *parked_at(&old, number);
+        *parked_fetch_at(all, number) = *parked_fetch_at(&old, number);
     free(old.items);
 }
 
+/* Holds a fetch at the leader until records arrive or WAIT_MAX_NS has passed. */
 static void park_fetch(struct world *world, struct node *node, uint32_t follower)
 {
     struct parked_fetches *all = &world->state.brokers->parked;
     if (all->end - all->first == all->room)
         grow_parked_fetch_ring(all);
-    *parked_at(all, all->end++) =
+    *parked_fetch_at(all, all->end++) =
         (struct parked_fetch){{world->state.now_ns + WAIT_MAX_NS, queue_order(&world->queue)},
                               (uint16_t)node->state.id,
                               (uint16_t)follower};
@@ -406,15 +414,17 @@ static void park_fetch(struct world *world, struct node *node, uint32_t follower
         schedule_next_fetch_expiry(world);
 }
 
+/* Dequeues the oldest waiting fetch, and puts its leader and follower into `event`. */
 void fetch_take_parked(struct world *world, struct event *event)
 {
     struct parked_fetches *all = &world->state.brokers->parked;
-    const struct parked_fetch *first = parked_at(all, all->first++);
+    const struct parked_fetch *first = parked_fetch_at(all, all->first++);
     event->node = first->leader;
     event->number = first->follower;
     schedule_next_fetch_expiry(world);
 }
 
+/* Answers the follower's waiting fetch if its maximum wait is over. */
 void fetch_parked(struct world *world, struct node *node, uint32_t follower)
 {
     struct fetch_session *session = session_of(world, node, follower);
@@ -422,6 +432,8 @@ void fetch_parked(struct world *world, struct node *node, uint32_t follower)
         send_fetch_reply(world, node, follower, session, NULL);
 }
 
+/* Queues the partition for the next fetch reply to each follower. If it has new `records`, also
+ * lists the followers with a waiting fetch for fetch_wake. */
 void fetch_tell(struct world *world, struct node *node, const struct replica *replica, bool records)
 {
     const struct metadata_layout *layout = world->state.brokers->layout;
@@ -440,6 +452,7 @@ void fetch_tell(struct world *world, struct node *node, const struct replica *re
     }
 }
 
+/* Answers the waiting fetches for which new records have arrived. */
 void fetch_wake(struct world *world, struct node *node)
 {
     struct brokers *brokers = world->state.brokers;
@@ -495,9 +508,9 @@ __attribute__((noinline)) static bool reject_if_invalid(struct world *world,
     return true;
 }
 
-static void handle_fetch_offset(struct world *world, struct node *node,
-                                struct fetch_session *session, const struct fetch_offset *asked,
-                                struct draft *rejections)
+static void serve_one_partition_of_fetch(struct world *world, struct node *node,
+                                         struct fetch_session *session,
+                                         const struct fetch_offset *asked, struct draft *rejections)
 {
     struct replica *replica = broker_replica(&world->state, node->state.id, asked->partition);
     uint32_t position = asked->position;
@@ -514,6 +527,7 @@ static void handle_fetch_offset(struct world *world, struct node *node,
         in_sync_look(world, node, asked->partition, false);
 }
 
+/* Handles a follower's fetch at the leader: answers it now, or holds it until there are records. */
 void fetch_serve(struct world *world, struct node *node, const struct packet *packet)
 {
     const struct fetch_head *head = (const void *)packet->body;
@@ -528,7 +542,7 @@ void fetch_serve(struct world *world, struct node *node, const struct packet *pa
     session->received_ns = world->state.now_ns;
     session->parked = false;
     for (uint32_t i = 0; i < head->count; i++)
-        handle_fetch_offset(world, node, session, &asked[i], &rejections);
+        serve_one_partition_of_fetch(world, node, session, &asked[i], &rejections);
     session->parked = !rejections.packet && !session->due;
     if (session->parked)
         park_fetch(world, node, from);
@@ -553,6 +567,7 @@ void fetch_answered(struct world *world, struct node *node, const struct packet 
 
 /* ---- allocation and reset ---- */
 
+/* Allocates every broker's fetch state. */
 void fetch_open(struct brokers *brokers)
 {
     for (uint32_t id = 1; id <= brokers->broker_room; id++) {
@@ -562,6 +577,7 @@ void fetch_open(struct brokers *brokers)
     }
 }
 
+/* Clears the broker's fetch state, both as a follower and as a leader. */
 void fetch_forget(struct brokers *brokers, uint32_t id)
 {
     struct broker *broker = &brokers->items[id];
@@ -575,6 +591,7 @@ void fetch_forget(struct brokers *brokers, uint32_t id)
     }
 }
 
+/* Resets the sequence numbers of the broker's fetches to 0. */
 void fetch_restart(struct brokers *brokers, uint32_t id)
 {
     for (uint32_t other = 1; other <= brokers->broker_room; other++)

@@ -39,6 +39,7 @@ static uint64_t exponential_backoff_ns(uint64_t ns, uint32_t times, uint64_t mos
     return min_u64(ns, most_ns);
 }
 
+/* Returns the client's next random number. */
 uint64_t client_draw(struct network_client *client)
 {
     return chance_draw(~client->key, client->draws++);
@@ -60,6 +61,8 @@ void client_arm_timer(struct world *world, uint64_t *timer_ns, uint64_t at_ns, s
 
 /* ---- connections ---- */
 
+/* Sends a message between a client and a broker. If it is lost and TCP is not simulated, schedules
+ * its retransmission. */
 void link_send(struct world *world, struct client_message *message, uint64_t bits, uint32_t losses)
 {
     struct broker_link *link =
@@ -75,6 +78,7 @@ void link_send(struct world *world, struct client_message *message, uint64_t bit
                lost);
 }
 
+/* Returns when a request that was sent at `sent_ns` times out. */
 uint64_t link_deadline_ns(const struct network_client *client, uint32_t broker, uint64_t sent_ns)
 {
     uint64_t timeout_ns = client->plan->timeout_ns;
@@ -94,6 +98,7 @@ void link_mark_ready(struct network_client *client, uint32_t broker)
     client->links[broker].greeted = true;
 }
 
+/* Closes the client's connection to the broker, fails its requests, and starts the back-off. */
 void link_close(struct world *world, struct network_client *client, uint32_t broker)
 {
     struct broker_link *link = &client->links[broker];
@@ -179,7 +184,8 @@ bool broker_is_starting(const struct world *world, const struct network_client *
 /* Copies the leaders that the broker knows into client->listed. This is skipped if the metadata is
  * the same as last time, unless the answer depends on the broker: with local_fallback, a broker
  * names itself when it knows no leader. */
-static void list_leaders(const struct world *world, struct network_client *client, uint32_t broker)
+static void copy_leaders_into_reply(const struct world *world, struct network_client *client,
+                                    uint32_t broker)
 {
     uint64_t digest = broker_of(world, broker)->metadata.digest;
     if (digest == client->refresh.listed && !world->state.brokers->rules->local_fallback)
@@ -208,10 +214,12 @@ static void serve_metadata(struct world *world, struct network_client *client, s
     link_mark_ready(client, event->node);
     world_emit(world, metadata_trace_record(RECORD_DELIVERED, client, ANSWER_REQUEST));
     world->state.events++;
-    list_leaders(world, client, event->node);
+    copy_leaders_into_reply(world, client, event->node);
     send_metadata_message(world, client, ANSWER_ACKED);
 }
 
+/* Counts an answered request, and lets the broker serve a metadata request that was queued behind
+ * it. */
 void link_count_answer(struct world *world, struct network_client *client, uint32_t broker)
 {
     struct refresh *refresh = &client->refresh;
@@ -221,6 +229,7 @@ void link_count_answer(struct world *world, struct network_client *client, uint3
                    metadata_request_event(client, ANSWER_REQUEST));
 }
 
+/* Sends the client a connection reset if its metadata request is at this stopped broker. */
 void reset_metadata_request(struct world *world, struct network_client *client, uint32_t broker)
 {
     if (client->refresh.to == broker)
@@ -241,6 +250,8 @@ static uint64_t link_load_rank(const struct broker_link *link, uint64_t now_ns)
     return link->retry_ns <= now_ns ? REQUESTS_MAX + link->closed_ns : UINT64_MAX;
 }
 
+/* Returns the least loaded broker, or 0 if none can be asked. Ties go to the next broker after
+ * `first`. */
 uint32_t least_loaded_broker_from(const struct world *world, const struct network_client *client,
                                   uint32_t first)
 {
@@ -264,6 +275,8 @@ static uint32_t least_loaded_broker(const struct world *world, const struct netw
     return least_loaded_broker_from(world, client, client->number - 1 + client->refresh.number);
 }
 
+/* Returns when the metadata request in flight times out, or else when the next one may be sent.
+ * Returns NS_MAX if no refresh is wanted. */
 static uint64_t refresh_due_ns(const struct network_client *client)
 {
     const struct refresh *refresh = &client->refresh;
@@ -301,8 +314,8 @@ static void send_metadata_request(struct world *world, struct network_client *cl
     send_metadata_message(world, client, ANSWER_REQUEST);
 }
 
-/* A request that waits for a connection to open is moved to a ready connection too, as in Kafka's
- * DefaultMetadataUpdater. */
+/* Sends a waiting metadata request if the least loaded connection is ready. This also applies to a
+ * request that waits for another connection to open, as in Kafka's DefaultMetadataUpdater. */
 void send_waiting_metadata_request(struct world *world, struct network_client *client)
 {
     const struct refresh *refresh = &client->refresh;
@@ -328,9 +341,9 @@ static void on_refresh_timer(struct world *world, struct network_client *client)
     arm_refresh_timer(world, client);
 }
 
-/* The back-off grows with each answer that changes nothing. So while a dead broker is still the
- * leader, the client soon asks only once per second, and learns of the next leader half a second
- * late on average. */
+/* Applies a metadata reply, and sets the back-off for the next request. The back-off grows with
+ * each reply that changes no leader. So while a dead broker is still listed as leader, the client
+ * soon asks only once per second, and learns of the new leader half a second late on average. */
 static void on_metadata_reply(struct world *world, struct network_client *client)
 {
     struct refresh *refresh = &client->refresh;
@@ -345,6 +358,7 @@ static void on_metadata_reply(struct world *world, struct network_client *client
     arm_refresh_timer(world, client);
 }
 
+/* Handles a timer or message event of a client's metadata refresh. */
 void refresh_event(struct world *world, struct event *event)
 {
     struct network_client *client = network_client_of(world, (uint32_t)event->number);

@@ -13,6 +13,7 @@ struct own_elector *own_elector_new(uint32_t node_count)
     return own;
 }
 
+/* Clears the elector calls and reasons that the previous run stored. */
 void own_elector_forget_run(struct own_elector *own)
 {
     own->origin_count = own->reason_count = 0;
@@ -32,6 +33,8 @@ void own_elector_free(struct own_elector *own)
 
 /* ---- blame ---- */
 
+/* If the first violation has just occurred, saves this elector call and answer for the failure
+ * report. */
 static void blame_if_newly_broken(const struct world *world, bool was_broken,
                                   const struct exchange_source *source)
 {
@@ -39,6 +42,7 @@ static void blame_if_newly_broken(const struct world *world, bool was_broken,
         world->state.stream->blamed = exchange_describe(&world->state, source);
 }
 
+/* Makes the failure report quote command `id`, if it has just caused the first violation. */
 void own_elector_blame(const struct world *world, bool was_broken, uint64_t id, uint32_t partition)
 {
     const struct brokers *brokers = world->state.brokers;
@@ -110,6 +114,7 @@ static enum metadata_reason infer_change_reason(const struct controller_view *vi
     return view->options->rebalance_ns ? METADATA_PREFERRED : METADATA_TIMEOUT;
 }
 
+/* Returns the inferred reason for the partition change at `position` in command `id`. */
 enum metadata_reason own_elector_reason(const struct own_elector *own, uint64_t id,
                                         uint32_t position)
 {
@@ -118,8 +123,9 @@ enum metadata_reason own_elector_reason(const struct own_elector *own, uint64_t 
 
 /* ---- an answer ---- */
 
-/* Stores the reason for one partition change, and has the rules check the change. It is reported as
- * an election only for a new leader or a first assignment, not for a new epoch alone. */
+/* Stores the reason for one partition change, and has the rules check the change. Reports an
+ * election if the leader changes or the partition is first assigned. A new epoch alone is not an
+ * election. */
 static void record_and_check_change(struct world *world, const struct metadata_command *command,
                                     const struct metadata_change *change)
 {
@@ -173,6 +179,7 @@ static void record_and_check_command(struct world *world, struct metadata_comman
         command->reason = own->reasons[reasons];
 }
 
+/* Records a user's elector's answer to `input`, and has the safety rules check its commands. */
 void own_elector_answered(struct world *world, struct node *node, const struct elector_input *input,
                           struct elector_output *output)
 {

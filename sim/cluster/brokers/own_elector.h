@@ -46,9 +46,9 @@ void own_elector_answered(struct world *world, struct node *node, const struct e
 /* Returns the reason for this command's change at `position`. */
 enum metadata_reason own_elector_reason(const struct own_elector *own, uint64_t id,
                                         uint32_t position);
-/* Call this after checking command `id`; `was_broken` tells whether a rule was broken before the
- * check. If the check broke the first rule, the failure report will quote the command's change to
- * `partition`, which may be ELECTOR_ALL. */
+/* Makes the failure report quote command `id` if checking it has just caused the run's first
+ * violation. `was_broken` tells whether a rule was already broken before that check. Only the
+ * command's change to `partition` is quoted, unless that is ELECTOR_ALL. */
 void own_elector_blame(const struct world *world, bool was_broken, uint64_t id, uint32_t partition);
 
 #endif

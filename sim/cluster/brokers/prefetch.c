@@ -72,7 +72,7 @@ static void prefetch_logs(const struct world *world, uint32_t partition)
 }
 
 /* Prefetches the lists that the partition's leader state and fetch sessions point to. */
-static void prefetch_lists(const struct brokers *brokers, uint32_t partition)
+static void prefetch_waiter_and_fetch_lists(const struct brokers *brokers, uint32_t partition)
 {
     for (uint32_t position = 0; position < brokers->layout->stride; position++) {
         const struct replica *replica = replica_at(brokers, partition, position);
@@ -86,8 +86,8 @@ static void prefetch_lists(const struct brokers *brokers, uint32_t partition)
     }
 }
 
-/* For each follower of `partition`, prefetches the first partition already queued for its next
- * fetch reply. That reply will read it too, to report the previous record's high watermark. */
+/* For each follower of `partition`, prefetches the first partition queued for that follower's next
+ * fetch reply. The reply will read that partition's state to report its high watermark. */
 static void prefetch_pending_reply(const struct brokers *brokers, uint32_t partition)
 {
     for (uint32_t position = 0; position < brokers->layout->stride; position++) {
@@ -102,6 +102,7 @@ static void prefetch_pending_reply(const struct brokers *brokers, uint32_t parti
     }
 }
 
+/* Loads the state of the next few partitions into the CPU caches. */
 void prefetch_partitions(const struct world *world, uint32_t partition)
 {
     const struct brokers *brokers = world->state.brokers;
@@ -109,6 +110,6 @@ void prefetch_partitions(const struct world *world, uint32_t partition)
         return;
     prefetch_replicas(brokers, upcoming_partition(brokers->layout, partition, 3));
     prefetch_logs(world, upcoming_partition(brokers->layout, partition, 2));
-    prefetch_lists(brokers, upcoming_partition(brokers->layout, partition, 1));
+    prefetch_waiter_and_fetch_lists(brokers, upcoming_partition(brokers->layout, partition, 1));
     prefetch_pending_reply(brokers, partition);
 }

@@ -36,9 +36,9 @@ static void producer_open(struct world *world, uint32_t number)
         producer->backlogs[i] = (struct record_queue){.timer_ns = NS_MAX};
 }
 
-/* Returns the size in bytes of every record, or UINT64_MAX if sizes differ, such as when Chronik
- * adds empty records. Returns 0 if sizes do not matter, because neither TCP nor bandwidth is
- * simulated. */
+/* Returns the record size in bytes if all records have the same size. Returns UINT64_MAX if sizes
+ * differ, such as when Chronik adds empty records. Returns 0 if sizes do not matter, because
+ * neither TCP nor bandwidth is simulated. */
 static uint64_t uniform_record_bytes(const struct scenario *scenario)
 {
     uint64_t least = scenario->elector->epochs ? UINT64_MAX : 0, most = 0;
@@ -71,6 +71,8 @@ void producers_free(struct world *world)
     free(world->state.brokers->producers);
 }
 
+/* Returns the total size of `*count` records from `offset` on. Lowers `*count` if they do not fit
+ * in one fetch reply. */
 uint64_t records_bytes(const struct world *world, const struct replica *replica, uint64_t offset,
                        uint64_t *count)
 {
@@ -104,8 +106,8 @@ static struct event timer_event(const struct producer *producer, uint32_t broker
 
 /* ---- the backlog of a partition ---- */
 
-static void set_outcome(struct world *world, uint32_t record, enum produce_outcome outcome,
-                        uint32_t broker)
+static void set_and_trace_record_outcome(struct world *world, uint32_t record,
+                                         enum produce_outcome outcome, uint32_t broker)
 {
     struct produced *produced = record_of(world, record);
     produced->outcome = (uint8_t)outcome;
@@ -138,7 +140,7 @@ static void finish_oldest_record(struct world *world, struct producer *producer,
     if (!next)
         backlog->batch_room = 0;
     producer->free_batches += !next || record_of(world, next)->opens_batch;
-    set_outcome(world, record, outcome, broker);
+    set_and_trace_record_outcome(world, record, outcome, broker);
 }
 
 static uint64_t oldest_record_expiry_ns(const struct world *world, const struct producer *producer,
@@ -177,9 +179,10 @@ static bool is_retry_behind_older_batch(const struct world *world,
     return backlog->unsent != backlog->oldest && record_of(world, backlog->unsent)->tries > 0;
 }
 
-/* Returns true if the partition belongs in its leader's list of partitions ready to send. With
- * acks=all (an idempotent producer), a retry that waits for an older batch stays in the list, and
- * so blocks all other partitions of that broker (Kafka's shouldStopDrainBatchesForPartition). */
+/* Returns true if the partition has unsent records, a known leader and no back-off. A retry that
+ * waits for an older batch is not ready, except with acks=all (an idempotent producer). There it
+ * stays in the ready list, and so blocks that broker's other partitions (Kafka's
+ * shouldStopDrainBatchesForPartition). */
 static bool is_ready_to_send(const struct world *world, const struct producer *producer,
                              const struct record_queue *backlog)
 {
@@ -261,7 +264,8 @@ static bool try_append_record(struct world *world, struct producer *producer, ui
     return true;
 }
 
-/* Moves records into the buffer until it is full. A record that blocks for too long fails. */
+/* Moves waiting records into the producer's buffer until it is full. Fails a record whose send()
+ * has blocked for BLOCK_MAX_NS. */
 static void append_blocked_records(struct world *world, struct producer *producer)
 {
     struct blocked_records *blocked = &producer->blocked;
@@ -275,7 +279,7 @@ static void append_blocked_records(struct world *world, struct producer *produce
                 return;
             }
             record_of(world, record)->next = 0;
-            set_outcome(world, record, PRODUCE_UNKNOWN, RAFT_NONE);
+            set_and_trace_record_outcome(world, record, PRODUCE_UNKNOWN, RAFT_NONE);
         }
         blocked->oldest = next;
         blocked->since_ns = world->state.now_ns;
@@ -380,6 +384,7 @@ static void run_sender(struct world *world, struct producer *producer)
     }
 }
 
+/* Returns what an unacknowledged record is waiting for: a request in flight, or buffer space. */
 struct blockage producer_blockage(const struct world *world, uint32_t record)
 {
     const struct produced produced = *record_of(world, record);
@@ -518,6 +523,7 @@ static bool apply_new_metadata(struct world *world, uint32_t number)
 
 /* ---- events ---- */
 
+/* Produces the client's next record, for the next partition in round-robin order. */
 void producer_tick(struct world *world, uint32_t number)
 {
     struct brokers *brokers = world->state.brokers;
@@ -596,6 +602,7 @@ static void on_answer(struct world *world, struct producer *producer, const stru
     run_sender(world, producer);
 }
 
+/* Handles a producer's timer, or the arrival or loss of one of its requests or answers. */
 void producer_event(struct world *world, struct event *event)
 {
     uint32_t number = (uint32_t)event->number;

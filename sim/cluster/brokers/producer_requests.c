@@ -9,8 +9,8 @@
 #include "sim/cluster/brokers/producer.h"
 #include "sim/cluster/world/node.h"
 
-static struct event produce_event(const struct request *request, uint32_t broker,
-                                  enum produce_answer what)
+static struct event event_for_produce_request(const struct request *request, uint32_t broker,
+                                              enum produce_answer what)
 {
     return (struct event){.kind = EVENT_PRODUCE,
                           .input = (uint8_t)what,
@@ -18,11 +18,13 @@ static struct event produce_event(const struct request *request, uint32_t broker
                           .number = request->first | (uint64_t)request->tries << 32};
 }
 
+/* Returns a pointer just past the producer's last request in flight to the broker. */
 static const struct request *requests_end(const struct producer *producer, uint32_t broker)
 {
     return producer->pipelines[broker].requests + producer->client.links[broker].requests;
 }
 
+/* Returns the produce request that the event refers to, or NULL if it is no longer in flight. */
 struct request *pipeline_find(const struct producer *producer, const struct event *event)
 {
     struct request *requests = producer->pipelines[event->node].requests;
@@ -43,6 +45,8 @@ static void emit_for_each_record(struct world *world, uint32_t first, struct rec
     }
 }
 
+/* Sends a produce request (ANSWER_REQUEST), its answer (ANSWER_ACKED) or a connection reset
+ * (ANSWER_NOTHING). */
 void pipeline_transmit(struct world *world, const struct request *request, uint32_t broker,
                        enum produce_answer what)
 {
@@ -56,8 +60,8 @@ void pipeline_transmit(struct world *world, const struct request *request, uint3
         .label = {.kind = asks ? RAFT_MSG_PRODUCE : RAFT_MSG_PRODUCE_REPLY,
                   .from = asks ? RAFT_NONE : broker,
                   .to = asks ? broker : RAFT_NONE},
-        .arrives = produce_event(request, broker, what),
-        .fails = produce_event(request, broker, ANSWER_NOTHING)};
+        .arrives = event_for_produce_request(request, broker, what),
+        .fails = event_for_produce_request(request, broker, ANSWER_NOTHING)};
     if (what != ANSWER_NOTHING)
         message.lost = (struct record){.kind = RECORD_LOST,
                                        .message = message.label.kind,
@@ -71,6 +75,7 @@ void pipeline_transmit(struct world *world, const struct request *request, uint3
     link_send(world, &message, chance_draw(key, tries * 2 + asks), request->losses);
 }
 
+/* Resends a lost produce request, or its lost answer. */
 void pipeline_retransmit(struct world *world, const struct producer *producer,
                          struct request *request, uint32_t broker)
 {
@@ -88,6 +93,8 @@ static enum produce_stage stage_that_unblocks_next(const struct world *world)
     return world->state.brokers->rules->epochs ? REQUEST_ANSWERED : REQUEST_HANDLED;
 }
 
+/* Moves the request to `stage`, and wakes the request queued behind it if the broker may now read
+ * that one. */
 static void set_request_stage(struct world *world, const struct producer *producer, uint32_t broker,
                               struct request *request, enum produce_stage stage)
 {
@@ -96,7 +103,8 @@ static void set_request_stage(struct world *world, const struct producer *produc
     request->losses = 0;
     if (stage == stage_that_unblocks_next(world) && next < requests_end(producer, broker) &&
         next->stage == REQUEST_QUEUED)
-        queue_push(&world->queue, world->state.now_ns, produce_event(next, broker, ANSWER_REQUEST));
+        queue_push(&world->queue, world->state.now_ns,
+                   event_for_produce_request(next, broker, ANSWER_REQUEST));
 }
 
 static void handle_produce_request(struct world *world, struct node *node, uint32_t first)
@@ -117,8 +125,8 @@ static void handle_produce_request(struct world *world, struct node *node, uint3
     fetch_wake(world, node);
 }
 
-/* A request with acks=0 gets no answer, so the producer does not track it. A temporary struct
- * stands in for it here. */
+/* Handles a produce request that reaches its broker. The producer does not track requests with
+ * acks=0, which get no answer, so a temporary struct stands in for them. */
 void pipeline_on_request_arrival(struct world *world, struct producer *producer,
                                  struct event *event)
 {
@@ -153,9 +161,9 @@ void pipeline_on_request_arrival(struct world *world, struct producer *producer,
     handle_produce_request(world, node, request->first);
 }
 
-/* Lets the broker handle the next queued request when the oldest one times out. A request carries
- * its timeout, so a real broker stops waiting at about the same time (DelayedProduce). It reads the
- * next request, and notices the closed connection only when it answers. */
+/* When the oldest produce request times out, lets the broker handle the request queued behind it. A
+ * real broker does the same: it gives up on the first request at about that time (DelayedProduce),
+ * and notices the closed connection only when it answers. */
 void pipeline_time_out(struct world *world, const struct producer *producer, uint32_t broker)
 {
     const struct pipeline *pipeline = &producer->pipelines[broker];
@@ -212,6 +220,7 @@ void producer_answer(struct world *world, uint32_t record, uint32_t broker,
     answer_finished_requests(world, producer, broker);
 }
 
+/* Resets every producer's connection to a broker whose process has ended. */
 void producers_reset(struct world *world, uint32_t broker)
 {
     for (uint32_t number = 1; number <= world->state.brokers->producer_count; number++) {

@@ -14,7 +14,8 @@ static bool are_connected(const struct cluster_state *cluster, uint32_t a, uint3
            link_up(cluster, b, a);
 }
 
-/* Gossip probes a silent node through other members, so one broken link does not make it dead. */
+/* Returns true if the leader reaches the node directly or through one other node. Gossip probes
+ * indirectly too, so one broken link does not make a node dead. */
 static bool is_reachable_by_gossip(const struct cluster_state *cluster, uint32_t leader,
                                    uint32_t id)
 {
@@ -62,8 +63,9 @@ static void update_member_health(struct world *world, uint32_t leader, bool elec
     }
 }
 
-/* Marks dead members for removal. One round removes fewer than half of the voters, and leaves at
- * least min_voters (raft-autopilot, adjudicateRemoval). */
+/* Marks members for removal if they have been unreachable for dead_after_ns. One round marks fewer
+ * than half of the voters. It also leaves at least min_voters voters (raft-autopilot,
+ * adjudicateRemoval). */
 static void mark_dead_members(struct world *world, const struct host_options *host)
 {
     const struct cluster_state *cluster = &world->state;
@@ -145,6 +147,7 @@ void autopilot_start(struct world *world)
     world->autopilot.scheduled = true;
 }
 
+/* Runs the leader's periodic membership check, and schedules the next one while any node is up. */
 void autopilot_event(struct world *world)
 {
     uint32_t leader = cluster_leader(&world->state);
@@ -156,6 +159,8 @@ void autopilot_event(struct world *world)
             autopilot_start(world);
 }
 
+/* Asks for the removal of a node that is shutting down. Returns true while the node must wait for
+ * that. */
 bool autopilot_leave(struct world *world, struct node *node)
 {
     const struct cluster_state *cluster = &world->state;
@@ -173,6 +178,7 @@ bool autopilot_leave(struct world *world, struct node *node)
     return true;
 }
 
+/* Stops autopilot from managing this node, so that it does not undo an operator's change. */
 void autopilot_forget(struct world *world, uint32_t id)
 {
     struct seat *seat = &world->nodes[id].seat;

@@ -33,8 +33,8 @@ void set_command_size(struct world *world, uint64_t bytes)
     *size = (uint32_t)bytes;
 }
 
-/* The commands' sizes come from the sender's log, because only the Raft backend can decode the
- * message body. */
+/* Returns the message's size, including the commands or snapshot that it carries. The commands are
+ * looked up in the sender's log, because only the Raft backend can decode the message body. */
 uint64_t message_bytes(const struct world *world, const struct raft_message *label)
 {
     const struct bandwidth *bandwidth = &world->bandwidth;
@@ -68,8 +68,8 @@ static uint64_t sending_ns(uint64_t bytes, uint64_t rate)
     return seconds * NS_PER_S + rest / rate * NS_PER_MS + rest % rate * NS_PER_MS / rate;
 }
 
-/* The message passes the sender's, the link's and the receiver's queue in parallel, so its delay is
- * the longest of the three, not their sum. */
+/* Queues the message at the sender, on the link and at the receiver. Its delay is the longest of
+ * the three waits, not their sum. Returns false if it is a TCP packet and a buffer is full. */
 bool bandwidth_enqueue(struct world *world, const struct raft_message *label, uint64_t bytes,
                        struct fate *fate)
 {

@@ -49,6 +49,7 @@ static bool read_client_message(const struct packet *message, struct client_mess
     return true;
 }
 
+/* Reports the message as lost, and takes ownership of it. */
 void message_lose(struct world *world, struct packet *message, enum loss_reason reason)
 {
     const struct raft_message *label = &message->label;
@@ -83,8 +84,8 @@ static void deliver_message(struct world *world, struct packet *message)
                (struct event){.kind = EVENT_DELIVER, .node = message->label.to, .packet = message});
 }
 
-/* Stores `stall` as the reason for the message's delay, unless the message already has a reason
- * with at least as many lost packets. */
+/* Stores `stall` as the reason for the message's delay if the message has no reason yet, or if
+ * `stall` involves more lost packets. */
 static void keep_worst_stall(struct packet *message, struct holdup stall)
 {
     if (stall.losses > message->stall.losses || message->stall.reason == STALL_NONE)
@@ -104,6 +105,7 @@ void connection_write(struct connection *connection, enum end_name name, struct 
 
 /* ---- packets ---- */
 
+/* Records `reason` as the cause of delay for all of this end's undelivered messages. */
 static void mark_messages_stalled(struct connection_end *end, enum stall_reason reason)
 {
     end->stall.reason = (uint8_t)reason;
@@ -127,6 +129,7 @@ static void mark_stalled_after_gap(struct connection_end *end, struct tcp_range 
             message->stall = (struct holdup){.reason = STALL_PACKET, .losses = 1};
 }
 
+/* Records a lost packet as the cause of delay on the messages that it holds up. */
 static void record_packet_loss(struct connection *connection, const struct wire *wire)
 {
     struct connection_end *from = &connection->ends[!wire->to], *to = &connection->ends[wire->to];
@@ -224,6 +227,7 @@ static uint64_t send_due_packets(struct world *world, struct connection *connect
     return world->state.now_ns;
 }
 
+/* Sends the packets that are due at both ends. Returns when to call it again, or NS_MAX. */
 uint64_t connection_flush(struct world *world, struct connection *connection)
 {
     uint64_t next_ns = NS_MAX;

@@ -10,8 +10,9 @@ enum { COMMIT_SYNCS = 2 };
 #define DATABASE_DRAWS (UINT64_C(1) << 42)
 #define SELECT_DRAWS (UINT64_C(1) << 43)
 
-/* Decides whether a slow disk can delay this node's state machine. It never does for real
- * processes, users' libraries and brokers, which have their own state machines. */
+/* Resets the node's database, and decides whether a slow disk can delay applying entries. Applying
+ * is never delayed for real processes, users' libraries or brokers, which have their own state
+ * machines. */
 void database_start(struct world *world, struct node *node)
 {
     const struct host_options *host = &node->state.host;
@@ -35,7 +36,7 @@ static void schedule_database_event(struct world *world, const struct node *node
 
 /* Returns true if applying the entries up to `to` writes to the database. A new leader's empty
  * entry does not. */
-static bool changes_data(const struct node *node, uint64_t to)
+static bool entries_change_database(const struct node *node, uint64_t to)
 {
     for (uint64_t index = to; index > node->state.applied; index--)
         if (index < node->state.view->first || node_entry(&node->state, index).id != 0)
@@ -43,8 +44,9 @@ static bool changes_data(const struct node *node, uint64_t to)
     return false;
 }
 
-/* Draws the duration of a database sync. It skips the sampling hook that makes rare elections more
- * likely, because a database sync delays no heartbeat and so causes no election. */
+/* Draws the duration of a database sync from the plain fsync distribution. The bias toward slow
+ * syncs, used to find rare elections, is left out: a database sync delays no heartbeat, so it
+ * causes no election. */
 static uint64_t draw_sync_ns(struct world *world, const struct node *node, uint32_t sync)
 {
     const struct distribution *fsync = &world->state.scenario->fsync;
@@ -55,7 +57,7 @@ static uint64_t draw_sync_ns(struct world *world, const struct node *node, uint3
     return plan_write_ns(world, node->state.id, number, usual_ns);
 }
 
-static void begin_commit(struct world *world, struct node *node)
+static void begin_database_commit(struct world *world, struct node *node)
 {
     struct database *database = &node->database;
     uint64_t first_ns = draw_sync_ns(world, node, database->syncs++);
@@ -91,12 +93,14 @@ static uint64_t commit_before_apply(struct world *world, struct node *node, uint
     struct database *database = &node->database;
     if (database->stored_to > node->state.applied)
         return database->stored_to;
-    if (changes_data(node, index))
-        begin_commit(world, node);
+    if (entries_change_database(node, index))
+        begin_database_commit(world, node);
     database->stored_to = index;
     return database_is_committing(node) ? 0 : index;
 }
 
+/* Hands the committed entries up to `index` to the database. Returns the last index that may be
+ * applied now, or 0. */
 uint64_t database_offer_entries(struct world *world, struct node *node, uint64_t index)
 {
     struct database *database = &node->database;
@@ -111,7 +115,7 @@ uint64_t database_offer_entries(struct world *world, struct node *node, uint64_t
         return 0;
     if (node->state.host.apply_syncs)
         return commit_before_apply(world, node, index);
-    if (interval_ns > 0 && !database->dirty && changes_data(node, index)) {
+    if (interval_ns > 0 && !database->dirty && entries_change_database(node, index)) {
         database->dirty = true;
         schedule_database_event(world, node,
                                 interval_ns -
@@ -120,6 +124,7 @@ uint64_t database_offer_entries(struct world *world, struct node *node, uint64_t
     return index;
 }
 
+/* Starts a database commit, or ends one of its syncs. */
 void database_event(struct world *world, struct event *event)
 {
     struct node *node = &world->nodes[event->node];
@@ -129,7 +134,7 @@ void database_event(struct world *world, struct event *event)
     if (node->state.holds > 0) {
         node_keep(node, event);
     } else if (!database_is_committing(node)) {
-        begin_commit(world, node);
+        begin_database_commit(world, node);
     } else if (node->state.disk.stalls > 0) {
         database->overdue = true;
     } else if (--database->syncs_left > 0) {
@@ -140,6 +145,7 @@ void database_event(struct world *world, struct event *event)
     }
 }
 
+/* Resumes a database commit that waited for a disk stall to end. */
 void database_disk_changed(struct world *world, struct node *node)
 {
     if (!node->database.overdue || node->state.disk.stalls > 0)

@@ -10,8 +10,8 @@
 /* The size of a write that is not a Raft message: a stream request, keep-alive or empty answer. */
 enum { CONTROL_BYTES = 40 };
 
-/* If a loss leaves a small congestion window, keep simulating packets for this long after the last
- * retransmission: the window cannot grow on the fast path. */
+/* After a loss has left a small congestion window, the route stays off the fast path for this long
+ * after the last retransmission. The window can grow only while packets are simulated. */
 #define REGROW_NS NS_PER_S
 #define SEGMENT_LIFETIME_NS (120 * NS_PER_S) /* maximum segment lifetime, RFC 9293 */
 
@@ -73,8 +73,8 @@ static const struct client_plan *client_of(const struct world *world, const stru
                                      : &world->state.scenario->clients[row - world->state.stride];
 }
 
-static uint64_t draw_for_channel(const struct world *world, const struct route *route,
-                                 uint32_t channel, uint64_t number)
+static uint64_t random_bits_for_channel(const struct world *world, const struct route *route,
+                                        uint32_t channel, uint64_t number)
 {
     uint64_t from = route->number / world->state.stride, to = route->number % world->state.stride;
     return chance_draw(rng_key(world->seed, RNG_CHANNEL, from << 8 | channel, to), number);
@@ -88,6 +88,7 @@ static void arm_timer(struct world *world, struct route *route, uint64_t at_ns)
     queue_push(&world->queue, at_ns, (struct event){.kind = EVENT_ROUTE, .number = route->number});
 }
 
+/* Schedules the route's sending and timeout checks for this instant. */
 void route_schedule_service(struct world *world, struct route *route)
 {
     arm_timer(world, route, world->state.now_ns);
@@ -131,7 +132,7 @@ static uint64_t negotiation_ns(const struct world *world, const struct route *ro
     const struct distribution *step =
         scenario->has_election_step ? &scenario->election_step : &scenario->step_time;
     const uint32_t *nodes = route->awake->nodes;
-    uint64_t key = draw_for_channel(world, route, channel, world->state.now_ns);
+    uint64_t key = random_bits_for_channel(world, route, channel, world->state.now_ns);
     return round_trip_ns(scenario, nodes[SENDER], nodes[RECEIVER]) * 3 / 2 +
            distribution_sample(step, chance_draw(key, 0)) +
            distribution_sample(step, chance_draw(key, 1));
@@ -190,6 +191,7 @@ static void socket_free(struct world *world, struct awake *awake, struct socket 
     world->spare_sockets = socket;
 }
 
+/* Frees the unused sockets that were kept for reuse. */
 void route_free_spares(struct world *world)
 {
     for (struct socket *next; world->spare_sockets; world->spare_sockets = next) {
@@ -332,7 +334,9 @@ static void discard_socket(struct world *world, struct socket *socket)
     socket->calling = socket->pipelines = false;
 }
 
-static void end_call(struct world *world, struct awake *awake, struct socket *socket)
+/* Marks the socket's call as answered. Closes the socket if the pool already has enough idle
+ * ones. */
+static void finish_rpc_call(struct world *world, struct awake *awake, struct socket *socket)
 {
     uint32_t idle = 0;
     for (const struct socket *other = awake->sockets; other; other = other->next)
@@ -361,7 +365,7 @@ static void end_pipeline(struct world *world, struct awake *awake, struct socket
         has_entries |= append->label.entry_count > 0;
     const struct route *route = route_of_connection(world, socket->connection.id);
     if (!was_full || !has_entries ||
-        draw_for_channel(world, route, socket->channel, world->state.now_ns) & 1) {
+        random_bits_for_channel(world, route, socket->channel, world->state.now_ns) & 1) {
         discard_socket(world, socket);
         return;
     }
@@ -402,7 +406,7 @@ update_socket(struct world *world, struct awake *awake, struct socket *socket)
     if (rule->mode == CHANNEL_STREAM && !socket->attached && sender->received > 0)
         attach_stream(world, channel, socket);
     if (socket->calling && socket->answer_end && sender->received >= socket->answer_end)
-        end_call(world, awake, socket);
+        finish_rpc_call(world, awake, socket);
     if (socket->pipelines && !sender_leads_in_term(world, awake, socket->term))
         end_pipeline(world, awake, socket);
     if (socket_timeout_ns(world, awake, socket) <= world->state.now_ns)
@@ -418,7 +422,7 @@ update_socket(struct world *world, struct awake *awake, struct socket *socket)
 }
 
 /* Returns when the socket may be freed, or NS_MAX while it is in use. An abandoned socket is kept
- * until its dialer's last packet has arrived. For a failed dial that wait is capped at
+ * until its dialer's last packet has arrived. A socket whose dial failed is kept for at most
  * SEGMENT_LIFETIME_NS, or thousands would pile up on a link with an hour of latency. */
 static uint64_t socket_release_ns(const struct awake *awake, const struct socket *socket)
 {
@@ -436,7 +440,7 @@ static uint64_t next_keepalive_ns(const struct world *world, const struct route 
                                   uint32_t channel)
 {
     uint64_t period_ns = channel_rule_of(world, channel)->keepalive_ns;
-    uint64_t phase_ns = draw_for_channel(world, route, channel, 0) % period_ns;
+    uint64_t phase_ns = random_bits_for_channel(world, route, channel, 0) % period_ns;
     return world->state.now_ns + period_ns - (world->state.now_ns + phase_ns) % period_ns;
 }
 
@@ -468,8 +472,8 @@ static bool is_below_call_limit(const struct world *world, const struct awake *a
     return limit == 0 || calls < limit;
 }
 
-static void begin_call(const struct world *world, struct awake *awake, struct socket *socket,
-                       uint32_t channel)
+static void begin_rpc_call(const struct world *world, struct awake *awake, struct socket *socket,
+                           uint32_t channel)
 {
     unlink_socket(awake, socket);
     socket->next = awake->sockets;
@@ -520,7 +524,7 @@ static uint64_t send_waiting_messages(struct world *world, struct route *route, 
         }
         socket = socket ? socket : dial_new_socket(world, route, index);
         if (rule->mode == CHANNEL_CALLS)
-            begin_call(world, awake, socket, index);
+            begin_rpc_call(world, awake, socket, index);
         do
             write_message(world, socket, SENDER, messages_pop(&channel->waiting));
         while (rule->of_leader && channel->waiting.count > 0);
@@ -533,13 +537,13 @@ static uint64_t next_heartbeat_ns(const struct world *world, const struct route 
                                   uint32_t index, uint64_t from_ns)
 {
     uint64_t beat_ns = channel_rule_of(world, index)->beat_ns;
-    return from_ns +
-           chance_between(draw_for_channel(world, route, index, from_ns), beat_ns, 2 * beat_ns);
+    return from_ns + chance_between(random_bits_for_channel(world, route, index, from_ns), beat_ns,
+                                    2 * beat_ns);
 }
 
-/* Sends the separate heartbeats that hashicorp/raft sends besides appends. They matter only when
- * appends go unanswered, so the fast path omits them. There, the Raft core still sends heartbeats
- * to a silent follower. */
+/* Sends a heartbeat if one is due. hashicorp/raft sends these separately from appends. They matter
+ * only when appends go unanswered, so the fast path omits them; the Raft core still sends
+ * heartbeats to a silent follower there. */
 static uint64_t send_due_heartbeat(struct world *world, struct route *route, uint32_t index)
 {
     struct awake *awake = route->awake;
@@ -565,6 +569,7 @@ static uint64_t send_due_heartbeat(struct world *world, struct route *route, uin
     return NS_MAX;
 }
 
+/* Returns true if a separate heartbeat is already scheduled, waiting or in flight on this route. */
 bool route_has_heartbeat(const struct world *world, const struct route *route)
 {
     uint32_t index = world->state.scenario->connections.channel_of[RAFT_MSG_HEARTBEAT];
@@ -590,7 +595,7 @@ static bool is_rtt_near_timeout(const struct world *world, uint32_t from, uint32
     return false;
 }
 
-static bool is_healthy(const struct world *world, const struct route *route)
+static bool is_route_healthy(const struct world *world, const struct route *route)
 {
     const struct client_plan *client = client_of(world, route);
     uint32_t from = route->number / world->state.stride, to = route->number % world->state.stride;
@@ -681,6 +686,7 @@ static void resume_heartbeats(struct world *world, struct route *route, uint32_t
         channel->beat_ns = next_heartbeat_ns(world, route, index, channel->beat_ns + rtt_ns);
 }
 
+/* Allocates the state that a route needs to simulate TCP packets. */
 static struct awake *new_packet_level_state(const struct world *world, const struct route *route)
 {
     struct awake *awake = allocate(1, sizeof *awake);
@@ -719,6 +725,8 @@ void route_start_packet_simulation(struct world *world, struct route *route)
     route_schedule_service(world, route);
 }
 
+/* Returns true if the request can skip packet simulation, because the channel would send it at
+ * once. On an RPC channel, then marks the call as in flight. */
 bool route_try_fast_path(const struct world *world, struct route *route, uint32_t channel,
                          const struct raft_message *label)
 {
@@ -739,17 +747,20 @@ bool route_try_fast_path(const struct world *world, struct route *route, uint32_
     return true;
 }
 
+/* Returns true if the route still simulates packets although it is healthy again. */
 bool route_is_recovering(const struct world *world, const struct route *route)
 {
-    return route->awake && is_healthy(world, route);
+    return route->awake && is_route_healthy(world, route);
 }
 
+/* Puts a healthy route on the fast path, or starts packet simulation on an unhealthy one. Does
+ * nothing if packets are already simulated. */
 void route_choose_mode(struct world *world, struct route *route)
 {
     if (route->awake)
         return;
     route->number = (uint32_t)(route - world->routes);
-    if (!is_healthy(world, route)) {
+    if (!is_route_healthy(world, route)) {
         route_start_packet_simulation(world, route);
     } else if (!route->calm) {
         route->calm = true;
@@ -783,9 +794,10 @@ static bool is_end_idle(const struct world *world, struct socket *socket, enum e
            tcp->written == tcp_of(socket, !name)->received;
 }
 
-/* Returns true if the channel has an idle connection that can send the next message at once, and
- * has no failure count to reset or pipeline to set up. */
-static bool channel_is_ready(const struct world *world, const struct awake *awake, uint32_t index)
+/* Returns true if the channel can use the fast path. It needs an idle connection. Unless it is a
+ * stream, its failure count must be 0. If it pipelines, the pipeline must already be set up. */
+static bool can_channel_use_fast_path(const struct world *world, const struct awake *awake,
+                                      uint32_t index)
 {
     const struct channel_rule *rule = channel_rule_of(world, index);
     const struct socket *socket = find_idle_socket(world, awake, index);
@@ -804,7 +816,7 @@ static bool needs_heartbeats(const struct world *world, const struct awake *awak
         !sender_leads_in_term(world, awake, awake->channels[index].term))
         return false;
     return options->heartbeat * timer_unit_ns(options) > beat_ns ||
-           !channel_is_ready(world, awake, index) || world->state.stepper_count > 0 ||
+           !can_channel_use_fast_path(world, awake, index) || world->state.stepper_count > 0 ||
            distribution_high(&world->state.scenario->step_time) > beat_ns / 100;
 }
 
@@ -830,7 +842,7 @@ static bool can_enter_fast_path(const struct world *world, const struct route *r
             (streams ? !channel->writing : channel->retry_ns > world->state.now_ns))
             return false;
     }
-    return is_healthy(world, route);
+    return is_route_healthy(world, route);
 }
 
 static void enter_fast_path(struct world *world, struct route *route)
@@ -839,7 +851,7 @@ static void enter_fast_path(struct world *world, struct route *route)
     route->open = route->assumed = 0;
     for (uint32_t i = 0; i < CHANNELS_MAX; i++) {
         emit_connection_change(world, awake, i, DISCONNECT_NONE);
-        route->open |= (uint8_t)(channel_is_ready(world, awake, i) << i);
+        route->open |= (uint8_t)(can_channel_use_fast_path(world, awake, i) << i);
         if (!awake->client && world->state.scenario->connections.dial_ahead &&
             world->state.scenario->connections.kept_open >> i & 1 &&
             !find_idle_socket(world, awake, i))
@@ -993,7 +1005,8 @@ static void send_reply(struct world *world, struct awake *awake, struct packet *
     mark_call_answered(socket);
 }
 
-/* Sending is deferred to route_on_timer, so that messages of the same instant share a packet. */
+/* Queues a request or reply on the route. route_on_timer sends it later in this instant, so that
+ * messages of the same instant share a packet. */
 void route_send(struct world *world, struct route *route, struct packet *message)
 {
     if (world->state.scenario->connections.replies >> message->label.kind & 1)
@@ -1017,6 +1030,8 @@ void route_receive(struct world *world, struct route *route, const struct packet
     service_route(world, route);
 }
 
+/* Remembers the socket of the RPC call that the receiver is about to handle, so that the answer
+ * uses it. */
 void route_before_request(struct route *route, const struct packet *request)
 {
     struct socket *socket = socket_find(route->awake, request->connection);
@@ -1074,6 +1089,7 @@ void route_mark_address_changed(struct route *route, enum end_name name)
         socket->connection.ends[name].moved = true;
 }
 
+/* Closes the channel's idle connection from the sender's side, without counting a failure. */
 void route_hang_up(struct world *world, struct route *route, uint32_t channel)
 {
     struct socket *socket = find_idle_socket(world, route->awake, channel);
@@ -1082,6 +1098,7 @@ void route_hang_up(struct world *world, struct route *route, uint32_t channel)
     route_schedule_service(world, route);
 }
 
+/* Resets the connections on which the end `name` sends any of these message kinds. */
 void route_reset(struct world *world, struct route *route, enum end_name name, uint64_t kinds)
 {
     const struct connections *connections = &world->state.scenario->connections;

@@ -51,8 +51,8 @@ static inline void route_count_fast_message(struct route *route, uint32_t channe
     ends[from] = (struct calm_traffic){ends[from].count + 1, now_ns, now_ns - ends[!from].last_ns};
 }
 
-/* Puts a healthy route on the fast path, and starts packet simulation on an unhealthy one. Does
- * nothing if the route already simulates packets. */
+/* Chooses how to simulate the route: on the fast path if it is healthy, or else packet by packet.
+ * Does nothing if the route already simulates packets. */
 void route_choose_mode(struct world *world, struct route *route);
 /* Returns true if the route still simulates packets although no fault is left on it. */
 bool route_is_recovering(const struct world *world, const struct route *route);

@@ -20,8 +20,9 @@ static void report_snapshot_status(struct world *world, uint32_t from, uint32_t 
                        .kind = EVENT_INPUT, .input = (uint8_t)outcome, .node = from, .number = to});
 }
 
-/* Ends a snapshot transfer. If the snapshot arrived, log compaction is postponed for the time in
- * the `hold` option. `sending` never drops below 0, because a duplicate may arrive too. */
+/* Ends a snapshot transfer. If the snapshot arrived, postpones log compaction by snapshot.hold_ns.
+ * The count of transfers is kept from going below 0, because a duplicated message ends the same
+ * transfer twice. */
 static void end_snapshot_transfer(struct world *world, struct node *leader, bool arrived)
 {
     leader->snapshots.sending -= leader->snapshots.sending > 0;
@@ -84,14 +85,16 @@ static uint64_t next_snapshot_index(const struct node *node)
 }
 
 /* Sets the applied index at which snapshots_applied must next run. Once the node has a snapshot,
- * that is after every entry: the node may then send its applied state at any time, and the receiver
- * restores it from the shared ledger. */
+ * that function must run after every entry, to keep the cluster's shared log (the ledger) up to
+ * date. The node may then send its state at any time, and the receiver restores that state from the
+ * ledger. */
 static void update_due_index(struct node *node)
 {
     struct snapshots *snapshots = &node->snapshots;
     snapshots->due = snapshots->index ? 0 : min_u64(snapshots->share_at, next_snapshot_index(node));
 }
 
+/* Initializes the snapshot state of a node that has just started. */
 void snapshots_start(const struct world *world, struct node *node)
 {
     node->snapshots =
@@ -101,6 +104,8 @@ void snapshots_start(const struct world *world, struct node *node)
     update_due_index(node);
 }
 
+/* Records that snapshot I/O loads the node's disk for the next `takes_ns`, which slows log
+ * syncs. */
 static void mark_disk_busy(struct world *world, struct node *node, uint64_t takes_ns)
 {
     node->snapshots.loads_until_ns = world->state.now_ns + takes_ns;
@@ -108,6 +113,7 @@ static void mark_disk_busy(struct world *world, struct node *node, uint64_t take
                                             min_u64(node->state.host.snapshot.sync_ns, takes_ns));
 }
 
+/* Returns the delay that snapshot I/O adds to a log sync that begins now. */
 uint64_t snapshots_sync_ns(const struct world *world, const struct node *node)
 {
     uint64_t now_ns = world->state.now_ns;
@@ -124,6 +130,7 @@ static void begin_snapshot_io(struct world *world, struct node *node, uint64_t t
                    (struct event){.kind = EVENT_SNAPSHOT, .node = node->state.id});
 }
 
+/* Copies newly applied entries to the cluster's shared log, and starts a snapshot if one is due. */
 void snapshots_applied(struct world *world, struct node *node)
 {
     struct snapshots *snapshots = &node->snapshots;
@@ -146,6 +153,8 @@ void snapshots_applied(struct world *world, struct node *node)
     update_due_index(node);
 }
 
+/* Stores the node's own snapshot if it is ready. Returns true if the caller must pass `input` to
+ * Raft to compact the log. */
 bool snapshots_store(struct world *world, struct node *node, struct raft_input *input)
 {
     struct snapshots *snapshots = &node->snapshots;
@@ -166,6 +175,8 @@ bool snapshots_store(struct world *world, struct node *node, struct raft_input *
     return forgotten >= first;
 }
 
+/* Postpones the delivery of a leader's snapshot if the host must restore it before Raft sees it.
+ * Returns true if the event was rescheduled. */
 bool snapshots_delay(struct world *world, struct node *node, struct event *event)
 {
     const struct host_options *host = &node->state.host;
@@ -178,7 +189,8 @@ bool snapshots_delay(struct world *world, struct node *node, struct event *event
     return true;
 }
 
-/* Any snapshot that the node is still making or restoring is older, so it is abandoned. */
+/* Starts restoring a leader's snapshot. Abandons any snapshot that the node is still making or
+ * restoring, because that one is older. */
 void snapshots_receive(struct world *world, struct node *node, const struct raft_write *write)
 {
     struct snapshots *snapshots = &node->snapshots;
@@ -191,6 +203,7 @@ void snapshots_receive(struct world *world, struct node *node, const struct raft
     update_due_index(node);
 }
 
+/* Finishes restoring a snapshot if its time is over and it is durable. Returns true if it did. */
 bool snapshots_restore(struct world *world, struct node *node)
 {
     struct snapshots *snapshots = &node->snapshots;

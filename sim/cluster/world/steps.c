@@ -16,6 +16,7 @@ static void enable_step_costs(void *state, const struct cluster_state *cluster,
     world->costly_until_ns = add_ns(cluster->now_ns, cluster->shortest_timeout_ns);
 }
 
+/* Subscribes to campaigns and leadership transfers, to simulate processing time during them. */
 void steps_watch_elections(struct world *world)
 {
     world->costly_until_ns = 0;
@@ -23,6 +24,8 @@ void steps_watch_elections(struct world *world)
                       (struct subscription){.observe = enable_step_costs, .state = world});
 }
 
+/* Draws how long a node takes to process this event. With an election_step, only election messages
+ * take time. */
 uint64_t step_cost_ns(struct world *world, const struct event *event, uint64_t bits)
 {
     const struct scenario *scenario = world->state.scenario;

@@ -7,6 +7,7 @@
 #define DIAL_NS (100 * NS_PER_MS)
 #define READ_TIMEOUT_NS (5 * NS_PER_S)
 
+/* Returns when node `id` first dials the peer after both have started. */
 static uint64_t first_dial_ns(const struct world *world, uint32_t id, uint32_t peer)
 {
     uint64_t from_ns = world->nodes[id].started_ns, to_ns = world->nodes[peer].started_ns;
@@ -77,6 +78,7 @@ static uint32_t voter_with_longest_log(const struct world *world, const struct n
     return best;
 }
 
+/* Returns the voter to which a stopping leader transfers its leadership, or RAFT_NONE. */
 uint32_t successor_of(const struct world *world, const struct node *node)
 {
     return node->state.host.hands_to_oldest ? longest_connected_voter(world, node)

@@ -32,9 +32,10 @@ static bool has_stale_connection(const struct world *world, const struct node *n
            member->started_ns > node->started_ns + NS_PER_S;
 }
 
-/* Returns how long a new leader waits for the statistics of all members. It skips members that
- * gossip has declared dead. An error, such as a refused connection or a closed stream to a
- * restarted member, makes it wait for the full limit. */
+/* Returns how long a new leader spends polling all members for their statistics: the longest round
+ * trip, but at most takeover_ns. Members that gossip has declared dead are skipped. If a member is
+ * unreachable, or its connection is stale after a restart, the leader waits the full
+ * takeover_ns. */
 static uint64_t member_polling_duration_ns(const struct world *world, const struct node *leader)
 {
     const struct cluster_state *cluster = &world->state;
@@ -51,8 +52,9 @@ static uint64_t member_polling_duration_ns(const struct world *world, const stru
     return min_u64(longest_ns, limit_ns);
 }
 
-/* Sets when a new leader starts to accept commands. Until its first commit, it delays them for at
- * most HOLD_NS: if it commits nothing, they cannot succeed anyway. */
+/* Sets the time from which a new leader accepts commands. On election, that is HOLD_NS from now: if
+ * the leader commits nothing by then, the commands cannot succeed anyway. Its first commit replaces
+ * this with the time at which its takeover ends. */
 static void update_leader_ready_time(void *state, const struct cluster_state *cluster,
                                      const struct record *record)
 {
@@ -76,6 +78,7 @@ static void update_leader_ready_time(void *state, const struct cluster_state *cl
     }
 }
 
+/* Resets a starting node's takeover state, and subscribes once to elections and commits. */
 void takeover_start(struct world *world, struct node *node)
 {
     node->takeover = (struct takeover){.committed = false};
@@ -86,6 +89,7 @@ void takeover_start(struct world *world, struct node *node)
     world->any_takeover = true;
 }
 
+/* Remembers the leader to which this follower forwards a command, and when that call expires. */
 static void record_forwarding(struct world *world, struct node *node, uint64_t command)
 {
     struct takeover *takeover = &node->takeover;
@@ -98,6 +102,8 @@ static void record_forwarding(struct world *world, struct node *node, uint64_t c
         takeover->proxied_ns = max_u64(takeover->proxied_ns, expires_ns);
 }
 
+/* Returns true if the command must not be proposed now. It is rescheduled if the new leader is not
+ * ready, and lost if it was forwarded to a leader that no longer responds. */
 bool takeover_delays_command(struct world *world, struct node *node, const struct event *event,
                              uint64_t command)
 {

@@ -93,13 +93,14 @@ static uint64_t timer_expiry_ns(const struct tcp *tcp, uint64_t now_ns, uint64_t
     return now_ns + wait_ns + slot_ns - (tcp->uptime_ns + now_ns + wait_ns) % slot_ns;
 }
 
+/* Returns the retransmission timeout, doubled for each consecutive timeout. */
 static uint64_t rto_ns(const struct tcp *tcp)
 {
     uint64_t first_ns = min_u64(round_up_to_jiffies(tcp->rtt_ns + tcp->margin_ns), RTO_MAX_NS);
     return min_u64(first_ns << tcp->timeouts, RTO_MAX_NS);
 }
 
-static void restart_timeout(struct tcp *tcp, uint64_t now_ns)
+static void restart_retransmission_timer(struct tcp *tcp, uint64_t now_ns)
 {
     tcp->timeout_ns = tcp->acked < tcp->sent ? timer_expiry_ns(tcp, now_ns, rto_ns(tcp)) : NS_MAX;
     tcp->probe_ns = NS_MAX;
@@ -126,6 +127,8 @@ static void schedule_probe(struct tcp *tcp, uint64_t now_ns, bool advanced)
     tcp->timeout_ns = NS_MAX;
 }
 
+/* Updates the round-trip estimate as if `count` packets had each been acknowledged after
+ * `rtt_ns`. */
 void tcp_skip_round_trips(struct tcp *tcp, uint64_t count, uint64_t rtt_ns)
 {
     enum { REMEMBERED = 48 }; /* older samples have less than 0.2 % of their weight left */
@@ -137,6 +140,7 @@ void tcp_skip_round_trips(struct tcp *tcp, uint64_t count, uint64_t rtt_ns)
     }
 }
 
+/* Marks all sent bytes as acknowledged, without simulating the ACK packets. */
 void tcp_skip_acknowledgements(struct tcp *tcp)
 {
     tcp->acked = tcp->sent;
@@ -199,7 +203,8 @@ static void detect_losses(struct tcp *tcp, uint64_t arrived)
     }
 }
 
-/* RFC 6298, section 5: only the oldest packet is sent again, and the timeout doubles. */
+/* Marks the packets in flight as lost, shrinks the window to one packet and doubles the timeout
+ * (RFC 6298, section 5). Closes this end after more than RETRIES timeouts. */
 static void on_retransmission_timeout(struct tcp *tcp, uint64_t now_ns)
 {
     if (++tcp->timeouts > RETRIES) {
@@ -210,7 +215,7 @@ static void on_retransmission_timeout(struct tcp *tcp, uint64_t now_ns)
     tcp->recover = tcp->sent;
     tcp->window = 1;
     tcp->fast_recovery = false;
-    restart_timeout(tcp, now_ns);
+    restart_retransmission_timer(tcp, now_ns);
 }
 
 /* Sends a tail loss probe: new data if there is any, else the last packet again (RFC 8985, section
@@ -223,7 +228,7 @@ static void on_probe_timer(struct tcp *tcp, uint64_t now_ns)
         tcp->probe_ns = NS_MAX;
         return;
     }
-    restart_timeout(tcp, now_ns);
+    restart_retransmission_timer(tcp, now_ns);
     if (tcp->sent == tcp->written)
         set_segment_state(tcp, &tcp->segments[tcp->end - 1], SEGMENT_LOST);
     tcp->probe_end = min_u64(tcp->written, tcp->sent + TCP_PAYLOAD_MAX);
@@ -263,7 +268,7 @@ static void receive_ack(struct tcp *tcp, uint64_t now_ns, const struct tcp_packe
     for (; tcp->first < tcp->end && tcp->segments[tcp->first].data.to <= packet->ack; tcp->first++)
         tcp->counts[SEGMENT_SACKED]--;
     tcp->acked = max_u64(tcp->acked, packet->ack);
-    /* As in Linux, a wait that a lost acknowledgement caused counts as round-trip time. */
+    /* Sample the round-trip time. As in Linux, the sample includes any delay due to a lost ACK. */
     if (packets > 0 && !any_resent)
         update_rtt_estimate(tcp, now_ns - oldest_ns);
     else if (advances)
@@ -272,7 +277,7 @@ static void receive_ack(struct tcp *tcp, uint64_t now_ns, const struct tcp_packe
     if (packets > 0)
         adjust_window(tcp, packets, advances);
     if (advances) {
-        restart_timeout(tcp, now_ns);
+        restart_retransmission_timer(tcp, now_ns);
         schedule_probe(tcp, now_ns, true);
     }
 }
@@ -302,8 +307,8 @@ static void add_received_range(struct tcp *tcp, struct tcp_range data)
 static void receive_data(struct tcp *tcp, uint64_t now_ns, const struct tcp_packet *packet)
 {
     bool expected = packet->data.from == tcp->received && tcp->ahead_count == 0;
-    /* Choose the timestamp to echo. Like Linux, accept that of a duplicate only if it ends at the
-     * last byte received. */
+    /* Choose the timestamp to echo. Like Linux, use a duplicate packet's timestamp only if that
+     * packet ends at the last byte received. */
     if (packet->data.from <= tcp->received && tcp->received <= packet->data.to)
         tcp->echo_ns = max_u64(tcp->echo_ns, packet->sent_ns);
     add_received_range(tcp, packet->data);
@@ -394,7 +399,7 @@ static struct tcp_segment *resend_lost_segment(struct tcp *tcp, uint64_t now_ns)
     segment->resent = true;
     tcp->resent_ns = now_ns;
     if (at == tcp->first)
-        restart_timeout(tcp, now_ns);
+        restart_retransmission_timer(tcp, now_ns);
     return segment;
 }
 
@@ -415,7 +420,7 @@ static struct tcp_segment *send_new_segment(struct tcp *tcp, uint64_t now_ns)
     tcp->replies |= now_ns < tcp->reply_by_ns;
     if (out == 0) {
         tcp->window_was_full = false;
-        restart_timeout(tcp, now_ns);
+        restart_retransmission_timer(tcp, now_ns);
     }
     if (!tcp->send_now)
         schedule_probe(tcp, now_ns, false);
@@ -440,6 +445,7 @@ static struct tcp_range send_next_segment(struct tcp *tcp, uint64_t now_ns)
     return segment->data;
 }
 
+/* Fills in the next packet to send now, or returns false if there is none. */
 bool tcp_output(struct tcp *tcp, uint64_t now_ns, struct tcp_packet *packet)
 {
     if (tcp->state != TCP_OPEN)

@@ -14,6 +14,8 @@ static void clear_routes(struct world *world)
     world->route_count = 0;
 }
 
+/* When a fault begins or links change, switches the routes that are no longer healthy to packet
+ * simulation. */
 static void wake_unhealthy_routes(void *state, const struct cluster_state *cluster,
                                   const struct record *record)
 {
@@ -61,6 +63,7 @@ static struct route *route_of_message(const struct world *world, const struct ra
                                   : route_of(world, label->from, label->to);
 }
 
+/* Returns true, and counts the message as sent, if it can skip packet simulation. */
 bool transport_try_fast_path(struct world *world, const struct raft_message *label)
 {
     const struct connections *connections = &world->state.scenario->connections;
@@ -80,6 +83,8 @@ bool transport_try_fast_path(struct world *world, const struct raft_message *lab
     return true;
 }
 
+/* Returns true if this heartbeat is redundant, because its route already has one scheduled or in
+ * flight. */
 bool transport_has_heartbeat(const struct world *world, const struct raft_message *label)
 {
     const struct route *route = route_of_message(world, label);
@@ -142,6 +147,7 @@ __attribute__((noinline)) void transport_receive(struct world *world, struct pac
     packet_free(world, packet);
 }
 
+/* Called before a node handles a message, to remember the socket that must carry the answer. */
 __attribute__((noinline)) void transport_handling(struct world *world, const struct packet *message)
 {
     struct route *route = route_of_connection(world, message->connection);
@@ -149,6 +155,7 @@ __attribute__((noinline)) void transport_handling(struct world *world, const str
         route_before_request(route, message);
 }
 
+/* Called after a node has handled a message, to answer an RPC call that Raft ignored. */
 __attribute__((noinline)) void transport_handled(struct world *world, const struct packet *message)
 {
     struct route *route = route_of_connection(world, message->connection);
@@ -156,6 +163,7 @@ __attribute__((noinline)) void transport_handled(struct world *world, const stru
         route_after_request(world, route, message);
 }
 
+/* Handles a route's timer. */
 void transport_event(struct world *world, const struct event *event)
 {
     if (world->routes[event->number].awake)
@@ -207,6 +215,7 @@ static bool simulate_packets_if_used(struct world *world, struct route *route)
     return route->awake != NULL;
 }
 
+/* Closes the node's end of all its connections, because its process has exited. */
 void transport_stop(struct world *world, uint32_t id)
 {
     world->nodes[id].exits++;
@@ -228,6 +237,8 @@ void transport_change_address(struct world *world, uint32_t id)
     }
 }
 
+/* Closes the sender's idle connection if a request's wait of `ns` at the receiver reaches the
+ * timeout. Applies only to channels that negotiate their protocol. */
 void transport_unanswered(struct world *world, const struct raft_message *label, uint64_t ns)
 {
     const struct connections *connections = &world->state.scenario->connections;
@@ -240,6 +251,7 @@ void transport_unanswered(struct world *world, const struct raft_message *label,
         route_hang_up(world, route, channel);
 }
 
+/* Resets the connections that carry these message kinds from `from` to `to`. */
 void transport_reset(struct world *world, uint32_t from, uint32_t to, uint64_t kinds)
 {
     if (simulate_packets_if_used(world, route_of(world, from, to)))

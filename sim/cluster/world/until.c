@@ -35,7 +35,8 @@ static void end_run_after_failover(void *state, const struct cluster_state *clus
     world->until.served = true;
 }
 
-/* Restarts the wait for "recovered" at each action and each change of the working leader. */
+/* Restarts the timer that ends a run with "until": "recovered". Called at each action and each
+ * change of the working leader. */
 static void restart_recovery_wait(void *state, const struct cluster_state *cluster,
                                   const struct record *record)
 {
@@ -50,6 +51,7 @@ static void restart_recovery_wait(void *state, const struct cluster_state *clust
         queue_push(&world->queue, world->until.at_ns, (struct event){.kind = EVENT_UNTIL});
 }
 
+/* Subscribes to the trace events that the scenario's "until" condition waits for. */
 void until_begin(struct world *world)
 {
     const struct scenario *scenario = world->state.scenario;
@@ -69,6 +71,8 @@ void until_begin(struct world *world)
             (struct subscription){.observe = restart_recovery_wait, .state = world});
 }
 
+/* Ends the run if the cluster has recovered: a leader works, no fault is active, and the wait for
+ * recovery is over. */
 void until_event(struct world *world)
 {
     bool recovered = world->until.served && world->state.now_ns == world->until.at_ns &&
