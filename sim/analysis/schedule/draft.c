@@ -25,17 +25,20 @@ static const struct hazard hazards[] = {
     {"candidates_refuse", FIELD_BOOL, true, "two candidates can refuse each other term after term"},
 };
 
+/* Returns the number of options that are unsafe by design. */
 size_t swarm_hazard_count(void)
 {
     return countof(hazards);
 }
 
+/* Returns one of the options that are unsafe by design. */
 const struct hazard *swarm_hazard_at(size_t index)
 {
     must(index < countof(hazards));
     return &hazards[index];
 }
 
+/* Looks up an option among those that are unsafe by design. Returns NULL if it is not one. */
 const struct hazard *swarm_hazard_find(const char *option)
 {
     for (size_t i = 0; i < countof(hazards); i++)
@@ -44,6 +47,7 @@ const struct hazard *swarm_hazard_find(const char *option)
     return NULL;
 }
 
+/* Returns the option's unsafe value as JSON. */
 cJSON *swarm_hazard_value(const struct hazard *hazard)
 {
     return hazard->kind == FIELD_BOOL ? cJSON_CreateBool(hazard->value != 0)
@@ -68,10 +72,10 @@ static bool can_resolve_split_votes(uint64_t low, uint64_t high, uint64_t grain)
     return (high - low) * 4 >= low && (high - low) / max_u64(grain, 1) >= 3;
 }
 
-/* Rejects timer settings that are valid but useless for a test: they cannot keep a leader,
- * cannot resolve split votes, or flood the run with heartbeats. For example, if a losing candidate
- * retries before the followers time out, it restarts their timers for ever. KRaft's fetch timeout
- * is not randomised, so it needs no spread, but it must outlast a waiting fetch. */
+/* Returns false for timer settings that are valid but useless for a test. Such timers cannot keep a
+ * leader, cannot resolve split votes, or flood the run with heartbeats. For example, if a losing
+ * candidate retries before the followers time out, it restarts their timers for ever. KRaft's fetch
+ * timeout is not randomised, so it needs no spread, but it must outlast a waiting fetch. */
 static bool timers_are_usable(const struct raft_options *options, bool kraft)
 {
     enum { HEARTBEATS_MAX = 100 };
@@ -102,6 +106,8 @@ static bool is_acceptable_change(const struct scenario *next, const struct scena
             timers_are_usable(options, scenario_is_kraft(next)));
 }
 
+/* Sets `key` to `value` if the cluster stays valid and usable. Otherwise restores the old value and
+ * returns false. Takes ownership of `value`. */
 bool draft_offer(struct draft *draft, cJSON *object, const char *key, cJSON *value)
 {
     struct scenario next;
@@ -122,6 +128,8 @@ bool draft_offer(struct draft *draft, cJSON *object, const char *key, cJSON *val
     return false;
 }
 
+/* Applies `settings` to the draft's JSON and parses it again. Returns false if it becomes
+ * invalid. */
 bool draft_apply(struct draft *draft, const struct settings *settings, struct error *error)
 {
     struct json json;
@@ -138,6 +146,7 @@ bool draft_apply(struct draft *draft, const struct settings *settings, struct er
     return fits && scenario_build(&draft->cluster, draft->file, draft->plan, error);
 }
 
+/* Sets a member of a JSON object, replacing any member of that name. */
 void put_value(cJSON *object, const char *name, cJSON *value)
 {
     cJSON_DeleteItemFromObjectCaseSensitive(object, name);
@@ -146,11 +155,13 @@ void put_value(cJSON *object, const char *name, cJSON *value)
 
 /* ---- values, by the kind of their field ---- */
 
+/* Returns the count as a JSON number. */
 cJSON *count_value(uint64_t count)
 {
     return tree_of_value((struct value){true, (double)count});
 }
 
+/* Returns the time as a JSON string such as "150ms", rounded down to three digits. */
 cJSON *time_value(uint64_t ns)
 {
     return cJSON_CreateString(duration_write(round_down(ns, 3)).text);
@@ -218,6 +229,7 @@ static cJSON *random_field_value(struct draft *draft, const struct field *field,
     return field->kind == FIELD_SPECIAL ? random_value_for_schema(draft, field->schema) : NULL;
 }
 
+/* Tries a random value for the field, unless it is already set or is an unsafe option. */
 void draft_field(struct draft *draft, cJSON *object, const struct field *field, uint64_t scale_ns)
 {
     if (json_member(object, field->name) || swarm_hazard_find(field->name))
@@ -227,6 +239,7 @@ void draft_field(struct draft *draft, cJSON *object, const struct field *field, 
         draft_offer(draft, object, field->name, value);
 }
 
+/* Tries a random value for about a quarter of the fields. */
 void draft_fields(struct draft *draft, cJSON *object, const struct field *fields, uint64_t scale_ns)
 {
     for (const struct field *field = fields; field->name; field++)

@@ -14,8 +14,9 @@ bool schedule_clients_send_to_end(const struct scenario *scenario)
     return false;
 }
 
-/* Returns true if every lagging follower could be a node that still has an active fault. */
-static bool only_broken_nodes_lag(const struct cluster_state *cluster, const struct harm_sign *sign)
+/* Returns true if active faults can explain the lagging followers. The follower that `sign` names
+ * must have such a fault, and no more followers may lag than have one. */
+static bool do_faults_explain_lag(const struct cluster_state *cluster, const struct harm_sign *sign)
 {
     uint32_t leader = health_of(cluster)->serving;
     struct raft_set broken = {{0}};
@@ -46,7 +47,7 @@ static bool is_leaderless_after_reconfig(const struct cluster_state *cluster)
 /* Returns true if there is no leader, and a fault was triggered after the heal and so never
  * ends. If a healthy quorum remains despite that fault, the liveness check still reports the
  * missing leader. */
-static bool fault_began_after_heal(const struct cluster_state *cluster)
+static bool is_leaderless_after_late_fault(const struct cluster_state *cluster)
 {
     const struct fault_query query = {.running = true};
     const struct deed *heal = fault_find(cluster, (struct fault_query){.effects = EFFECT(HEALS)});
@@ -73,14 +74,16 @@ static bool broker_stays_broken(const struct cluster_state *cluster)
     return false;
 }
 
-/* Any fault may cause outages, term churn and out-of-sync replicas, and a random fault may find no
- * target, so these harms are always excused. */
+/* Returns true for the harms that any random fault schedule may have. Faults may cause outages,
+ * term churn and out-of-sync replicas. A random fault may also find no target. */
 static bool is_always_excused(enum harm_id id)
 {
     return harm_at(id)->kind == HARM_EXCESS || id == HARM_replica_out_of_sync ||
            harms_have(HARMS_OF_SCENARIO, id);
 }
 
+/* Sets the scenario's "expected_harms" to `harms` plus those that random faults may always
+ * cause. */
 void schedule_expect_harms(cJSON *storm, uint32_t harms)
 {
     cJSON *names = cJSON_CreateArray();
@@ -99,16 +102,17 @@ static bool harm_ends_with_its_fault(const struct cluster_state *cluster, enum h
            (id == HARM_data_lost && !cluster->scenario->layout.partition_count);
 }
 
-/* Excuses four kinds of harm: those that are always excused; those caused by a fault that began
- * after the heal; unserved clients that stopped before they could retry; and lagging followers that
+/* Returns true if the fault schedule itself explains the harm, so that it shows no bug. Some harms
+ * are always excused. A missing leader and its effects are excused if a fault began after the heal.
+ * Unserved clients are excused if they stopped sending early. Lagging followers are excused if they
  * were never healed. */
 bool schedule_excuses_harm(const struct cluster_state *cluster, enum harm_id id,
                            const struct harm_sign *sign)
 {
     return is_always_excused(id) ||
-           (harm_ends_with_its_fault(cluster, id) && fault_began_after_heal(cluster)) ||
+           (harm_ends_with_its_fault(cluster, id) && is_leaderless_after_late_fault(cluster)) ||
            (id == HARM_clients_unserved && !schedule_clients_send_to_end(cluster->scenario)) ||
-           (id == HARM_followers_behind && only_broken_nodes_lag(cluster, sign));
+           (id == HARM_followers_behind && do_faults_explain_lag(cluster, sign));
 }
 
 uint32_t schedule_unexcused_harms(const struct run *run)

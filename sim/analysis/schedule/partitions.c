@@ -52,7 +52,7 @@ static const struct row topics = {
 static const struct row other_writes = {
     {"", "", "", "{'propose': {'every': '25ms', 'until': @300}}"}};
 
-static void randomise_for_elector_test(struct draft *draft)
+static void randomise_topics_and_timeouts(struct draft *draft)
 {
     const char *other = phrase_choose(draft, &other_clusters);
     if (*other) {
@@ -163,9 +163,10 @@ static bool has_spare_replicas(const struct metadata_layout *layout)
     return true;
 }
 
-/* Adds the scenario's "expect" and expected harms. Availability is not expected if the lost
- * broker may have been the last in-sync replica; the liveness check covers that case. Data loss is
- * tolerated where unclean elections may cause it; the safety rules report any other loss. */
+/* Adds the scenario's "expect" and expected harms. Partitions must be available at the end, unless
+ * the permanently crashed broker may have been their last in-sync replica. The liveness check
+ * covers that case. Data loss is tolerated in that case too, and with varied topics, which may
+ * allow unclean elections. The safety rules report any other loss. */
 static void add_expectations(struct draft *draft, cJSON *plan, enum loss loss, bool is_varied)
 {
     bool may_stay_leaderless =
@@ -183,13 +184,14 @@ static void add_expectations(struct draft *draft, cJSON *plan, enum loss loss, b
                                     (may_stay_leaderless || is_varied ? HARM_BIT(data_lost) : 0));
 }
 
+/* Returns a random fault scenario with brokers and topics, or NULL if the settings do not fit. */
 cJSON *generate_partition_storm(struct draft *draft, const struct swarm *swarm, uint64_t seed,
                                 struct error *error)
 {
     const struct settings *settings = swarm->settings ? swarm->settings : &(struct settings){0};
     draft->plan = phrase_value(draft, (struct phrase){.text = phrase_choose(draft, &clusters)});
     if (swarm->elector)
-        randomise_for_elector_test(draft);
+        randomise_topics_and_timeouts(draft);
     if (!draft_apply(draft, settings, error))
         return NULL;
     const struct elector_options *elector = &draft->cluster.elector_options;

@@ -9,6 +9,7 @@
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
 
+/* Returns one of the row's JSON templates, chosen at random. */
 const char *phrase_choose(struct draft *draft, const struct row *row)
 {
     size_t count = 1;
@@ -90,6 +91,7 @@ static void use_kraft_message_kinds(cJSON *item)
                 cJSON_ReplaceItemInArray(kinds, at, cJSON_CreateString(counterparts[i][1]));
 }
 
+/* Expands the JSON template and appends the supported entries to the scenario's list `list`. */
 void storm_append_entries(struct draft *draft, cJSON *plan, const char *list, struct phrase phrase)
 {
     cJSON *items = expand_phrase(draft, phrase), *all = json_member(plan, list);
@@ -103,6 +105,7 @@ void storm_append_entries(struct draft *draft, cJSON *plan, const char *list, st
     cJSON_Delete(items);
 }
 
+/* Expands the JSON template and returns its first value, or NULL. The caller owns the value. */
 cJSON *phrase_value(struct draft *draft, struct phrase phrase)
 {
     cJSON *values = expand_phrase(draft, phrase), *first = cJSON_DetachItemFromArray(values, 0);
@@ -110,6 +113,7 @@ cJSON *phrase_value(struct draft *draft, struct phrase phrase)
     return first;
 }
 
+/* Sets `key` to a random one of the row's choices, unless that makes the cluster unusable. */
 void phrase_try_set(struct draft *draft, cJSON *object, const char *key, const struct row *row)
 {
     cJSON *value = phrase_value(draft, (struct phrase){.text = phrase_choose(draft, row)});

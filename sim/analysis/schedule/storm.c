@@ -105,7 +105,7 @@ static uint32_t count_permanent_voters(const struct scenario *cluster)
  * extended to all nodes. Entries with a "when" trigger are removed, because they could fire at any
  * later time. Membership changes get a time limit, or are removed if some nodes must stay
  * voters. */
-static void confine_initial_timeline(const struct schedule *schedule)
+static void end_timeline_before_chaos(const struct schedule *schedule)
 {
     cJSON *timeline = json_member(schedule->plan, "timeline");
     cJSON_DeleteItemFromObjectCaseSensitive(swarm_heal(schedule->plan), "node");
@@ -182,7 +182,7 @@ static void add_recurring_faults(struct schedule *schedule)
         schedule->anchors = count_permanent_voters(&draft->cluster);
     schedule->faults_ns +=
         (schedule->small ? length : STORM_TIMEOUTS) * swarm_timeout_ns(&draft->cluster);
-    confine_initial_timeline(schedule);
+    end_timeline_before_chaos(schedule);
     cJSON_AddArrayToObject(schedule->plan, "chaos");
     storm_add_faults(draft, schedule->plan, schedule->faults_ns);
     if (changes && schedule->anchors)
@@ -233,7 +233,7 @@ static void add_recovery_requests(struct schedule *schedule, bool silent)
 
 /* Adds a few proposals after the faults if the cluster may have learners. In a library without
  * heartbeats, a restarted learner may learn the commit index only with the next entry. */
-static void add_late_commands(const struct schedule *schedule)
+static void add_proposals_for_learners(const struct schedule *schedule)
 {
     if (raft_set_next(&schedule->draft->cluster.members.learners, 0) ||
         scenario_has_effect(schedule->plan, EFFECT(ADDS_MEMBER)))
@@ -264,8 +264,8 @@ static void vary_snapshots(struct draft *draft)
     draft_offer(draft, cluster, "overrides", overrides);
 }
 
-/* Applies the settings that may change Raft's timeouts. They come first, because the cluster's
- * other times are chosen to suit the timeouts. */
+/* Applies only those of the user's settings that may change Raft's timeouts. They must be applied
+ * early, because latencies and disk times are then chosen to suit the timeouts. */
 static bool apply_raft_settings(struct draft *draft, const struct settings *settings,
                                 struct error *error)
 {
@@ -314,7 +314,7 @@ static bool has_non_member_node(const struct scenario *cluster)
 
 /* Returns true if a non-member may disrupt the cluster. If it logged its own addition and that
  * entry is never committed, it campaigns for ever, as a removed node does. */
-static bool spare_may_disrupt(const struct schedule *schedule)
+static bool can_non_member_disrupt(const struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
     return has_non_member_node(cluster) &&
@@ -349,15 +349,15 @@ static bool must_recover(const struct schedule *schedule)
             (has_pre_vote(cluster) && !cluster->nodes[1].host.exits));
 }
 
-/* Returns true if the run must end with a leader. This is not required after membership changes
- * that can affect any node; the liveness check covers those. For example, if changes take effect
- * when applied, the last of two voters may never learn that it is alone (as etcd/raft
- * documents). */
+/* Returns true if the run must end with a leader. It need not if membership changes could hit any
+ * node, because even a correct cluster may then be stuck. For example, if changes take effect when
+ * applied, the last of two voters may never learn that it is alone (as etcd/raft documents). The
+ * liveness check covers such runs. */
 static bool must_have_leader(const struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
     bool changes = scenario_has_effect(schedule->plan, EFFECTS_ON_MEMBERS);
-    if (can_auto_remove_members(cluster) || spare_may_disrupt(schedule))
+    if (can_auto_remove_members(cluster) || can_non_member_disrupt(schedule))
         return false;
     if (schedule->loses_nodes)
         return !changes && raft_set_count(&cluster->members.voters) > 2;
@@ -384,16 +384,17 @@ static bool may_stay_joint(const struct scenario *cluster)
     return has_ability(cluster, ABILITY_JOINT_CHANGES) && cluster_compacts_logs(cluster);
 }
 
+/* Adds the checks that the cluster has recovered after the faults to `expected`. */
 static void expect_recovery(const struct schedule *schedule, cJSON *expected)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
     bool all_answer =
         !schedule->loses_nodes && !may_remove_member(schedule) && !has_non_member_node(cluster);
-    /* Expect followers to catch up, unless losing the last leader can cut off a snapshot
-     * transfer. */
+    /* Expect followers to catch up. The exception is a run that may lose its last leader in the
+     * middle of a snapshot transfer. */
     if (must_have_leader(schedule) || !schedule->loses_nodes || !cluster_compacts_logs(cluster))
         cJSON_AddStringToObject(expected, "followers.behind", "== 0");
-    if (!spare_may_disrupt(schedule))
+    if (!can_non_member_disrupt(schedule))
         cJSON_AddStringToObject(expected, "leaders.disrupted@calm", "== 0");
     if (cluster->nodes[1].options.check_quorum && has_ability(cluster, ABILITY_CHECK_QUORUM) &&
         must_have_leader(schedule))
@@ -433,9 +434,9 @@ static void add_expectations(const struct schedule *schedule, uint64_t end_ns)
         cJSON_AddStringToObject(expected, "availability@calm", ">= 99%");
     put_value(schedule->plan, "windows", windows);
     put_value(schedule->plan, "expect", expected);
-    /* A run that ends without a leader is extended until liveness can be checked, unless the
-     * harm "no-leader" is expected. Avoid that under --strict if no leader is required, because the
-     * harm would fail the run. */
+    /* Decide whether to extend a run that ends without a leader, so that liveness can be checked.
+     * Listing "no-leader" as an expected harm turns that extension off. Under --strict, list it
+     * whenever the run may end without a leader: otherwise the harm would fail the run. */
     bool runs_sequel =
         recovers && !schedule->brief && (must_have_leader(schedule) || !schedule->strict);
     uint32_t harms = runs_sequel ? 0 : HARM_BIT(no_leader);
@@ -494,7 +495,7 @@ static void set_run_duration(cJSON *plan, uint64_t end_ns)
 /* Returns a limit for max_events that stops a flood of messages. It allows for a correct library
  * that wakes ten times per heartbeat, and for repeated attempts to connect to a node that is
  * down. */
-static uint64_t event_limit(const struct schedule *schedule, uint64_t duration_ns)
+static uint64_t choose_max_events(const struct schedule *schedule, uint64_t duration_ns)
 {
     enum {
         AT_LEAST = 300000,
@@ -510,10 +511,10 @@ static uint64_t event_limit(const struct schedule *schedule, uint64_t duration_n
     return least + heartbeats * cluster->node_count * EVENTS_PER_HEARTBEAT;
 }
 
-/* Generates the scenario for the drafted cluster. It either leaves a minority of nodes broken,
- * or adds recurring faults and then heals everything. In half of the scenarios the clients stop
- * before the faults end, because a later write or its snapshot would often free a stuck follower
- * and hide the bug. */
+/* Generates a random fault scenario for the drafted cluster. The scenario either leaves a minority
+ * of nodes broken, or has recurring faults and then heals everything. In half of the scenarios
+ * nothing is written after the faults, because a later write or its snapshot would often free a
+ * stuck follower and hide the bug. */
 static cJSON *generate_schedule(struct schedule *schedule)
 {
     struct draft *draft = schedule->draft;
@@ -531,13 +532,13 @@ static cJSON *generate_schedule(struct schedule *schedule)
     if (asks)
         add_recovery_requests(schedule, silent);
     if (schedule->storms && !schedule->writes)
-        add_late_commands(schedule);
+        add_proposals_for_learners(schedule);
     uint64_t full_ns = round_down(schedule->faults_ns + recovery_period_ns(cluster), 5);
     uint64_t end_ns =
         schedule->brief ? schedule->faults_ns + BRIEF_CALM_TIMEOUTS * timeout_ns : full_ns;
     set_run_duration(plan, end_ns);
     if (!json_member(plan, "max_events"))
-        tree_add_count(plan, "max_events", event_limit(schedule, end_ns));
+        tree_add_count(plan, "max_events", choose_max_events(schedule, end_ns));
     add_expectations(schedule, end_ns);
     return plan;
 }
@@ -551,18 +552,20 @@ static cJSON *generate_from_user_scenario(const struct swarm *swarm, uint64_t se
     swarm_read(swarm->file, swarm->base, &draft.cluster);
     uint64_t length_ns = STORM_TIMEOUTS * swarm_timeout_ns(&draft.cluster);
     schedule.faults_ns = duration_at_key(swarm_heal(schedule.plan), "at") + length_ns;
-    confine_initial_timeline(&schedule);
+    end_timeline_before_chaos(&schedule);
     storm_add_faults(&draft, schedule.plan, schedule.faults_ns);
     set_run_duration(schedule.plan, duration_at_key(schedule.plan, "duration") + length_ns);
     scenario_close(&draft.cluster);
     return schedule.plan;
 }
 
+/* Returns true if this seed's random scenario has topics, and so elects partition leaders. */
 bool storm_tests_partitions(const struct swarm *swarm, uint64_t seed)
 {
     return !swarm->base && (swarm->elector || (!swarm->backend && seed % 5 == 0));
 }
 
+/* Returns this seed's random fault scenario, or NULL if no random cluster accepts the settings. */
 cJSON *storm_generate(const struct swarm *swarm, uint64_t seed, bool brief, struct error *error)
 {
     const struct settings *settings = swarm->settings ? swarm->settings : &(struct settings){0};
@@ -592,6 +595,7 @@ cJSON *storm_generate(const struct swarm *swarm, uint64_t seed, bool brief, stru
     return plan;
 }
 
+/* Returns true if passing a shortened run is enough for this seed's random scenario. */
 bool storm_allows_brief_run(const struct swarm *swarm, uint64_t seed)
 {
     return !swarm->base && !storm_tests_partitions(swarm, seed) && seed % FULL_EVERY != 0;

@@ -17,9 +17,9 @@ bool storm_allows_brief_run(const struct swarm *swarm, uint64_t seed);
 /* Returns true if this seed's scenario has topics, and so tests the election of partition
  * leaders. */
 bool storm_tests_partitions(const struct swarm *swarm, uint64_t seed);
-/* Returns true if the timeline entry is a fault that ends by itself. When a failure to recover
- * is shrunk, only such entries may be removed: without its heal or its requests, even a correct
- * cluster would fail the check. */
+/* Returns true if the timeline entry is a fault that ends by itself. Only such entries may be
+ * removed when shrinking a run that did not recover. If the heal or the requests were removed, even
+ * a correct cluster would fail the check. */
 bool is_self_ending_fault(const cJSON *item);
 
 #endif

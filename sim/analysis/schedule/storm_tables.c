@@ -18,6 +18,7 @@ static uint32_t random_node(struct draft *draft)
 
 /* ---- small clusters ---- */
 
+/* Returns the id of the node that stays down until it is added to the cluster, or 0. */
 uint32_t storm_joining_node(const struct scenario *cluster)
 {
     uint32_t last = cluster->node_count;
@@ -49,8 +50,9 @@ static void set_random_membership(struct draft *draft, cJSON *cluster, bool may_
     text_close(&name);
 }
 
-/* Most library calls are ticks and heartbeats. To keep runs cheap, an election timeout is only 5
- * to 9 ticks, with one heartbeat per tick. */
+/* Starts the draft with a small random cluster: its members and Raft options. Most library calls
+ * are ticks and heartbeats, so to keep runs cheap, an election timeout is only 5 to 9 ticks, with
+ * one heartbeat per tick. */
 void storm_cluster_begin(struct draft *draft, const char *backend)
 {
     draft->plan = cJSON_CreateObject();
@@ -80,8 +82,8 @@ void storm_cluster_begin(struct draft *draft, const char *backend)
 #define READER(ask, percent)                                                                       \
     "{'read': {'every': {'exponential': @" #percent "}, 'ask': '" ask "'}, 'timeout': @300}"
 
-/* Slow links and disks make elections and membership changes last long enough for faults to hit
- * them. */
+/* Adds a random network, disks, snapshots and clients to the draft. Links and disks are slow, so
+ * that elections and membership changes last long enough for faults to hit them. */
 void storm_cluster_finish(struct draft *draft)
 {
     cJSON *plan = draft->plan, *raft = json_member(json_member(plan, "cluster"), "raft");
@@ -207,8 +209,8 @@ void storm_add_faults(struct draft *draft, cJSON *plan, uint64_t until_ns)
 #define ALONE AT(0, ON("isolate", "$") ", 'for': @300")
 #define WITH_PRE_VOTE AT(300, ON("restart", "$") ", 'set': {'pre_vote': true}")
 
-/* This tests a node whose term is far ahead of the others. Pre-vote normally prevents that, but
- * not if the node ran without it until an upgrade. */
+/* Adds a restart that turns pre-vote on, for a node that was isolated without it. That node's term
+ * is then far ahead of the others, which pre-vote normally prevents. */
 void storm_add_upgrade(struct draft *draft, cJSON *plan, uint64_t until_ns)
 {
     static const char upgrade[] = WITHOUT_PRE_VOTE ", " ALONE ", " WITH_PRE_VOTE;
@@ -237,6 +239,7 @@ void storm_add_membership_changes(struct draft *draft, cJSON *plan, uint64_t unt
                              (struct phrase){phrase_choose(draft, row), until_ns, 0});
 }
 
+/* Adds recurring membership changes that leave the first `anchors` nodes alone. */
 void storm_add_anchored_changes(struct draft *draft, cJSON *plan, uint64_t until_ns,
                                 uint32_t anchors)
 {
@@ -252,6 +255,8 @@ void storm_add_anchored_changes(struct draft *draft, cJSON *plan, uint64_t until
 #define WRITE(percent) AT(percent, "'do': 'propose', 'count': ?3")
 #define ASK(rest) AT(1, rest ", 'for': @50") ", " WRITE(5)
 
+/* Adds one request at `at_ns`, usually with a short fault that disturbs it. The request is a
+ * membership change if `changes` is set, and otherwise a write or a leadership transfer. */
 void storm_add_last_request(struct draft *draft, cJSON *plan, uint64_t at_ns, bool changes)
 {
     static const struct row requests = {{WRITE(1), AT(1, "'do': 'transfer', 'to': 'follower'"),
