@@ -11,6 +11,7 @@ enum verdict shrink_failure_kind(const struct shrink_trial *trial)
     return *trial->key ? VERDICT_EXPECTATION : VERDICT_PASS;
 }
 
+/* Returns the run's most serious harm, preferring unexpected ones, or HARM_COUNT if it has none. */
 enum harm_id shrink_main_harm(const struct shrink_trial *trial)
 {
     uint32_t unexpected = trial->harms & ~trial->expected;
@@ -56,9 +57,10 @@ bool reproduces_original_failure(const struct shrink *shrink, const struct shrin
                outcome->missed == first->missed &&
                (first->end != RUN_DURATION ||
                 harms_first_in_table(outcome->harms) == harms_first_in_table(first->harms));
-    /* The candidate's expectations are inverted, so a pass means that it shows the failure. It
-     * may also show it but be undecided: it never elects a leader, no fault fires, or max_events
-     * stops it. Accept that only until a passing candidate has been found. */
+    /* Accept a candidate that passes: its expectations are inverted, so a pass means that it shows
+     * the failure. A candidate can also meet them but be undecided, because it never elects a
+     * leader, no fault fires, or max_events stops it. Accept such a candidate only while the
+     * smallest scenario so far is undecided too. */
     return outcome->verdict == VERDICT_PASS ||
            (outcome->all_held && outcome->verdict == VERDICT_UNDECIDED &&
             shrink->outcome.verdict == VERDICT_UNDECIDED && outcome->end == first->end);

@@ -66,8 +66,9 @@ struct shrink {
     uint32_t jobs;
     bool ended_early;
     bool lists_harms; /* shrink_finish has listed the harms of the run as expected */
-    /* If true, faults, nodes, options and duration are not reduced. The failure is that an
-     * expected effect is missing, and removing its cause would reproduce that trivially. */
+    /* If true, shrinking keeps the faults, nodes, options and duration. It is set when the run
+     * fails because an expected effect is missing: removing the effect's cause would reproduce that
+     * failure trivially. */
     bool keeps;
     /* This optional callback is polled during shrinking, and returns false to stop it. */
     bool (*go_on)(const struct shrink *shrink);
