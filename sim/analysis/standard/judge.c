@@ -17,21 +17,24 @@ static bool fails_unconditionally(const struct suite_case *one)
            objectives_find(&one->objectives, OBJECTIVE_MISSED);
 }
 
+/* Returns true if the case's harms would be excused if a default cluster had them too. */
 bool standard_may_be_weakness(const struct suite_case *one)
 {
     return one->over && one->seeds && standard_harms(one) && !fails_unconditionally(one);
 }
 
-/* Counts the runs with this harm. For the two outage harms, runs with "not survived" count too,
- * because only the timeouts decide which of these harms a long outage is reported as. */
+/* Returns how many runs had this harm. For an outage harm, returns the number of "not survived"
+ * runs instead if that is higher. Both report a long outage, and only the timeouts decide which of
+ * them is used. */
 static uint64_t count_runs_with_harm(const struct suite_case *one, enum harm_id id)
 {
     bool is_outage = id == HARM_long_outage || id == HARM_client_outage;
     return max_u64(one->harm_runs[id], is_outage ? one->harm_runs[HARM_not_survived] : 0);
 }
 
-/* Returns true if the default (reference) cluster has each of the case's harms about as often. A
- * temporary harm there cannot excuse a permanent one here, because the two have different ids. */
+/* Returns true if each of the case's harms is about as frequent on `reference`, a cluster with
+ * default settings. The harms then come from the system, not from the user's configuration. Harms
+ * are matched by id, so a temporary harm cannot excuse a permanent one. */
 static bool is_weakness_of_system(const struct suite_case *one, const struct suite_case *reference)
 {
     for (uint32_t left = standard_harms(one); left; left &= left - 1) {
@@ -84,6 +87,7 @@ static enum standard_verdict decide_verdict(const struct suite_case *one,
     return harmed ? STANDARD_WEAKNESS : STANDARD_SURVIVED;
 }
 
+/* Decides whether the cluster survived this standard fault, and stores the verdict in `row`. */
 void standard_judge(struct standard_row *row, struct standard_references references)
 {
     struct suite_case *one = row->one;

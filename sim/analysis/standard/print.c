@@ -48,6 +48,7 @@ static void add_cluster_size(const struct starter *cluster, struct text *text)
     text_add(text, "%s", cluster->combined ? " on the brokers" : "");
 }
 
+/* Adds the one-sentence verdict over all standard faults to `text`. */
 void standard_headline(const struct standard *standard, struct text *text)
 {
     const struct starter *cluster = standard->cluster;
@@ -253,7 +254,7 @@ void standard_print_table(const struct standard *standard, struct doc *doc)
 
 /* Prints the default failover limit, which is derived from the timeouts and applies when there
  * is no objective. Also suggests an objective that every survived fault would meet. */
-static void print_default_limit(const struct standard *standard, struct doc *doc)
+static void print_default_failover_limit(const struct standard *standard, struct doc *doc)
 {
     struct default_limits limits = {0};
     double wait_ms = 0;
@@ -311,7 +312,7 @@ void standard_print(const struct standard *standard, bool verbose, struct doc *d
     doc_print(doc, "\n");
     standard_print_table(standard, doc);
     if (standard_light(standard) != LIGHT_RED)
-        print_default_limit(standard, doc);
+        print_default_failover_limit(standard, doc);
     if (!verbose)
         print_explain_commands(standard, doc);
     for (uint32_t i = 0; verbose && i < standard->count; i++) {

@@ -15,7 +15,7 @@ static struct text *begin_sentence(struct text *text)
 
 /* Reruns the row's seed and adds a sentence on what happened in it. The rerun is needed because
  * a sweep keeps only the names of harms. */
-static void add_seed_details(struct standard_row *row, enum harm_id id)
+static void rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
 {
     if (interrupt_signal())
         return;
@@ -46,7 +46,7 @@ static void explain_worst_harm(struct standard_row *row, uint32_t harms)
     if (one->harm_runs[id])
         text_add(&row->reason, "In %s of %s, the cluster %s.", short_count(one->harm_runs[id]).text,
                  short_counted(one->seeds, "run").text, harm_at(id)->predicate);
-    add_seed_details(row, id);
+    rerun_seed_and_describe(row, id);
 }
 
 static void explain_unmet_objective(struct standard_row *row, const struct objective_answer *answer)
@@ -62,8 +62,8 @@ static void explain_unmet_objective(struct standard_row *row, const struct objec
              missed ? answer->value_text : answer->reason);
 }
 
-/* Sets the row's reason from the most serious failure of a single run. Ignores kinds of failure
- * that are more serious than `first`. */
+/* Explains the fault's verdict by the most serious failure of a single run. Failures of a more
+ * serious kind than `first` are skipped. */
 static void explain_run_failure(struct standard_row *row, enum suite_kind first)
 {
     for (uint32_t i = 0; i < row->one->failure_count && !row->cause; i++) {
@@ -76,10 +76,11 @@ static void explain_run_failure(struct standard_row *row, enum suite_kind first)
                  short_counted(max_u64(failure->runs, 1), "run").text, row->cause);
         /* Rerunning a seed that crashed raftsim would crash here. */
         if (failure->kind != SUITE_FAULT)
-            add_seed_details(row, HARM_COUNT);
+            rerun_seed_and_describe(row, HARM_COUNT);
     }
 }
 
+/* Fills in why this fault got its verdict, and a seed that shows it. */
 void standard_find_reason(struct standard_row *row)
 {
     const struct suite_case *one = row->one;

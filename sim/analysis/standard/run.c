@@ -72,6 +72,7 @@ static bool collect_setting_overrides(struct standard *standard, struct error *e
     return true;
 }
 
+/* Adds a scenario for each standard fault to the empty suite. */
 bool standard_open(struct standard *standard, const struct starter *cluster, struct suite *suite,
                    struct error *error)
 {
@@ -123,10 +124,11 @@ struct reference {
 
 /* Runs fault `number` on the comparison cluster and returns the results. Returns NULL if the
  * fault does not apply to that cluster. */
-static const struct suite_case *run_reference(struct reference *reference,
-                                              const struct standard *standard, uint32_t number,
-                                              const struct starter *cluster,
-                                              const struct suite_plan *plan)
+static const struct suite_case *run_on_reference_cluster(struct reference *reference,
+                                                         const struct standard *standard,
+                                                         uint32_t number,
+                                                         const struct starter *cluster,
+                                                         const struct suite_plan *plan)
 {
     const struct standard_row *row = &standard->rows[number];
     struct error error;
@@ -161,10 +163,10 @@ static void judge_fault(struct standard *standard, uint32_t number, const struct
     struct reference reshaped = {0};
     struct standard_references references = {0};
     if (!standard->strict && standard_may_be_weakness(row->one))
-        references.usual = run_reference(&usual, standard, number, &sound, plan);
+        references.usual = run_on_reference_cluster(&usual, standard, number, &sound, plan);
     if (references.usual && starter_lacks_redundancy(standard->cluster)) {
         struct starter larger = starter_with_sizes_of(standard->cluster, &sound);
-        references.larger = run_reference(&reshaped, standard, number, &larger, plan);
+        references.larger = run_on_reference_cluster(&reshaped, standard, number, &larger, plan);
     }
     standard_judge(row, references);
     reference_close(&usual);
@@ -199,6 +201,7 @@ static void add_results_table_row(struct results_table *table, const struct stan
     text_add(&line->command, "%s", text_of(&row->command));
 }
 
+/* Runs every standard fault and decides its verdict. */
 void standard_run(struct standard *standard, const struct suite_plan *plan)
 {
     suite_run(standard->suite, plan);

@@ -15,6 +15,7 @@ uint32_t standard_count_verdict(const struct standard *standard, enum standard_v
     return count;
 }
 
+/* Returns the traffic-light colour of the verdict over all standard faults. */
 enum light standard_light(const struct standard *standard)
 {
     return light_of(!standard_count_verdict(standard, STANDARD_FAILED) &&
