@@ -4,12 +4,14 @@
 #include "sim/analysis/starter/starter.h"
 #include "sim/scenario/bind.h"
 
+/* Returns the number of voters in a zone. Voters are spread evenly, starting with zone 0. */
 uint64_t starter_zone_voters(const struct starter *given, uint64_t zone)
 {
     uint64_t zones = given->zones.count;
     return zones ? (given->nodes + zones - 1 - zone) / zones : 0;
 }
 
+/* Returns a cluster of the same system with default settings and enough voters and replicas. */
 struct starter starter_reference_cluster(const struct starter *given)
 {
     struct starter sound = {
@@ -114,6 +116,7 @@ size_t starter_list_properties(const struct starter *given,
     return count;
 }
 
+/* Adds where a setting's value came from, such as "etcd.yaml:3", "--nodes" or "assumed". */
 void starter_add_origin(struct text *text, const struct starter_origin *origin)
 {
     text_escape(text, origin->kind == STARTER_ASSUMED ? "assumed" : origin->source);

@@ -39,7 +39,7 @@ static bool has_combined_nodes(const struct starter *given)
     return given->combined || (given->other && given->other->combined);
 }
 
-static struct kafka_times kafka_times_of(const struct starter_plan *plan)
+static struct kafka_times compute_scenario_times(const struct starter_plan *plan)
 {
     struct kafka_times at = {0};
     uint64_t trips_ns = 5 * plan->given->zones.longest_ns;
@@ -66,7 +66,7 @@ static struct kafka_times kafka_times_of(const struct starter_plan *plan)
 #define BROKER "\"partition-leader:orders/0\""
 
 /* Returns the first partition of the offsets topic that the first broker leads. */
-static uint32_t first_broker_offsets_partition(const struct starter *given)
+static uint32_t offsets_partition_led_by_b1(const struct starter *given)
 {
     enum { OFFSETS_POSITION = 1 };
     struct scenario cluster = {.elector = &elector_kraft,
@@ -119,8 +119,8 @@ static struct kafka_times add_workload_and_open_timeline(struct starter_plan *pl
 {
     const struct starter *given = plan->given;
     struct text *text = &plan->keys;
-    struct kafka_times at = kafka_times_of(plan);
-    uint32_t coordinated = first_broker_offsets_partition(given);
+    struct kafka_times at = compute_scenario_times(plan);
+    uint32_t coordinated = offsets_partition_led_by_b1(given);
     uint64_t partitions = max_u64(given->brokers, given->other ? given->other->brokers : 0);
     uint64_t offsets_partitions = max_u64(partitions, coordinated + 1);
     text_add(text, "  \"topics\": [\n");
@@ -153,12 +153,12 @@ static struct kafka_times begin_fault(struct starter_plan *plan, const char *con
     return at;
 }
 
-/* Completes the fault's timeline entry, and sets the run's limits and duration. The fault
- * outlasts the expected client wait, so that its end does not shorten that wait. The run then
- * leaves time for brokers to rejoin the ISR. */
+/* Completes the fault's timeline entry, and sets the suggested objectives and the run's duration.
+ * The fault lasts longer than `wait_ns`, the longest acceptable client wait, so that clients are
+ * not rescued by its end. The run then leaves time for brokers to rejoin the ISR. */
 static void end_fault(struct starter_plan *plan, uint64_t failover_ns, uint64_t wait_ns)
 {
-    struct kafka_times at = kafka_times_of(plan);
+    struct kafka_times at = compute_scenario_times(plan);
     uint64_t for_ns = round_up_to_seconds(wait_ns + plan->timing.session_ns);
     text_add(&plan->keys, ", \"for\": \"%s\"}\n  ],\n", duration_write(for_ns).text);
     plan->limits = (struct starter_limits){failover_ns, wait_ns};
@@ -170,8 +170,8 @@ static void end_fault(struct starter_plan *plan, uint64_t failover_ns, uint64_t 
 
 #define THE_BROKER "a broker that leads a partition and coordinates a group "
 
-/* Plans a broker crash. The limit on client waits is short: the crash resets the clients'
- * connections, so they need no timeout to notice it. */
+/* Plans a broker crash. The suggested objective for client waits is short: the crash resets the
+ * clients' connections, so they need no timeout to notice it. */
 static void plan_crash(struct starter_plan *plan)
 {
     struct kafka_times at = begin_fault(plan, "");
@@ -187,6 +187,7 @@ static void plan_crash(struct starter_plan *plan)
         plan->end_ns += at.failover_ns;
 }
 
+/* Plans a fault in which a broker stops working without resetting its connections. */
 static void plan_silent_broker(struct starter_plan *plan, const char *words, const char *action,
                                const char *consumer_keys)
 {
@@ -206,8 +207,8 @@ static void plan_pause(struct starter_plan *plan)
     plan_silent_broker(plan, "pauses", "\"pause\", \"node\": " BROKER, "");
 }
 
-/* Plans a network partition of the first broker. The consumer runs on b2, so it is cut off from
- * that broker too. (In plan_one_way_cut, the deposed leader keeps answering the consumer.) */
+/* Plans a network partition of the first broker. The consumer is placed on b2, so that it is cut
+ * off from the first broker too. */
 static void plan_network_partition(struct starter_plan *plan)
 {
     plan_silent_broker(plan, "is cut off from all other nodes",

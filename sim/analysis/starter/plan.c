@@ -10,7 +10,7 @@ static uint64_t elector_duration_ns(const struct starter *given, const char *key
     return time && duration_parse(time, &ns) ? ns : default_ns;
 }
 
-static void raise_to(uint64_t *value, uint64_t least)
+static void raise_to_at_least(uint64_t *value, uint64_t least)
 {
     *value = max_u64(*value, least);
 }
@@ -28,15 +28,17 @@ static void extend_timing_for_cluster(struct starter_timing *timing, const struc
     uint64_t slowest = max_u64(raft->candidate_max, raft->election_max);
     bool restarts = raft->election_timer == RAFT_TIMER_RESTART;
     bool skips = options->host.skip_first_ticks && raft->election_min > TICKS_LEFT;
-    raise_to(&timing->heartbeat_ns, raft->heartbeat * unit);
-    raise_to(&timing->phase_ns, (restarts ? raft->heartbeat : raft->election_max) * unit);
-    raise_to(&timing->slowest_ns, slowest * unit);
-    raise_to(&timing->first_ns, (slowest - (skips ? raft->election_min - TICKS_LEFT : 0)) * unit);
-    raise_to(&timing->request_ns, client_timeout_ns(&options->host, raft));
-    raise_to(&timing->session_ns, elector_duration_ns(given, "timeout", kafka->timeout_ns));
-    raise_to(&timing->broker_heartbeat_ns,
-             elector_duration_ns(given, "heartbeat", kafka->heartbeat_ns));
-    raise_to(&timing->voters, given->nodes);
+    raise_to_at_least(&timing->heartbeat_ns, raft->heartbeat * unit);
+    raise_to_at_least(&timing->phase_ns, (restarts ? raft->heartbeat : raft->election_max) * unit);
+    raise_to_at_least(&timing->slowest_ns, slowest * unit);
+    raise_to_at_least(&timing->first_ns,
+                      (slowest - (skips ? raft->election_min - TICKS_LEFT : 0)) * unit);
+    raise_to_at_least(&timing->request_ns, client_timeout_ns(&options->host, raft));
+    raise_to_at_least(&timing->session_ns,
+                      elector_duration_ns(given, "timeout", kafka->timeout_ns));
+    raise_to_at_least(&timing->broker_heartbeat_ns,
+                      elector_duration_ns(given, "heartbeat", kafka->heartbeat_ns));
+    raise_to_at_least(&timing->voters, given->nodes);
 }
 
 void plan_begin_timeline_entry(struct text *text, const char *when, uint64_t first_ns,
@@ -50,6 +52,7 @@ void plan_begin_timeline_entry(struct text *text, const char *when, uint64_t fir
              duration_write(first_ns + spread_ns).text, when ? "\n     " : " ");
 }
 
+/* Works out the timeline, duration and seeds of one standard fault on this cluster. */
 struct starter_plan starter_plan_of(const struct starter *given, const struct starter_row *row)
 {
     struct starter_plan plan = {given, row, .seeds = SEEDS_WITH_FAILOVER};

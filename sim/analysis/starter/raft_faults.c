@@ -22,6 +22,8 @@ static void add_client(struct starter_plan *plan, uint64_t every_ns)
              duration_write(every_ns).text, duration_write(plan->timing.request_ns).text);
 }
 
+/* Adds the client, opens the "timeline" list, and sets the default seeds and suggested
+ * objectives. */
 static void begin_timeline(struct starter_plan *plan)
 {
     add_client(plan, WRITE_INTERVAL_NS);
@@ -31,17 +33,18 @@ static void begin_timeline(struct starter_plan *plan)
     plan->limits.wait_ns = plan->limits.failover_ns + plan->timing.request_ns;
 }
 
+/* Closes the "timeline" list, and makes the run stop `recovered_ns` after the cluster recovers. */
 static void end_timeline(struct starter_plan *plan, uint64_t recovered_ns)
 {
     text_add(&plan->keys, "\n  ],\n  \"until\": {\"recovered\": \"%s\"},\n",
              duration_write(recovered_ns).text);
 }
 
-/* Plans the shortest run that measures a failover. The leader crashes soon after it starts
- * serving, and restarts once its successor serves. That is the third "serving" trace event; the
- * second reports the loss. The run then continues for the old leader's first election timeout, to
- * see whether it disturbs the new leader. A run that does not recover lasts its full duration, so
- * that liveness can be checked. */
+/* Plans a leader crash, in the shortest run that measures a failover. The leader crashes soon after
+ * it starts serving. It restarts at the third "serving" trace event, which is when its successor
+ * serves (the second reports that nobody does). The run continues for the old leader's first
+ * election timeout, to see whether it disturbs the new leader. A run that does not recover lasts
+ * its full duration, so that liveness can be checked. */
 static void plan_crash(struct starter_plan *plan)
 {
     const struct starter_timing *at = &plan->timing;
@@ -160,8 +163,8 @@ static void plan_slow_disk(struct starter_plan *plan)
 }
 
 /* Plans a power loss in one zone. By default the leader's zone fails, so that each run has a
- * failover. A fixed zone fails instead if the fault names one, or if the quorum depends on one
- * zone, which must not be spared by chance. */
+ * failover. If the fault names a zone, that zone fails. If the quorum depends on one zone, that
+ * zone fails, so that no run passes by chance. */
 static void plan_zone_failure(struct starter_plan *plan)
 {
     const struct starter *given = plan->given;
@@ -178,7 +181,7 @@ static void plan_zone_failure(struct starter_plan *plan)
     plan_begin_timeline_entry(&plan->keys, SERVING, 2 * plan->timing.slowest_ns,
                               plan->timing.phase_ns);
     text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"zone:%s\", \"power\": true", zone);
-    /* Raise the wait limit: the client may time out once at each other node of the failed
+    /* Allow clients to wait longer: a client may time out once at each other node of the failed
      * zone. */
     plan->limits.wait_ns +=
         (plan->timing.voters - 1) / given->zones.count * plan->timing.request_ns;
@@ -263,9 +266,9 @@ struct long_run {
 };
 
 /* Chooses the write interval, duration and seeds of the run without faults. The client writes as
- * often as the real log was synced, because each sync can be a slow one. The run is long enough for
- * CHANGES leader changes at the measured rate, but is capped at EVENTS events (about one CPU
- * second). A capped run gets more seeds. */
+ * often as the real log was synced, because each sync can be a slow one. The run should be long
+ * enough for 30 leader changes at the measured rate. It is cut to 3 million events (about one CPU
+ * second), and then gets more seeds to make up for that. */
 static struct long_run choose_long_run_size(const struct starter *given,
                                             const struct starter_timing *timing)
 {
@@ -290,6 +293,7 @@ static struct long_run choose_long_run_size(const struct starter *given,
                              min_u64(max_u64(wanted_ns / end_ns, SEEDS_MIN), SEEDS_MAX)};
 }
 
+/* Plans a run without faults, to compare its leader changes with those of a real cluster. */
 void plan_long_run(struct starter_plan *plan)
 {
     const struct leader_changes *changes = &plan->given->changes;

@@ -64,6 +64,7 @@ uint64_t starter_seeds_per_fault(const struct starter *given)
     return given->brokers ? KAFKA_SEEDS : RAFT_SEEDS;
 }
 
+/* Adds the `new` command that prints this fault's scenario. */
 void starter_add_command(struct text *text, const char *program, const struct starter *given,
                          const struct starter_row *row)
 {

@@ -305,6 +305,7 @@ static bool validate_partial_scenario(const char *keys, uint64_t *seeds, struct 
                   reason ? reason + 2 : why.text);
 }
 
+/* Adds the JSON scenario for one standard fault to `text`. Returns false if it is invalid. */
 bool starter_write(struct text *text, const struct starter *given, const struct starter_row *row,
                    enum starter_use use, struct error *error)
 {
@@ -341,6 +342,7 @@ bool starter_write(struct text *text, const struct starter *given, const struct 
     return ok;
 }
 
+/* Returns the failover time to suggest as an objective, or 0 if there is none to suggest. */
 uint64_t starter_failover_limit_ns(const struct starter *given, const struct starter_row *row)
 {
     struct starter_plan plan = starter_plan_of(given, row);

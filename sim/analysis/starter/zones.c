@@ -49,6 +49,7 @@ static bool add_zone(struct zones *zones, const char *name, struct error *error)
     return true;
 }
 
+/* Adds zones named a, b, c and so on, until there are `count`. */
 void zones_set_count(struct zones *zones, uint64_t count)
 {
     for (; zones->count < count; zones->count++)
