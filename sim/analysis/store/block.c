@@ -24,6 +24,7 @@ static uint32_t field_count(const struct columns *columns)
     return FIELDS_FIXED + columns->partition_count;
 }
 
+/* Returns the number of columns in the SQL table partition_block. */
 uint32_t block_columns(const struct columns *columns)
 {
     return COLUMNS_FIXED + 2 * field_count(columns);
@@ -76,6 +77,7 @@ static void add_decoding_view(struct text *sql, const struct columns *columns)
     text_add(sql, "FROM partition_block CROSS JOIN block_place ON place < episodes;\n");
 }
 
+/* Adds the SQL that creates the tables for partition outages, and the view that decodes them. */
 void block_schema(struct text *sql, const struct columns *columns)
 {
     text_add(sql, "CREATE TABLE partition_block (\n"
@@ -104,9 +106,9 @@ static bool attached_db_has_column(struct store *store, const char *table, const
     return has;
 }
 
-/* Copies the partition outages from the attached results file. Older files lack convergence_ms
- * and failover_ms, so these are computed from the phase times. Each of their outages becomes its
- * own block, which works whether partition_episode is a view or, in the oldest files, a table. */
+/* Copies the partition outages from the attached results file. For older files, convergence_ms and
+ * failover_ms are computed from the phase times. Such files are read through partition_episode,
+ * which is a view or, in the oldest files, a table. Each outage then becomes its own block. */
 bool copy_partition_blocks(struct store *store, const char *where)
 {
     if (attached_db_has_column(store, "partition_block", "convergence_ms_least"))
@@ -181,6 +183,7 @@ static bool can_join_block(const struct block *block, const struct episode_resul
            block->outcome == episode->outcome;
 }
 
+/* Binds one field of the block as its minimum and a string of each outage's offset from that. */
 static void bind_field(sqlite3_stmt *statement, const struct block *block, uint32_t field)
 {
     const uint64_t *numbers = block->numbers + field;
@@ -227,6 +230,7 @@ static void flush_block(struct store *store, struct block *block, uint64_t seed,
     block->count = 0;
 }
 
+/* Saves the run's partition outages. Returns how many startup elections it left out. */
 uint32_t store_partition_outages(struct store *store, const struct result *run)
 {
     if (run->partition_count == 0)
@@ -283,6 +287,7 @@ static const char *cause_name_at(uint32_t cause)
     return partition_cause_name((enum partition_cause)cause);
 }
 
+/* Decodes one SQLite row of partition outages, appends them to `out`, and returns their number. */
 uint32_t block_read(const struct columns *columns, sqlite3_stmt *row, struct bytes *out)
 {
     uint32_t count = (uint32_t)min_u64((uint64_t)sqlite3_column_int64(row, COUNT), BLOCK_MAX);

@@ -7,6 +7,8 @@
 #include "sim/observe/run/objective_samples.h"
 #include "sim/scenario/settings.h"
 
+/* Replaces the scenario's objectives by applying the --objective flags. The original objectives are
+ * kept in columns->stored. */
 bool stored_objectives_change(struct columns *columns, struct scenario *scenario,
                               const struct settings *settings, struct error *error)
 {
@@ -26,7 +28,7 @@ bool stored_objectives_change(struct columns *columns, struct scenario *scenario
     return true;
 }
 
-static bool has_same_samples(const struct expectation *a, const struct expectation *b)
+static bool have_same_metric_and_window(const struct expectation *a, const struct expectation *b)
 {
     struct metric_ref x, y;
     const char *statistic;
@@ -35,13 +37,14 @@ static bool has_same_samples(const struct expectation *a, const struct expectati
            x.metric == y.metric;
 }
 
+/* Finds the position of a stored objective with the same metric and window as `objective`. */
 bool stored_objective_find(const struct columns *columns, const struct expectation *objective,
                            uint32_t *position)
 {
     const struct expectations *stored =
         &(columns->stored ? columns->stored : columns->scenario)->objectives;
     for (*position = 0; *position < stored->count; ++*position)
-        if (has_same_samples(objective, &stored->items[*position]))
+        if (have_same_metric_and_window(objective, &stored->items[*position]))
             return true;
     return false;
 }
@@ -107,7 +110,7 @@ static double column_value_by_name(const struct column *columns, uint32_t count,
     return (double)NAN;
 }
 
-static void sum_partition_failover(struct sampling *at, const struct episode_result *row)
+static void add_failover_to_total(struct sampling *at, const struct episode_result *row)
 {
     const struct columns *all = at->unpacking.columns;
     double ms =
@@ -129,9 +132,9 @@ static bool accepts_times_up_to(const struct expectation *objective, double ms)
            strcmp(statistic, "max") == 0 && ms < limit->number;
 }
 
-/* Returns true if a partition leader may have been stuck in this run. No column stores that, so
- * it is inferred: from unavailability that no failover explains, or from a partition that ends down
- * with no failover under way. */
+/* Returns true if a partition leader may have been stuck in this run. Results files do not record
+ * that, so two signs are used. One is a partition that ends down with no failover under way. The
+ * other is more unavailable time than the failovers explain. */
 static bool may_have_stuck_leader(const struct sampling *at, double longest_ms,
                                   double unavailable_ms)
 {
@@ -165,7 +168,7 @@ static void sample_partition_outages(struct sampling *at)
         struct episode_result row = unpack_partition(&at->unpacking);
         bool open = row.outcome == PARTITION_OPEN;
         at->any_open |= open;
-        sum_partition_failover(at, &row);
+        add_failover_to_total(at, &row);
         if (!wanted ||
             !partition_counts(&at->ref, &(struct partition_episode){.cause = (uint8_t)row.cause}))
             continue;
@@ -176,8 +179,9 @@ static void sample_partition_outages(struct sampling *at)
     }
 }
 
-/* Adds a per-run metric as a sample. A null value can mean a time that never began or one that
- * never ended, so it is reported as not stored if the time may have been unfinished. */
+/* Adds the value of a per-run metric as a sample. NaN is ambiguous: the measured period either
+ * never began or never ended. If it may have been unfinished, the sample is marked
+ * SAMPLE_NOT_STORED. */
 static void add_run_metric_sample(const struct sampling *at, double value)
 {
     const struct column *column = &at->unpacking.columns->run[at->column];
@@ -239,6 +243,7 @@ static void collect_run_samples(struct sampling *at, bool counts_faults)
     }
 }
 
+/* Adds one stored run's samples to the tally of objectives. */
 void stored_objectives_add(struct objective_tally *tally, const struct columns *columns,
                            const struct bytes *packed)
 {

@@ -188,10 +188,10 @@ static bool metric_proves_harm(const struct harm *harm, const char *metric)
             (harm->kind == HARM_EVENT && metric_list_contains(harm->counts_in, metric)));
 }
 
-/* Infers the harms of a run that an older version stored without them. Those runs were never
- * extended to wait for recovery, so every bad state at the end counts as a harm, unless `until` or
- * a safety violation stopped the run. If the run passed despite a safety or liveness failure, its
- * harms count as expected. */
+/* Infers the harms of a run that an older version stored without them. Older versions did not
+ * extend runs to wait for recovery, so every bad state at the end counts as a harm. The exception
+ * is a run that `until` or a safety violation stopped early. If the run passed despite a safety or
+ * liveness failure, its harms count as expected. */
 void store_derive_harms(const struct columns *columns, struct result *run)
 {
     bool has_end = !run->broken && !result_met_until(run, columns->scenario);
@@ -208,6 +208,7 @@ void store_derive_harms(const struct columns *columns, struct result *run)
         run->expected = run->harms;
 }
 
+/* Copies all runs from an older version's results file, and computes the columns that it lacks. */
 bool store_import_older(struct store *store, const char *path)
 {
     static const char *const tables[] = {"run", "episode", "asked"};

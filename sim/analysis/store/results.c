@@ -11,6 +11,7 @@ static uint32_t find_column(const struct column *columns, uint32_t count, const 
     return at;
 }
 
+/* Prepares `results` for summing up serialised runs that have these columns. */
 void packed_results_open(struct packed_results *results, const struct columns *columns)
 {
     const struct column *run = columns->run, *episode = columns->episode;
@@ -33,6 +34,7 @@ void packed_results_open(struct packed_results *results, const struct columns *c
         results->at.counts[i] = find_column(run, columns->run_count, tallied_metric(i));
 }
 
+/* Begins adding a run to the results, with its per-run metrics. Its outages are added next. */
 void packed_results_add_head(struct packed_results *results, const struct result *run)
 {
     const struct columns *columns = results->columns;
@@ -52,6 +54,7 @@ void packed_results_add_head(struct packed_results *results, const struct result
     results_begin_run(results->tally, &tallied);
 }
 
+/* Adds one Raft outage or startup election of the current run to the results. */
 void packed_results_add_episode(struct packed_results *results,
                                 const struct episode_result *episode)
 {
@@ -63,6 +66,7 @@ void packed_results_add_episode(struct packed_results *results,
                                   values[results->at.first_term], values[results->at.announce]});
 }
 
+/* Adds one partition outage of the current run to the results. */
 void packed_results_add_partition(struct packed_results *results,
                                   const struct episode_result *episode)
 {
@@ -76,6 +80,7 @@ void packed_results_add_partition(struct packed_results *results,
                                   .convergence_ms = values[results->at.partition_convergence]});
 }
 
+/* Adds one serialised run to the results, unless it crashed. */
 void packed_results_add(struct packed_results *results, const struct bytes *packed)
 {
     unpack_begin(&results->unpacking, results->columns, packed);

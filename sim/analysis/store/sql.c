@@ -34,6 +34,7 @@ bool store_connect(sqlite3 **handle, const char *path, int flags)
     return code == SQLITE_OK && sqlite3_busy_timeout(*handle, STORE_WAIT_S * 1000) == SQLITE_OK;
 }
 
+/* Attaches another results file to the connection, under the name "part". */
 bool store_attach(struct store *store, const char *path)
 {
     char *literal = literal_path(path), *sql = sqlite3_mprintf("ATTACH %Q AS part", literal);
@@ -44,6 +45,7 @@ bool store_attach(struct store *store, const char *path)
     return ok;
 }
 
+/* Sets `error` to a readable message for SQLite's last error, and returns false. */
 bool store_refuse(sqlite3 *handle, const char *path, struct error *error)
 {
     int code = sqlite3_extended_errcode(handle);
@@ -71,6 +73,7 @@ bool store_refuse(sqlite3 *handle, const char *path, struct error *error)
     }
 }
 
+/* Marks the store as failed, keeps the message of its first error, and returns false. */
 bool store_fail(struct store *store)
 {
     if (!store->failed)
@@ -123,6 +126,7 @@ bool store_step(struct store *store, sqlite3_stmt *statement)
     return code == SQLITE_ROW;
 }
 
+/* Returns a column of the current row as text, or "" for null. */
 const char *store_text(sqlite3_stmt *statement, int column)
 {
     const unsigned char *text = sqlite3_column_text(statement, column);
