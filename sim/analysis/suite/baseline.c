@@ -6,6 +6,7 @@
 #include "sim/analysis/batch/batch.h"
 #include "sim/analysis/suite/parts.h"
 
+/* Finds the seeds that both the sweep and the baseline check need, so that they run only once. */
 static void find_shared_seeds(struct suite_case *one)
 {
     const struct runs *runs = one->baseline->runs;
@@ -128,6 +129,8 @@ static void add_failure_key(const struct baseline_check *check, struct text *key
         baseline_name_worst_regression(check, key);
 }
 
+/* Compares the case's runs with its baseline. Returns false if a changed setting never came into
+ * play: the case must then wait for the other cases, which may exercise that setting. */
 bool suite_baseline_judge(const struct suite *suite, struct suite_case *one)
 {
     struct baseline_check *check = one->baseline;
@@ -140,6 +143,7 @@ bool suite_baseline_judge(const struct suite *suite, struct suite_case *one)
     return !check->change.unexercised.count;
 }
 
+/* Completes the baseline check, records its result and any failure in the case, and frees it. */
 void suite_baseline_finish(struct suite *suite, struct suite_case *one)
 {
     struct baseline_check *check = one->baseline;

@@ -13,6 +13,7 @@ const char *suite_kind_name(enum suite_kind kind)
     return names[kind];
 }
 
+/* Returns the process's exit status for this outcome. */
 int suite_kind_status(enum suite_kind kind)
 {
 #define X(id, name, status, junit) status,
@@ -21,6 +22,7 @@ int suite_kind_status(enum suite_kind kind)
     return statuses[kind];
 }
 
+/* Converts a run's verdict to the outcome of a test case. */
 enum suite_kind suite_kind_of(enum verdict verdict)
 {
     static const enum suite_kind kinds[VERDICT_COUNT] = {
@@ -34,8 +36,8 @@ enum suite_kind suite_kind_of(enum verdict verdict)
     return kinds[verdict];
 }
 
-/* Finds the last case whose first_job is at most `job`. This skips invalid scenarios, which have
- * no jobs and share their first_job with the next case. */
+/* Returns the index of the case that a job belongs to: the last whose first_job is at most `job`.
+ * This skips invalid scenarios, which have no jobs and share their first_job with the next case. */
 uint32_t suite_case_of(const struct suite *suite, uint64_t job)
 {
     uint32_t low = 0, high = suite->count;
@@ -49,6 +51,7 @@ uint32_t suite_case_of(const struct suite *suite, uint64_t job)
     return low;
 }
 
+/* Returns the number of the case's first job for the baseline check. */
 uint64_t suite_baseline_job(const struct suite_case *one)
 {
     return one->first_job + 1 + one->seeds;
@@ -66,6 +69,7 @@ uint64_t suite_seed_of(const struct suite_case *one, uint64_t job)
     return job == one->first_job ? one->scenario.seed : first + (job - one->first_job - 1);
 }
 
+/* Returns true if this job of the sweep has a seed that the baseline check needs too. */
 bool suite_job_is_shared(const struct suite_case *one, uint64_t job)
 {
     return job != one->first_job && suite_seed_of(one, job) - one->first_shared < one->shared;
@@ -92,6 +96,7 @@ struct suite_failure *suite_find_or_add_failure(struct suite_case *one, enum sui
     return suite_add_failure(one, kind, SUITE_OF_RUNS, key);
 }
 
+/* Records that the case has this harm, with a description and a seed that shows it. */
 void suite_set_harm(struct suite_case *one, enum harm_id id, const char *words, uint64_t seed)
 {
     must(id < HARM_COUNT);
@@ -100,6 +105,7 @@ void suite_set_harm(struct suite_case *one, enum harm_id id, const char *words, 
     one->harms |= 1U << id;
 }
 
+/* Counts the cases with this outcome. */
 uint32_t suite_count(const struct suite *suite, enum suite_kind kind)
 {
     uint32_t count = 0;
@@ -108,6 +114,7 @@ uint32_t suite_count(const struct suite *suite, enum suite_kind kind)
     return count;
 }
 
+/* Counts the cases that have this harm and do not expect it. */
 uint32_t suite_count_harm(const struct suite *suite, enum harm_id id)
 {
     uint32_t count = 0;
@@ -145,6 +152,7 @@ static uint32_t severity_rank(const struct suite_case *one)
            harms_first_in_table(one->unexpected ? one->unexpected : one->harms);
 }
 
+/* Returns the indexes of all cases, most serious outcome first. The caller frees the array. */
 uint32_t *suite_most_serious_first(const struct suite *suite)
 {
     uint32_t *order = allocate(suite->count + 1U, sizeof *order);
@@ -156,6 +164,7 @@ uint32_t *suite_most_serious_first(const struct suite *suite)
     return order;
 }
 
+/* Returns the most serious failing outcome among all cases, or SUITE_PASSED. */
 enum suite_kind suite_most_serious(const struct suite *suite)
 {
     for (enum suite_kind kind = 0; suite_kind_fails(kind); kind++)

@@ -66,9 +66,9 @@ struct suite_failure {
      * `seed`. */
     char *detail;
     uint32_t line; /* the relevant line of the scenario's file, or 0 */
-    /* The seed to replay. For a group of runs, this is the scenario's own seed if that fails, or
-     * else the lowest failing seed. For a sweep or baseline, it is the worst seed, or
-     * UINT64_MAX. */
+    /* The seed to replay. For a group of runs, this is the scenario's own seed if that fails, and
+     * otherwise the lowest failing seed. For a sweep or baseline, it is the worst seed. UINT64_MAX
+     * means that no single seed shows the failure. */
     uint64_t seed;
     uint64_t runs; /* the number of failed runs in the sweep, or of the baseline's seeds */
     uint64_t least[SUITE_SEEDS_KEPT]; /* the lowest seeds of those runs, in order */

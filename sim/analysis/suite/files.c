@@ -9,7 +9,8 @@
 #include "sim/scenario/find.h"
 #include "sim/scenario/folder.h"
 
-/* Checks the file's content too, because other tools also use the extension ".baseline". */
+/* Returns true if the file is a raftsim baseline. Checks its content too, because other tools also
+ * use the extension ".baseline". */
 static bool is_baseline(const char *path)
 {
     return ends_with(path, ".baseline") && path_is_regular(path) && baseline_file_exists(path);
@@ -48,8 +49,8 @@ static void find_orphan_baselines(struct suite_files *files)
     paths_close(&used);
 }
 
-/* Fails if a baseline file has this name. The user then meant a scenario of their own that is
- * missing, not another one with the same name. */
+/* Fails if a baseline exists for a scenario called `name`. The user's own scenario is then missing,
+ * and another scenario with the same name must not be tested in its place. */
 static bool check_no_orphan_baseline(const char *name, struct error *error)
 {
     static const char *const folders[] = {"", "scenarios/"}, *const endings[] = {"",
@@ -76,6 +77,7 @@ static bool refuse_empty_folder(const struct suite_files *files, struct error *e
                   files->path, *why.text ? "; " : "", why.text);
 }
 
+/* Finds the scenario files that files->operand refers to. Returns false if there are none. */
 bool suite_files_open(struct suite_files *files, struct error *error)
 {
     files->path = files->by_name ? NULL : scenario_find_path(files->operand);
@@ -102,6 +104,7 @@ void suite_files_close(struct suite_files *files)
     paths_close(&files->orphans);
 }
 
+/* Returns a sentence that says what to do about a baseline without a scenario. */
 struct error suite_orphan_advice(const char *baseline)
 {
     struct error sentence;

@@ -69,6 +69,7 @@ static void add_case_row(struct overview *overview, const struct suite_case *one
         suite_add_replay_command(overview->suite, one, &row->command);
 }
 
+/* Builds the suite's results table, with one row per scenario, most serious first. */
 struct overview overview_open(const struct suite *suite)
 {
     struct overview overview = {
@@ -143,6 +144,7 @@ void overview_title(const struct suite *suite, struct text *text)
                  short_counted(vetoed, "scenario").text);
 }
 
+/* Adds sentences on what the suite did not run or check. */
 void overview_caveats(const struct suite *suite, struct text *text)
 {
     uint32_t not_run = suite_count(suite, SUITE_NOT_RUN);

@@ -48,12 +48,14 @@ static bool generate_storm_text(const struct settings *settings, uint64_t seed, 
     return true;
 }
 
+/* Returns the Raft library that --backend gives to all nodes, or NULL. */
 const struct raft_backend *suite_swarm_library(const struct settings *settings)
 {
     const char *name = swarm_of_settings(SUITE_SWARM, settings).backend;
     return name ? library_find(name) : NULL;
 }
 
+/* Returns part of the path of the folder whose test also runs random scenarios, or NULL. */
 const char *suite_swarm_folder(const struct settings *settings)
 {
     if (swarm_of_settings(SUITE_SWARM, settings).elector)
@@ -61,6 +63,7 @@ const char *suite_swarm_folder(const struct settings *settings)
     return suite_swarm_library(settings) ? "/scenarios/library/" : NULL;
 }
 
+/* Returns how many random scenarios to run if --runs is not given. */
 uint64_t suite_swarm_size(const struct settings *settings)
 {
     const struct raft_backend *library = suite_swarm_library(settings);
@@ -69,12 +72,14 @@ uint64_t suite_swarm_size(const struct settings *settings)
     return !library || library_shares_process(library) ? LIBRARY_SCHEDULES : PROGRAM_SCHEDULES;
 }
 
+/* Returns true if passing a shortened run is enough for this seed's random scenario. */
 bool suite_swarm_allows_brief_run(const struct settings *settings, uint64_t seed)
 {
     const struct swarm swarm = swarm_of_settings(SUITE_SWARM, settings);
     return storm_allows_brief_run(&swarm, seed);
 }
 
+/* Returns the file name for this seed's random scenario, such as "swarm-17.json". */
 struct short_text suite_swarm_file(uint64_t seed)
 {
     struct short_text file;
@@ -82,6 +87,7 @@ struct short_text suite_swarm_file(uint64_t seed)
     return file;
 }
 
+/* Generates and parses this seed's random scenario. */
 bool suite_swarm_read(const struct settings *settings, uint64_t seed, bool brief,
                       struct scenario *scenario, struct error *error)
 {
@@ -93,6 +99,7 @@ bool suite_swarm_read(const struct settings *settings, uint64_t seed, bool brief
     return read;
 }
 
+/* Writes this seed's random scenario to a file in the current directory. */
 bool suite_swarm_write(const struct settings *settings, uint64_t seed, struct error *error)
 {
     struct text text = {0};
