@@ -44,6 +44,8 @@ static bool has_sample_corrections(const struct asked_pools *asked)
     return false;
 }
 
+/* Computes the statistic for one check in sweep.expect. `asked` holds the samples that the check
+ * adds to `samples` or replaces in them. */
 static struct answer compute_checked_statistic(const struct totals *totals,
                                                const struct asked_pools *asked,
                                                const struct samples *samples, const char *statistic)
@@ -75,6 +77,8 @@ static struct answer compute_checked_statistic(const struct totals *totals,
                            .samples = count};
 }
 
+/* Gives each check in sweep.expect a first value, from only the samples collected for that
+ * check. */
 void sweep_init_check_values(struct sweep *sweep, const struct totals *totals)
 {
     const struct expectations *expect = &sweep->scenario->sweep_expect;
@@ -88,6 +92,7 @@ void sweep_init_check_values(struct sweep *sweep, const struct totals *totals)
     }
 }
 
+/* Computes the value of each check in sweep.expect that refers to this summary's metric. */
 void sweep_compute_check_values(struct sweep *sweep, const struct totals *totals,
                                 const struct summary *summary, const struct samples *samples)
 {

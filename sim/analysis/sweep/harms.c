@@ -5,6 +5,7 @@
 #include "sim/show/json/tree.h"
 #include "sim/show/objectives.h"
 
+/* Returns the set of harms that occurred in any run. */
 uint32_t sweep_harms(const struct sweep *sweep)
 {
     uint32_t harms = 0;
@@ -13,6 +14,7 @@ uint32_t sweep_harms(const struct sweep *sweep)
     return harms;
 }
 
+/* Returns the set of harms that occurred, except mere consequences of a more serious harm. */
 uint32_t sweep_primary_harms(const struct sweep *sweep)
 {
     uint32_t harms = 0;
@@ -29,6 +31,7 @@ uint32_t sweep_unexpected_harms(const struct sweep *sweep)
     return harms;
 }
 
+/* Counts the runs that failed because "strict" forbids one of their harms. */
 uint64_t sweep_failed_by_harm(const struct sweep *sweep)
 {
     uint64_t runs = 0;
@@ -38,6 +41,7 @@ uint64_t sweep_failed_by_harm(const struct sweep *sweep)
     return runs;
 }
 
+/* Returns the sweep's traffic-light colour. `status` is its exit status. */
 enum light sweep_light(const struct sweep *sweep, int status)
 {
     return light_of(status == verdict_status(VERDICT_PASS),
@@ -57,11 +61,13 @@ static const char *amber_reason_without_harm(const struct sweep *sweep)
     return other_reason ? NULL : objectives_amber_reason(&sweep->objectives);
 }
 
+/* Returns the words that follow "PASS" when the sweep passes with a warning. */
 const char *sweep_amber_separator(const struct sweep *sweep)
 {
     return amber_separator(!are_all_harms_expected(sweep) || amber_reason_without_harm(sweep));
 }
 
+/* Adds a phrase such as " in 3 of 20 runs". */
 void sweep_runs_text(const struct sweep *sweep, uint64_t runs, struct text *text)
 {
     must(runs > 0 && runs <= sweep->runs);
@@ -126,6 +132,7 @@ static enum harm_id describe_next_harm(const struct sweep *sweep, uint32_t *left
     return id;
 }
 
+/* Prints a sentence for each of `harms`, most serious first. `opening` begins the first one. */
 void sweep_harm_sentences(const struct sweep *sweep, uint32_t harms, const char *opening,
                           enum paint paint, struct doc *doc)
 {
@@ -147,6 +154,7 @@ void sweep_harm_sentences(const struct sweep *sweep, uint32_t harms, const char 
     }
 }
 
+/* Adds the sweep's harms as a list separated by semicolons. */
 void sweep_harms_text(const struct sweep *sweep, struct text *text)
 {
     if (sweep->runs == 0)
@@ -157,6 +165,7 @@ void sweep_harms_text(const struct sweep *sweep, struct text *text)
     }
 }
 
+/* Adds why the sweep passes only with a warning: its harms, or a doubtful objective. */
 void sweep_amber_text(const struct sweep *sweep, struct text *text)
 {
     if (amber_reason_without_harm(sweep))
@@ -178,6 +187,7 @@ void sweep_describe_liveness_checks(const struct sweep *sweep, struct text *text
     text_add(text, ", which ended in conditions that do not guarantee a leader.");
 }
 
+/* Adds the sweep's traffic-light colour and its harms to the JSON object. */
 void sweep_add_harms(cJSON *object, const struct sweep *sweep, int status)
 {
     cJSON_AddStringToObject(object, "light", light_name(sweep_light(sweep, status)));

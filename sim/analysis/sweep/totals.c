@@ -8,6 +8,7 @@
 #include "sim/analysis/sweep/parts.h"
 #include "sim/observe/measure/service.h"
 
+/* Returns the index of the metric with this name, or pools->count if there is none. */
 uint32_t pools_find(const struct pools *pools, const char *name)
 {
     uint32_t column = 0;
@@ -48,11 +49,13 @@ struct totals *totals_new(const struct columns *columns, const struct seed_range
     return totals;
 }
 
+/* Asks totals_finish to also write percentile curves to `curves`. */
 void totals_keep_curves(struct totals *totals, struct result_curves *curves)
 {
     results_keep_curves(totals->results.tally, curves);
 }
 
+/* Excludes the partitions' startup elections from the statistics, unless they are needed. */
 void totals_leave_out_starts(struct totals *totals)
 {
     totals->without_starts = !columns_need_starts(totals->columns);
@@ -297,6 +300,7 @@ static bool predates_metric(const struct totals *totals, const struct result *ru
     return !run->harms_known || (column < totals->columns->run_count && isnan(run->values[column]));
 }
 
+/* Adds one serialised run to the sweep's statistics. */
 void totals_add(struct totals *totals, const struct bytes *packed)
 {
     unpack_begin(&totals->unpacking, totals->columns, packed);
@@ -336,6 +340,7 @@ static void add_stored_run(void *totals, const struct bytes *packed)
     totals_add(totals, packed);
 }
 
+/* Adds the stored runs in the sweep's range of seeds to its statistics. */
 bool totals_read(struct totals *totals, struct store *store)
 {
     struct text where = {0};
@@ -362,8 +367,9 @@ static char *escape_and_free(char *raw)
     return words.data;
 }
 
-/* Resolves the failure group with the verdict "pass", which holds the runs whose liveness could
- * not be checked. If it holds all runs, they become undecided. Otherwise the group is dropped. */
+/* Decides the verdict of runs that passed without a liveness check, which are collected in a group
+ * with VERDICT_PASS. If all runs are in that group, they become undecided. Otherwise they stay
+ * passed, and the group is removed from the failures. */
 static void resolve_unchecked_liveness(struct sweep *sweep)
 {
     size_t at = 0;
@@ -411,8 +417,9 @@ static void sort_later_violations(struct sweep *sweep)
         sweep->later[i].rule = escape_and_free(sweep->later[i].rule);
 }
 
-/* Chooses which list of worst runs to show. Prefers partition outages, unless the longest of
- * them is below both LONG_WAIT_NS and the controller's longest outage. */
+/* Returns the list of worst runs to show: by partition outages or by the controller's outages.
+ * Partition outages are shown if the longest reaches LONG_WAIT_NS, or is at least as long as the
+ * controller's longest outage. */
 static const struct ranking *choose_worst_runs_ranking(const struct totals *totals)
 {
     const struct ranking *partitions = &totals->worst_partitions;
@@ -442,6 +449,7 @@ static void free_totals(struct totals *totals)
     free(totals);
 }
 
+/* Writes the final statistics to `sweep`, and frees `totals`. */
 void totals_finish(struct totals *totals, struct sweep *sweep)
 {
     const struct ranking *worst = choose_worst_runs_ranking(totals);
