@@ -7,6 +7,7 @@
 
 enum { UNFOLDED_ITEMS_MAX = 10, ITEMS_MAX = 600 };
 
+/* Begins a pull request comment with its title and verdict. */
 void comment_headline(struct doc *doc, const char *title, const char *verdict)
 {
     doc_print(doc, "## raftsim: %s\n\n**", title);
@@ -14,6 +15,7 @@ void comment_headline(struct doc *doc, const char *title, const char *verdict)
     doc_print(doc, "**\n");
 }
 
+/* Adds `lines` to a pull request comment as a bullet list, and empties `lines`. */
 void comment_list(struct doc *doc, const char *title, struct text *lines)
 {
     uint32_t count = 0;
@@ -39,6 +41,7 @@ void comment_list(struct doc *doc, const char *title, struct text *lines)
     text_clear(lines);
 }
 
+/* Adds one line with an objective's result. `before` is its result without the change, or NULL. */
 void comment_objective(const struct objective_answer *answer, const struct objective_answer *before,
                        struct text *lines)
 {
@@ -51,11 +54,13 @@ void comment_objective(const struct objective_answer *answer, const struct objec
     text_add(lines, "\n");
 }
 
+/* Opens a collapsed <details> section. */
 void comment_fold(struct doc *doc, const char *title)
 {
     doc_print(doc, "\n<details><summary>%s</summary>\n", title);
 }
 
+/* Closes the collapsed <details> section. */
 void comment_fold_end(struct doc *doc)
 {
     doc_print(doc, "\n</details>\n");

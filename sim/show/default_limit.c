@@ -5,8 +5,8 @@
 #include "sim/observe/run/account.h"
 #include "sim/observe/run/expectation.h"
 
-/* Returns true if the objective replaces the default limit. An objective for the startup, a window
- * or a single cause does not, because other failovers still use the default. */
+/* Returns true if the objective replaces the default time limit for failovers. An objective for the
+ * startup, a window or a single cause does not, because other failovers still use the default. */
 static bool replaces_default_limit(const struct expectation *objective)
 {
     struct metric_ref ref;
@@ -22,6 +22,8 @@ static bool replaces_default_limit(const struct expectation *objective)
     return false;
 }
 
+/* Widens `limits` to include the scenario's default failover limit, unless an objective replaces
+ * it. */
 void default_limits_add(struct default_limits *limits, const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->objectives.count; i++)
@@ -33,6 +35,7 @@ void default_limits_add(struct default_limits *limits, const struct scenario *sc
     limits->lacks_clients |= !scenario->client_count;
 }
 
+/* Prints the range of default failover limits, and how to set an objective instead. */
 void default_limits_print(struct default_limits limits, struct doc *doc)
 {
     if (!limits.most_ns)
@@ -48,6 +51,7 @@ void default_limits_print(struct default_limits limits, struct doc *doc)
             .text);
 }
 
+/* Prints the scenario's default failover limit, but only if its verdict is green. */
 void default_limit_print(const struct scenario *scenario, enum light light, struct doc *doc)
 {
     struct default_limits limits = {0};

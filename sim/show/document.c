@@ -6,6 +6,7 @@
 #include "sim/base/html.h"
 #include "sim/base/markdown.h"
 
+/* Returns an empty text document, without colour, as wide as stdout's terminal. */
 struct doc doc_terminal(void)
 {
     return (struct doc){.columns = terminal_columns()};
@@ -16,6 +17,7 @@ bool doc_is_narrow(const struct doc *doc)
     return doc->format == DOC_TEXT && doc->columns < COLUMNS_USUAL;
 }
 
+/* Returns the escape sequence of a colour, or "" if the document has no colour. */
 const char *doc_colour(const struct doc *doc, enum paint paint)
 {
     static const char *const escapes[] = {
@@ -25,6 +27,7 @@ const char *doc_colour(const struct doc *doc, enum paint paint)
     return doc->colour ? escapes[paint] : "";
 }
 
+/* Returns the width of the last line of the output, not counting colour codes. */
 size_t doc_cursor(const struct doc *doc)
 {
     const char *all = text_of(&doc->text), *line = all + doc->text.count;
@@ -62,6 +65,7 @@ static void finish_paragraph_or_cell(struct doc *doc)
     doc->piece = (struct doc_piece){0};
 }
 
+/* Sets the colour of the open paragraph or cell. */
 void doc_paint(struct doc *doc, enum paint paint)
 {
     doc->piece.paint = paint;
@@ -198,6 +202,7 @@ static void add_header_row(struct doc *doc)
     table->has_head = table->open = true;
 }
 
+/* Begins a table, and returns its caption for the caller to fill in. */
 struct text *doc_table(struct doc *doc, const struct doc_column *columns)
 {
     doc_text(doc);
@@ -211,6 +216,7 @@ struct text *doc_table(struct doc *doc, const struct doc_column *columns)
     return &doc->table.caption;
 }
 
+/* Begins a table row whose first cell has `words`. Returns that cell's text for appending. */
 struct text *doc_row(struct doc *doc, const char *words)
 {
     end_row(doc);
@@ -219,6 +225,7 @@ struct text *doc_row(struct doc *doc, const char *words)
     return doc_cell(doc, words);
 }
 
+/* Adds a cell with `words` to the current row. Returns the cell's text for appending. */
 struct text *doc_cell(struct doc *doc, const char *words)
 {
     finish_paragraph_or_cell(doc);
@@ -227,6 +234,7 @@ struct text *doc_cell(struct doc *doc, const char *words)
     return &doc->piece.words;
 }
 
+/* Shows a confidence interval below the current cell. A narrow page omits it. */
 void doc_interval(struct doc *doc, const char *low, const char *high)
 {
     text_add(&doc->piece.interval, doc->format == DOC_HTML ? "%s to %s" : "[%s, %s]", low, high);
@@ -237,6 +245,7 @@ void doc_add_below_cell(struct doc *doc, const char *words)
     text_add(&doc->piece.interval, "%s", words);
 }
 
+/* Makes the open cell a link to this address (HTML only). */
 void doc_link(struct doc *doc, const char *address)
 {
     text_add(&doc->piece.link, "%s", address);
@@ -265,6 +274,7 @@ static size_t find_line_break(const char *command, size_t columns)
     return flag ? flag : word;
 }
 
+/* Adds the label and a command, continued with backslashes if it is wider than `columns`. */
 void add_command(struct text *text, const char *label, const char *command, size_t columns)
 {
     size_t left = text_width(label), here;
@@ -310,6 +320,7 @@ struct text *doc_paragraph(struct doc *doc, const char *label, size_t column)
     return &doc->piece.words;
 }
 
+/* Opens a paragraph for a shell command, whose long lines are continued with backslashes. */
 struct text *doc_command(struct doc *doc, const char *label, size_t column)
 {
     struct text *words = doc_paragraph(doc, label, column);
@@ -319,6 +330,7 @@ struct text *doc_command(struct doc *doc, const char *label, size_t column)
 
 /* ---- the whole document ---- */
 
+/* Finishes the open paragraph or table, and returns the output so far. */
 struct text *doc_text(struct doc *doc)
 {
     end_row(doc);
@@ -336,12 +348,14 @@ void doc_print(struct doc *doc, const char *format, ...)
     va_end(arguments);
 }
 
+/* Adds an empty line and a bold title (DOC_TEXT only). The caller continues or ends the line. */
 void doc_heading(struct doc *doc, const char *title)
 {
     doc_print(doc, "\n");
     add_coloured_text(doc, PAINT_TITLE, title);
 }
 
+/* Adds `words` after `gap` spaces, or at `column` of the next line if they do not fit. */
 void doc_item(struct doc *doc, size_t column, size_t gap, const char *words)
 {
     struct text *text = doc_text(doc);
@@ -351,6 +365,7 @@ void doc_item(struct doc *doc, size_t column, size_t gap, const char *words)
     text_add(text, "%s", words);
 }
 
+/* Returns the document's content as a string, which the caller frees, and empties the document. */
 char *doc_take(struct doc *doc)
 {
     char *all = copy_text(text_of(doc_text(doc)));

@@ -5,6 +5,7 @@
 
 /* ---- outages ---- */
 
+/* Begins the ELECTIONS table, which has one row per outage. */
 void outages_begin(struct doc *doc, enum origin origin)
 {
     bool logs = origin == ORIGIN_LOGS;
@@ -24,6 +25,7 @@ void outages_begin(struct doc *doc, enum origin origin)
     doc_table(doc, columns);
 }
 
+/* Prints one outage as a row of the ELECTIONS table. */
 void outages_add(struct doc *doc, const struct outage_row *row)
 {
     const char *leader = *row->leader.text ? row->leader.text : "nobody";
@@ -56,6 +58,7 @@ static int candidate_column(const struct campaign_table *table)
     return table->origin == ORIGIN_LOGS ? 22 : 19;
 }
 
+/* Returns why a node started an election, shortened to fit the table's column. */
 const char *campaign_why(enum trigger trigger)
 {
     static const char timeout[] = "timeout: ";
@@ -81,6 +84,7 @@ static const char *campaign_result_text(const struct campaign_row *row)
     return row->unsure ? row->unsure : words[row->failure];
 }
 
+/* Begins the TERMS table, which lists the campaigns. */
 void campaigns_begin(const struct campaign_table *table, int voters)
 {
     struct doc *doc = table->doc;
@@ -160,6 +164,7 @@ bool campaigns_add(struct campaign_table *table, const struct campaign_row *row)
     return true;
 }
 
+/* Prints the date of the rows that follow. */
 void campaigns_add_day(struct campaign_table *table, const char *day)
 {
     flush_repeated_campaigns(table);
@@ -170,6 +175,7 @@ void campaigns_add_day(struct campaign_table *table, const char *day)
     table->printed = (struct campaign_row){.why = ""};
 }
 
+/* Ends the table. `count` is the number of all campaigns, including those that were not added. */
 void campaigns_end(struct campaign_table *table, size_t count)
 {
     flush_repeated_campaigns(table);

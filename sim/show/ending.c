@@ -4,6 +4,7 @@
 
 #include "sim/cluster/faults.h"
 
+/* Returns the words that describe this way of ending a process. */
 const struct ending_words *ending_words(enum ending ending)
 {
     static const struct ending_words rows[ENDING_COUNT] = {
@@ -41,8 +42,9 @@ enum ending process_ending_of_fault(const struct deed *deed)
     return deed ? process_ending_of_action(deed->action, deed->params) : ENDING_EXIT;
 }
 
-/* First looks for a kill at exactly `at_ns`, because a kill ends the process at once. Then looks
- * for a SIGTERM or full disk that is still active, because those end the process after a delay. */
+/* Returns the fault or operator action that ended the node's process at `at_ns`, or NULL. A kill
+ * must begin exactly then. A SIGTERM or full disk need only be active, because those end the
+ * process after a delay. */
 const struct deed *fault_that_ended_process(const struct cluster_state *cluster, uint32_t node,
                                             uint64_t at_ns)
 {
@@ -55,6 +57,7 @@ const struct deed *fault_that_ended_process(const struct cluster_state *cluster,
     return fault_find(cluster, query);
 }
 
+/* Returns how the old leader's process ended in this outage, such as by a crash or a restart. */
 enum ending ending_of_leader(const struct scenario *scenario, const struct episode *episode)
 {
     if (!episode->item)
@@ -63,6 +66,7 @@ enum ending ending_of_leader(const struct scenario *scenario, const struct episo
     return process_ending_of_action(item->action, item->params);
 }
 
+/* Returns how the process of the partition's old leader ended in this outage. */
 enum ending ending_of_broker(const struct cluster_state *cluster,
                              const struct partition_episode *episode)
 {
@@ -82,9 +86,9 @@ static bool hits_only_followers(const struct item *item)
     return followers == targets->count;
 }
 
-/* For partitions, ENDING_STOP is left out unless it is the only ending. Stopping a broker is
- * normally reported under its own cause, and counts as "crash" only if the leadership hand-over
- * fails. */
+/* Returns a bit set of the ways in which the scenario's actions can end a leader's process. For
+ * partitions, ENDING_STOP is left out unless it is the only way: stopping a broker is normally
+ * reported under its own cause, and counts as "crash" only if the leadership hand-over fails. */
 uint32_t possible_leader_endings(const struct scenario *scenario, bool of_partitions)
 {
     uint32_t endings = 0;
@@ -98,12 +102,14 @@ uint32_t possible_leader_endings(const struct scenario *scenario, bool of_partit
     return endings ? endings : 1U << ENDING_EXIT;
 }
 
+/* Adds the ways in which processes ended as verbs, such as "crashed or was wiped". */
 void endings_text(uint32_t endings, struct text *text)
 {
     for (const char *gap = ""; endings; endings &= endings - 1, gap = " or ")
         text_add(text, "%s%s", gap, ending_words((enum ending)__builtin_ctz(endings))->past);
 }
 
+/* Names the ways in which processes ended, such as "stop" or "crash or wipe". */
 struct short_text endings_name(uint32_t endings)
 {
     struct short_text name = {"process ended"};
@@ -116,6 +122,7 @@ struct short_text endings_name(uint32_t endings)
     return name;
 }
 
+/* Returns a bit set of the ways in which Raft leaders' processes ended during the run. */
 uint32_t leader_endings(const struct run *run)
 {
     const struct episode *episodes;
@@ -126,6 +133,7 @@ uint32_t leader_endings(const struct run *run)
     return endings;
 }
 
+/* Returns how the processes of the run's partition leaders ended, such as "crash or wipe". */
 struct short_text broker_endings_name(const struct run *run)
 {
     const struct partition_episode *episodes;
@@ -136,6 +144,7 @@ struct short_text broker_endings_name(const struct run *run)
     return endings_name(endings);
 }
 
+/* Adds the reason why a partition lost its leader, such as "its leader's broker was wiped". */
 void partition_loss_text(const struct cluster_state *cluster,
                          const struct partition_episode *episode, struct text *text)
 {

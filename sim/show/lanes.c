@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 
+/* Rounds `ns` up to the series 1, 2, 5, 10, 20 and so on. */
 uint64_t scope_step(uint64_t ns)
 {
     static const uint64_t digits[] = {1, 2, 5};
@@ -11,11 +12,13 @@ uint64_t scope_step(uint64_t ns)
                 return digits[i] * power;
 }
 
+/* Begins a text timeline that has one lane per node and covers the time range `scope`. */
 struct lanes lanes_begin(const struct doc *doc, struct scope scope)
 {
     return (struct lanes){.body = {.columns = doc->columns, .colour = doc->colour}, .scope = scope};
 }
 
+/* Prints the timeline with its title and legend, and frees it. */
 void lanes_end(struct lanes *lanes, const char *title, struct doc *doc)
 {
     size_t gap = 4;
@@ -33,6 +36,7 @@ void lanes_end(struct lanes *lanes, const char *title, struct doc *doc)
     text_close(doc_text(&lanes->body));
 }
 
+/* Adds a line with a tick mark every SCOPE_TICK columns. */
 void lanes_ticks(struct lanes *lanes)
 {
     doc_print(&lanes->body, "%s", doc_colour(&lanes->body, PAINT_DIM));
@@ -41,6 +45,8 @@ void lanes_ticks(struct lanes *lanes)
     lanes_add_text(lanes, "\n");
 }
 
+/* Prints a number in the column for `at_ns`. Returns false if it would overlap the previous number
+ * or the edge of the page. */
 bool lanes_try_add_number(struct lanes *lanes, uint64_t at_ns, uint64_t number)
 {
     char digits[24];
@@ -59,6 +65,7 @@ void lanes_begin_lane(struct lanes *lanes, const char *name)
     text_column(doc_text(&lanes->body), lanes->scope.left, 1);
 }
 
+/* Adds a glyph to the lane. `rank` is its position in the legend. */
 void lanes_glyph(struct lanes *lanes, size_t rank, struct glyph glyph)
 {
     /* These colours are readable on dark and light backgrounds. The glyphs carry the same

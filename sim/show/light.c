@@ -2,6 +2,8 @@
 
 #include <stdio.h>
 
+/* Returns the subject of a sentence about a harm, such as "no run", "3 of 20 runs" or "all 20
+ * runs". */
 struct short_text runs_subject(uint64_t runs, uint64_t all)
 {
     struct short_text words;

@@ -9,21 +9,23 @@ enum { FACTOR = 3, COUNT_MIN = 5 };
 
 enum agreement { SIMILAR, FEWER, MORE, TOO_FEW, TIME_UNKNOWN, NO_LEADER };
 
-static double per_day(double count, uint64_t over_ms)
+static double count_per_day(double count, uint64_t over_ms)
 {
     return over_ms ? count * MS_PER_DAY / (double)over_ms : 0;
 }
 
+/* Returns the number of leader changes per day, or 0 if the period is unknown. */
 double rate_per_day(struct change_rate rate)
 {
-    return per_day((double)rate.changes.hits, rate.over_ms);
+    return count_per_day((double)rate.changes.hits, rate.over_ms);
 }
 
+/* Returns the 95 % interval of the number of leader changes per day. */
 struct confidence rate_bounds(struct change_rate rate)
 {
     struct confidence counts = hit_total_interval(&rate.changes);
-    return (struct confidence){per_day(counts.low, rate.over_ms),
-                               per_day(counts.high, rate.over_ms)};
+    return (struct confidence){count_per_day(counts.low, rate.over_ms),
+                               count_per_day(counts.high, rate.over_ms)};
 }
 
 static bool is_far_below(struct change_rate a, struct change_rate b)
@@ -45,6 +47,7 @@ static enum agreement compare_rates(const struct change_rates *rates)
     return min_u64(measured.changes.hits, simulated.changes.hits) >= COUNT_MIN ? SIMILAR : TOO_FEW;
 }
 
+/* Returns how the simulated rate of leader changes compares with the measured one, as a word. */
 const char *rates_verdict(const struct change_rates *rates)
 {
     static const char *const names[] = {[SIMILAR] = "similar",
@@ -67,6 +70,7 @@ static const char *more_samples_advice(const struct change_rates *rates)
                      : "Measure the real cluster for longer.";
 }
 
+/* Adds sentences that compare the simulated and measured rates of leader changes. */
 void rates_text(const struct change_rates *rates, struct text *text)
 {
     const char *causes = rates->has_faults ? "the scenario's faults, disks and network"
@@ -136,6 +140,7 @@ static void print_rate(const char *label, struct change_rate rate, size_t column
              daily_rate_text(bounds.high).text);
 }
 
+/* Prints the measured and simulated rates of leader changes, if the scenario has "measured". */
 void rates_print(const struct change_rates *rates, size_t column, struct doc *doc)
 {
     if (!rates->given)

@@ -23,7 +23,7 @@ static void describe_nodes_without_zone(const struct scenario *scenario, struct 
 
 /* Warns if the quorum depends on one zone and a fault targets the leader's zone. Runs whose leader
  * is in another zone would pass by chance. */
-static void describe_quorum_zone(const struct scenario *scenario, struct text *text)
+static void warn_if_quorum_needs_one_zone(const struct scenario *scenario, struct text *text)
 {
     uint32_t all = raft_set_count(&scenario->members.voters);
     for (uint32_t i = 0; i < scenario->zone_count && scenario->names_leader_zone; i++) {
@@ -52,7 +52,7 @@ static void describe_unsupported_topics(const struct scenario *scenario, struct 
                  scenario->preset, unit, unit);
 }
 
-static void describe_single_group(const struct scenario *scenario, struct text *text)
+static void describe_multi_raft_caveat(const struct scenario *scenario, struct text *text)
 {
     const char *unit = scenario->elector ? NULL : preset_group_unit(scenario->preset);
     if (unit)
@@ -95,9 +95,9 @@ static const struct note {
     void (*write)(const struct scenario *scenario, struct text *text);
 } notes[] = {
     {"nodes-without-zone", describe_nodes_without_zone},
-    {"zone-holds-quorum", describe_quorum_zone},
+    {"zone-holds-quorum", warn_if_quorum_needs_one_zone},
     {"topics-not-of-system", describe_unsupported_topics},
-    {"one-group", describe_single_group},
+    {"one-group", describe_multi_raft_caveat},
     {"sample-column", describe_sample_columns},
     {"samples-left-out", describe_omitted_samples},
     {"rules-accepted", describe_accepted_rules}, /* stays last: see scenario_has_notes */
@@ -106,7 +106,7 @@ static const struct note {
 /* Returns the note's colour: a warning, except for two notes that are only informative. */
 static enum paint note_colour(const struct note *note)
 {
-    return note->write == describe_sample_columns || note->write == describe_single_group
+    return note->write == describe_sample_columns || note->write == describe_multi_raft_caveat
                ? PAINT_NONE
                : PAINT_WARN;
 }
@@ -188,6 +188,7 @@ void notes_add_json(cJSON *object, const struct scenario *scenario)
         add_note(list, note->name, text_of(&text));
 }
 
+/* Prints the note "silent-node" or "early-campaign" about one run, if there is one. */
 void silent_node_print(struct silent_node silence, struct doc *doc)
 {
     if (!*silence.text)
@@ -196,6 +197,7 @@ void silent_node_print(struct silent_node silence, struct doc *doc)
     doc_paint(doc, PAINT_WARN);
 }
 
+/* Appends the note "silent-node" or "early-campaign", if any, to the JSON list "notes". */
 void silent_node_add_json(cJSON *object, struct silent_node silence)
 {
     cJSON *list = cJSON_GetObjectItem(object, "notes");
@@ -204,6 +206,7 @@ void silent_node_add_json(cJSON *object, struct silent_node silence)
                  silence.early ? "early-campaign" : "silent-node", silence.text);
 }
 
+/* Prints the last lines of a failed program's standard error, if there are any. */
 void last_output_print(const char *lines, struct doc *doc)
 {
     if (!*lines)
@@ -222,6 +225,7 @@ void last_output_print(const char *lines, struct doc *doc)
         text_add(text, "\n");
 }
 
+/* Adds the last lines of a failed program's standard error as "stderr", if there are any. */
 void last_output_add_json(cJSON *object, const char *lines)
 {
     if (*lines)

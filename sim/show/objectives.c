@@ -8,6 +8,7 @@ const char *objective_state_name(enum objective_state state)
     return names[state];
 }
 
+/* Returns the colour in which to print the objective's result. */
 enum paint objective_paint(const struct objective_answer *answer)
 {
     if (answer->state != OBJECTIVE_UNDECIDED)
@@ -33,6 +34,8 @@ void objective_text(const struct objective_answer *answer, struct text *text)
     add_reason(answer, text);
 }
 
+/* Returns "met", "undecided" or "missed". If only a sweep can decide the objective, returns whether
+ * the value so far is "within" or "outside" the limit. */
 const char *objective_answer_word(const struct objective_answer *answer)
 {
     if (answer->needs_sweep && (answer->beyond || answer->value.known))
@@ -82,6 +85,7 @@ const struct objective_answer *first_unmet_objective(const struct objective_answ
     return missed ? missed : objectives_find(answers, OBJECTIVE_UNDECIDED);
 }
 
+/* Returns why a passing result is not green, such as "an objective is undecided", or NULL. */
 const char *objectives_amber_reason(const struct objective_answers *answers)
 {
     if (objectives_find_beyond_limit(answers))
@@ -95,6 +99,7 @@ const char *objectives_amber_reason(const struct objective_answers *answers)
     return NULL;
 }
 
+/* Returns the colour of a single run's verdict, including its objectives. */
 enum light run_light(const struct run *run)
 {
     struct objective_answers answers = run_objectives(run);
@@ -102,6 +107,7 @@ enum light run_light(const struct run *run)
                     run->account.harms || objectives_amber_reason(&answers));
 }
 
+/* Suggests using "objectives" if a check failed only because there was no failover. */
 void objectives_hint(const struct expectation_result *findings, uint32_t count, struct doc *doc)
 {
     bool any = false;
@@ -112,6 +118,7 @@ void objectives_hint(const struct expectation_result *findings, uint32_t count, 
                  "If a run without a failover should pass, move the limit to \"objectives\".");
 }
 
+/* Warns on stderr about each objective that needs more than `runs` runs to be decided. */
 void objectives_note_runs(const struct scenario *scenario, uint64_t runs)
 {
     for (uint32_t i = 0; i < scenario->objectives.count; i++) {

@@ -37,8 +37,8 @@ static void add_scenario_identity(const struct scenario *scenario, const char *f
     free(from);
 }
 
-/* Returns true if a file in scenarios/ has this name, and `file` is not called like that
- * file. */
+/* Returns true if `name` refers to a scenario in scenarios/ whose file name differs from that of
+ * `file`. */
 static bool is_name_of_other_scenario(const char *name, const char *file)
 {
     char *found = NULL;
@@ -82,6 +82,7 @@ static bool init_or_check_names_file(FILE *names)
                       scenario_stem_size(owner) < strlen(owner)));
 }
 
+/* Adds a prefix for the scenario's output files that no other scenario uses in `folder`. */
 void output_name(const struct scenario *scenario, const char *file, const char *folder,
                  struct text *name)
 {

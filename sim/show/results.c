@@ -113,7 +113,7 @@ static bool has_convergence(const struct leader_results *leaders)
     return leaders->convergence.count + leaders->unconverged > 0;
 }
 
-static void add_convergence(const struct leader_results *leaders, struct text *text)
+static void add_convergence_times(const struct leader_results *leaders, struct text *text)
 {
     struct result_times times = leaders->convergence;
     times.p99.known = false;
@@ -144,9 +144,9 @@ static void add_first_term_wins(const struct results *results, struct first_term
                  short_count(first.elections).text, term_word(results));
 }
 
-/* Returns true if far more terms failed than the counted elections explain. This happens when a
- * node begins terms while it cannot reach a quorum. The output then adds "that had a quorum", or
- * "won in the first term" would seem to contradict the many terms without a winner. */
+/* Returns true if far more terms had no winner than the counted elections explain. This happens
+ * when a node keeps starting terms while it cannot reach a quorum. The caller then says that "won
+ * in the first term" covers only elections that had a quorum. */
 static bool has_unexplained_failed_terms(const struct results *results)
 {
     enum { TERMS_PER_RETRIED_ELECTION = 10 };
@@ -162,7 +162,8 @@ static void add_convergence_lines(const struct results *results, struct lines *l
     const struct leader_results *partitions = &results->partitions, *raft = &results->raft;
     struct text *text;
     if (has_convergence(partitions)) {
-        add_convergence(partitions, text = begin_line(lines, leader_prefix(results, partitions)));
+        add_convergence_times(partitions,
+                              text = begin_line(lines, leader_prefix(results, partitions)));
         add_unconverged_count(partitions, partitions->convergence.count, text);
     }
     bool untimed = raft->elections.total && !has_convergence(raft);
@@ -171,7 +172,7 @@ static void add_convergence_lines(const struct results *results, struct lines *l
                : begin_line(lines, leader_prefix(results, raft));
     if (untimed)
         text_add(text, "unknown (the cold start of real servers is not timed)");
-    add_convergence(raft, text);
+    add_convergence_times(raft, text);
     if (results->followers_unseen && raft->convergence.count)
         text_add(text, " until the first commit");
     if (raft->elections.total) {
@@ -365,6 +366,8 @@ void results_print(const struct results *results, struct doc *doc)
 
 /* ---- summary boxes of the HTML report ---- */
 
+/* Returns the failover cause to show first, preferring those of partitions, or NULL if there is
+ * none. */
 const struct result_cause *results_main_failover(const struct results *results)
 {
     if (results->partitions.cause_count)
@@ -372,13 +375,15 @@ const struct result_cause *results_main_failover(const struct results *results)
     return results->raft.cause_count ? results->raft.failover : NULL;
 }
 
+/* Returns the partitions' results if they have convergence data, or else the Raft leader's. */
 const struct leader_results *results_main_convergence(const struct results *results)
 {
     return has_convergence(&results->partitions) ? &results->partitions : &results->raft;
 }
 
-/* Most runs have exactly the minimum count, so the interval is computed for the excess over that
- * minimum. It allows for several events falling into the same run. */
+/* Returns the 95 % interval of a count's mean per run. Most runs have exactly the minimum count, so
+ * the interval is computed for the excess over that minimum. It allows for several events falling
+ * into the same run. */
 struct result_bounds result_count_bounds(struct result_count count, uint64_t runs)
 {
     if (runs < 2)
@@ -391,6 +396,7 @@ struct result_bounds result_count_bounds(struct result_count count, uint64_t run
                                   (double)count.least + bounds.high / (double)runs};
 }
 
+/* Returns the headline number of a summary box, such as "1.13 s" or "2.1 terms". */
 struct short_text results_main_value(const struct results *results, enum result_kind kind)
 {
     const struct result_cause *cause = results_main_failover(results);

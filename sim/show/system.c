@@ -4,9 +4,9 @@
 
 #include "sim/scenario/system_settings.h"
 
-/* Returns true if the user's settings file mentions `needed`, a setting that the real system
- * requires to start. The scenario does not keep such settings; their values were checked when the
- * file was read. */
+/* Returns true if the user's settings file mentions `needed`, a setting without which the real
+ * system does not start. Only the name is looked for: its value was checked when the file was
+ * read. */
 static bool is_in_settings_file(const struct scenario *scenario, const char *needed)
 {
     struct text name = {0};
@@ -51,6 +51,7 @@ static bool add_restart_problem(const struct scenario *scenario, const struct it
     return false;
 }
 
+/* Adds a sentence if the real system would not start with the options of some node. */
 void start_caveat(const struct scenario *scenario, struct text *text)
 {
     for (uint32_t id = 1; id <= scenario->node_count; id++) {
@@ -90,11 +91,14 @@ static void add_model_limitations(const struct scenario *scenario, size_t before
                      "cluster.startup to simulate that.");
 }
 
+/* Adds sentences about what the simulation of this system leaves out, if anything. */
 void model_caveat(const struct scenario *scenario, struct text *text)
 {
     add_model_limitations(scenario, text->count, text);
 }
 
+/* Adds both warnings: that the real system would not start with these options, and what the
+ * simulation leaves out. */
 void system_caveat(const struct scenario *scenario, struct text *text)
 {
     size_t before = text->count;

@@ -39,6 +39,7 @@ const char *quantity_title(enum quantity quantity)
     return quantities[quantity].title;
 }
 
+/* Returns "p50", "p99" or "mean", or NULL if the quantity has no such statistic. */
 const char *figure_name(enum quantity quantity, int figure)
 {
     return quantities[quantity].figures[figure];
@@ -59,9 +60,9 @@ static void set_p50_and_p99(struct table_figure figures[TABLE_FIGURES],
     figures[FIGURE_TAIL] = statistic_from_time(times->p99, times->p99_bounds);
 }
 
-/* Sets the p50 and p99 of convergence. Elections that never converged have no time, so a
- * percentile is marked as a lower bound if there are many of them. Both stay unknown if there were
- * failovers but only the cold start converged. */
+/* Sets the p50 and p99 of the convergence time. Elections that never converged have no time. If
+ * they exceed 10 % of the converged ones, p50 is marked as a lower bound; for p99, 1 % is enough.
+ * Both percentiles stay unknown if there were failovers but only the cold start converged. */
 static void set_convergence(struct table_figure figures[TABLE_FIGURES],
                             const struct results *results, bool has_failover)
 {
@@ -99,6 +100,7 @@ struct table_row *table_add(struct results_table *table, const struct results *r
     return row;
 }
 
+/* Adds a separator to the row's details if needed, and returns them for appending. */
 struct text *table_begin_detail(struct table_row *row)
 {
     text_add(&row->details, "%s", row->details.count ? "; " : "");
@@ -132,6 +134,7 @@ static int decimal_places(double number, bool is_time)
     return number < 1 && !is_time ? 3 : number < 10 ? 2 : number < 100 ? 1 : 0;
 }
 
+/* Formats a statistic, such as "1.23 s", ">=30 s" or "2.04". Returns "-" if it is unknown. */
 struct short_text figure_text(struct table_figure figure, bool is_time)
 {
     struct short_text text = {"-"};
@@ -142,7 +145,8 @@ struct short_text figure_text(struct table_figure figure, bool is_time)
     return text;
 }
 
-/* The confidence interval is printed in the same unit as the value, and is rounded outwards. */
+/* Adds a table cell with the statistic's value and its confidence interval. The interval has the
+ * same unit as the value, and is rounded outwards. */
 void figure_cell(struct table_figure figure, bool is_time, struct doc *doc)
 {
     struct short_text text = figure_text(figure, is_time);
@@ -293,7 +297,8 @@ struct marks {
     size_t of_partitions; /* number of rows about partitions */
 };
 
-static struct marks find_legend_marks(const struct results_table *table, const struct doc *doc)
+static struct marks find_what_legend_must_explain(const struct results_table *table,
+                                                  const struct doc *doc)
 {
     struct layout layout = compute_layout(table, 0, table->count, doc);
     struct marks marks = {.interval = false};
@@ -323,7 +328,7 @@ static struct text *begin_sentence(struct text *text)
 
 void table_legend(const struct results_table *table, struct doc *doc)
 {
-    struct marks marks = find_legend_marks(table, doc);
+    struct marks marks = find_what_legend_must_explain(table, doc);
     struct text *text = doc_paragraph(doc, "\n", 0);
     if (marks.has[QUANTITY_FAILOVER][FIGURE_TAIL])
         text_add(text, "Times are medians, except for the failover p99.");

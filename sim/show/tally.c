@@ -40,6 +40,7 @@ struct results_tally {
     double total_bounds_ms[CAUSE_COUNT]; /* per cause, the tightest limit on total_ms */
 };
 
+/* Records, for each cause of failover, the tightest upper limit that `expect` puts on total_ms. */
 static void collect_total_ms_limits(struct results_tally *tally, const struct expectations *expect)
 {
     for (uint32_t i = 0; i < expect->count; i++) {
@@ -77,11 +78,14 @@ struct results_tally *results_tally_new(const struct scenario *scenario)
     return tally;
 }
 
+/* Asks results_finish to also write percentile curves to `curves`. Curves without samples are left
+ * unchanged. */
 void results_keep_curves(struct results_tally *tally, struct result_curves *curves)
 {
     tally->curves = curves;
 }
 
+/* Returns the name of the metric that supplies this per-run count. */
 const char *tallied_metric(enum tallied_count count)
 {
     static const char *const names[TALLIED_COUNTS] = {
@@ -177,6 +181,7 @@ static void add_failover(struct results_tally *tally, struct leaders *leaders,
                     open ? value_ms(end_ns - episode->begin_ns).number : episode->outage_ms, open);
 }
 
+/* Adds one Raft outage or startup election of the current run to the tally. */
 void results_add_episode(struct results_tally *tally, const struct tallied_episode *episode)
 {
     struct results *results = &tally->results;
@@ -198,6 +203,7 @@ void results_add_episode(struct results_tally *tally, const struct tallied_episo
                         episode->convergence_ms, false);
 }
 
+/* Adds one partition outage of the current run to the tally. */
 void results_add_partition(struct results_tally *tally, const struct tallied_episode *episode)
 {
     if (episode->cause == PARTITION_LOST_START || episode->outcome == PARTITION_KEPT)
@@ -227,7 +233,7 @@ static struct metric_ref resolve_builtin_metric(const char *name)
     return ref;
 }
 
-static double observed_value(const struct run *run, const struct metric_ref *ref)
+static double metric_value_or_nan(const struct run *run, const struct metric_ref *ref)
 {
     bool seen =
         metric_is_measured(ref->metric, run->scenario) && measure_is_seen(run->measures, ref);
@@ -238,15 +244,16 @@ static struct tallied_run read_run_metrics(const struct run *run)
 {
     struct metric_ref wait = resolve_builtin_metric(RESULTS_WAIT),
                       cold_wait = resolve_builtin_metric(RESULTS_COLD_WAIT);
-    struct tallied_run metrics = {
-        .seed = run->seed,
-        .simulated_ns = run->simulated_ns,
-        .outage_total_ms = run_metric(run, "outage.total_ms"),
-        .wait_ms = observed_value(run, &wait),
-        .cold_wait_ms = cluster_knows(run->cluster, KNOWS_START) ? observed_value(run, &cold_wait)
-                                                                 : (double)NAN,
-        .still_waits = harms_that_lengthen(wait.metric) & account_ongoing_conditions(&run->account),
-        .of_servers = !cluster_knows(run->cluster, KNOWS_START)};
+    struct tallied_run metrics = {.seed = run->seed,
+                                  .simulated_ns = run->simulated_ns,
+                                  .outage_total_ms = run_metric(run, "outage.total_ms"),
+                                  .wait_ms = metric_value_or_nan(run, &wait),
+                                  .cold_wait_ms = cluster_knows(run->cluster, KNOWS_START)
+                                                      ? metric_value_or_nan(run, &cold_wait)
+                                                      : (double)NAN,
+                                  .still_waits = harms_that_lengthen(wait.metric) &
+                                                 account_ongoing_conditions(&run->account),
+                                  .of_servers = !cluster_knows(run->cluster, KNOWS_START)};
     for (enum tallied_count i = 0; i < TALLIED_COUNTS; i++)
         metrics.counts[i] = run_metric(run, tallied_metric(i));
     return metrics;
@@ -286,6 +293,7 @@ void results_add_run(struct results_tally *tally, const struct run *run)
     results_end_run(tally);
 }
 
+/* Sets the words that are printed for the cause "crash", such as "stop" or "crash or wipe". */
 static void set_crash_label(struct leader_results *leaders, struct short_text words)
 {
     for (uint32_t i = 0; i < leaders->cause_count; i++)
@@ -471,6 +479,7 @@ static struct change_rates leader_change_rates(const struct results_tally *tally
         .simulated = {tally->changes, tally->simulated_ms}};
 }
 
+/* Returns the results of all added runs, and frees the tally. */
 struct results results_finish(struct results_tally *tally)
 {
     struct results results = tally->results;

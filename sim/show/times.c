@@ -56,6 +56,7 @@ static struct estimate fit_distribution(const struct process_times *times, const
     return estimate;
 }
 
+/* Prints the median timings and the --set flags that simulate them, or nothing without samples. */
 void times_print(const struct process_times *times, struct doc *doc)
 {
     struct text words = {0}, flags = {0};

@@ -75,7 +75,7 @@ void transport_text(const struct scenario *scenario, struct text *text)
 /* Returns a name such as "heavy loss" if this loss rate acts differently on TCP, or else NULL.
  * Loss of up to 10 % does not: real clusters then elect leaders as the connectionless model
  * does. */
-static const char *tcp_sensitive_loss(uint64_t loss, bool both_ways)
+static const char *loss_name_if_tcp_sensitive(uint64_t loss, bool both_ways)
 {
     if (loss == UINT64_MAX)
         return both_ways ? NULL : "a one-way cut";
@@ -99,16 +99,17 @@ static bool acts_both_ways(const struct item *item)
             (!to->count || to->items[0].kind == TARGET_ALL));
 }
 
-static const char *tcp_sensitive_action_name(const struct item *item)
+static const char *fault_name_if_tcp_sensitive(const struct item *item)
 {
     if (action_does(item->action, EFFECT(PARTITIONS)) &&
         field_find(item->action->fields, "one_way"))
-        return tcp_sensitive_loss(UINT64_MAX, !*(const bool *)action_parameter(item, "one_way"));
+        return loss_name_if_tcp_sensitive(UINT64_MAX,
+                                          !*(const bool *)action_parameter(item, "one_way"));
     if (action_does(item->action, EFFECT(CUTS_LINKS) | EFFECT(FLAPS_LINKS)))
-        return tcp_sensitive_loss(UINT64_MAX, acts_both_ways(item));
+        return loss_name_if_tcp_sensitive(UINT64_MAX, acts_both_ways(item));
     if (action_does(item->action, EFFECT(LOSES_PACKETS)))
-        return tcp_sensitive_loss(*(const uint64_t *)action_parameter(item, "probability"),
-                                  acts_both_ways(item));
+        return loss_name_if_tcp_sensitive(*(const uint64_t *)action_parameter(item, "probability"),
+                                          acts_both_ways(item));
     return NULL;
 }
 
@@ -116,12 +117,13 @@ static const char *find_tcp_sensitive_fault(const struct scenario *scenario)
 {
     const char *fault = NULL;
     for (uint32_t i = 0; !fault && i < scenario->item_count; i++)
-        fault = tcp_sensitive_action_name(&scenario->items[i]);
+        fault = fault_name_if_tcp_sensitive(&scenario->items[i]);
     for (uint32_t a = 1; a <= scenario->node_count; a++)
         for (uint32_t b = 1; !fault && b <= scenario->node_count; b++)
             if (a != b)
-                fault = tcp_sensitive_loss(link_class_of(scenario, a, b)->loss,
-                                           link_class_of(scenario, b, a)->loss == UINT64_MAX);
+                fault =
+                    loss_name_if_tcp_sensitive(link_class_of(scenario, a, b)->loss,
+                                               link_class_of(scenario, b, a)->loss == UINT64_MAX);
     return fault;
 }
 
@@ -148,6 +150,7 @@ static void warn_of_slow_reconnects(const struct scenario *scenario, const char 
     }
 }
 
+/* Adds warnings on how the simulated protocol differs from the real system. */
 void protocol_caveat(const struct scenario *scenario, struct text *text)
 {
     system_caveat(scenario, text);
@@ -156,6 +159,7 @@ void protocol_caveat(const struct scenario *scenario, struct text *text)
                  text->count ? " " : "", scenario->kraft_lacks);
 }
 
+/* Adds a warning if the scenario's network transport may give unrealistic results. */
 void transport_caveat(const struct scenario *scenario, const char *flag, struct text *text)
 {
     if (scenario->needs_tcp || !scenario->preset || strcmp(scenario->preset, "paper") == 0)
@@ -170,6 +174,7 @@ void transport_caveat(const struct scenario *scenario, const char *flag, struct 
         warn_of_slow_reconnects(scenario, flag, text);
 }
 
+/* If runs stop after their failover, adds a warning that later events were not measured. */
 void until_caveat(const struct scenario *scenario, struct text *text)
 {
     if (scenario->until_failover)

@@ -15,6 +15,8 @@ extern const char picture_style_hash[], picture_script_hash[];
 /* ---- data ---- */
 
 #define X(id, glyph, name) #id,
+/* Adds the names of node states, trace event kinds and message kinds. The page's script needs them
+ * to decode the numbers in its data. */
 void picture_add_names(cJSON *tree)
 {
     static const char *const ids[] = {LOOKS(X)};
@@ -50,6 +52,7 @@ static uint64_t encode_difference(uint64_t a, uint64_t b)
     return a >= b ? (a - b) << 1 : (b - a) << 1 | 1;
 }
 
+/* Encodes the position of a causing event relative to the event at index `at`; 0 means no cause. */
 static uint64_t encode_cause(uint32_t cause, size_t at)
 {
     return cause ? encode_difference(at + 1, cause) : 0;

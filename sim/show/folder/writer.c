@@ -34,6 +34,7 @@ static bool is_pattern(const char *name)
     return strpbrk(name, "*[") != NULL;
 }
 
+/* Declares a file name or pattern that the command may write into the folder. */
 void out_folder_declare(struct out_folder *folder, const char *format, ...)
 {
     struct text name = {0};
@@ -49,6 +50,7 @@ void out_folder_declare(struct out_folder *folder, const char *format, ...)
 
 enum owner { OWNER_NONE, OWNER_RAFTSIM, OWNER_USER, OWNER_EDITOR, OWNER_COMMAND_LINE };
 
+/* Returns true if the file with this name is an input or another output of the command. */
 bool out_folder_reserves(const struct out_folder *folder, const char *name)
 {
     const struct joined_path path = final_path(folder, name);
@@ -79,8 +81,8 @@ static bool may_replace(const struct out_folder *folder, const char *name)
     return owner == OWNER_NONE || owner == OWNER_RAFTSIM;
 }
 
-/* Even a file that raftsim does not own may be replaced by identical bytes, because nothing is
- * lost. */
+/* Returns true if the staged file with this name may be moved into place. Even a file that raftsim
+ * does not own may be replaced by identical bytes, because nothing is lost. */
 bool out_folder_accepts(const struct out_folder *folder, const char *name)
 {
     uint64_t old, fresh;
@@ -89,7 +91,8 @@ bool out_folder_accepts(const struct out_folder *folder, const char *name)
             manifest_hash_file(staged_path(folder, name).text, &fresh) && old == fresh);
 }
 
-static bool refuse_clash(const struct out_folder *folder, const char *name, struct error *error)
+static bool refuse_to_overwrite(const struct out_folder *folder, const char *name,
+                                struct error *error)
 {
     enum owner owner = owner_of(folder, name);
     return refuse(error, "cannot replace %.300s, which %s; move it or use another folder",
@@ -143,7 +146,8 @@ static enum folder_check check_declared_name(const struct out_folder *folder, co
     add_matching_names(folder, pattern, &names);
     bool ok = true;
     for (size_t i = 0; i < names.count && ok; i++)
-        ok = may_replace(folder, names.items[i]) || refuse_clash(folder, names.items[i], error);
+        ok = may_replace(folder, names.items[i]) ||
+             refuse_to_overwrite(folder, names.items[i], error);
     paths_close(&names);
     return ok ? FOLDER_READY : FOLDER_CLASH;
 }
@@ -155,11 +159,12 @@ static enum folder_check lock_folder(struct out_folder *folder, struct error *er
     manifest_close(&folder->manifest);
     if (manifest_read(&folder->manifest, folder->path))
         return FOLDER_READY;
-    refuse_clash(folder, MANIFEST_NAME, error);
+    refuse_to_overwrite(folder, MANIFEST_NAME, error);
     staging_close(&folder->stage);
     return FOLDER_CLASH;
 }
 
+/* Checks that all declared names can be written. Creates the folder if it is missing. */
 enum folder_check out_folder_check(struct out_folder *folder, struct error *error)
 {
     enum folder_check result = lock_folder(folder, error);
@@ -186,7 +191,7 @@ static bool prepare_staged_file(const struct out_folder *folder, const char *nam
     mode_t old_mode = file_mode(final_path(folder, name).text);
     uint64_t hash;
     if (!out_folder_accepts(folder, name))
-        return refuse_clash(folder, name, error);
+        return refuse_to_overwrite(folder, name, error);
     int file = open(staged.text, O_RDWR | O_CLOEXEC);
     if (file < 0)
         return report_write_error(folder, name, error);
@@ -255,8 +260,9 @@ static void remove_entries(struct manifest *manifest, const struct manifest *ent
         manifest_remove(manifest, entries->items[i].name);
 }
 
-/* While files are moved, the manifest lists both the old and the new ones, so that all of them are
- * still known after SIGKILL. All data is on the disk before the first file is replaced. */
+/* Moves the `fresh` files into place, and deletes the `old` files that they do not replace.
+ * Meanwhile the manifest lists both sets, so that all are still known after SIGKILL. All data is on
+ * the disk before the first file is replaced. */
 static bool replace_files(struct out_folder *folder, const struct manifest *old,
                           const struct manifest *fresh, struct error *error)
 {
@@ -276,12 +282,14 @@ static bool replace_files(struct out_folder *folder, const struct manifest *old,
     return ok && move_into_place(folder, MANIFEST_NAME, error);
 }
 
+/* Locks the output folder, and returns a staging folder to write into, or NULL on failure. */
 const char *out_folder_begin(struct out_folder *folder, struct error *error)
 {
     interrupt_watch();
     return lock_folder(folder, error) == FOLDER_READY ? text_of(&folder->stage.path) : NULL;
 }
 
+/* Returns false after SIGINT or SIGTERM: partial results should not replace a complete page. */
 bool out_folder_uninterrupted(const struct out_folder *folder, struct error *error)
 {
     return !interrupt_signal() ||
@@ -302,6 +310,8 @@ static bool unlock_folder(struct out_folder *folder, bool ok, struct error *erro
     return ok;
 }
 
+/* Moves the files into place if all were `written`, else discards them. Unlocks the folder. Returns
+ * whether they are in place. */
 bool out_folder_end(struct out_folder *folder, bool written, struct error *error)
 {
     struct manifest old = {0}, fresh = {0};
@@ -317,6 +327,7 @@ bool out_folder_end(struct out_folder *folder, bool written, struct error *error
     return unlock_folder(folder, ok, error);
 }
 
+/* Records in the manifest a file that is written directly, without staging, such as a database. */
 bool out_folder_record(struct out_folder *folder, const char *name, uint64_t hash,
                        struct error *error)
 {

@@ -70,7 +70,8 @@ void series_add_label(struct series *series, const double place[2], const char *
     text_add(&series->data, "\n");
 }
 
-/* Doubles each % in the name, because gnuplot treats a tick label as a format string. */
+/* Adds a tick labelled `name`. Each % is doubled, because gnuplot treats a label as a format
+ * string. */
 void axis_name_tick(struct axis *axis, double at, const char *name)
 {
     struct text format = {0};
@@ -82,6 +83,7 @@ void axis_name_tick(struct axis *axis, double at, const char *name)
     text_close(&format);
 }
 
+/* Marks a point with a vertical line and a label above the plot area. */
 void diagram_mark(struct diagram *diagram, const double point[2], enum colour colour,
                   const char *words)
 {
@@ -231,6 +233,7 @@ static void write_axis(const struct axis *axis, const char *name, double most_ti
 
 /* ---- text above the panel ---- */
 
+/* Returns the position and size of a diagram's plot area, in SVG pixels. */
 struct panel diagram_panel(bool narrow)
 {
     return (struct panel){LEFT, (narrow ? NARROW_WIDTH : WIDTH) - LEFT - RIGHT, FOOT, PANEL};
@@ -440,7 +443,7 @@ static void write_series(const struct series *series, size_t index, size_t block
         fprintf(out, "%s'", colours[series->colour] + 1);
 }
 
-static bool is_crowded(const struct diagram *diagram)
+static bool has_many_data_points(const struct diagram *diagram)
 {
     size_t bytes = 0;
     for (size_t i = 0; i < diagram->count; i++)
@@ -463,7 +466,7 @@ static void write_script(const void *of, FILE *out)
             "%.4f\nset bmargin at screen %.4f\ndot = %.4g\n",
             layout.left / width, 1 - RIGHT / width, (FOOT + layout.panel) / height, FOOT / height,
             (diagram->x.to - diagram->x.from) / 2000);
-    fprintf(out, "dot_size = %d\n", is_crowded(diagram) ? 3 : 6);
+    fprintf(out, "dot_size = %d\n", has_many_data_points(diagram) ? 3 : 6);
     write_header(&layout);
     draw_quoted(text_of(&x), &quoted);
     fprintf(
@@ -488,8 +491,8 @@ static void write_script(const void *of, FILE *out)
     text_close(&quoted);
 }
 
-/* Returns the diagram's title for part 0, and the name of series `part` - 1 otherwise, or
- * NULL. */
+/* Returns the title of one part of the drawing, or NULL if it has none. Part 0 is the whole
+ * diagram, and the series are numbered from 1. */
 static const char *diagram_or_series_title(const void *of, size_t part)
 {
     const struct diagram *diagram = ((const struct layout *)of)->diagram;

@@ -85,6 +85,7 @@ bool web_write_table(const char *folder, const struct results_table *table, cJSO
     return ok;
 }
 
+/* Declares results.csv and results.json as files that the command may write. */
 void web_declare_table(struct out_folder *folder)
 {
     out_folder_declare(folder, "results.csv");
@@ -93,12 +94,14 @@ void web_declare_table(struct out_folder *folder)
 
 /* ---- parts of the page ---- */
 
+/* Adds a paragraph with links to results.csv and results.json. */
 void web_table_links(struct doc *doc)
 {
     doc_print(doc, "<p>Download this table as <a href=\"results.csv\">CSV</a> or <a "
                    "href=\"results.json\">JSON</a>.</p>\n");
 }
 
+/* Adds the verdict banner: `word` in bold, such as "Passed.", followed by `rest`. */
 void web_verdict(struct doc *doc, enum light light, const char *word, const char *rest)
 {
     static const char *const classes[] = {
@@ -110,6 +113,7 @@ void web_verdict(struct doc *doc, enum light light, const char *word, const char
     doc_print(doc, "</p>\n");
 }
 
+/* Adds a heading that begins a section; `id` is its anchor. */
 void web_section(struct doc *doc, const char *id, const char *title)
 {
     doc_print(doc, "<h2 id=\"%s\">", id);
@@ -117,6 +121,7 @@ void web_section(struct doc *doc, const char *id, const char *title)
     doc_print(doc, "</h2>\n");
 }
 
+/* Adds a box with a few key numbers to the HTML page. */
 void web_tile(struct doc *doc, const struct web_tile *tile)
 {
     struct text *html = doc_text(doc);
@@ -195,6 +200,7 @@ static char *read_svg(const struct web_figure *figure, const char *ending)
     return svg;
 }
 
+/* Adds a chart to the HTML page, with its caption and links to its files. */
 void web_figure(struct doc *doc, const struct web_figure *figure)
 {
     char *layouts[] = {read_svg(figure, "svg"), read_svg(figure, "narrow.svg")};

@@ -10,6 +10,7 @@ cJSON *server_to_json(const struct server *server)
     return object;
 }
 
+/* Adds the JSON list of harms that a run on real processes cannot check. */
 void tree_add_unchecked_harms(cJSON *object, uint32_t harms)
 {
     cJSON *list = cJSON_AddArrayToObject(object, "harms_not_checked");
@@ -17,6 +18,7 @@ void tree_add_unchecked_harms(cJSON *object, uint32_t harms)
         cJSON_AddItemToArray(list, cJSON_CreateString(harm_at(harms_first_in_table(harms))->name));
 }
 
+/* Adds the JSON list "changed": the settings that raftsim overrode to run real processes. */
 void tree_add_live_changes(cJSON *object, const struct settings *changes)
 {
     cJSON *list = cJSON_AddArrayToObject(object, "changed");
@@ -37,6 +39,7 @@ static cJSON *incident_to_json(const struct cluster_state *cluster,
     return object;
 }
 
+/* Adds the JSON object "live", with the details of a run on real processes. */
 void tree_add_live(cJSON *object, const struct run *run, const struct live_facts *facts)
 {
     cJSON *live = cJSON_AddObjectToObject(object, "live");

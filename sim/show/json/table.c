@@ -1,5 +1,6 @@
 #include "sim/show/json/tree.h"
 
+/* Adds a statistic to the JSON object, with its interval and whether it is a lower bound. */
 void tree_add_figure(cJSON *object, const char *name, const char *unit, struct table_figure figure)
 {
     struct text key = {0};

@@ -48,6 +48,7 @@ void describe_live_overrides(const struct settings *changes, struct text *text)
     text_add(text, "%s", changes->count ? "." : "");
 }
 
+/* Prints which real servers a live run used, and what such a run cannot observe. */
 void page_live(const struct page *page)
 {
     const struct live_facts *facts = page->report->live;
@@ -120,6 +121,7 @@ static void print_incident(const struct page *page, const struct live_incident *
         text_add(text, " (%u times)", incident->count);
 }
 
+/* Prints the PROCESSES section: the incidents of real processes, such as refused connections. */
 void page_processes(const struct page *page)
 {
     enum { ROWS_MAX = 12 };
@@ -134,6 +136,7 @@ void page_processes(const struct page *page)
         doc_print(page->doc, "  .. %zu more\n", facts->incident_count - ROWS_MAX);
 }
 
+/* Prints a live run's process timings, and the commands that repeat or simulate it. */
 void page_live_footer(const struct page *page)
 {
     const struct report *report = page->report;

@@ -27,6 +27,7 @@ static void print_removed_leader_panic(const struct page *page, uint32_t id)
              page_node(page, id).text);
 }
 
+/* Prints the PANICS section, if any node panicked. */
 void page_panics(const struct page *page)
 {
     bool any = false;

@@ -85,7 +85,8 @@ static uint32_t replica_count(const struct page *page, uint32_t partition)
 
 /* Returns the time that a column shows: its last instant, or the end of the run if that is
  * earlier. */
-static uint64_t column_ns(const struct page *page, const struct scope *scope, uint32_t column)
+static uint64_t time_shown_in_column(const struct page *page, const struct scope *scope,
+                                     uint32_t column)
 {
     uint64_t over_ns = page->report->run->simulated_ns;
     uint64_t end_ns = scope_ns(scope, column + 1) - 1;
@@ -109,7 +110,7 @@ static void draw_isr_size(const struct page *page, struct lanes *lanes, uint32_t
     uint32_t before = UINT32_MAX;
     doc_print(&lanes->body, "  ISR");
     for (uint32_t i = 0; i < columns_before_run_end(page, &lanes->scope); i++) {
-        uint64_t at_ns = column_ns(page, &lanes->scope, i);
+        uint64_t at_ns = time_shown_in_column(page, &lanes->scope, i);
         const struct isr_change *is = isr_at(history, partition, at_ns);
         uint32_t count = is ? metadata_count(is->isr) : before;
         if (count != before && lanes_try_add_number(lanes, at_ns, count))
@@ -124,8 +125,8 @@ static void draw_replica(const struct page *page, struct lanes *lanes, uint32_t 
     uint32_t broker = metadata_replica(&page->scenario->layout, partition, position);
     lanes_begin_lane(lanes, page_node(page, broker).text);
     for (uint32_t i = 0; i < columns_before_run_end(page, &lanes->scope); i++) {
-        enum replica_look look =
-            replica_look_at(page, partition, position, column_ns(page, &lanes->scope, i));
+        enum replica_look look = replica_look_at(page, partition, position,
+                                                 time_shown_in_column(page, &lanes->scope, i));
         lanes_glyph(lanes, look, looks[look]);
     }
     lanes_add_text(lanes, "\n");
@@ -172,6 +173,7 @@ static uint32_t choose_outages(const struct scope *scope, struct partition_outag
     return chosen;
 }
 
+/* Draws the leader and ISR of the worst-hit partitions. Returns false if there was no outage. */
 bool page_partition_picture(const struct page *page)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];

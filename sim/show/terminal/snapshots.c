@@ -23,6 +23,7 @@ static bool snapshot_costs_nothing(const struct cluster_state *cluster,
            !cluster->nodes[snapshot_transfer->to]->host.snapshot.restore_ns;
 }
 
+/* Prints the SNAPSHOTS section, if any follower needed a snapshot. */
 void page_snapshots(const struct page *page)
 {
     const struct catch_ups *all = measures_catch_ups(page->report->run->measures);
