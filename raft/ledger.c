@@ -76,6 +76,7 @@ void ledger_append(struct raft_ledger *ledger, struct raft_entry entry)
     ledger->changes[ledger->change_count++] = ledger->last;
 }
 
+/* Returns the unpacked block that holds the entry at `index`, unpacking it if it is not cached. */
 static struct ledger_page *load_page(struct raft_ledger *ledger, uint64_t index)
 {
     must(index >= 1 && index <= ledger->last);
@@ -96,6 +97,7 @@ struct raft_entry ledger_entry(struct raft_ledger *ledger, uint64_t index)
     return load_page(ledger, index)->entries[(index - 1) % LEDGER_BLOCK];
 }
 
+/* Returns the hash of all entries up to `index`. Hashes are computed on demand and cached. */
 uint64_t ledger_chain(struct raft_ledger *ledger, uint64_t index)
 {
     if (index == 0)

@@ -34,6 +34,7 @@ static bool can_complete_reassignment(const struct assignment *is, uint16_t targ
     return metadata_count(is->adding) >= metadata_count(removing) || kept == target;
 }
 
+/* Returns the partition's replicas after this change, which may start or finish a reassignment. */
 static struct assignment next_assignment(const struct controller *controller,
                                          const struct choice *choice)
 {
@@ -84,10 +85,10 @@ static uint32_t pick_clean_leader(const struct controller *controller, const str
     return metadata_first(layout, partition, to->reassignment, valid);
 }
 
-/* Picks a leader when no in-sync or eligible replica is alive, or returns 0. With the ELR option,
- * and an empty ISR and ELR, the last leader is picked if it is alive (Kafka's
- * canElectLastKnownLeader). Otherwise any live replica is picked, if unclean elections are
- * allowed. */
+/* Picks a leader when no in-sync or eligible replica is alive, or returns 0. If eligible leader
+ * replicas (ELR) are enabled and both the ISR and the ELR are empty, it picks the last leader, if
+ * alive (Kafka's canElectLastKnownLeader). Otherwise it picks the first live replica, provided that
+ * unclean elections are allowed. */
 static uint32_t pick_unclean_leader(const struct controller *controller,
                                     const struct choice *choice, const struct assignment *to,
                                     uint16_t live, uint16_t eligible)

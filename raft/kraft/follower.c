@@ -47,15 +47,17 @@ uint64_t kraft_fetch_if_due(struct kraft *kraft)
     return kraft->fetch.ready_ns;
 }
 
+/* Abandons the fetch in flight and schedules a retry, preferably to another voter. */
 void kraft_mark_fetch_failed(struct kraft *kraft)
 {
     kraft->fetch_failed = kraft->fetch_to;
     kraft->fetch = (struct kraft_request){.ready_ns = kraft->now_ns + KRAFT_RETRY_NS};
 }
 
-/* Truncates a diverged log at the end of the reply's epoch, in the leader's log or in this one,
- * whichever is earlier (KIP-279). The next fetch shows whether more must be removed. If committed
- * records would be removed, which takes a disk that lost records, the node exits like Kafka. */
+/* Truncates a log that has diverged from the leader's (KIP-279). The reply names an epoch and where
+ * that epoch ends on the leader. The log is cut there, or where the epoch ends locally if that is
+ * earlier. The next fetch shows whether more must be removed. Like Kafka, the node exits rather
+ * than remove committed records; that can only happen if a disk has lost records. */
 static void truncate_by_epoch(struct kraft *kraft, const struct raft_message *reply)
 {
     uint64_t last = kraft_min(reply->index, kraft_epoch_end(kraft, reply->log_term));

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* Reports a protocol event, such as a refused vote, in this step's output. */
 void kraft_emit_note(struct kraft *kraft, struct raft_note note)
 {
     raft_output_note(kraft->output, note);
@@ -21,6 +22,8 @@ void kraft_store_epoch_and_vote(struct kraft *kraft, uint64_t epoch, uint32_t vo
     kraft->unwritten = kraft->unwritten_election = kraft->ticket + 1;
 }
 
+/* Call this after the log has changed from index `from` on. It schedules the disk write, and
+ * reloads the voters if a membership change was added or removed. */
 void kraft_log_changed(struct kraft *kraft, uint64_t from)
 {
     struct raft_view *view = &kraft->view;
@@ -49,6 +52,7 @@ void kraft_truncate(struct kraft *kraft, uint64_t last)
     kraft_log_changed(kraft, last + 1);
 }
 
+/* Returns the index of the last record whose epoch is at most `epoch`. */
 uint64_t kraft_epoch_end(const struct kraft *kraft, uint64_t epoch)
 {
     uint64_t low = kraft->log.first - 1, high = kraft->log.last;
@@ -167,7 +171,9 @@ static void fire_expired_timers(struct kraft *kraft)
         kraft_on_timeout(kraft);
 }
 
-/* An expired timer fires before the input is handled, even if the input is the awaited reply. */
+/* Runs one step of the node: handles the input, then outputs messages, a disk write and the next
+ * deadline. Expired timers fire first, even if the input is the reply that they were waiting
+ * for. */
 static void step_backend(void *self, const struct raft_input *input, struct raft_output *output)
 {
     struct kraft *kraft = self;

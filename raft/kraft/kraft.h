@@ -72,7 +72,7 @@ struct kraft_voter {
     bool fetched;          /* has fetched since check quorum last passed */
     uint16_t place;        /* rank among the successors of a resigned leader */
     uint64_t match;        /* last index of the leader's log that is on the voter's disk */
-    uint64_t active_ns;    /* it fetched recently: skip BeginQuorumEpoch until then */
+    uint64_t active_ns;    /* until this time, the voter counts as having fetched recently */
 };
 
 /* A fetch that found no records, and waits at the leader. */
@@ -123,7 +123,7 @@ struct kraft {
 
     uint64_t ticket;             /* sequence number of the last disk write issued */
     uint64_t unwritten;          /* ticket of the latest write until it is durable, then 0 */
-    uint64_t unwritten_election; /* like `unwritten`, but only for writes of a new epoch or vote */
+    uint64_t unwritten_election; /* ticket of the pending write of a new epoch or vote, or 0 */
     uint64_t offered;            /* last index handed to the host to apply */
 
     /* Only a leader uses the following fields. */

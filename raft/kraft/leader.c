@@ -192,6 +192,7 @@ void kraft_on_propose(struct kraft *kraft, uint64_t id)
 
 /* ---- starting and ending an epoch ---- */
 
+/* Initializes a newly elected leader, and appends the first record of its epoch. */
 void kraft_begin_epoch(struct kraft *kraft)
 {
     kraft->epoch_start = kraft->log.last + 1;
@@ -204,6 +205,7 @@ void kraft_begin_epoch(struct kraft *kraft)
     append_batch(kraft);
 }
 
+/* Cleans up when the leader steps down: rejects parked fetches and drops unappended proposals. */
 void kraft_end_epoch(struct kraft *kraft)
 {
     for (size_t i = kraft->parked_first; i < kraft->parked_count; i++)
@@ -227,8 +229,8 @@ static void announce_epoch(struct kraft *kraft)
     kraft->begin_ns = kraft->now_ns + (kraft->options.election_min + 1) / 2;
 }
 
-/* Also appends a no-op record every heartbeat interval, as Kafka's controller does. Appending it
- * answers all parked fetches. */
+/* Runs the leader's periodic work, and returns when it is next due. Like Kafka's controller, the
+ * leader appends a no-op record every heartbeat interval, which answers all parked fetches. */
 uint64_t kraft_poll_leader(struct kraft *kraft)
 {
     if (kraft->now_ns >= kraft->idle_ns) {

@@ -32,8 +32,8 @@ struct raft_message *kraft_new_reply(struct kraft *kraft, enum raft_message_kind
     return message;
 }
 
-/* Request numbers are based on the clock, so that a restarted node ignores replies to requests from
- * before its restart. */
+/* Creates a request message, and stores its number and timeout in `*request`. Request numbers are
+ * based on the clock, so that a restarted node ignores replies from before its restart. */
 struct raft_message *kraft_request(struct kraft *kraft, enum raft_message_kind kind, uint32_t to,
                                    struct kraft_request *request)
 {
@@ -77,7 +77,8 @@ void kraft_on_unreachable(struct kraft *kraft, uint32_t id)
     kraft->requests_ns = 0;
 }
 
-/* Every reply names its sender's epoch and leader, which may move this node to another state. */
+/* Handles a voter's reply to a vote, pre-vote, BeginQuorumEpoch or EndQuorumEpoch request. The
+ * reply names its sender's epoch and leader, which may move this node to another state. */
 static void on_voter_reply(struct kraft *kraft, const struct raft_message *reply,
                            const struct kraft_body *body)
 {

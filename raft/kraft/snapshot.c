@@ -36,8 +36,8 @@ bool kraft_needs_snapshot(const struct kraft *kraft, const struct raft_message *
     return fetch->log_term < log->previous_term;
 }
 
-/* Answers a fetch with the id of the latest snapshot, or refuses it while the leader is still
- * loading that snapshot. */
+/* Answers a fetch with the id of the latest snapshot. The fetch is rejected if the leader is itself
+ * still loading that snapshot. */
 void kraft_offer_snapshot(struct kraft *kraft, uint32_t to, uint64_t request)
 {
     struct raft_message *reply =

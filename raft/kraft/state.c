@@ -77,8 +77,8 @@ static void become_follower(struct kraft *kraft, uint32_t leader)
     kraft_set_timer(kraft, kraft->options.election_min);
 }
 
-/* A running election timer is not restarted. Otherwise a candidate that cannot win could delay this
- * node for ever by raising the epoch. */
+/* Enters the state in which the node follows no leader. A running election timer is not restarted,
+ * or a candidate that cannot win could delay this node for ever by raising the epoch. */
 static void become_unattached(struct kraft *kraft)
 {
     bool kept = kraft->state != KRAFT_FOLLOWER && kraft->state != KRAFT_LEADER &&
@@ -125,6 +125,7 @@ static bool is_better_successor(const struct kraft_voter *a, const struct kraft_
     return a->match != b->match ? a->match > b->match : a->id < b->id;
 }
 
+/* Steps down as leader, and ranks the voters as successors: `first`, then by log length. */
 void kraft_resign(struct kraft *kraft, uint32_t first)
 {
     for (uint32_t i = 0; i < kraft->voter_count; i++) {
@@ -139,8 +140,8 @@ void kraft_resign(struct kraft *kraft, uint32_t first)
     kraft_set_election_timer(kraft);
 }
 
-/* Ignores a message's claim that this node is the leader, which can arrive after the node has lost
- * its disk. */
+/* Adopts the epoch and leader that a received message names. A claim that this node is itself the
+ * leader is ignored; such a message can arrive after the node has lost its disk. */
 void kraft_observe_epoch(struct kraft *kraft, uint64_t epoch, uint32_t leader)
 {
     bool later = epoch > kraft->view.term;
