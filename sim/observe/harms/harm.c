@@ -29,6 +29,7 @@ static enum harm_id find_harm_by_name(const char *name, size_t size)
     return id;
 }
 
+/* Returns the phrase that completes "3 runs ...", such as "ended without a working leader". */
 const char *harm_summary_phrase(enum harm_id id, const struct scenario *failed)
 {
     if (id != HARM_safety || !failed)
@@ -53,6 +54,7 @@ struct harm_sign harm_detect(enum harm_id id, const struct harm_view *view)
     return cluster_knows(view->cluster, harm->needs) ? harm->find(view) : (struct harm_sign){0};
 }
 
+/* Returns the harms that may go undetected because the driver cannot observe enough. */
 uint32_t harms_not_checked(const struct cluster_state *cluster)
 {
     uint32_t set = 0;
@@ -75,11 +77,14 @@ bool metric_list_contains(const char *list, const char *metric)
     return false;
 }
 
+/* Returns the set of harms that lie in the table from `id` up to, but excluding, long-outage. */
 static uint32_t harms_from_id_to_long_outage(enum harm_id id)
 {
     return id < HARM_long_outage ? HARM_BIT(long_outage) - (1U << id) : 0;
 }
 
+/* Returns the harms that rank below long-outage in this run: the first one that cost less time than
+ * the outage, and those between it and long-outage in the table. */
 uint32_t harms_ranked_below_long_outage(uint32_t set, const struct harm_sign *signs)
 {
     if (!harms_have(set, HARM_long_outage))
@@ -104,6 +109,7 @@ enum harm_id harms_pop_most_serious(uint32_t *set, uint32_t outweighed)
     return id;
 }
 
+/* Returns the lesser harms that follow from any harm in the set. */
 uint32_t harms_implied(uint32_t set)
 {
     uint32_t implied = 0;
@@ -112,12 +118,14 @@ uint32_t harms_implied(uint32_t set)
     return implied;
 }
 
+/* Appends the harms' names, separated by spaces, most serious first. */
 void harms_write(uint32_t set, uint32_t outweighed, struct text *text)
 {
     for (const char *gap = ""; set; gap = " ")
         text_add(text, "%s%s", gap, harm_at(harms_pop_most_serious(&set, outweighed))->name);
 }
 
+/* Parses space-separated harm names into a set. Unknown names are skipped. */
 uint32_t harms_read(const char *names)
 {
     uint32_t set = 0;
@@ -130,6 +138,7 @@ uint32_t harms_read(const char *names)
     return set;
 }
 
+/* Returns the harms that rank below long-outage, given harm names listed most serious first. */
 uint32_t harms_read_outweighed(const char *names)
 {
     const char *outage = *names ? strstr(names, harm_long_outage.name) : NULL;
@@ -143,6 +152,7 @@ static uint64_t failover_ns(const struct scenario *scenario, uint64_t timeout_ns
            (of_partition ? elector->timeout_ns + elector->check_ns : 0);
 }
 
+/* Returns the longest time that an ordinary failover of the Raft leader or a partition takes. */
 uint64_t harm_failover_ns(const struct harm_view *view, bool of_partition)
 {
     return failover_ns(view->cluster->scenario, view->timeout_ns, of_partition);
@@ -160,6 +170,7 @@ const char *harm_leader_noun(const struct harm_view *view)
     return elector && elector->controller ? "controller" : "leader";
 }
 
+/* Returns the run's total time without a working leader. */
 uint64_t harm_leaderless_ns(const struct harm_view *view)
 {
     const struct episode *episodes;
@@ -187,6 +198,7 @@ void harm_leaderless_text(const struct harm_view *view, struct text *text)
                  short_span(without_ns).text, short_span(all_ns).text);
 }
 
+/* Returns the persistent harms during which this time metric keeps growing. */
 uint32_t harms_that_lengthen(const struct metric *metric)
 {
     uint32_t states = 0;

@@ -46,7 +46,7 @@ struct harm_sign {
     uint64_t limit_ns;    /* a longer length_ns is a harm, even if the condition ends later */
     uint64_t limit_count; /* the smallest count that is a harm, if smaller counts are normal */
     /* The remaining fields apply only to HARM_STATE. */
-    uint64_t ordinary_ns; /* a wait up to this length is just a request in flight */
+    uint64_t ordinary_ns; /* a length_ns below this is normal, e.g. a request in flight */
     bool stuck;           /* the cluster cannot recover by itself */
 };
 
@@ -60,7 +60,7 @@ struct admissions {
     const char *null;  /* metrics that are expected to be null */
     const char *low;   /* fractions with an upper bound below 1 */
     const char *high;  /* metrics with a lower bound that only a run with the harm can meet */
-    const char *limit; /* metrics on which a met upper bound allows the harm */
+    const char *limit; /* metrics whose upper bound, if met, makes the harm expected */
 };
 
 struct harm {
@@ -114,9 +114,10 @@ static inline enum harm_id harms_first_in_table(uint32_t harms)
     return harms ? (enum harm_id)__builtin_ctz(harms) : HARM_COUNT;
 }
 
-/* Returns the harms that long-outage outranks in this run, although they precede it in the table.
- * The set runs from the first harm that cost less time than the outage up to, but excluding,
- * long-outage. For several runs, take the union of the results. `signs` is indexed by harm id. */
+/* Returns the harms that are less serious than long-outage in this run, although they precede it in
+ * the table. It finds the first harm in `harms` that cost less time than the outage. The result is
+ * that harm and all later ones, up to but excluding long-outage. For several runs, take the union
+ * of the results. `signs` is indexed by harm id. */
 uint32_t harms_ranked_below_long_outage(uint32_t harms, const struct harm_sign *signs);
 /* Returns the most serious harm in the set, or HARM_COUNT if the set is empty. */
 enum harm_id harms_most_serious(uint32_t harms, uint32_t outweighed);
@@ -124,23 +125,23 @@ enum harm_id harms_most_serious(uint32_t harms, uint32_t outweighed);
 enum harm_id harms_pop_most_serious(uint32_t *harms, uint32_t outweighed);
 /* Returns all harms that follow from any harm in the set. */
 uint32_t harms_implied(uint32_t harms);
-/* Returns the HARM_STATE harms that make this metric grow while they last. The set is empty unless
- * the metric is a time that covers the whole run. */
+/* Returns the persistent harms (HARM_STATE) during which this metric keeps growing. The set is
+ * empty unless the metric is a duration with one value per run. */
 uint32_t harms_that_lengthen(const struct metric *metric);
 /* Convert a set of harms to and from space-separated names, as stored in files. The names are
  * written most serious first. Reading skips unknown names. */
 void harms_write(uint32_t harms, uint32_t outweighed, struct text *text);
 uint32_t harms_read(const char *names);
-/* Returns the harms that long-outage outranks, judging by the order of the names. This is the
- * `outweighed` argument with which harms_write wrote the names. */
+/* Given names that harms_write wrote, most serious first, recovers its `outweighed` argument: the
+ * harms that rank below long-outage. */
 uint32_t harms_read_outweighed(const char *names);
 
 /* ---- helpers for the harm definitions in rows/ ---- */
 
 /* The lesser harms that accompany an outage. */
 #define CLIENT_TROUBLE (HARM_BIT(requests_failed) | HARM_BIT(backlog) | OUTAGE_DETAILS)
-/* A scenario that expects any outage also allows these harms, even if the outage in this run is too
- * short to be a harm itself. */
+/* Side effects of an outage. A scenario that expects any outage allows these harms too, even if
+ * this run's outage is too short to count as a harm. */
 #define OUTAGE_DETAILS (HARM_BIT(not_survived) | HARM_BIT(records_dropped))
 
 /* An ordinary failover, with a split vote or two, takes at most this many election timeouts. */

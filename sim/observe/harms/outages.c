@@ -8,11 +8,12 @@
 /* Short outages count as a harm if their total exceeds both a third of the run and this many
  * ordinary failovers. */
 enum { MANY_OUTAGES = 3 };
-/* A wait may be longer by the client's timeout without being a harm. Cap that allowance at the
- * default timeout of real clients. */
+/* When deciding whether a client waited too long, its request timeout is added to the allowed time.
+ * These are the largest timeouts that are added: the defaults of real clients. */
 #define CLIENT_TIMEOUT_MAX_NS (10 * NS_PER_S)
 #define PRODUCER_TIMEOUT_MAX_NS (30 * NS_PER_S)
 
+/* Returns the time by which a quorum of the initial voters has started. */
 uint64_t quorum_start_ns(const struct scenario *scenario)
 {
     uint64_t earliest_ns = NS_MAX;
@@ -39,6 +40,7 @@ struct interval leader_outage_interval(const struct harm_view *view, uint32_t po
     return outage;
 }
 
+/* Returns true if many short leader outages together take enough of the run to be a harm. */
 bool short_outages_add_up(const struct harm_view *view)
 {
     const struct episode *episodes;
@@ -46,12 +48,12 @@ bool short_outages_add_up(const struct harm_view *view)
     uint64_t all_ns = 0;
     /* Without clients or partitions there are no client waits to check, so look for a series of
      * frequent leader outages instead. */
-    bool stands_in = !view->cluster->scenario->client_count && !view->cluster->brokers;
+    bool checks_series = !view->cluster->scenario->client_count && !view->cluster->brokers;
     struct outage_series series = {0};
     for (uint32_t i = 0; count > MANY_OUTAGES && i < count; i++) {
         struct interval outage = leader_outage_interval(view, i);
         all_ns += outage.to_ns - outage.from_ns;
-        if (stands_in && i > 0 && outage.to_ns - outage.from_ns >= LONG_WAIT_NS &&
+        if (checks_series && i > 0 && outage.to_ns - outage.from_ns >= LONG_WAIT_NS &&
             outage_series_add(&series, outage, harm_failover_ns(view, false)))
             return true;
     }
@@ -59,6 +61,7 @@ bool short_outages_add_up(const struct harm_view *view)
            all_ns > view->cluster->now_ns / 3;
 }
 
+/* Returns the consumer that `id` refers to, or NULL if it is a partition or another client. */
 const struct client_plan *flow_consumer(const struct scenario *scenario, struct flow_id id)
 {
     if (id.kind == FLOW_PARTITION)
@@ -104,6 +107,7 @@ static uint64_t wait_limit_without_timeout_ns(const struct harm_view *view, stru
                 : flow_request_interval_ns(&scenario->clients[id.number - 1], id.kind));
 }
 
+/* Returns how long an ordinary failover may keep this client or partition waiting. */
 uint64_t failover_wait_limit_ns(const struct harm_view *view, struct flow_id id)
 {
     return wait_limit_without_timeout_ns(view, id) + flow_timeout_ns(view->cluster->scenario, id);
@@ -147,8 +151,9 @@ static bool node_failed_during(const struct harm_view *view, struct interval dur
     return false;
 }
 
-/* Extends the limit by the client's timeout if a node failed during the wait or shortly before it.
- * A client that sent a request to an unresponsive node retries only after that timeout. */
+/* Returns how long this client wait may last before it is a harm. If a node failed during the wait
+ * or shortly before it, the client's request timeout is added: a client that sent a request to an
+ * unresponsive node retries only after that timeout. */
 uint64_t wait_limit_ns(const struct harm_view *view, const struct service_wait *wait)
 {
     uint64_t limit_ns = wait_limit_without_timeout_ns(view, wait->flow);
@@ -157,6 +162,7 @@ uint64_t wait_limit_ns(const struct harm_view *view, const struct service_wait *
     return excused ? failover_wait_limit_ns(view, wait->flow) : limit_ns;
 }
 
+/* Returns how much of the wait is explained by leader outages and the client's request timeout. */
 uint64_t wait_explained_ns(const struct harm_view *view, const struct service_wait *wait)
 {
     const struct interval during = {wait->from_ns, wait->to_ns};
@@ -185,6 +191,7 @@ static bool did_requests_keep_failing(const struct harm_view *view,
                                   harm_failover_ns(view, cluster->brokers);
 }
 
+/* Returns since when the client has been waiting for a successful request, or NS_MAX. */
 uint64_t flow_waits_since_ns(const struct harm_view *view, struct flow_id id)
 {
     const struct service *service = measures_service(view->measures);
@@ -205,6 +212,7 @@ struct flow_id flow_id_decode(uint32_t subject)
     return (struct flow_id){subject / FLOW_KINDS, subject % FLOW_KINDS};
 }
 
+/* Appends the name of the client, consumer group or partition that `id` refers to. */
 void flow_text(const struct scenario *scenario, struct flow_id id, struct text *text)
 {
     if (id.kind == FLOW_PARTITION)

@@ -32,9 +32,9 @@ uint64_t failover_wait_limit_ns(const struct harm_view *view, struct flow_id id)
 uint64_t wait_limit_ns(const struct harm_view *view, const struct service_wait *wait);
 /* Returns how much of the wait is explained by leaders' outages and by the client's timeout. */
 uint64_t wait_explained_ns(const struct harm_view *view, const struct service_wait *wait);
-/* Returns when a client began to wait for a successful request, or NS_MAX if its last request
- * succeeded or it has stopped sending. A stopped client still counts as waiting if it was never
- * served, or if its requests kept failing under the current faults. */
+/* Returns since when a client has been waiting for a successful request, or NS_MAX if it is not
+ * waiting. A client that has stopped sending counts as waiting only if it was never served, or if
+ * its requests kept failing under the current faults. */
 uint64_t flow_waits_since_ns(const struct harm_view *view, struct flow_id id);
 
 /* Convert a flow_id to and from the nonzero number that is stored in harm_sign.subject. */

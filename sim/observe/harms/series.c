@@ -1,14 +1,16 @@
 #include "sim/observe/harms/series.h"
 
-/* A series of outages is a harm if it takes more than a tenth of the time plus an allowance of two
- * ordinary failovers. Long election timeouts would inflate that allowance, so it is capped at three
- * outages of the series' mean length. Three outages are what a rolling restart of three nodes can
- * cause. */
+/* A series of outages is a harm if its total downtime exceeds a tenth of the elapsed time plus an
+ * allowance. The allowance is the time of two ordinary failovers. Long election timeouts would
+ * inflate it, so it is capped at three times the series' mean outage: a rolling restart of three
+ * nodes can cause three outages. */
 enum { TOLERATED_ONE_IN = 10, TOLERATED_FAILOVERS = 2, TOLERATED_OUTAGES = 3 };
-/* Never cap the allowance below this time: a few brief outages may fall close together by
- * chance. */
+/* The cap on the allowed downtime is never lower than this, because a few brief outages may fall
+ * close together by chance. */
 #define TOLERATED_BURST_NS (10 * NS_PER_S)
 
+/* Adds an outage to the series, and returns true if the outages are now frequent enough to be a
+ * harm. */
 bool outage_series_add(struct outage_series *series, struct interval outage, uint64_t limit_ns)
 {
     if (series->total_ns <= (outage.from_ns - series->from_ns) / TOLERATED_ONE_IN)

@@ -38,10 +38,10 @@ static void track_leader_request(struct follower *follower, const struct cluster
     follower->leader = record->peer;
 }
 
-/* Remembers a commit beyond the matched index, to be checked against the follower's next reply.
- * Skips the check if the follower has an entry of the leader's term, which proves that the log
- * before it matches. Also skips an index committed in an earlier term, which the follower may have
- * learned from an earlier leader. */
+/* If the follower commits beyond its matched index, remembers the commit so that its next reply can
+ * be checked against it. Two cases are exempt. If the follower has an entry of the leader's term,
+ * the log before that entry is known to match. If the index was committed in an earlier term, the
+ * follower may have learned that from an earlier leader. */
 static void remember_unmatched_commit(struct follower *follower,
                                       const struct cluster_state *cluster,
                                       const struct record *record)

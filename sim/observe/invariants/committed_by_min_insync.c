@@ -28,7 +28,8 @@ static uint32_t count_replicas_with_records(const struct losses *losses,
     return count;
 }
 
-/* Chronik is not checked, because it reads min_insync_replicas but never enforces it. */
+/* Checks that at least min_insync_replicas brokers hold the records below a raised high watermark.
+ * Chronik is exempt, because it reads that setting but never enforces it. */
 static void check_high_watermark_replication(void *state, const struct cluster_state *cluster,
                                              const struct record *record)
 {

@@ -24,7 +24,8 @@ __attribute__((noinline)) static void check_truncation(const struct cluster_stat
                       (unsigned long long)node->term);
 }
 
-/* Only a log that ends up shorter is checked, because a library may rewrite the same entries. */
+/* Checks a log change for wrongly removed entries, but only if the log became shorter: a library
+ * may harmlessly rewrite the same entries. */
 static void check_log_if_shortened(void *state, const struct cluster_state *cluster,
                                    const struct record *record)
 {

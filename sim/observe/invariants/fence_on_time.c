@@ -1,8 +1,7 @@
 #include "sim/observe/judge/contract.h"
 
-/* Checks that a broker is fenced in time after its session expires or it asks to stop. In the
- * second case the deadline starts at a heartbeat, which is how the controller learns of the
- * stop. */
+/* Checks that the controller fences a broker soon after its session expires, or after it asks to
+ * shut down. For a shutdown, the deadline starts with the heartbeat that carries the request. */
 static void check_fencing_deadlines(void *state, const struct cluster_state *cluster,
                                     const struct record *record)
 {

@@ -5,6 +5,7 @@ struct fences {
     bool fresh; /* a broker is being fenced; check all partitions once the entry is applied */
 };
 
+/* Starts a run with no check of a newly fenced broker pending. */
 static void reset_fence_flag(void *state, const struct cluster_state *cluster)
 {
     (void)cluster;

@@ -1,7 +1,7 @@
 #include "sim/observe/judge/contract.h"
 
-/* Returns true if the leader requested these ISR changes in the partition epoch that the change
- * replaces. */
+/* Returns true if the partition's leader asked for these replicas to be added to and removed from
+ * the ISR. Only a request from the partition epoch just before this change counts. */
 static bool was_isr_change_requested(const struct proposed_change *change, uint16_t added,
                                      uint16_t removed)
 {

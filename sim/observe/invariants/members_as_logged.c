@@ -29,10 +29,10 @@ static uint32_t first_differing_node(const struct cluster_state *cluster,
     return id;
 }
 
-/* Checks that the node's configuration matches its log. The check also runs at elections, to catch
- * a node that kept the configuration of a truncated entry and so reported no change. At an election
- * it is skipped if the same step changed the log, because the log change is traced only
- * afterwards. */
+/* Checks that the node's configuration matches the membership changes in its log. It runs when the
+ * configuration changes. It also runs at elections, to catch a node that still uses the
+ * configuration of a truncated entry. An election is skipped if the same step changed the log,
+ * because that change has not been traced yet. */
 static void check_members_match_log(const struct cluster_state *cluster,
                                     const struct record *record)
 {
@@ -55,7 +55,8 @@ static void check_members_match_log(const struct cluster_state *cluster,
 /* Checks that a candidate has applied all committed membership changes. If changes take effect when
  * applied, it would otherwise count votes by the old configuration. A user's library is not
  * checked, because it does not report when it applies them. */
-static void check_campaign(const struct cluster_state *cluster, const struct record *record)
+static void check_candidate_applied_changes(const struct cluster_state *cluster,
+                                            const struct record *record)
 {
     const struct node_state *node = cluster->nodes[record->node];
     const struct log_chain *log = &chains_of(cluster)->logs[record->node];
@@ -86,12 +87,12 @@ static void report_wrong_voter(const struct cluster_state *cluster, const struct
                       name, counts, peer, peer, part);
 }
 
-static void check_membership_event(void *state, const struct cluster_state *cluster,
+static void check_membership_rules(void *state, const struct cluster_state *cluster,
                                    const struct record *record)
 {
     (void)state;
     if (record->kind == RECORD_CAMPAIGN)
-        check_campaign(cluster, record);
+        check_candidate_applied_changes(cluster, record);
     else if (record->kind == RECORD_WRONG_VOTER)
         report_wrong_voter(cluster, record);
     else
@@ -105,5 +106,5 @@ const struct invariant invariant_members_as_logged = {
     .needs = KNOWS_LOGS,
     .kinds = KINDS(RECORD_MEMBERS, RECORD_CAMPAIGN, RECORD_BECAME_CANDIDATE, RECORD_BECAME_LEADER,
                    RECORD_WRONG_VOTER),
-    .observe = check_membership_event,
+    .observe = check_membership_rules,
 };

@@ -45,11 +45,13 @@ static void remember_candidate_log(struct candidacy *candidacy, const struct nod
         *candidacy = (struct candidacy){term, log};
 }
 
-/* Checks a vote against the actual logs, which also catches a candidate that overstates its log.
- * The check tolerates libraries that compare only the durable part of the voter's log, write the
- * candidate's entries late, or store the leader as their vote. */
-static void check_candidate_log(const struct candidacy *candidacy,
-                                const struct cluster_state *cluster, const struct record *record)
+/* Reports a vote for a candidate whose log is less up to date than the voter's. It compares the
+ * actual logs, so it also catches a candidate that overstates its log. Three library behaviours are
+ * allowed: comparing only the durable part of the voter's log, writing the candidate's entries
+ * late, and storing the current leader as the vote. */
+static void check_candidate_is_up_to_date(const struct candidacy *candidacy,
+                                          const struct cluster_state *cluster,
+                                          const struct record *record)
 {
     const struct node_state *voter = cluster->nodes[record->node];
     struct log_end own = log_end_of(voter);
@@ -75,7 +77,7 @@ static void track_campaign_or_check_vote(void *state, const struct cluster_state
     if (record->peer == record->node)
         remember_candidate_log(candidacy, cluster->nodes[record->node], record->term);
     else if (candidacy->term == record->term && record->term > 0)
-        check_candidate_log(candidacy, cluster, record);
+        check_candidate_is_up_to_date(candidacy, cluster, record);
 }
 
 const struct invariant invariant_vote_up_to_date = {

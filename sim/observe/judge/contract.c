@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+/* Returns the partition's state before and after the change that the elector has just proposed. */
 struct proposed_change proposed_change_of(const struct cluster_state *cluster,
                                           const struct record *record)
 {
@@ -44,6 +45,7 @@ bool contract_is_heartbeat_from(const struct cluster_state *cluster, uint32_t br
     return input->kind == ELECTOR_HEARTBEAT && input->broker == broker;
 }
 
+/* Returns true if the broker's newest incarnation sent a recent heartbeat and is not stopping. */
 bool contract_wants_to_join(const struct controller_view *view, uint32_t broker)
 {
     const struct view_broker *known = &view->brokers[broker];
@@ -72,6 +74,8 @@ void deadlines_open(void *state, const struct cluster_state *cluster)
     deadlines->items = allocate(deadlines->count, sizeof *deadlines->items);
 }
 
+/* Starts, keeps or cancels the deadline for a command that the user's elector must propose. Returns
+ * the deadline if it has been missed, or else NULL. */
 const struct deadline *deadline_update_and_get_overdue(void *state,
                                                        const struct cluster_state *cluster,
                                                        const struct record *record,

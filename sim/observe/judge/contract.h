@@ -52,8 +52,8 @@ struct contract_name contract_first_replica_name(const struct cluster_state *clu
 struct deadline {
     bool is_open;
     uint32_t round, stamp;
-    uint64_t idle_ns;            /* the view's idle time when the command became due */
-    struct exchange_text *first; /* the call that made the command due; NULL before the first */
+    uint64_t idle_ns;            /* the controller's total idle time when the command became due */
+    struct exchange_text *first; /* the elector call that made the command due, or NULL */
 };
 
 /* The state of a deadline rule: one deadline per node and per broker or partition. */

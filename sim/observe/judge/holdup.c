@@ -6,8 +6,8 @@
 #include "raft/raft.h"
 #include "sim/base/quantity.h"
 
-/* TCP's minimum retransmission timeout, which doubles with each loss. It is used to tell whether
- * lost packets explain all of a delay or only part of it: the trace names only the main cause. */
+/* TCP's minimum retransmission timeout, which doubles with each loss. If a delay is longer than the
+ * retransmissions can explain, the text says that packet loss caused it only "partly". */
 #define FIRST_RETRY_NS (200 * NS_PER_MS)
 
 struct short_text message_noun(uint8_t kind)

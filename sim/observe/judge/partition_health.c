@@ -29,6 +29,8 @@ static bool has_enough_replicas(const struct cluster_state *cluster,
     return !(group->replicas & ~present) || metadata_count(present) > CHRONIK_QUORUM;
 }
 
+/* Returns whether the partition's leader can acknowledge writes, waits for followers, or has
+ * failed. */
 enum leader_state leader_state(const struct partition_health *health,
                                const struct cluster_state *cluster,
                                const struct replica_group *group)
@@ -80,11 +82,11 @@ bool partition_can_fail_over(const struct partition_health *health,
 
 /* ---- why a broker's heartbeats stopped ---- */
 
-/* Estimates when the controller stopped hearing from the broker. A fault such as packet loss may
- * have begun much earlier, so the estimate goes back at most one session timeout and check
- * interval. If the links have been down since the first missed heartbeat, the time when they went
- * down is used instead. That time is right even after a controller change, which restarts all
- * sessions. */
+/* Returns when a fault began to keep the broker's heartbeats from the controller, and whether it
+ * cut their links. If the links have been down since the first missed heartbeat, the time is when
+ * they went down. That is right even after a controller change, which restarts all sessions.
+ * Otherwise the time is the fault's start, but at most one session timeout and check interval ago,
+ * because a fault such as packet loss may have begun much earlier. */
 struct silence_cause broker_silence_cause(const struct partition_health *health,
                                           const struct cluster_state *cluster, uint32_t broker,
                                           uint32_t elector)
@@ -150,6 +152,7 @@ static bool update_hung_disks(struct partition_health *health, const struct clus
     return true;
 }
 
+/* Handles a trace event. Returns true if any leader's ability to acknowledge may have changed. */
 bool partition_health_observe(struct partition_health *health, const struct cluster_state *cluster,
                               const struct record *record)
 {

@@ -39,6 +39,7 @@ static uint64_t median_timeout_ns(const struct scenario *scenario, uint64_t long
     }
 }
 
+/* Returns the median of the voters' maximum election timeouts. */
 uint64_t typical_timeout_ns(const struct scenario *scenario)
 {
     return median_timeout_ns(scenario, longest_timeout_ns(scenario));
@@ -62,8 +63,8 @@ static uint64_t usual_commit_wait_ns(const struct scenario *scenario)
     return commit_wait_ns(scenario, distribution_median);
 }
 
-/* Returns the longest pause of a leader that is not an outage: the usual commit wait plus the
- * shortest election timeout, which is also the limit for a disk write. The result is capped at the
+/* Returns how long a leader may pause before that counts as an outage. This is the usual commit
+ * time plus the shortest election timeout (a disk write may take that long too), but at most the
  * longest election timeout. */
 static uint64_t tolerated_pause_ns(const struct cluster_state *cluster,
                                    const struct scenario *scenario, uint64_t longest_ns)
@@ -71,6 +72,7 @@ static uint64_t tolerated_pause_ns(const struct cluster_state *cluster,
     return min_u64(cluster->shortest_timeout_ns + usual_commit_wait_ns(scenario), longest_ns);
 }
 
+/* Resets the detector of stalled leaders, and derives its time limits from the scenario. */
 void stall_open(struct stall_watch *stall, const struct cluster_state *cluster)
 {
     uint64_t longest_ns = longest_timeout_ns(cluster->scenario);
@@ -83,13 +85,14 @@ void stall_open(struct stall_watch *stall, const struct cluster_state *cluster)
         stall->tolerated_pause_ns = min_u64(
             stall->tolerated_pause_ns, tolerated_pause_ns(cluster, cluster->yardstick,
                                                           longest_timeout_ns(cluster->yardstick)));
-    /* A slow cluster is not a stalled one. Raise the limit to what the scenario's own delays can
-     * cause, at their maximum or, if they are unbounded, at their 0.9999 quantile. */
+    /* Do not mistake a slow cluster for a stalled one: let a commit take as long as the scenario's
+     * configured delays can make it. Unbounded delays count at their 0.9999 quantile. */
     uint64_t slowest_ns = commit_wait_ns(cluster->scenario, distribution_high);
     stall->commit_limit_ns = min_u64(stall->tolerated_pause_ns,
                                      max_u64(NOTICEABLE_STALL_NS + stall->usual_ns, slowest_ns));
 }
 
+/* Starts watching this leader for stalls. */
 void stall_watch_leader(struct stall_watch *stall, const struct cluster_state *cluster,
                         uint32_t leader)
 {
@@ -109,15 +112,17 @@ void stall_watch_leader(struct stall_watch *stall, const struct cluster_state *c
     stall_on_commit(stall, cluster, node->view->commit);
 }
 
+/* Returns true if the node is the leader being watched for stalls, and is still in the same
+ * term. */
 bool stall_is_watching(const struct stall_watch *stall, const struct cluster_state *cluster,
                        uint32_t id)
 {
     return id == stall->leader && cluster->nodes[id]->view->term == stall->term;
 }
 
-/* Returns since when the leader has had queued work, or NS_MAX. Commands and heartbeats that wait
- * in a busy node's queue are not traced, so this time is used as the start of their wait. A leader
- * that just sends nothing is not stalled: with a slow clock, it would still commit at once. */
+/* Returns since when the leader has had queued work, or NS_MAX. Commands and heartbeats in a busy
+ * node's queue are not traced, so their wait is taken to start at this time. Silence alone does not
+ * count: a leader with a slow clock sends nothing for a while, but would commit at once. */
 static uint64_t backlog_since_ns(const struct stall_watch *stall,
                                  const struct cluster_state *cluster)
 {
@@ -135,6 +140,7 @@ static uint64_t backlog_since_ns(const struct stall_watch *stall,
     return max_u64(since_ns, stall->committed_ns);
 }
 
+/* Saves since when the leader has had queued work, before a crash or a fault's end clears it. */
 void stall_save_backlog(struct stall_watch *stall, const struct cluster_state *cluster)
 {
     stall->behind_ns = stall->leader ? backlog_since_ns(stall, cluster) : NS_MAX;
@@ -165,11 +171,11 @@ static uint64_t half_unanswered_since_ns(const struct cluster_state *cluster,
     for (uint32_t last = 1; last <= cluster->node_count; last++) {
         if (asked_ns[last] >= since_ns || !raft_set_has(voters, last))
             continue;
-        int lead = 0; /* silent voters minus the other voters */
+        int silent_surplus = 0; /* silent voters minus the other voters */
         for (uint32_t id = 1; id <= cluster->node_count; id++)
             if (raft_set_has(voters, id))
-                lead += asked_ns[id] <= asked_ns[last] ? 1 : -1;
-        if (lead >= 0)
+                silent_surplus += asked_ns[id] <= asked_ns[last] ? 1 : -1;
+        if (silent_surplus >= 0)
             since_ns = asked_ns[last];
     }
     return since_ns;
@@ -184,6 +190,7 @@ static bool replies_are_labelled(const struct cluster_state *cluster)
            fates[RAFT_MSG_METADATA_FETCH * MESSAGE_RECORDS + RECORD_SENT] > 0;
 }
 
+/* Returns since when the leader has lacked replies from a quorum, or NS_MAX. */
 uint64_t stall_unanswered_ns(const struct stall_watch *stall, const struct cluster_state *cluster,
                              const struct raft_members *members)
 {
@@ -194,6 +201,8 @@ uint64_t stall_unanswered_ns(const struct stall_watch *stall, const struct clust
     return max_u64(since_ns, stall->committed_ns);
 }
 
+/* Returns since when the leader has waited for a commit or replies, and when that becomes an
+ * outage. */
 struct stall_wait stall_wait(const struct stall_watch *stall, const struct cluster_state *cluster,
                              const struct raft_members *members)
 {

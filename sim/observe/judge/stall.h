@@ -50,7 +50,8 @@ struct stall_wait {
 struct stall_wait stall_wait(const struct stall_watch *stall, const struct cluster_state *cluster,
                              const struct raft_members *members);
 
-/* Returns how long a healthy leader may wait for a reply that takes this many heartbeats. */
+/* Returns the time of this many heartbeat intervals plus the normal network and disk delay. A
+ * healthy leader gets a reply within that time. */
 static inline uint64_t healthy_reply_wait_ns(const struct stall_watch *stall, uint32_t heartbeats)
 {
     return heartbeats * stall->heartbeat_ns + stall->usual_ns;

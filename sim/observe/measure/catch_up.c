@@ -55,23 +55,23 @@ static void end_catch_up(struct catch_ups *all, const struct cluster_state *clus
     all->open[one->node] = 0;
 }
 
-static void begin_round(const struct cluster_state *cluster, struct catch_up *one)
+static void begin_catch_up_round(const struct cluster_state *cluster, struct catch_up *one)
 {
     one->round_ns = cluster->now_ns;
     one->round_index = highest_commit(cluster);
 }
 
-/* Starts the next catch-up round once the follower has applied the current round's target, and ends
- * the catch-up if the round took at most an election timeout. That time rule is not used if a
- * snapshot completed the round: a snapshot does not show that the follower can keep up with the
- * log. */
-static void advance_round(struct catch_ups *all, const struct cluster_state *cluster,
-                          struct catch_up *one, uint64_t applied, bool by_log)
+/* Checks a follower's progress in catching up. Once it has applied the current round's target
+ * index, the next round starts. The catch-up ends if nothing is left to apply, or if the round took
+ * at most an election timeout. A round completed by a snapshot (`by_log` is false) never counts as
+ * fast: it does not show that the follower can keep up with the log. */
+static void advance_catch_up_round(struct catch_ups *all, const struct cluster_state *cluster,
+                                   struct catch_up *one, uint64_t applied, bool by_log)
 {
     if (applied < one->round_index)
         return;
     bool quick = by_log && cluster->now_ns - one->round_ns <= cluster->shortest_timeout_ns;
-    begin_round(cluster, one);
+    begin_catch_up_round(cluster, one);
     if (quick || applied >= one->round_index)
         end_catch_up(all, cluster, one, CATCH_UP_DONE);
 }
@@ -85,7 +85,7 @@ static void on_snapshot_restored(struct catch_ups *all, const struct cluster_sta
         end_snapshot_transfer(all, cluster, one);
     }
     if (cluster_knows(cluster, KNOWS_LOGS))
-        advance_round(all, cluster, one, index, false);
+        advance_catch_up_round(all, cluster, one, index, false);
     else
         end_catch_up(all, cluster, one, CATCH_UP_DONE);
 }
@@ -99,7 +99,7 @@ static void track_catch_up_progress(void *state, const struct cluster_state *clu
     if (!one)
         return;
     if (record->kind == RECORD_APPLIED)
-        advance_round(all, cluster, one, record->index, true);
+        advance_catch_up_round(all, cluster, one, record->index, true);
     else if (record->kind == RECORD_SNAPSHOT_RESTORED)
         on_snapshot_restored(all, cluster, one, record->index);
     else if (record->kind == RECORD_CRASHED)
@@ -126,11 +126,12 @@ static struct catch_up *begin_catch_up(struct catch_ups *all, const struct clust
     struct catch_up *one = &all->items[all->count++];
     *one = (struct catch_up){.node = node, .begin_ns = cluster->now_ns, .restored_ns = NS_MAX};
     all->open[node] = all->count;
-    begin_round(cluster, one);
+    begin_catch_up_round(cluster, one);
     return one;
 }
 
-/* A snapshot for a node that is down is not counted: no byte of it leaves the leader. */
+/* Records a snapshot that a leader sent, and starts tracking the follower's catch-up if needed. A
+ * snapshot for a node that is down is ignored, because no byte of it leaves the leader. */
 void catch_ups_observe_sent(void *state, const struct cluster_state *cluster,
                             const struct record *record)
 {
@@ -178,6 +179,8 @@ static bool was_snapshot_unnecessary(const struct catch_ups *all,
                all->snapshot_transfers[one->snapshot_transfer].index;
 }
 
+/* Updates the catch-ups that are unfinished at the end of the run. A follower that has left the
+ * cluster, or never needed its snapshot, no longer counts as behind. */
 void catch_ups_finish(struct catch_ups *all, const struct cluster_state *cluster)
 {
     for (uint32_t id = 1; all->count && id <= cluster->node_count; id++) {

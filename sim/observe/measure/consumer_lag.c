@@ -67,6 +67,8 @@ static bool is_stored(const struct consumer_lag *lag, const struct cluster_state
            replica_record_at(log, record->end - 1)->record == record->number;
 }
 
+/* Removes record `number` and the records before it from the consumer's unread list. Returns when
+ * the oldest of them was produced, or NS_MAX. */
 uint64_t lag_on_records_received(struct consumer_lag *lag, const struct cluster_state *cluster,
                                  uint32_t number)
 {
@@ -94,6 +96,7 @@ uint64_t lag_on_records_received(struct consumer_lag *lag, const struct cluster_
     return oldest_ns;
 }
 
+/* Returns when the oldest unread record that a broker has stored was produced, or NS_MAX. */
 uint64_t lag_oldest_ns(const struct consumer_lag *lag, const struct cluster_state *cluster)
 {
     for (size_t i = lag->first; i < lag->end; i++)
@@ -102,6 +105,8 @@ uint64_t lag_oldest_ns(const struct consumer_lag *lag, const struct cluster_stat
     return NS_MAX;
 }
 
+/* Returns when the oldest record that is still awaiting its acknowledgement was produced, or
+ * NS_MAX. */
 uint64_t lag_pending_ns(const struct consumer_lag *lag, const struct cluster_state *cluster)
 {
     for (size_t i = lag->first; i < lag->end; i++)

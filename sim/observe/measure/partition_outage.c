@@ -17,8 +17,8 @@ static bool has_downtime(const struct partition_episode *episode)
            episode->stopped_ns < episode->end_ns;
 }
 
-/* Failovers belong to one outage if their partitions lost the same broker at the same instant.
- * Leader moves without downtime form a separate outage. */
+/* Returns true if this partition failover is part of the outage: it lost the same broker at the
+ * same instant, for the same cause. Leader moves without downtime form a separate outage. */
 bool partition_outage_includes(const struct partition_outage *outage,
                                const struct partition_episode *episode)
 {
@@ -76,8 +76,8 @@ static uint32_t merge_or_insert_outage(struct partition_outage *outages, uint32_
     return count;
 }
 
-static struct partition_outage outage_from_episode(const struct measures *measures,
-                                                   const struct partition_episode *episode)
+static struct partition_outage outage_from_failover(const struct measures *measures,
+                                                    const struct partition_episode *episode)
 {
     bool open = episode->outcome == PARTITION_OPEN;
     uint64_t stopped_ns = episode->lost ? episode->stopped_ns : episode->begin_ns;
@@ -147,7 +147,7 @@ static bool is_long_wait_despite_leader(const struct losses *losses,
     uint64_t leaderless_ns = 0;
     for (uint32_t link = losses->latest[wait->partition]; link; link = losses->earlier[link - 1]) {
         struct partition_outage loss =
-            outage_from_episode(losses->measures, &losses->episodes[link - 1]);
+            outage_from_failover(losses->measures, &losses->episodes[link - 1]);
         leaderless_ns += overlap_ns(&loss, wait);
     }
     return wait->length_ns >= LONG_WAIT_NS && 2 * leaderless_ns < wait->length_ns;
@@ -161,9 +161,9 @@ static int compare_longest_first(const void *a, const void *b)
     return (one->partition > other->partition) - (one->partition < other->partition);
 }
 
-/* Adds the long waits during which a partition mostly had a leader, and returns the new count. They
- * are added longest first, so that each is compared with the longest of the waits merged so far. In
- * any other order, a chain of overlapping waits would merge into one outage. */
+/* Adds to `outages` the long producer waits during which the partition mostly had a leader, and
+ * returns the new count. Waits that overlap are merged. The longest are added first, because
+ * otherwise a whole chain of overlapping waits could merge into one outage. */
 static uint32_t add_waits_despite_leader(const struct losses *losses,
                                          struct partition_outage *outages, uint32_t count,
                                          bool open_first)
@@ -187,6 +187,7 @@ static uint32_t add_waits_despite_leader(const struct losses *losses,
     return count;
 }
 
+/* Fills in the run's worst partition outages, and returns their number. */
 uint32_t measures_partition_outages(const struct measures *measures, bool open_first,
                                     struct partition_outage outages[PARTITION_OUTAGES_MAX])
 {
@@ -197,7 +198,7 @@ uint32_t measures_partition_outages(const struct measures *measures, bool open_f
         allocate(service->cluster->scenario->layout.partition_count + 1U, sizeof *losses.latest);
     losses.earlier = allocate(episode_count + 1U, sizeof *losses.earlier);
     for (uint32_t i = 0; i < episode_count; i++) {
-        struct partition_outage loss = outage_from_episode(measures, &losses.episodes[i]);
+        struct partition_outage loss = outage_from_failover(measures, &losses.episodes[i]);
         struct partition_outage wait =
             outage_from_stall(partition_longest_wait(measures, loss.partition), loss.partition);
         if (is_loss_part_of_longer_wait(&loss, &wait))

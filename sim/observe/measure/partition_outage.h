@@ -20,10 +20,10 @@ struct partition_outage {
 
 enum { PARTITION_OUTAGES_MAX = 16 };
 
-/* Fills in the worst outages and returns their number. They are sorted longest first, except that a
- * leader loss precedes the waits that it caused. The wait for the first leader counts only if none
- * was elected. Leader moves without downtime come last. With `open_first`, outages that last to the
- * end of the run come first. */
+/* Fills in the worst partition outages, longest first, and returns their number. A leader loss is
+ * listed before the producer waits that it caused. Leader moves without downtime come last. With
+ * `open_first`, outages that last to the end of the run come first. A partition's startup counts as
+ * an outage only if it never got a leader. */
 uint32_t measures_partition_outages(const struct measures *measures, bool open_first,
                                     struct partition_outage outages[PARTITION_OUTAGES_MAX]);
 

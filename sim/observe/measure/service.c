@@ -8,9 +8,9 @@
 
 /* A period of failures lasts while more than 1 in this many requests fails. */
 enum { FAILING_ONE_IN = 20 };
-/* A slow period lasts while most recent successes are slow. At most SLOW_CREDIT_MAX fast successes
- * in a row end it, so that many slow requests after a failover do not prolong it. It counts as a
- * backlog only with at least BACKLOG_LEAST slow requests; fewer may be chance. */
+/* A period of slow requests lasts while most recent successes are slow. SLOW_CREDIT_MAX fast
+ * successes in a row always end it, however many slow ones a failover caused before. The period
+ * counts as a backlog only if it has at least BACKLOG_LEAST slow requests; fewer may be chance. */
 enum { SLOW_CREDIT_MAX = 4, BACKLOG_LEAST = 3 };
 
 /* The time that a healthy consumer group may need to join. A new group waits 3 s for more members
@@ -38,6 +38,7 @@ bool any_sends_without_acks(const struct scenario *scenario)
     return false;
 }
 
+/* Resets the record of how well clients and partitions are served, for a new run. */
 void service_open(void *state, const struct cluster_state *cluster)
 {
     struct service *service = state;
@@ -124,7 +125,7 @@ static void record_wait(struct service *service, struct service_wait wait)
     service->waits[service->wait_count++] = wait;
 }
 
-static void add_occurrence_to_period(struct stretch *stretch, uint64_t at_ns)
+static void extend_period_to(struct stretch *stretch, uint64_t at_ns)
 {
     stretch->from_ns = stretch->count++ ? min_u64(stretch->from_ns, at_ns) : at_ns;
     stretch->to_ns = max_u64(stretch->to_ns, at_ns);
@@ -152,7 +153,7 @@ static void update_backlog(struct service *service, struct slow_stretch *slow, s
     if (!slow->credit)
         slow->stretch.count = 0;
     slow->credit += slow->credit < SLOW_CREDIT_MAX;
-    add_occurrence_to_period(&slow->stretch, service->cluster->now_ns);
+    extend_period_to(&slow->stretch, service->cluster->now_ns);
     if (slow->stretch.count >= BACKLOG_LEAST && is_longer_period(&slow->stretch, &backlog->stretch))
         *backlog = (struct backlog){slow->stretch, id, max_u64(backlog->slowest_ns, took_ns)};
 }
@@ -208,9 +209,10 @@ static void on_client_reply(struct service *service, struct flow_id id, uint32_t
     record_client_latency(service, id, sent_ns);
 }
 
-/* Counts a failed request, and extends the client's period of intermittent failures. Consecutive
- * failures extend it only once. They are recognized by a gap in the sequence numbers of the
- * successes, not by arrival order, because refusals arrive at once and timeouts late. */
+/* Counts a failed request, and extends the client's period of intermittent failures. A run of
+ * consecutive failures extends the period only once. A new run is recognized by a gap in the
+ * sequence numbers of the successful requests. Arrival order would not work, because refusals
+ * arrive at once and timeouts late. */
 static void on_client_failure(struct service *service, struct flow_id id, uint64_t sent_ns)
 {
     struct client_flow *client = mutable_client_flow(service, id);
@@ -225,15 +227,15 @@ static void on_client_failure(struct service *service, struct flow_id id, uint64
     if (!client->skipped)
         return;
     client->skipped = false;
-    add_occurrence_to_period(&client->failing, sent_ns);
+    extend_period_to(&client->failing, sent_ns);
     if (client->failing.count >= FAILURE_BURSTS_MIN &&
         is_longer_period(&client->failing, &client->worst_failing))
         client->worst_failing = client->failing;
 }
 
-/* Stores the wait that a client is still in at the end of the run. For client.outage_ms, the wait
- * lasts until the client would give up on its last request. In the list of waits, a stopped
- * client's wait ends at its last request or failure. */
+/* Stores the wait of a client that is still unserved at the end of the run. For the metric
+ * client.outage_ms, the wait ends no later than when the client would give up on its last request.
+ * In service->waits, it ends at the last request or failure if the client has stopped sending. */
 static void store_final_client_wait(struct service *service, struct flow_id id)
 {
     struct client_flow *client = mutable_client_flow(service, id);
@@ -273,6 +275,7 @@ static void end_partition_wait(struct service *service, uint32_t number, bool ac
         partition->longest = wait;
 }
 
+/* Remembers, per producer, the least safe way in which any of its records counted as written. */
 static void raise_ack_risk(struct service *service, const struct produced *produced,
                            enum ack_risk risk)
 {
@@ -280,8 +283,10 @@ static void raise_ack_risk(struct service *service, const struct produced *produ
     client->risk = risk > client->risk ? risk : client->risk;
 }
 
-static void note_risk_of_acked_record(struct service *service, const struct produced *produced,
-                                      uint32_t leader)
+/* Records that this acknowledged record may have only one copy: the topic is unreplicated, the
+ * producer uses acks=1, or the ISR has one member. */
+static void track_single_copy_acks(struct service *service, const struct produced *produced,
+                                   uint32_t leader)
 {
     const struct metadata *metadata = &service->cluster->brokers->items[leader].metadata;
     unsigned isr = metadata->partitions[produced->partition].isr;
@@ -440,8 +445,9 @@ static void open_consumers(struct service *service)
                       (struct subscription){.observe = observe_consumers, .state = service});
 }
 
-/* Stores the wait that a consumer is still in at the end of the run. Kafka records that no broker
- * has stored yet count too, or an outage that never ends would look shorter than one that does. */
+/* Stores the wait of a consumer that is still missing records at the end of the run. This includes
+ * records that the producer is still trying to send. Without those, an outage that never ends would
+ * look shorter than one that does. */
 static void store_final_consumer_wait(struct service *service, uint32_t number)
 {
     const struct cluster_state *cluster = service->cluster;
@@ -517,13 +523,14 @@ static void on_committed(struct service *service, const struct record *record)
         struct client_flow *client = mutable_client_flow(service, id);
         if (command == client->timed_command)
             record_client_latency(service, id, client->timed_ns);
-        /* Stop timing the command once it is committed, or once a later one is, which means it was
-         * lost. */
+        /* Stop timing the sampled command once it is committed. Also stop if a later command is
+         * committed first, because the sampled one was then lost. */
         if (command >= client->timed_command)
             client->timed_command = 0;
     }
 }
 
+/* Updates the waits of clients and partitions from a request or its outcome. */
 void service_observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct service *service = state;
@@ -548,7 +555,7 @@ void service_observe(void *state, const struct cluster_state *cluster, const str
         /* Real servers do not report which broker answered, so the risk of loss is unknown
          * there. */
         if (record->kind == RECORD_ACKED && record->node)
-            note_risk_of_acked_record(service, produced, record->node);
+            track_single_copy_acks(service, produced, record->node);
     }
 }
 
@@ -574,6 +581,7 @@ static int compare_end_times(const void *a, const void *b)
                            &((const struct service_wait *)b)->to_ns);
 }
 
+/* Adds the waits that are still going on at the end of the run to the statistics. */
 void service_finish(void *state, const struct cluster_state *cluster)
 {
     struct service *service = state;
@@ -603,6 +611,7 @@ const struct service *measures_service(const struct measures *measures)
     return measures_state(measures, &family_clients);
 }
 
+/* Returns the longest time that a request may take in a healthy cluster. */
 uint64_t healthy_request_limit_ns(const struct cluster_state *cluster)
 {
     return max_u64(LONG_WAIT_NS, 2 * health_of(cluster)->stall.usual_ns);
@@ -614,6 +623,7 @@ uint64_t flow_request_interval_ns(const struct client_plan *plan, enum flow_kind
                    NS_MAX);
 }
 
+/* Returns true if the client has stopped sending this kind of request. */
 bool flow_has_stopped(const struct cluster_state *cluster, struct flow_id id)
 {
     const struct client_plan *plan = &cluster->scenario->clients[id.number - 1];
@@ -627,6 +637,7 @@ uint64_t client_stops_ns(const struct client_plan *plan)
                    distribution_high(&plan->read.every) ? plan->read.until_ns : 0);
 }
 
+/* Returns the size of an array that any client, partition or consumer number can index. */
 size_t flow_array_size(const struct service *service)
 {
     const struct scenario *scenario = service->cluster->scenario;
@@ -668,6 +679,8 @@ uint64_t consumer_waits_since_ns(const struct service *service, uint32_t flow)
     return since_ns <= service->cluster->now_ns ? since_ns : NS_MAX;
 }
 
+/* Counts the consumer groups that have been waiting long for a record, and finds the longest
+ * wait. */
 struct stopped_groups stopped_groups(const struct service *service)
 {
     struct stopped_groups groups = {0};

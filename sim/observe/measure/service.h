@@ -103,7 +103,7 @@ struct client_flow {
     struct stretch failing, worst_failing; /* measured by the requests' send times */
     uint64_t failing_credit; /* the number of successes that would end the current period */
     uint32_t next_sequence;  /* 1 + the highest sequence number that succeeded */
-    bool skipped; /* a request was passed over by a later success since the last counted failure */
+    bool skipped; /* a success has skipped a sequence number since the last counted failure */
     /* For a client that gets no replies, one command at a time is timed until it is committed. */
     uint64_t timed_command, timed_ns;
 };

@@ -81,7 +81,7 @@ static void advance_idle_time(struct watched_node *node, uint64_t now_ns)
     node->at_ns = now_ns;
 }
 
-static void begin_wait(struct watched_node *node, enum required_action action)
+static void begin_wait_for_action(struct watched_node *node, enum required_action action)
 {
     struct occasions *one = &node->actions[action];
     one->count++;
@@ -89,7 +89,7 @@ static void begin_wait(struct watched_node *node, enum required_action action)
     one->waits = true;
 }
 
-static void end_wait(struct watched_node *node, enum required_action action)
+static void end_wait_for_action(struct watched_node *node, enum required_action action)
 {
     struct occasions *one = &node->actions[action];
     if (one->waits)
@@ -97,13 +97,14 @@ static void end_wait(struct watched_node *node, enum required_action action)
     one->waits = false;
 }
 
-/* Restarts the wait for a campaign. After a membership change the wait is not checked, because the
- * node's own view of the members is unknown. */
+/* Restarts the timer within which this voter must campaign if it hears from no leader. After a
+ * membership change the timer stays off, because it is unknown whether the node considers itself a
+ * voter. */
 static void restart_wait_for_campaign(struct watched_node *node, const struct node_state *state)
 {
-    end_wait(node, TIMER);
+    end_wait_for_action(node, TIMER);
     if (node->runs && !state->view->configured && members_vote(state->view->members, state->id))
-        begin_wait(node, TIMER);
+        begin_wait_for_action(node, TIMER);
 }
 
 static void on_delivery(struct watched_node *node, const struct node_state *state,
@@ -112,11 +113,11 @@ static void on_delivery(struct watched_node *node, const struct node_state *stat
     if (record->term < state->term)
         return;
     if (record->message == RAFT_MSG_APPEND)
-        begin_wait(node, APPEND_REPLY);
+        begin_wait_for_action(node, APPEND_REPLY);
     else if (record->message == RAFT_MSG_HEARTBEAT)
-        begin_wait(node, BEAT_REPLY);
+        begin_wait_for_action(node, BEAT_REPLY);
     else if (record->message == RAFT_MSG_PREVOTE && !state->view->lead)
-        begin_wait(node, PREVOTE_REPLY);
+        begin_wait_for_action(node, PREVOTE_REPLY);
     if ((RAFT_MSGS_OF_LEADER | BIT(VOTE) | BIT(PREVOTE)) >> record->message & 1)
         restart_wait_for_campaign(node, state);
 }
@@ -162,20 +163,20 @@ static void track_required_actions(void *context, const struct cluster_state *cl
         node->campaigned = true;
         check_early_campaign(watch, state, record);
         if (has_peers(state))
-            begin_wait(node, record->prevote ? PREVOTE : VOTE);
+            begin_wait_for_action(node, record->prevote ? PREVOTE : VOTE);
         break;
     case RECORD_BECAME_LEADER:
         if (has_peers(state))
-            begin_wait(node, LEAD);
+            begin_wait_for_action(node, LEAD);
         break;
     case RECORD_VOTED:
         if (record->peer && record->peer != record->node)
-            begin_wait(node, VOTE_REPLY);
+            begin_wait_for_action(node, VOTE_REPLY);
         break;
     case RECORD_BECAME_FOLLOWER: /* a node that steps down may drop unsent requests */
-        end_wait(node, PREVOTE);
-        end_wait(node, VOTE);
-        end_wait(node, LEAD);
+        end_wait_for_action(node, PREVOTE);
+        end_wait_for_action(node, VOTE);
+        end_wait_for_action(node, LEAD);
         break;
     case RECORD_WRITE:
     case RECORD_DURABLE:
@@ -188,7 +189,7 @@ static void track_required_actions(void *context, const struct cluster_state *cl
     case RECORD_STARTED:
     case RECORD_CRASHED:
         for (enum required_action action = 0; action < REQUIRED_ACTIONS; action++)
-            end_wait(node, action);
+            end_wait_for_action(node, action);
         node->runs = record->kind == RECORD_STARTED;
         node->started_ns = record->at_ns;
         node->paused = state->held;
@@ -198,7 +199,7 @@ static void track_required_actions(void *context, const struct cluster_state *cl
         restart_wait_for_campaign(node, state);
         break;
     default: /* RECORD_TERM or RECORD_MEMBERS */
-        end_wait(node, VOTE_REPLY);
+        end_wait_for_action(node, VOTE_REPLY);
         restart_wait_for_campaign(node, state);
     }
 }
@@ -242,8 +243,8 @@ static bool timers_were_changed(const struct cluster_state *cluster, uint32_t id
     return cluster->nodes[id]->clock.ppm < SLOW_PPM || fault_find(cluster, query);
 }
 
-/* Returns the longest idle time for which the node failed to perform the action, or 0 if that is no
- * evidence of a bug. */
+/* Returns how long the node, while idle, failed to take a required action such as replying to an
+ * append. Returns 0 if the delay was too short or has another explanation than a bug. */
 static uint64_t overdue_ns(struct watched_node node, const struct cluster_state *cluster,
                            uint32_t id, enum required_action action)
 {
@@ -256,7 +257,7 @@ static uint64_t overdue_ns(struct watched_node node, const struct cluster_state 
     if (action == TIMER)
         allowed_ns = node.timeout_ns * TIMEOUTS_MISSED * max_u64(1, state->host.restart_factor);
     advance_idle_time(&node, cluster->now_ns);
-    end_wait(&node, action);
+    end_wait_for_action(&node, action);
     uint64_t waited_ns = node.actions[action].longest_ns;
     return waited_ns > allowed_ns && !timers_were_changed(cluster, id) ? waited_ns : 0;
 }
@@ -278,6 +279,8 @@ static void describe_missing_action(const struct watched_node *node,
                  node->sent & (UNLABELLED - 1) ? rule->message : "message");
 }
 
+/* Looks for a node of a user's library that never sends a required message or campaigns too early,
+ * and returns a description of it. */
 struct silent_node silent_node_find(const struct silence_watch *watch,
                                     const struct cluster_state *cluster)
 {

@@ -76,7 +76,8 @@ static void update_stall(struct stalls *stalls, const struct cluster_state *clus
         end_stall(stalls, node, cluster->now_ns);
 }
 
-/* A command counts only once the node has accepted it, because a refused command does not wait. */
+/* Tracks when state machine stalls begin and cease to affect clients. A client's command counts
+ * only once the node has accepted it, because a refused command does not wait. */
 static void track_apply_stalls(void *state, const struct cluster_state *cluster,
                                const struct record *record)
 {

@@ -62,6 +62,7 @@ static void split_first_wait(struct split_waits *split, struct interval wait, bo
     split->later_ns = max_u64(split->later_ns, wait.to_ns - cut_ns);
 }
 
+/* Returns the longest client wait during the cold start, and the longest one after it. */
 static struct split_waits split_waits(const struct service *service,
                                       const struct measures *measures)
 {

@@ -22,7 +22,7 @@ struct followers {
     struct raft_set waiting;   /* connected members that have not applied round_index */
     uint32_t waiting_count;    /* 0 if no round is open */
     uint64_t round_index, round_ns;
-    uint64_t first_round_ns; /* like round_ns, but kept when a fault restarts the round */
+    uint64_t first_round_ns; /* when the round first began, before any fault restarted it */
     uint64_t highest;        /* the highest index that any node has applied */
     uint64_t highest_ns;     /* when `highest` last grew */
     struct raft_set skipped; /* nodes whose current process discarded committed entries */
@@ -41,7 +41,8 @@ static void reset_follower_lag(void *state, const struct cluster_state *cluster)
     tally_open(&followers->tally, ROWS);
 }
 
-static void begin_round(struct followers *followers, const struct cluster_state *cluster)
+/* Starts timing how long the connected members take to apply the highest index applied so far. */
+static void begin_lag_round(struct followers *followers, const struct cluster_state *cluster)
 {
     const struct raft_set *connected = &followers->connected;
     followers->round_index = followers->highest;
@@ -70,11 +71,12 @@ static void update_connected_members(struct followers *followers,
         if (is_connected(cluster, id, leader))
             raft_set_add(&followers->connected, id);
     if (followers->waiting_count == 0)
-        begin_round(followers, cluster);
+        begin_lag_round(followers, cluster);
 }
 
 /* Discards the measurements, because a fault began or ended or the membership changed. */
-static void restart_measurement(struct followers *followers, const struct cluster_state *cluster)
+static void restart_lag_measurement(struct followers *followers,
+                                    const struct cluster_state *cluster)
 {
     uint32_t leader = health_of(cluster)->effective;
     uint32_t lagging = raft_set_next(&followers->waiting, 0);
@@ -108,7 +110,7 @@ static void on_applied(struct followers *followers, const struct cluster_state *
             max_u64(followers->longest_ns, cluster->now_ns - followers->round_ns);
     }
     if (followers->waiting_count == 0 && followers->highest > followers->round_index)
-        begin_round(followers, cluster);
+        begin_lag_round(followers, cluster);
 }
 
 /* Tracks the nodes that discarded entries. A crash clears a node, as it will apply its log
@@ -137,9 +139,9 @@ static void track_follower_lag(void *state, const struct cluster_state *cluster,
     else if (record->kind == RECORD_EFFECTIVE && cluster->now_ns > followers->fault_ns)
         update_connected_members(followers, cluster, record->node);
     else /* a fault began or ended, or the leader changed at the same instant */
-        restart_measurement(followers, cluster);
+        restart_lag_measurement(followers, cluster);
     if (followers->members_from != cluster->members_from)
-        restart_measurement(followers, cluster);
+        restart_lag_measurement(followers, cluster);
 }
 
 struct lag followers_lag(const struct measures *measures, const struct cluster_state *cluster)

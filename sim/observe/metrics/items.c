@@ -49,8 +49,8 @@ static const struct metadata *newest_metadata(const struct cluster_state *cluste
 /* Notes which leader an operator's election request expects for each partition: the preferred
  * replica, or any leader if the partition has none. A later request for a partition replaces an
  * earlier one. */
-static void note_requested_leaders(struct item_outcomes *all, const struct cluster_state *cluster,
-                                   const struct deed *deed)
+static void remember_requested_leaders(struct item_outcomes *all,
+                                       const struct cluster_state *cluster, const struct deed *deed)
 {
     const struct metadata_layout *layout = &cluster->scenario->layout;
     const struct metadata *newest = newest_metadata(cluster);
@@ -92,9 +92,9 @@ static uint64_t write_counter(const struct cluster_state *cluster, uint32_t id)
     return writes + broker->disk.writes;
 }
 
-/* Returns a counter that changes when the action has something to act on. For a membership change
- * it includes the time, the retries and the node's starts: a change that is really needed affects
- * at least one of them. */
+/* Returns a counter that changes if the action has something to act on, such as a disk write for a
+ * disk fault. For a membership change, the counter adds the time, the retries and the node's
+ * starts. A change with nothing to do ends at once and affects none of these. */
 static uint64_t activity_counter(const struct cluster_state *cluster, const struct deed *deed)
 {
     if (action_does(deed->action, EFFECT(DAMAGES_PENDING)))
@@ -120,8 +120,10 @@ static bool affects_pending_write(const struct cluster_state *cluster, const str
     return false;
 }
 
-static void start_activity_check(struct item_outcome *outcome, const struct cluster_state *cluster,
-                                 const struct deed *deed)
+/* Saves the activity counter when an action begins, to tell later whether the action had anything
+ * to act on. */
+static void save_activity_baseline(struct item_outcome *outcome,
+                                   const struct cluster_state *cluster, const struct deed *deed)
 {
     const uint64_t needs_work =
         EFFECTS_ON_NEW_WRITES | EFFECT(DAMAGES_PENDING) | EFFECT(STALLS_APPLY) | EFFECTS_ON_MEMBERS;
@@ -178,6 +180,7 @@ static bool changes_replicas(const struct cluster_state *cluster, const struct d
     return !partitions;
 }
 
+/* Returns true if the action would change anything. A transfer to the current leader would not. */
 static bool asks_for_change(const struct item_outcomes *all, const struct cluster_state *cluster,
                             const struct deed *deed)
 {
@@ -204,7 +207,7 @@ static void on_action_begin(struct item_outcomes *all, const struct cluster_stat
     struct item_outcome *outcome = &all->items[deed->item];
     outcome->began = true;
     outcome->changed = outcome->changed || asks_for_change(all, cluster, deed);
-    start_activity_check(outcome, cluster, deed);
+    save_activity_baseline(outcome, cluster, deed);
     outcome->deadline_ns = fault_end_ns(deed);
     if (cluster->scenario->items[deed->item].chaos)
         return;
@@ -212,7 +215,7 @@ static void on_action_begin(struct item_outcomes *all, const struct cluster_stat
         outcome->unfinished = asks_for_change(all, cluster, deed);
     if (action_does(deed->action, EFFECT(ELECTS)) && cluster_knows(cluster, KNOWS_REPLICAS) &&
         cluster->scenario->elector->epochs) {
-        note_requested_leaders(all, cluster, deed);
+        remember_requested_leaders(all, cluster, deed);
         outcome->changed = outcome->unfinished > 0;
     }
 }
@@ -235,8 +238,8 @@ static void mark_transfers_complete(struct item_outcomes *all, const struct clus
 }
 
 /* Marks a graceful shutdown as unfinished if the node exited without handing over leadership,
- * because its grace period after SIGTERM ran out. A shutdown of several nodes at once is not
- * marked: no successor is expected then. */
+ * because its grace period after SIGTERM ran out. A shutdown of several nodes at once is exempt,
+ * because no successor is expected then. */
 static void on_node_exit(struct item_outcomes *all, const struct cluster_state *cluster,
                          uint32_t node)
 {

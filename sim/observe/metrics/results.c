@@ -73,6 +73,8 @@ static struct longest longest_raft_election(const struct measures *measures, enu
     return later;
 }
 
+/* Returns the longest partition election or failover. If there was none, returns the longest of the
+ * Raft leader. */
 static struct longest longest_partition_or_raft_election(const struct measures *measures,
                                                          enum row row, const struct period *period)
 {
@@ -111,7 +113,7 @@ static struct value election_metric_value(const struct measures *measures, enum 
     return elections ? value_of((double)first_term / elections) : (struct value){0};
 }
 
-static void note_whether_startup_is_timed(void *state, const struct cluster_state *cluster)
+static void store_whether_startup_is_timed(void *state, const struct cluster_state *cluster)
 {
     bool *start_is_timed = state;
     *start_is_timed = cluster_knows(cluster, KNOWS_START);
@@ -144,7 +146,7 @@ const struct family family_results = {
     .count = ROWS,
     .row_needs = row_needs,
     .state_size = sizeof(bool),
-    .open = note_whether_startup_is_timed,
+    .open = store_whether_startup_is_timed,
     .value = result_metric_value,
     .unended = is_measured_time_unfinished,
 };

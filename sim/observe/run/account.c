@@ -18,6 +18,8 @@ static bool is_expectation_metric_in(const char *list, const struct expectation 
            metric_list_contains(list, expectation->text);
 }
 
+/* Returns true if `bound` is an upper bound on a time that keeps growing while the harm
+ * persists. */
 bool bound_limits_harm_time(enum harm_id id, const struct expectation *expectation,
                             const struct bound *bound)
 {
@@ -38,6 +40,7 @@ static bool can_metric_still_grow(const struct run *run, const struct expectatio
            measure_samples(run->measures, &ref, expectation->window).unended > 0;
 }
 
+/* Returns the largest limit that the scenario sets on a time which grows during this harm, or 0. */
 uint64_t account_largest_bound_ns(const struct run *run, enum harm_id id)
 {
     const struct scenario *scenario = run->scenario;
@@ -68,6 +71,7 @@ static double harm_contribution(const struct harm_sign *sign, const struct bound
     return bound->time ? (double)sign->length_ns / (double)NS_PER_MS : (double)sign->count;
 }
 
+/* Returns true if the expectation matches `word`, a pattern such as "safety=broken:". */
 static bool matches_key_and_value_prefix(const char *word, const struct expectation *expectation)
 {
     size_t key = strlen(expectation->metric);
@@ -77,9 +81,9 @@ static bool matches_key_and_value_prefix(const char *word, const struct expectat
     return strncmp(value, expectation->word, strlen(value)) == 0;
 }
 
-/* Returns true if the lower bound is high enough to require the harm. A bound that a healthy
- * cluster meets too, such as "leaders.count": ">= 1", is not. An expectation that also has an upper
- * bound on the harm's time says that the condition ends, so it does not require a lasting harm. */
+/* Returns true if an expectation's lower bound is so high that a healthy cluster would miss it.
+ * "leaders.count": ">= 1", for example, is not. Returns false if the expectation also sets an upper
+ * bound on the harm's duration, because it then expects the condition to end. */
 static bool bound_exceeds_normal(enum harm_id id, const struct harm_sign *sign,
                                  const struct expectation_result *finding)
 {
@@ -122,9 +126,9 @@ static bool expectation_requires_harm(const struct run *run, enum harm_id id,
            bound_exceeds_normal(id, &run->account.signs[id], finding);
 }
 
-/* Returns true if this expectation, which the run met, is an upper bound on a metric that included
- * the whole harm. Different metrics time the same outage slightly differently. So if the bound
- * itself is at least the harm's size, the metric need only include half of the harm. */
+/* Returns true if a met expectation allows the harm, because it sets an upper bound on a metric
+ * that measured the whole harm. Metrics time the same outage slightly differently. So measuring
+ * half of the harm is enough, provided that the whole harm would also fit within the bound. */
 static bool expectation_tolerates_harm(const struct run *run, enum harm_id id,
                                        const struct expectation_result *finding)
 {
@@ -173,6 +177,7 @@ static uint32_t expected_harms_among(const struct run *run, uint32_t harms)
 
 /* ---- which harms the run has ---- */
 
+/* Detects the harms at the end of the run, and stores them in run->account. */
 void account_detect_harms(struct run *run)
 {
     struct account *account = &run->account;
@@ -194,9 +199,10 @@ void account_detect_harms(struct run *run)
         account->expected = expected_harms_among(run, account->harms | account->open);
 }
 
-/* Returns true if a condition that was still going on at the end of the run counts as a harm. It
- * counts if it lasted longer than its limit. It also counts if its end was never seen, unless the
- * scenario's "until" stopped the run and the cluster could still recover. */
+/* Returns true if a condition that was still going on at the end of the run, such as a missing
+ * leader, counts as a harm. It counts if it lasted longer than its limit_ns. It also counts if it
+ * was never seen to end. That second rule does not apply if the scenario's "until" stopped the run
+ * while the cluster could still recover. */
 static bool is_ongoing_condition_a_harm(const struct run *run, enum harm_id id)
 {
     const struct account *account = &run->account;
@@ -206,9 +212,10 @@ static bool is_ongoing_condition_a_harm(const struct run *run, enum harm_id id)
     return length_ns > sign->limit_ns || (in_doubt && length_ns >= sign->ordinary_ns);
 }
 
-/* Returns true if this objective replaces the harm's built-in time limit. That requires the
- * objective's metric to have measured at least half of the harm's time. For an objective on client
- * waits, it is also enough that the whole harm is within the objective's limit. */
+/* Returns true if the user's objective, instead of raftsim's built-in time limit, decides whether
+ * this outage was too long. The objective must set an upper bound on a time that includes at least
+ * half of the outage. An objective on client waits also qualifies if the whole outage is within its
+ * bound. */
 static bool objective_replaces_harm_limit(const struct run *run, enum harm_id id,
                                           const struct expectation *objective)
 {
@@ -233,9 +240,9 @@ static bool objective_replaces_harm_limit(const struct run *run, enum harm_id id
     return false;
 }
 
-/* Removes the harms that an objective covers. Once the wait has ended, these harms only say that it
- * exceeded a limit derived from the timeouts. The user's objective replaces that limit, whether or
- * not it is met. */
+/* Drops 'took too long' harms for which the user set an objective. Those harms use a default limit
+ * derived from the timeouts, and the objective replaces it, whether or not it is met. Does nothing
+ * while such an outage is still going on. */
 static void drop_harms_covered_by_objectives(struct run *run)
 {
     const uint32_t timed = HARM_BIT(no_leader) | HARM_BIT(partitions_down) |
@@ -252,6 +259,7 @@ static void drop_harms_covered_by_objectives(struct run *run)
                 account->harms &= ~(1U << harms_first_in_table(left));
 }
 
+/* Decides, after any extra time, which harms the run had and which the scenario expected. */
 void account_finalize_harms(struct run *run)
 {
     struct account *account = &run->account;
@@ -259,7 +267,8 @@ void account_finalize_harms(struct run *run)
         if (is_ongoing_condition_a_harm(run, harms_first_in_table(left)))
             account->harms |= 1U << harms_first_in_table(left);
     drop_harms_covered_by_objectives(run);
-    /* The wait continued into the extra time, so clear its cost: no outage may outrank it now. */
+    /* Clients were still waiting in the extra time. Clear cost_ns, so that long-outage cannot rank
+     * above clients-unserved. */
     if (account->lasted_on_ns[HARM_clients_unserved])
         account->signs[HARM_clients_unserved].cost_ns = 0;
     account->outweighed =
@@ -267,6 +276,7 @@ void account_finalize_harms(struct run *run)
     account->expected = account->harms ? expected_harms_among(run, account->harms) : 0;
 }
 
+/* Lists the run's worst partition outages, starting with those behind its most serious harm. */
 uint32_t run_partition_outages(const struct run *run,
                                struct partition_outage outages[PARTITION_OUTAGES_MAX])
 {
@@ -277,9 +287,9 @@ uint32_t run_partition_outages(const struct run *run,
 
 /* ---- text ---- */
 
-/* Handles the case in which the longest wait at the run's end finished within its limit, but
- * another wait became the harm during the extra time. Describes that other wait and returns true.
- * In any other case, appends nothing and returns false. */
+/* Describes a client wait that became too long only in the extra time after the run, and returns
+ * true. This applies if it is not the wait that was longest when the run ended. In any other case,
+ * appends nothing and returns false. */
 static bool describe_wait_in_extra_time(const struct run *run, struct text *text)
 {
     const enum harm_id id = HARM_clients_unserved;
@@ -297,6 +307,7 @@ static bool describe_wait_in_extra_time(const struct run *run, struct text *text
     return true;
 }
 
+/* Appends the description of one of the run's harms. */
 void account_harm_text(const struct run *run, enum harm_id id, struct text *text)
 {
     const struct account *account = &run->account;
@@ -327,6 +338,8 @@ static bool is_whole_run_limit_on_harm(const struct expectation *check, enum har
            expectation_resolve(check, &ref, &statistic) && ref.metric->kind == METRIC_RUN;
 }
 
+/* Appends a sentence that quotes the scenario's time limit which allowed this harm, if there is
+ * exactly one. */
 void account_limit_text(const struct scenario *scenario, enum harm_id id, struct text *text)
 {
     const struct expectation *limit = NULL;
@@ -338,6 +351,7 @@ void account_limit_text(const struct scenario *scenario, enum harm_id id, struct
         text_add(text, " The scenario's limit is %s %s.", limit->text, limit->bounds->text);
 }
 
+/* Appends the descriptions of the run's harms, and returns the set that it described. */
 uint32_t account_text(const struct run *run, struct text *text)
 {
     uint32_t described = run->account.harms & ~harms_implied(run->account.harms);
@@ -349,6 +363,7 @@ uint32_t account_text(const struct run *run, struct text *text)
     return described;
 }
 
+/* Returns the harmful conditions still going on at the run's end, except normal short waits. */
 uint32_t account_ongoing_conditions(const struct account *account)
 {
     uint32_t states = 0;

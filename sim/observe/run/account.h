@@ -14,7 +14,8 @@ void account_detect_harms(struct run *run);
  * run and the expectations have their final results. */
 void account_finalize_harms(struct run *run);
 
-/* Returns true if this is an upper bound on a time that keeps growing while the harm persists. */
+/* Returns true if `bound` is an upper bound on a time metric that keeps growing while harm `id`
+ * persists. */
 bool bound_limits_harm_time(enum harm_id id, const struct expectation *expectation,
                             const struct bound *bound);
 /* Returns the largest upper bound, in ns, that the scenario sets on a time which grows while this
@@ -42,9 +43,9 @@ uint32_t account_ongoing_conditions(const struct account *account);
 uint32_t run_partition_outages(const struct run *run,
                                struct partition_outage outages[PARTITION_OUTAGES_MAX]);
 
-/* Appends a sentence that quotes the time limit which made the harm expected, since the author may
- * not have intended that. Does nothing unless there is exactly one such limit and the scenario does
- * not list the harm by name. */
+/* Appends a sentence that quotes the scenario's time limit which allowed this harm, since the
+ * author may not have meant to allow it. Appends nothing if the scenario expects the harm by name,
+ * or does not have exactly one such limit. */
 void account_limit_text(const struct scenario *scenario, enum harm_id id, struct text *text);
 /* Appends the description of one harm, which the run must have. */
 void account_harm_text(const struct run *run, enum harm_id id, struct text *text);

@@ -23,9 +23,10 @@ static bool has_unfinished_failover(struct cut_off *cut, const struct run *later
     return false;
 }
 
-/* Returns the time at which to stop waiting for unfinished failovers. Counting from the last fault
- * or failover, allow an ordinary failover, plus the liveness deadline if there is no leader. A run
- * that `until` stopped gets at least its duration, as it would without `until`. */
+/* Returns the time at which to stop waiting for unfinished failovers. The wait starts at the last
+ * fault or failover, and lasts as long as an ordinary failover. If there is no leader, the liveness
+ * deadline is added. The result is never before the scenario's `duration`, even if `until` stopped
+ * the run earlier. */
 static uint64_t completion_limit_ns(const struct cut_off *cut, const struct run *later)
 {
     const struct scenario *scenario = later->scenario;
@@ -118,11 +119,13 @@ static bool finish_cut_off_failovers(struct run *run, bool in_place)
     return true;
 }
 
+/* Simulates past the run's end to finish any failover that was cut off. Returns true if one was. */
 bool run_complete(struct run *run)
 {
     return finish_cut_off_failovers(run, false);
 }
 
+/* Finishes any cut-off failover, if possible by resuming this run instead of replaying its seed. */
 void run_complete_in_place(struct run *run)
 {
     finish_cut_off_failovers(run, true);

@@ -31,6 +31,7 @@ bool bound_holds(const struct bound *bound, struct value value)
     return false;
 }
 
+/* Returns true if the value misses the bound in a way that a longer run could not undo. */
 bool miss_is_final(const struct expectation *expectation, const struct bound *bound,
                    struct value value)
 {
@@ -65,6 +66,7 @@ void value_text(char *text, size_t size, const struct metric *metric, const char
         snprintf(text, size, "%s", short_number(value.number, 6).text);
 }
 
+/* Returns the name of the matching total-time metric, such as "failover[crash].total_ms". */
 struct episodes_metric episodes_metric(const char *metric)
 {
     struct episodes_metric total;
@@ -82,6 +84,7 @@ void null_reason_text(char *text, size_t size, const struct metric_ref *ref, uin
                                          : "it did not happen");
 }
 
+/* Returns true if a null value misses an upper bound only because no failover happened. */
 bool lacks_only_failover(const struct bound *bound, const struct metric_ref *ref, bool unended)
 {
     return (bound->op == BOUND_LE || bound->op == BOUND_LT) && !unended && !ref->startup &&
@@ -90,6 +93,7 @@ bool lacks_only_failover(const struct bound *bound, const struct metric_ref *ref
 
 /* ---- what is expected ---- */
 
+/* Looks up the expectation's metric and statistic. Returns false if the metric is unknown. */
 bool expectation_resolve(const struct expectation *expectation, struct metric_ref *ref,
                          const char **statistic)
 {
@@ -104,6 +108,7 @@ bool expectation_resolve(const struct expectation *expectation, struct metric_re
     return metric_resolve(expectation->metric, ref, NULL);
 }
 
+/* Returns false if the scenario's runs stop too early to measure this expectation. */
 bool expectation_is_measured(const struct scenario *scenario, const struct expectation *expectation,
                              const struct metric_ref *ref)
 {
@@ -111,8 +116,9 @@ bool expectation_is_measured(const struct scenario *scenario, const struct expec
            !(scenario->until_failover && expectation->window > 0);
 }
 
-static bool check_units(const struct scenario *scenario, const struct expectation *expectation,
-                        enum unit unit, struct error *error)
+static bool validate_bound_units(const struct scenario *scenario,
+                                 const struct expectation *expectation, enum unit unit,
+                                 struct error *error)
 {
     bool time = unit == UNIT_MS;
     for (uint32_t i = 0; i < expectation->bound_count; i++) {
@@ -143,9 +149,9 @@ static bool judges_only_best_runs(const struct expectation *objective, const str
            (objective->bounds->op == BOUND_GE || objective->bounds->op == BOUND_GT);
 }
 
-/* Checks the CAUSE in a metric name "failover[CAUSE]...". A separate check gives a better
- * suggestion: as a whole, "failover[kill].total_ms" is closer in spelling to many other metrics
- * than to the one with "crash". */
+/* Refuses an unknown CAUSE in a metric name "failover[CAUSE]...". The cause is checked by itself to
+ * get a better "did you mean": the whole name "failover[kill].total_ms" is closer in spelling to
+ * many other metrics than to "failover[crash].total_ms". */
 static bool check_failover_cause_name(const struct scenario *scenario,
                                       const struct expectation *expectation, struct error *error)
 {
@@ -175,8 +181,8 @@ static bool is_latency_percentile(const struct expectation *expectation)
             (expectation->statistic && percentile_parse(expectation->statistic, &share, &of)));
 }
 
-static struct hint metric_hint(const struct expectation *expectation,
-                               const struct suggestion *nearest)
+static struct hint hint_for_unknown_metric(const struct expectation *expectation,
+                                           const struct suggestion *nearest)
 {
     struct metric_ref ref;
     if (!suggest_is_spelling(nearest) && is_latency_percentile(expectation))
@@ -190,8 +196,9 @@ static struct hint metric_hint(const struct expectation *expectation,
                : suggest_hint(nearest);
 }
 
-static bool check_metric(const struct scenario *scenario, const struct expectation *expectation,
-                         bool is_objective, struct error *error)
+static bool validate_metric_expectation(const struct scenario *scenario,
+                                        const struct expectation *expectation, bool is_objective,
+                                        struct error *error)
 {
     struct metric_ref ref;
     struct suggestion nearest;
@@ -212,7 +219,7 @@ static bool check_metric(const struct scenario *scenario, const struct expectati
         }
         return refuse_at(error, scenario, &expectation->place,
                          "unknown metric \"%s\" (see raftsim list metrics)%s", name,
-                         metric_hint(expectation, &nearest).text);
+                         hint_for_unknown_metric(expectation, &nearest).text);
     }
     if (statistic && !statistic_known(statistic))
         return refuse_at(error, scenario, &expectation->place,
@@ -230,7 +237,7 @@ static bool check_metric(const struct scenario *scenario, const struct expectati
             "a run that stops at its failover cannot check this expectation; remove it, or remove "
             "all expectations by setting '%sexpect={}'",
             strncmp(expectation->place.path, "$.sweep", strlen("$.sweep")) == 0 ? "sweep." : "");
-    return check_units(scenario, expectation, unit_of(ref.metric, statistic), error);
+    return validate_bound_units(scenario, expectation, unit_of(ref.metric, statistic), error);
 }
 
 static bool check_rule_name(const struct scenario *scenario, const struct place *place,
@@ -292,6 +299,8 @@ static bool check_valid_for_sweep(const struct scenario *scenario,
     return true;
 }
 
+/* Returns false, with an error, if runs stop at their failover, too early to measure an
+ * objective. */
 bool objectives_check_measured(const struct scenario *scenario, struct error *error)
 {
     for (uint32_t i = 0; i < scenario->objectives.count; i++) {
@@ -331,16 +340,18 @@ static bool check_harm_or_rule_name(const struct scenario *scenario, const struc
     return check_rule_name(scenario, &given->place, given->name, error);
 }
 
-static bool check_expectation(const struct scenario *scenario, const struct expectations *list,
-                              const struct expectation *expectation, struct error *error)
+static bool validate_expectation(const struct scenario *scenario, const struct expectations *list,
+                                 const struct expectation *expectation, struct error *error)
 {
     bool is_objective = list == &scenario->objectives;
-    bool ok = expectation->word ? check_safety_value(scenario, expectation, error)
-                                : (is_objective && objective_is_needless(expectation)) ||
-                                      check_metric(scenario, expectation, is_objective, error);
+    bool ok = expectation->word
+                  ? check_safety_value(scenario, expectation, error)
+                  : (is_objective && objective_is_needless(expectation)) ||
+                        validate_metric_expectation(scenario, expectation, is_objective, error);
     return ok && (list == &scenario->expect || check_valid_for_sweep(scenario, expectation, error));
 }
 
+/* Validates the metric, rule and harm names in the scenario's expectations, and their units. */
 bool expectations_check(struct scenario *scenario, struct error *error)
 {
     const struct given_names *names[] = {&scenario->expected_harms, &scenario->continue_after,
@@ -355,7 +366,7 @@ bool expectations_check(struct scenario *scenario, struct error *error)
                 error_list_add(errors, &names[k]->items[i].place, &one, error);
     for (size_t k = 0; k < countof(lists); k++)
         for (uint32_t i = 0; i < lists[k]->count && !error_list_is_full(errors); i++)
-            if (!check_expectation(scenario, lists[k], &lists[k]->items[i], &one))
+            if (!validate_expectation(scenario, lists[k], &lists[k]->items[i], &one))
                 error_list_add(errors, &lists[k]->items[i].place, &one, error);
     return errors->count == 0;
 }

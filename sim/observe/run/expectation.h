@@ -22,8 +22,8 @@ bool expectation_is_measured(const struct scenario *scenario, const struct expec
                              const struct metric_ref *ref);
 /* Returns true if the value meets the bound. A null value meets only "== null". */
 bool bound_holds(const struct bound *bound, struct value value);
-/* Returns true if a bound that a cut-off run missed would be missed by a longer run too. That is
- * the case only if the value is too high and can only grow. */
+/* Given a run that was stopped early and missed this bound, returns true if a longer run would miss
+ * it too. That is the case only if the value is too high and can only grow. */
 bool miss_is_final(const struct expectation *expectation, const struct bound *bound,
                    struct value value);
 /* Formats a metric's value, for example as "326.4 ms", "3", "0.998" or "null". */

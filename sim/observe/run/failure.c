@@ -69,6 +69,7 @@ static void append_library_failure_key(const struct judge *judge, struct text *k
     }
 }
 
+/* Summarizes a violated safety rule, so that runs with the same problem can be recognized. */
 struct run_failure failure_of_rule(const struct judge *judge)
 {
     struct run_failure failure = {.verdict = VERDICT_SAFETY,
@@ -94,6 +95,7 @@ const struct expectation *run_first_missed(const struct run *run)
     return NULL;
 }
 
+/* Returns a short text that identifies why the run is undecided. */
 static const char *undecided_failure_key(const struct run *run)
 {
     uint32_t harms = account_unexpected(&run->account);
@@ -108,6 +110,7 @@ static const char *undecided_failure_key(const struct run *run)
     return harms ? harm_at(harms_first_in_table(harms))->name : "";
 }
 
+/* Summarizes how the run failed, so that runs with the same problem can be recognized. */
 struct run_failure run_failure(const struct run *run)
 {
     struct run_failure failure = {.verdict = run->verdict, .harm = HARM_COUNT};

@@ -91,9 +91,9 @@ static bool statistic_is(const char *statistic, const char *name)
     return statistic && strcmp(statistic, name) == 0;
 }
 
-/* Sorts the samples and returns the statistic. If `statistic` is NULL, every sample must be within
- * the limit, so the worst sample is returned. The result is unknown if it depends on a time that
- * never ended. */
+/* Sorts the samples and returns the named statistic, such as "p99". An objective without a
+ * statistic applies its `limit` to every sample, so the worst sample is returned. The result is
+ * unknown if it depends on a time that never ended. */
 static struct value compute_statistic(double *items, size_t count, const char *statistic,
                                       const struct bound *limit)
 {
@@ -115,6 +115,7 @@ static struct value compute_statistic(double *items, size_t count, const char *s
     return value;
 }
 
+/* Returns the lowest and highest value of a statistic, given those of each sample. */
 struct statistic_range statistic_range(double *least, double *most, size_t count,
                                        const char *statistic, const struct bound *limit)
 {
@@ -155,8 +156,10 @@ static bool is_too_high(const struct objective_answer *answer)
            (!answer->value.known || answer->value.number >= answer->limit->number);
 }
 
-static void judge_samples(struct objective_answer *answer, const struct objective_pool *pool,
-                          const struct metric *metric, const char *statistic)
+/* Compares the statistic of the samples with the objective's limit, and fills in the answer. */
+static void compare_samples_with_limit(struct objective_answer *answer,
+                                       const struct objective_pool *pool,
+                                       const struct metric *metric, const char *statistic)
 {
     const struct bound *limit = answer->limit;
     struct statistic_range range =
@@ -173,8 +176,10 @@ static void judge_samples(struct objective_answer *answer, const struct objectiv
         leave_undecided(answer, "it had not ended; set a longer duration");
 }
 
-static void judge_limit(struct objective_answer *answer, const struct objective_tally *tally,
-                        const struct objective_pool *pool)
+/* Decides whether the runs meet one limit of an objective, or why that cannot be decided. */
+static void judge_objective_limit(struct objective_answer *answer,
+                                  const struct objective_tally *tally,
+                                  const struct objective_pool *pool)
 {
     struct metric_ref ref;
     const char *statistic;
@@ -202,7 +207,7 @@ static void judge_limit(struct objective_answer *answer, const struct objective_
         snprintf(answer->value_text, sizeof answer->value_text, "no %sfailover",
                  of_controller ? "controller " : "");
     } else {
-        judge_samples(answer, pool, ref.metric, statistic);
+        compare_samples_with_limit(answer, pool, ref.metric, statistic);
     }
     uint64_t needed = objective_runs_needed(answer->objective);
     if (pool->count && pool->count < tally->runs) /* some runs have no sample, so more are needed */
@@ -245,13 +250,13 @@ struct objective_answers objectives_judge(struct objective_tally *tally)
                                                 .limit = &objectives->items[i].bounds[b],
                                                 .state = OBJECTIVE_UNDECIDED,
                                                 .value_text = "not measured"};
-            judge_limit(answer, tally, tally->pools ? &tally->pools[i] : &none);
+            judge_objective_limit(answer, tally, tally->pools ? &tally->pools[i] : &none);
             mark_undecided_if_untested(answer, tally);
         }
     return answers;
 }
 
-/* Returns true if any batch with this run would miss the objective, whatever its other runs are. */
+/* Returns true if this one run proves that the objective is missed, whatever other runs show. */
 static bool does_one_run_prove_miss(const struct objective_answer *answer)
 {
     struct metric_ref ref;
@@ -265,6 +270,7 @@ static bool does_one_run_prove_miss(const struct objective_answer *answer)
            (statistic_is(statistic, "mean") && no_mean_fits);
 }
 
+/* Judges the scenario's objectives on this single run, and returns the results. */
 struct objective_answers run_objectives(const struct run *run)
 {
     struct objective_tally tally = {.scenario = run->scenario};
@@ -299,6 +305,7 @@ double objectives_election_rate_limit(const struct scenario *scenario)
     return 0;
 }
 
+/* Judges the objective on unnecessary elections per month, given an estimate and its bounds. */
 void objectives_judge_election_rate(struct objective_answers *answers, struct value rate,
                                     struct confidence bounds, const char *value_text)
 {
@@ -335,6 +342,7 @@ const struct objective_answer *objectives_find_beyond_limit(const struct objecti
     return NULL;
 }
 
+/* Returns the more serious of `verdict` and the objectives' own verdict. */
 enum verdict objectives_verdict(const struct objective_answers *answers, enum verdict verdict)
 {
     enum verdict own = objectives_find(answers, OBJECTIVE_MISSED)      ? VERDICT_EXPECTATION
@@ -353,6 +361,7 @@ uint64_t objective_runs_needed(const struct expectation *objective)
                : 1;
 }
 
+/* Returns the default number of runs: `usual`, or more if a percentile objective needs more. */
 uint64_t objectives_default_runs(const struct scenario *scenario, uint64_t usual)
 {
     for (uint32_t i = 0; i < scenario->objectives.count; i++) {

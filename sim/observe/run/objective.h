@@ -19,7 +19,7 @@ struct objective_answer {
     bool untested;      /* undecided, because a random fault fired in no run */
     bool has_seed;
     uint64_t seed;        /* the seed of the run with the worst value */
-    uint64_t runs_needed; /* if not 0, it is undecided until the percentile has this many runs */
+    uint64_t runs_needed; /* runs needed to judge the percentile, if there were too few; or 0 */
     char value_text[48];  /* for example "3.39 s", "at least 9 s" or "no failover" */
     char reason[64];      /* why it is undecided, or "" */
 };

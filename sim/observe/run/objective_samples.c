@@ -42,9 +42,11 @@ const char *why_objective_is_unmeasurable(const struct scenario *scenario,
     return NULL;
 }
 
+/* Returns true if the user demanded a result: --strict or the objective is on the command line. */
 bool objective_needs_answer(const struct scenario *scenario, const struct expectation *objective)
 {
-    /* The key "strict" in the file does not count, because every starter has it. */
+    /* Count "strict" only if it came from the command line, because every starter scenario sets it
+     * in its file. */
     const struct expectation *strict = expectation_find(scenario, STRICT_KEY);
     return (strict && starts_with(strict->place.path, "--")) ||
            starts_with(objective->place.path, "--");
@@ -98,8 +100,9 @@ static bool is_needed_failover_missing(const struct run *run, const struct metri
            episodes[0].outcome == OUTCOME_OPEN;
 }
 
-/* Stuck leaders count only for the metrics that time a partition's whole failover, whatever its
- * cause and even if the old leader resumes. */
+/* Returns true if an objective on this metric counts a stuck partition leader as a failover. Only
+ * metrics of a partition's whole failover time do, and only if they are not limited to one
+ * cause. */
 bool objective_counts_stuck_leaders(const struct metric_ref *ref)
 {
     if (ref->metric->kind == METRIC_PARTITION)
@@ -149,7 +152,8 @@ static void keep_longest_sample(struct run *run, size_t first)
     }
 }
 
-static void sample_objective(struct run *run, uint32_t position, const struct metric_ref *ref)
+static void collect_objective_samples(struct run *run, uint32_t position,
+                                      const struct metric_ref *ref)
 {
     const struct expectation *objective = &run->scenario->objectives.items[position];
     bool finished = is_run_complete_for(run, objective);
@@ -194,6 +198,7 @@ static void sample_unfired_random_faults(struct run *run)
     }
 }
 
+/* Collects the values that this run contributes to each objective, in run->objective_samples. */
 void run_sample_objectives(struct run *run)
 {
     const struct expectations *objectives = &run->scenario->objectives;
@@ -203,6 +208,6 @@ void run_sample_objectives(struct run *run)
         struct metric_ref ref;
         const char *statistic;
         if (expectation_resolve(&objectives->items[i], &ref, &statistic))
-            sample_objective(run, i, &ref);
+            collect_objective_samples(run, i, &ref);
     }
 }

@@ -4,6 +4,7 @@
 
 #include "sim/base/text.h"
 
+/* Returns false if the run must be stopped: simulated time hardly advances, or events pile up. */
 bool pace_is_acceptable(struct pace *pace, struct pace_point point)
 {
     uint64_t moved_ns = point.now_ns - pace->since_ns;

@@ -11,8 +11,9 @@
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
-/* The limit allows for the leader's session to expire. Then a restarted replica waits for its old
- * session to expire, registers, catches up and is unfenced, which takes a heartbeat per step. */
+/* Returns how long a partition may stay without a leader. In the worst case, the old leader's
+ * session must expire, and then the old session of a restarted replica. That replica then
+ * registers, catches up and is unfenced, which takes one heartbeat each. */
 uint64_t partition_election_limit_ns(const struct scenario *scenario)
 {
     enum { SESSIONS = 2, HEARTBEATS = 3, RAFT_TIMEOUTS = 2 };
@@ -179,8 +180,9 @@ static bool is_any_partition_stuck(struct partition_liveness *state,
     return false;
 }
 
-/* Checks the partitions once the cluster has been unchanged for the election time limit. Any change
- * restarts that wait, so the conditions seen now have held for the whole time. */
+/* Looks for a partition that should have a leader by now but has none. It waits until the cluster
+ * has been unchanged for partition_election_limit_ns, so that the conditions seen now have held for
+ * that whole time. */
 void partition_liveness_check(struct partition_liveness *state, struct liveness *liveness,
                               const struct cluster_state *cluster, const struct measures *measures)
 {
@@ -197,8 +199,8 @@ void partition_liveness_check(struct partition_liveness *state, struct liveness 
     if (!health->serving ||
         !is_any_partition_stuck(state, cluster, measures, cluster->now_ns - election_limit_ns))
         return;
-    /* Excuse the partition if no Raft leader is required: the controller may be unable to commit.
-     */
+    /* liveness_needs returns a reason if Raft cannot be expected to make progress now. The
+     * controller may then be unable to commit, so do not report the partition. */
     if (liveness_needs(liveness, cluster, &until_ns)) {
         state->stuck[0] = '\0';
         return;

@@ -13,7 +13,8 @@ struct sequel_plan {
  * expectation limits the condition's time, wait until it ends. If a leader is missing, wait until
  * liveness can be judged. Otherwise wait until the condition has lasted long enough to be a
  * harm. */
-static bool should_wait_for(const struct run *run, const struct sequel_plan *plan, enum harm_id id)
+static bool should_await_end_of_harm(const struct run *run, const struct sequel_plan *plan,
+                                     enum harm_id id)
 {
     const struct account *account = &run->account;
     const struct harm_sign *sign = &account->signs[id];
@@ -27,11 +28,11 @@ static bool should_wait_for(const struct run *run, const struct sequel_plan *pla
            (length_ns <= sign->limit_ns || (id == HARM_no_leader && !judged));
 }
 
-static bool should_wait_for_any(const struct run *run, const struct sequel_plan *plan,
-                                uint32_t states)
+static bool should_await_end_of_any_harm(const struct run *run, const struct sequel_plan *plan,
+                                         uint32_t states)
 {
     for (; states; states &= states - 1)
-        if (should_wait_for(run, plan, harms_first_in_table(states)))
+        if (should_await_end_of_harm(run, plan, harms_first_in_table(states)))
             return true;
     return false;
 }
@@ -47,8 +48,9 @@ static uint32_t unusually_long_conditions(const struct account *account)
     return states;
 }
 
-/* Decides how long the extended rerun may last: until all temporary faults have ended, plus the
- * liveness deadline or the largest expected bound, whichever is longer. */
+/* Decides how long the extended rerun may last. It runs until all temporary faults have ended. It
+ * then continues for the liveness deadline, or for the longest time limit on an ongoing harm if
+ * that is longer. */
 static struct sequel_plan plan_extra_time(const struct run *run)
 {
     const struct cluster_state *cluster = run->cluster;
@@ -70,14 +72,15 @@ static struct sequel_plan plan_extra_time(const struct run *run)
     return plan;
 }
 
+/* Returns true if this condition, should it end and soon return, counts as the same outage. */
 static bool may_recur(const struct account *account, enum harm_id id)
 {
     return harms_have(account->open_at_end, id) && account->signs[id].ordinary_ns == 0;
 }
 
-/* Extends the time limit of the harm clients-unserved, which covers several waits with separate
- * limits. If the wait that was closest to its limit has ended in time, the limits of the remaining
- * waits apply. `later` is the harm as detected now, in the extra time. */
+/* Raises limit_ns of the harm clients-unserved during the extra time. The harm covers several
+ * client waits, each with its own deadline, and limit_ns reflects the earliest. If that wait has
+ * ended in time, limit_ns moves to the next deadline. `later` is the harm as detected now. */
 static void extend_unserved_limit(struct account *account, const struct harm_sign *later)
 {
     struct harm_sign *sign = &account->signs[HARM_clients_unserved];
@@ -136,6 +139,7 @@ static uint64_t current_rerun_limit_ns(const struct run *run, const struct seque
     return limit_ns;
 }
 
+/* Steps the extended rerun until the ongoing harms are decided or its time limit is reached. */
 static void run_extra_time(struct run *run, const struct sequel_plan *plan)
 {
     struct run *sequel = run->sequel;
@@ -150,8 +154,8 @@ static void run_extra_time(struct run *run, const struct sequel_plan *plan)
             return; /* The rerun stopped before it reached the end of the original run. */
         update_ongoing_conditions(run, &view);
         goes_on = goes_on &&
-                  should_wait_for_any(run, plan,
-                                      ongoing_or_recent_conditions(account, view.timeout_ns)) &&
+                  should_await_end_of_any_harm(
+                      run, plan, ongoing_or_recent_conditions(account, view.timeout_ns)) &&
                   at_ns < current_rerun_limit_ns(run, plan);
     }
 }
@@ -172,6 +176,7 @@ static void update_harm_after_extra_time(struct run *run, enum harm_id id)
     }
 }
 
+/* Returns the options for rerunning the seed past the run's end. */
 struct run_options sequel_options(const struct run *run, uint64_t limit_ns)
 {
     struct run_options options = run->sequel_options;
@@ -195,7 +200,7 @@ bool rerun_with_extra_time(struct run *run)
     if (!unusually_long_conditions(account))
         return false;
     const struct sequel_plan plan = plan_extra_time(run);
-    if (!should_wait_for_any(run, &plan, unusually_long_conditions(account)) ||
+    if (!should_await_end_of_any_harm(run, &plan, unusually_long_conditions(account)) ||
         (for_objective && !plan.bounded))
         return false;
     const struct run_options options = sequel_options(run, plan.limit_ns);

@@ -83,7 +83,7 @@ struct run_options {
     const struct driver *driver;        /* NULL for the simulation; used only by run_execute */
     bool stops_at_duration; /* never add extra time; for callers that need only metrics */
     uint64_t run_on_ns;     /* extended rerun: how long it may continue past the duration */
-    uint64_t rehearse_ns;   /* extended rerun: when a library's trial run stops; 0: the end */
+    uint64_t rehearse_ns;   /* when the trial run of a user's library stops; 0: at the end */
     /* Subscribes extra observers, such as traces. It is called after the invariants have
      * subscribed. */
     void (*subscribe)(void *context, const struct cluster_state *cluster);
@@ -125,8 +125,8 @@ struct run {
     bool liveness_absent;            /* no leader was elected although one was required */
     bool liveness_holds;             /* false if liveness was violated or not required */
     struct liveness_message absence; /* the explanation; set only if liveness_absent */
-    /* The run is undecided only because "liveness": "holds" could not be judged. A sweep passes
-     * such a run, unless all of its runs are like that. */
+    /* The run is undecided only because the expectation "liveness": "holds" could not be judged. A
+     * sweep counts such a run as passed, unless that is true of all its runs. */
     bool only_unjudged;
     const struct expectation_result *doubt; /* the first undecided expectation, or NULL */
     struct account account;

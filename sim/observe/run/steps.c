@@ -120,6 +120,7 @@ struct rehearsal {
     struct run_options options;
 };
 
+/* Runs the scenario once as a trial of a user's library (see sim/backends/guard.h). */
 static void execute_trial_run(void *context)
 {
     const struct rehearsal *rehearsal = context;
@@ -146,7 +147,7 @@ void run_prepare(struct run *run, const struct scenario *scenario, uint64_t seed
 
 /* Calls the observers whose deadlines have passed, and sets the next deadline. An observer that
  * needs an earlier one calls cluster_wake_by. */
-static void handle_deadlines(struct run *run, const struct cluster_state *cluster)
+static void call_due_observers(struct run *run, const struct cluster_state *cluster)
 {
     const struct health *health = run->observers.health;
     if (cluster->now_ns >= run->edge_ns) {
@@ -174,7 +175,7 @@ static void show_progress(struct run *run)
 }
 
 /* Stops a run that makes no progress, unless the scenario sets max_events. */
-static void check_progress(struct run *run)
+static void stop_run_if_stuck(struct run *run)
 {
     struct cluster_state *cluster = &run->world->state;
     const struct queue *queue = &run->world->queue;
@@ -196,12 +197,13 @@ static bool run_to_next_deadline(struct run *run, uint64_t last)
             run->pace.kind = PACE_QUEUE_FULL;
         return false;
     }
-    handle_deadlines(run, run->cluster);
+    call_due_observers(run, run->cluster);
     if (run->cluster->popped > run->pace_due)
-        check_progress(run);
+        stop_run_if_stuck(run);
     return true;
 }
 
+/* Simulates until more than `last` events have happened. Returns false if the run is over. */
 bool run_events(struct run *run, uint64_t last)
 {
     do {
@@ -235,7 +237,7 @@ static void run_with_driver(struct run *run, const struct scenario *scenario, ui
     run->may_run_on = false;
     driver->begin(driver->self);
     while ((run->end = driver->step(driver->self)) == RUN_GOES_ON)
-        handle_deadlines(run, run->cluster);
+        call_due_observers(run, run->cluster);
 }
 
 void run_to_end(struct run *run, const struct scenario *scenario, uint64_t seed,
@@ -256,6 +258,7 @@ void run_resume(struct run *run, const struct run_options *options)
     world_resume(run->world, options->run_on_ns);
 }
 
+/* Finishes the run's measurements, and stores its trace hash, event count and length. */
 void run_finish(struct run *run)
 {
     const struct cluster_state *cluster = run->cluster;

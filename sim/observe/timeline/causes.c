@@ -86,6 +86,7 @@ static uint32_t fault_of_lost_message(const struct pass *pass, const struct reco
 
 /* ---- leaders that fall silent ---- */
 
+/* Stores trace event `at` as the reason why the leader's followers stop getting heartbeats. */
 static void mark_leader_silent(struct pass *pass, uint32_t leader, uint32_t at)
 {
     for (uint32_t id = 1; id <= pass->cluster->node_count; id++)
@@ -124,6 +125,7 @@ struct event_range {
     uint32_t campaigns; /* the number of campaigns that began in it */
 };
 
+/* Returns the range of trace events, starting at `first`, that one simulation event produced. */
 static struct event_range event_range_from(const struct recording *recording, uint32_t first)
 {
     struct event_range range = {.first = first, .end = first};
@@ -138,6 +140,8 @@ static struct event_range event_range_from(const struct recording *recording, ui
     return range;
 }
 
+/* Links a delivery or loss to its send, and a durable write to its start. A send or the start of a
+ * write is only remembered. */
 static void link_to_send_or_write(struct pass *pass, uint32_t at)
 {
     struct recorded_event *recorded = &pass->recording->recorded_events[at - 1];

@@ -157,6 +157,7 @@ const struct isr_change *isr_before(const struct isr_history *history,
 
 /* ---- gauges ---- */
 
+/* Returns the gauge's label. */
 const char *isr_gauge_words(enum isr_gauge gauge)
 {
     static const char *const words[] = {
@@ -196,6 +197,7 @@ static void add_step(struct steps *steps, struct step step)
     steps->items[steps->count++] = step;
 }
 
+/* Adds the increments and decrements of the gauges that depend on a partition's leader and ISR. */
 static void add_isr_gauge_steps(struct steps *steps, const struct isr_history *history,
                                 const struct scenario *scenario)
 {
@@ -216,6 +218,7 @@ static void add_isr_gauge_steps(struct steps *steps, const struct isr_history *h
     free(begun);
 }
 
+/* Adds the increments and decrements of the "cannot acknowledge" and "producer waits" gauges. */
 static void add_outage_gauge_steps(struct steps *steps, const struct measures *measures)
 {
     const struct partition_gap *gaps;
@@ -264,6 +267,8 @@ static int compare_step_times(const void *a, const void *b)
     return (x > y) - (x < y);
 }
 
+/* Builds the time series of the partition gauges, such as "under-replicated". Returns its
+ * length. */
 size_t isr_readings(const struct isr_history *history, const struct scenario *scenario,
                     const struct measures *measures, struct isr_reading **readings)
 {

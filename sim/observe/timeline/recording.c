@@ -92,8 +92,8 @@ static uint64_t excerpt_length_ns(const struct recording_excerpt *excerpt)
 
 /* Inserts an outage's time range into the list, which keeps only the longest ranges, longest
  * first. */
-static void add_excerpt(struct excerpts *excerpts, const struct recording *recording,
-                        uint64_t from_ns, uint64_t to_ns)
+static void add_range_if_among_longest(struct excerpts *excerpts, const struct recording *recording,
+                                       uint64_t from_ns, uint64_t to_ns)
 {
     struct recording_excerpt excerpt = {
         from_ns, to_ns == UINT64_MAX ? recording->run->cluster->now_ns : to_ns};
@@ -117,11 +117,12 @@ static struct excerpts ranges_around_longest_outages(const struct recording *rec
     const struct partition_episode *partitions;
     uint32_t count = measures_episodes(recording->run->measures, &episodes);
     for (uint32_t i = 0; i < count; i++)
-        add_excerpt(&excerpts, recording, episodes[i].begin_ns, episodes[i].end_ns);
+        add_range_if_among_longest(&excerpts, recording, episodes[i].begin_ns, episodes[i].end_ns);
     count = measures_partitions(recording->run->measures, &partitions);
     for (uint32_t i = 0; i < count; i++)
         if (partitions[i].cause != PARTITION_LOST_START)
-            add_excerpt(&excerpts, recording, partitions[i].begin_ns, partitions[i].end_ns);
+            add_range_if_among_longest(&excerpts, recording, partitions[i].begin_ns,
+                                       partitions[i].end_ns);
     for (uint32_t i = 0; i < excerpts.count; i++) {
         struct recording_excerpt *excerpt = &excerpts.items[i];
         uint64_t margin_ns = 100 * NS_PER_MS + excerpt_length_ns(excerpt) / 4;
@@ -139,6 +140,7 @@ static bool excerpts_contain(const struct excerpts *excerpts, uint64_t at_ns)
     return false;
 }
 
+/* Returns true if no heartbeats or data messages were dropped from the recording at this time. */
 bool recording_is_complete_at(const struct recording *recording, uint64_t at_ns)
 {
     return at_ns >= recording->whole_from_ns || excerpts_contain(&recording->excerpts, at_ns);
@@ -253,6 +255,7 @@ void recording_open(void *state, const struct cluster_state *cluster)
                       (struct subscription){.observe = store_trace_event, .state = recording});
 }
 
+/* Flags the evidence of a violation, drops what does not fit on the HTML page, and links causes. */
 void recording_finish(struct recording *recording, const struct record *evidence, size_t count)
 {
     for (size_t i = 0; i < recording->count; i++) {

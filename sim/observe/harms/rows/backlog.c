@@ -16,7 +16,8 @@ static const struct backlog *backlog_to_report(const struct harm_view *view)
                                                     : &service->consumer_backlog;
 }
 
-/* The reported length is the latency of the slowest successful request. */
+/* Detects a long period of slow requests. The result's length_ns is the latency of the slowest
+ * successful request, not the length of the period. */
 static struct harm_sign detect_backlog(const struct harm_view *view)
 {
     const struct backlog *backlog = backlog_to_report(view);

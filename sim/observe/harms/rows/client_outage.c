@@ -6,8 +6,8 @@
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
-/* Index of an extra series per partition, for the periods in which it could not acknowledge writes.
- * These periods are checked separately from the waits of its producers. */
+/* FLOW_PARTITION_GAPS is an extra index into search.series. It tracks the periods in which a
+ * partition could not acknowledge writes, separately from the waits of its producers. */
 enum { FLOW_PARTITION_GAPS = FLOW_KINDS, JUDGED_KINDS };
 
 struct search {
@@ -65,10 +65,11 @@ static void keep_longest_outage(struct search *search, struct harm_sign sign)
         search->worst = sign;
 }
 
-/* Checks whether a wait is too long, by itself or as part of a series of short waits. `sign` says
- * who waited and gives the limit. Waits must be passed in time order. */
-static void check_wait(struct search *search, struct outage_series *series, struct interval wait,
-                       struct harm_sign sign)
+/* Counts a client's or partition's wait as an outage if it is too long, alone or together with the
+ * earlier waits in `series`. sign.subject says who waited, and sign.limit_ns how long one wait may
+ * last. Waits must be passed in time order. */
+static void report_wait_if_too_long(struct search *search, struct outage_series *series,
+                                    struct interval wait, struct harm_sign sign)
 {
     uint64_t reported_ns = intervals_sum(&search->leaderless, wait.from_ns, wait.to_ns);
     sign.count = 1;
@@ -85,10 +86,10 @@ static void check_wait(struct search *search, struct outage_series *series, stru
     keep_longest_outage(search, sign);
 }
 
-/* Checks all recorded waits of clients and partitions. A wait that has not ended is skipped if it
- * is too long by itself, because the harm clients-unserved reports it. Otherwise it counts toward a
- * series of short waits. */
-static void check_flow_waits(struct search *search, const struct service *service)
+/* Looks for outages among all recorded waits of clients and partitions. A wait that is still going
+ * on and is already too long is skipped, because the harm clients-unserved reports it. A shorter
+ * ongoing wait counts toward a series of short waits. */
+static void find_long_request_waits(struct search *search, const struct service *service)
 {
     const struct harm_view *view = search->view;
     for (const struct service_wait *wait = service->waits;
@@ -101,26 +102,28 @@ static void check_flow_waits(struct search *search, const struct service *servic
         if (wait_length_ns(wait) < healthy_request_limit_ns(view->cluster) ||
             (lasts && wait_length_ns(wait) > limit_ns))
             continue;
-        check_wait(search, &search->series[wait->flow.number][wait->flow.kind],
-                   (struct interval){wait->from_ns, wait->to_ns},
-                   (struct harm_sign){.subject = flow_id_encode(wait->flow), .limit_ns = limit_ns});
+        report_wait_if_too_long(
+            search, &search->series[wait->flow.number][wait->flow.kind],
+            (struct interval){wait->from_ns, wait->to_ns},
+            (struct harm_sign){.subject = flow_id_encode(wait->flow), .limit_ns = limit_ns});
     }
 }
 
 /* Checks the periods in which a partition could not acknowledge writes, even without a producer. */
-static void check_partition_gaps(struct search *search, const struct partition_gap *gaps,
-                                 size_t count)
+static void find_long_unwritable_periods(struct search *search, const struct partition_gap *gaps,
+                                         size_t count)
 {
     for (const struct partition_gap *gap = gaps; gap < gaps + count; gap++)
         if (gap->to_ns != NS_MAX && !gap->continued && gap->to_ns - gap->since_ns >= LONG_WAIT_NS)
-            check_wait(search, &search->series[gap->partition][FLOW_PARTITION_GAPS],
-                       (struct interval){gap->since_ns, gap->to_ns},
-                       (struct harm_sign){.subject = flow_id_encode(
-                                              (struct flow_id){gap->partition, FLOW_PARTITION}),
-                                          .limit_ns = harm_failover_ns(search->view, true)});
+            report_wait_if_too_long(
+                search, &search->series[gap->partition][FLOW_PARTITION_GAPS],
+                (struct interval){gap->since_ns, gap->to_ns},
+                (struct harm_sign){
+                    .subject = flow_id_encode((struct flow_id){gap->partition, FLOW_PARTITION}),
+                    .limit_ns = harm_failover_ns(search->view, true)});
 }
 
-static void check_coordinator_waits(struct search *search, const struct service *service)
+static void find_long_coordinator_waits(struct search *search, const struct service *service)
 {
     const struct scenario *scenario = service->cluster->scenario;
     for (struct flow_id id = {1, FLOW_COMMANDS}; id.number <= scenario->client_count; id.number++) {
@@ -130,14 +133,14 @@ static void check_coordinator_waits(struct search *search, const struct service 
         struct harm_sign sign = {.subject = flow_id_encode(id),
                                  .limit_ns = failover_wait_limit_ns(search->view, id)};
         struct outage_series alone = {0}, repeated = {0};
-        check_wait(search, &alone, wait->longest, sign);
+        report_wait_if_too_long(search, &alone, wait->longest, sign);
         for (size_t i = 0; i < wait->answered.count; i++)
-            check_wait(search, &repeated, wait->answered.items[i], sign);
+            report_wait_if_too_long(search, &repeated, wait->answered.items[i], sign);
     }
 }
 
-/* Returns the worst case: one long outage (count 1), or a series with its count and total
- * length. */
+/* Finds the worst loss of service to a client or partition. That is either one long wait (count 1),
+ * or a series of short waits with their number and total length. */
 static struct harm_sign detect_client_outage(const struct harm_view *view)
 {
     const struct service *service = measures_service(view->measures);
@@ -147,9 +150,9 @@ static struct harm_sign detect_client_outage(const struct harm_view *view)
         return (struct harm_sign){0};
     struct search search = {view, merged_long_outages(view), short_outages_add_up(view), NULL, {0}};
     search.series = allocate(flow_array_size(service), sizeof *search.series);
-    check_flow_waits(&search, service);
-    check_partition_gaps(&search, gaps, gap_count);
-    check_coordinator_waits(&search, service);
+    find_long_request_waits(&search, service);
+    find_long_unwritable_periods(&search, gaps, gap_count);
+    find_long_coordinator_waits(&search, service);
     free(search.series);
     intervals_close(&search.leaderless);
     return search.worst;

@@ -13,8 +13,8 @@ struct search {
     uint64_t now_ns;
 };
 
-static void add_open_wait(struct search *search, struct flow_id flow, uint64_t since_ns,
-                          uint64_t limit_ns)
+static void add_ongoing_wait(struct search *search, struct flow_id flow, uint64_t since_ns,
+                             uint64_t limit_ns)
 {
     search->due_ns = min_u64(search->due_ns, since_ns + limit_ns);
     if (search->sign.subject && search->now_ns - since_ns <= search->sign.length_ns)
@@ -23,8 +23,8 @@ static void add_open_wait(struct search *search, struct flow_id flow, uint64_t s
     search->sign.subject = flow_id_encode(flow);
 }
 
-/* A partition whose leader waits for followers counts as waiting, even if no record was sent to
- * it. */
+/* Adds the partitions that are waiting to acknowledge writes. A partition whose leader is blocked
+ * on its followers counts too, even if no record was sent to it. */
 static void find_waiting_partitions(const struct harm_view *view, struct search *search)
 {
     const struct service *service = measures_service(view->measures);
@@ -32,14 +32,14 @@ static void find_waiting_partitions(const struct harm_view *view, struct search 
     for (struct flow_id id = {0, FLOW_PARTITION};
          id.number < view->cluster->scenario->layout.partition_count; id.number++)
         if (service->partitions[id.number].flow.pending)
-            add_open_wait(search, id, service->partitions[id.number].flow.since_ns,
-                          failover_wait_limit_ns(view, id));
+            add_ongoing_wait(search, id, service->partitions[id.number].flow.since_ns,
+                             failover_wait_limit_ns(view, id));
     for (size_t i = 0, count = measures_partition_gaps(view->measures, &gaps); i < count; i++)
         if (gaps[i].waits && gaps[i].to_ns == NS_MAX) {
             /* The leader is blocked, so do not dismiss even a short wait as a request in flight. */
             search->sign.ordinary_ns = min_u64(search->sign.ordinary_ns, 1);
-            add_open_wait(search, (struct flow_id){gaps[i].partition, FLOW_PARTITION},
-                          gaps[i].since_ns, harm_failover_ns(view, true));
+            add_ongoing_wait(search, (struct flow_id){gaps[i].partition, FLOW_PARTITION},
+                             gaps[i].since_ns, harm_failover_ns(view, true));
         }
 }
 
@@ -53,7 +53,7 @@ static void find_waiting_consumers(const struct harm_view *view, struct search *
         uint64_t since_ns = consumer_waits_since_ns(service, id.number);
         if (since_ns == NS_MAX)
             continue;
-        add_open_wait(search, id, since_ns, failover_wait_limit_ns(view, id));
+        add_ongoing_wait(search, id, since_ns, failover_wait_limit_ns(view, id));
         if (!client_was_served(service, service->consumers[id.number].client))
             search->sign.ordinary_ns = 0;
     }
@@ -61,19 +61,20 @@ static void find_waiting_consumers(const struct harm_view *view, struct search *
          id.number++) {
         uint64_t since_ns = service->coordinators[id.number - 1].since_ns;
         if (since_ns != NS_MAX && !flow_has_stopped(view->cluster, id))
-            add_open_wait(search, id, since_ns, failover_wait_limit_ns(view, id));
+            add_ongoing_wait(search, id, since_ns, failover_wait_limit_ns(view, id));
     }
     search->sign.count += stopped_groups(service).count;
     for (uint32_t i = offsets->first; i < offsets->first + offsets->count; i++) {
         uint64_t since_ns = coordinator_down_since_ns(view->measures, i);
         if (since_ns != NS_MAX)
-            add_open_wait(search, (struct flow_id){i, FLOW_PARTITION}, since_ns,
-                          harm_failover_ns(view, true));
+            add_ongoing_wait(search, (struct flow_id){i, FLOW_PARTITION}, since_ns,
+                             harm_failover_ns(view, true));
     }
 }
 
-/* Returns the longest open wait. Each wait has its own limit, so the result's `limit_ns` is the
- * length that the longest wait will have when any wait first exceeds its limit. */
+/* Finds the clients and partitions that are still waiting for service, and returns the longest
+ * wait. Each wait becomes a harm after a different time. The result's `limit_ns` is how long the
+ * longest wait will have lasted when the first of them does. */
 static struct harm_sign detect_unserved_clients(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
@@ -88,7 +89,7 @@ static struct harm_sign detect_unserved_clients(const struct harm_view *view)
             uint64_t since_ns = flow_waits_since_ns(view, id);
             if (since_ns == NS_MAX)
                 continue;
-            add_open_wait(&search, id, since_ns, failover_wait_limit_ns(view, id));
+            add_ongoing_wait(&search, id, since_ns, failover_wait_limit_ns(view, id));
             waits_long |= cluster->now_ns - since_ns >= in_flight_ns;
             /* If the client was never served, even a short wait is suspicious. */
             if (!client_was_served(measures_service(view->measures), number))
@@ -103,7 +104,8 @@ static struct harm_sign detect_unserved_clients(const struct harm_view *view)
         return search.sign;
     search.sign.count = max_u64(search.sign.count, 1);
     search.sign.limit_ns = search.due_ns - (cluster->now_ns - search.sign.length_ns);
-    /* Give a wait that is within its limit a cost in time, so that a longer outage outranks it. */
+    /* If no wait is too long yet, set cost_ns so that a longer leader outage ranks above this
+     * harm. */
     if (search.sign.length_ns <= search.sign.limit_ns)
         search.sign.cost_ns = max_u64(search.sign.length_ns, 1);
     return search.sign;
@@ -127,7 +129,9 @@ static void describe_consumer_wait(const struct service *service, struct flow_id
         text_add(text, " (%u of %u groups were waiting)", stopped, scenario->consumer_count);
 }
 
-/* Names the worst effect that missing coordinators have on the scenario's own groups. */
+/* Describes what an unavailable group coordinator caused: a consumer that receives nothing, or else
+ * a group that cannot commit. If no group in the scenario is affected, it names the offsets
+ * partition that is down. */
 static void describe_coordinator_wait(const struct harm_view *view, const struct harm_sign *sign,
                                       struct text *text)
 {

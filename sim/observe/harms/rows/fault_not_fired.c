@@ -33,6 +33,7 @@ static struct raft_set possible_target_nodes(const struct evidence *run,
     return nodes;
 }
 
+/* Returns why a random fault never started, or NULL if that may have been chance. */
 static const char *why_never_started(const struct evidence *run, const struct item *item,
                                      uint32_t index)
 {
@@ -53,9 +54,10 @@ static const char *why_never_started(const struct evidence *run, const struct it
                           : "it never found a target";
 }
 
-/* Returns the message kinds that are never sent over the links that this fault affects. If it is
- * the scenario's only action and causes no election, the roles stay fixed: a follower sends no
- * appends, and a leader sends no append replies. */
+/* Returns the message kinds that cannot occur on the links that this fault affects, or 0 if that is
+ * unknown. It is known only if the roles stay fixed, because the fault is the scenario's only
+ * action and causes no election. A follower then sends no appends, and a leader no append
+ * replies. */
 static uint64_t impossible_message_kinds(const struct evidence *run, const struct item *item,
                                          const struct deed *first)
 {
@@ -189,8 +191,8 @@ static const char *why_nothing_to_act_on(const struct evidence *run, const struc
                    : "there was nothing to apply while it lasted";
     if (!clients)
         return "it met no disk write (add a client that writes)";
-    /* Do not report a fault that needs a crash during a write: with clients, that is down to
-     * chance. */
+    /* Do not report a fault that needs a crash during a write. Clients are writing, so whether a
+     * crash hits a write depends on the seed. */
     return action_does(item->action, EFFECT(DAMAGES_PENDING))
                ? NULL
                : "its nodes wrote nothing to disk while it lasted";
@@ -198,7 +200,7 @@ static const char *why_nothing_to_act_on(const struct evidence *run, const struc
 
 /* Returns true if another scenario action with one of these effects changed something, or could
  * with another seed. An action that only chooses the first leader does not count. */
-static bool another_item_has_effect(const struct evidence *run, uint32_t index, uint64_t effects)
+static bool another_action_has_effect(const struct evidence *run, uint32_t index, uint64_t effects)
 {
     for (uint32_t i = 0; i < run->cluster->scenario->item_count; i++) {
         const struct item *item = &run->cluster->scenario->items[i];
@@ -215,16 +217,16 @@ static bool another_item_has_effect(const struct evidence *run, uint32_t index, 
     return false;
 }
 
-/* Returns why the action changed nothing, or NULL if there is nothing to report. An action may be
- * just a precaution, such as a transfer before a restart, so it is not reported if another action
- * had an effect. For a reassignment, that other action must be a reassignment too, because faults
+/* Returns why the action changed nothing, or NULL if there is nothing to report. Nothing is
+ * reported if another action had an effect, because this one may be just a precaution, such as a
+ * transfer before a restart. A reassignment is excused only by another reassignment, because faults
  * do not move replicas. */
 static const char *why_no_change(const struct evidence *run, const struct item *item,
                                  uint32_t index)
 {
     bool reassigns = action_does(item->action, EFFECT(REASSIGNS));
     uint64_t tests = reassigns ? EFFECT(REASSIGNS) : ~(EFFECT(HEALS) | EFFECT(PROPOSES));
-    if (run->outcomes->items[index].changed || another_item_has_effect(run, index, tests))
+    if (run->outcomes->items[index].changed || another_action_has_effect(run, index, tests))
         return NULL;
     if (action_does(item->action, EFFECT(TRANSFERS) | EFFECTS_ON_TIMER))
         return item->chaos && !is_single_target_of_kind(item->subject, TARGET_LEADER)
@@ -238,6 +240,7 @@ static const char *why_no_change(const struct evidence *run, const struct item *
                      : "its parameters change nothing";
 }
 
+/* Returns true if an action that visits its targets in turn has not yet reached them all. */
 static bool has_unvisited_targets(const struct cluster_state *cluster, uint32_t index)
 {
     const struct fault_query query = {.item = index + 1};
@@ -283,7 +286,7 @@ static const char *why_no_effect(const struct evidence *run, uint32_t index)
     return why ? why : why_no_change(run, item, index);
 }
 
-static struct evidence gather_fault_evidence(const struct harm_view *view)
+static struct evidence gather_action_outcomes(const struct harm_view *view)
 {
     return (struct evidence){view->cluster, measures_state(view->measures, &family_items),
                              possible_traffic_of(view->cluster->scenario), view};
@@ -299,7 +302,7 @@ static struct harm_sign detect_unfired_faults(const struct harm_view *view)
     if (cluster->missed_item || cluster->popped >= cluster->event_limit ||
         (cluster->stream->judge.broken && cluster->stream->stopped))
         return sign;
-    const struct evidence run = gather_fault_evidence(view);
+    const struct evidence run = gather_action_outcomes(view);
     for (uint32_t i = 0; i < cluster->scenario->item_count; i++)
         if (why_no_effect(&run, i) && sign.count++ == 0)
             sign.subject = i;
@@ -310,7 +313,7 @@ static void describe_unfired_faults(const struct harm_view *view, const struct h
                                     struct text *text)
 {
     const struct item *item = &view->cluster->scenario->items[sign->subject];
-    const struct evidence run = gather_fault_evidence(view);
+    const struct evidence run = gather_action_outcomes(view);
     const char *why = why_no_effect(&run, sign->subject);
     text_add(text, "the %s in %s %s", item->action->name, item->place.path,
              *why ? "had no effect" : "never fired");

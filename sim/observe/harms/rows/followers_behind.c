@@ -32,9 +32,10 @@ static uint64_t count_lagging_followers(const struct harm_view *view,
     return lag.count + !node_runs(view->cluster, catch_up->node);
 }
 
-/* Finds lagging followers. A follower that needs a snapshot counts as behind immediately. Any other
- * lag is timed from the last start or end of a fault, which may have removed its cause. If the lag
- * already exceeded an election timeout then, it is never treated as normal replication delay. */
+/* Finds lagging followers. A follower that needs a snapshot counts as behind immediately. For other
+ * followers, the lag is timed from the last start or end of a fault, since its cause may have gone
+ * then. A lag of under an election timeout is normal, unless the follower was already further
+ * behind than that when the timing began. */
 static struct harm_sign find_lagging_followers(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
@@ -59,8 +60,9 @@ static struct harm_sign find_lagging_followers(const struct harm_view *view)
                               .limit_ns = harm_failover_ns(view, false)};
 }
 
-/* Finds lagging followers and sets cost_ns, which ranks the harm against a long outage. Skipped
- * entries are never applied, so they get no cost and are never outranked. */
+/* Finds lagging followers, and sets cost_ns so that a longer leader outage ranks above this harm.
+ * If a follower skipped entries, cost_ns stays 0: that damage is permanent, so it always ranks
+ * first. */
 static struct harm_sign detect_followers_behind(const struct harm_view *view)
 {
     struct harm_sign sign = find_lagging_followers(view);

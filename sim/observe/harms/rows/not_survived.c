@@ -12,6 +12,7 @@
  * id or the result of flow_id_encode. */
 enum reason { NO_QUORUM, LEADER_STUCK, TOO_FEW_REPLICAS, FLOW_STUCK, REASONS };
 
+/* Stores this outage in `sign` if it is too long for its reason and is the longest so far. */
 static void keep_longest_over_limit(struct harm_sign *sign, enum reason reason, uint32_t who,
                                     uint64_t length_ns)
 {
@@ -39,13 +40,13 @@ static uint64_t ended_fault_overlap_ns(const struct cluster_state *cluster, stru
     return longest_ns;
 }
 
-/* Returns true if a fault kept `peer` from working with node `id` at the start of the interval
- * `rest`. A fault that keeps the peer down always counts. Any other fault on the peer or on their
- * link counts only if it ended within the interval. */
+/* Returns true if a fault kept `peer` from working with node `id` at the start of `interval`. A
+ * fault that keeps the peer down always counts. Any other fault on the peer or on their link counts
+ * only if it ended within the interval. */
 static bool is_peer_impaired(const struct cluster_state *cluster, uint32_t id, uint32_t peer,
-                             struct interval rest)
+                             struct interval interval)
 {
-    const struct fault_query of_node = {.during = timespan_at(rest.from_ns), .node = peer};
+    const struct fault_query of_node = {.during = timespan_at(interval.from_ns), .node = peer};
     const struct fault_query of_link = {.during = of_node.during,
                                         .from = id,
                                         .to = peer,
@@ -54,21 +55,21 @@ static bool is_peer_impaired(const struct cluster_state *cluster, uint32_t id, u
     for (const struct deed *deed = NULL; (deed = fault_next(cluster, &of_node, deed));)
         if (action_does(deed->action, EFFECT(KEEPS_DOWN)) ||
             (set_empty(&deed->from) && !action_does(deed->action, EFFECT(PARTITIONS)) &&
-             fault_end_ns(deed) <= rest.to_ns))
+             fault_end_ns(deed) <= interval.to_ns))
             return true;
     for (const struct deed *deed = NULL;
          id != peer && (deed = fault_next(cluster, &of_link, deed));)
-        if (fault_end_ns(deed) <= rest.to_ns)
+        if (fault_end_ns(deed) <= interval.to_ns)
             return true;
     return false;
 }
 
-static bool has_unaffected_quorum(const struct cluster_state *cluster, struct interval rest)
+static bool has_unaffected_quorum(const struct cluster_state *cluster, struct interval interval)
 {
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
         struct raft_set spared = {{0}};
         for (uint32_t peer = 1; is_voter(cluster, id) && peer <= cluster->node_count; peer++)
-            if (!is_peer_impaired(cluster, id, peer, rest))
+            if (!is_peer_impaired(cluster, id, peer, interval))
                 raft_set_add(&spared, peer);
         if (raft_set_has(&spared, id) && members_quorum(&cluster->members, &spared))
             return true;
@@ -76,14 +77,14 @@ static bool has_unaffected_quorum(const struct cluster_state *cluster, struct in
     return false;
 }
 
-/* Returns how long a fault made the quorum unusable, or 0. Voters that are up and connected may
- * still be unusable, because their disks hang or their messages are held. The quorum counts as
- * unusable if every possible quorum included an affected voter and the outage outlasted the
- * fault. */
+/* Returns how long faults left no usable quorum during the outage, or 0. A voter may be up and
+ * connected but unusable, because its disk hangs or its messages are delayed. Two conditions must
+ * hold: every possible quorum included an affected voter, and the outage lasted until the fault had
+ * ended. */
 static uint64_t quorum_impaired_ns(const struct cluster_state *cluster, struct interval outage,
                                    uint32_t item)
 {
-    const struct interval rest = {outage.from_ns + NO_FAILOVER_MAX_NS, outage.to_ns};
+    const struct interval interval = {outage.from_ns + NO_FAILOVER_MAX_NS, outage.to_ns};
     uint64_t length_ns = item ? ended_fault_overlap_ns(cluster, outage, item) : 0;
     /* Also consider the other faults: one may have kept the remaining voters from electing a
      * leader. */
@@ -94,16 +95,16 @@ static uint64_t quorum_impaired_ns(const struct cluster_state *cluster, struct i
     if (item && length_ns <= STALL_MAX_NS &&
         action_does(cluster->scenario->items[item - 1].action, EFFECT(LOSES_PACKETS)))
         return 0;
-    if (length_ns <= NO_FAILOVER_MAX_NS || has_unaffected_quorum(cluster, rest))
+    if (length_ns <= NO_FAILOVER_MAX_NS || has_unaffected_quorum(cluster, interval))
         return 0;
     /* Ignore a short outage if a quorum was unaffected at its start: its faults overlapped only for
      * part of the time. */
     return length_ns <= STALL_MAX_NS && has_unaffected_quorum(cluster, outage) ? 0 : length_ns;
 }
 
-/* Returns how long a stuck node remained the leader: until it resumed, or until another fault took
- * it down. A leader that is down or cut off is not stuck: its followers just await their
- * timeouts. */
+/* Returns how long a hung leader kept its leadership: until it recovered, or until another fault
+ * took it down. A leader that is down or cut off does not count as hung, because its followers will
+ * time out and replace it. */
 static uint64_t leader_stuck_ns(const struct cluster_state *cluster, const struct episode *episode,
                                 struct interval outage)
 {
@@ -135,8 +136,9 @@ static void find_leader_outages(const struct harm_view *view, struct harm_sign *
         if (i == 0)
             without_ns -=
                 has_fault ? min_u64(without_ns, quorum_start_ns(cluster->scenario)) : without_ns;
-        /* Without a fault, tolerate up to STALL_MAX_NS: a slow disk write may look like a lost
-         * node, depending on the timeouts. */
+        /* Ignore a lack of quorum that was brief, and look for unusable voters instead. Without a
+         * fault, up to STALL_MAX_NS is brief, because a slow disk write may look like a lost
+         * node. */
         if (without_ns <= (has_fault ? NO_FAILOVER_MAX_NS : STALL_MAX_NS))
             without_ns = quorum_impaired_ns(cluster, outage, episode->item);
         if (without_ns > NO_FAILOVER_MAX_NS)

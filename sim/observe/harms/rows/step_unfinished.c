@@ -42,9 +42,10 @@ static bool is_action_unfinished(const struct harm_view *view, const struct deed
            !has_exact_count_check(scenario, deed->action);
 }
 
-/* Returns how long the operator action may take, or 0 if it has already failed. An action that is
- * still being retried gets at least the run's length as extra time, because copying a log may take
- * as long as writing it did. */
+/* Returns how long the operator action may take, or 0 if it has already failed. A transfer or
+ * election gets the time of an ordinary failover. An action that is still being retried may go on
+ * for at least as long again as the run has lasted, because copying a log may take as long as
+ * writing it did. */
 static uint64_t action_time_limit_ns(const struct harm_view *view, const struct deed *deed)
 {
     uint64_t now_ns = view->cluster->now_ns;
@@ -74,8 +75,8 @@ static struct harm_sign detect_unfinished_actions(const struct harm_view *view)
             sign = (struct harm_sign){
                 .count = sign.count, .length_ns = length_ns, .subject = i, .limit_ns = limit};
     }
-    /* Set ordinary_ns to a nonzero value. Otherwise, when the run is extended, an action that
-     * begins later would count as a continuation of this one. */
+    /* A nonzero ordinary_ns marks this harm as one that does not recur. Otherwise, if the run gets
+     * extra time, a later unfinished action would be taken for this one. */
     sign.ordinary_ns = 1;
     return sign;
 }
