@@ -16,9 +16,9 @@ bool baseline_exists(const char *scenario)
 
 /* ---- the saved scenario ---- */
 
-/* Keeps only the first `count` clients, and removes their timing and retry settings. Those
- * settings may differ from the baseline: timeouts and retries are changes to judge, and
- * has_less_load checks the request rate separately. */
+/* Prepares a scenario's JSON for comparison with the saved scenario: keeps only the first `count`
+ * clients, and removes their timing and retry settings. Timeouts and retries may differ, because
+ * they are changes to judge. The request rate is checked separately, by has_less_load. */
 static void drop_client_settings(cJSON *root, uint32_t count)
 {
     static const char *const keys[] = {"acks", "timeout", "give_up", "buffer",
@@ -56,8 +56,9 @@ static bool has_less_load(const struct scenario *saved, const struct scenario *n
     return false;
 }
 
-/* Returns the first key of the workload or the faults that differs, or NULL. Runs that differ in
- * such a key cannot show whether the cluster became worse. */
+/* Returns the first workload or fault key, such as "timeline", that differs between the two
+ * scenarios, or NULL. If such a key differs, comparing the runs cannot show whether the cluster
+ * became worse. */
 static const char *changed_workload_or_fault_key(const struct scenario *saved,
                                                  const struct scenario *now)
 {
@@ -165,6 +166,7 @@ static void ignore_cosmetic_edits(struct baseline_check *check)
     free(own);
 }
 
+/* Loads the scenario's baseline and sets up the runs to compare with it. */
 bool baseline_check_open(struct baseline_check *check, struct error *error)
 {
     const struct baseline *baseline = &check->baseline;
@@ -177,8 +179,8 @@ bool baseline_check_open(struct baseline_check *check, struct error *error)
                       short_count(baseline->last - baseline->first + 1).text);
     check->given = check->now;
     ignore_cosmetic_edits(check);
-    /* If the text is unchanged, only the build of the user's program can differ. The old build
-     * is gone, so the saved scenario cannot be run again. */
+    /* Do not rerun the saved scenario just because the digest differs. If the text is the same,
+     * then the user's program was rebuilt, and the old build is gone. */
     bool same_text = baseline->text && strcmp(baseline->text, check->now->text) == 0;
     bool runs_saved = check->is_fresh || (baseline->plan != check->now->digest && !same_text);
     if (runs_saved && !read_saved_scenario(check, error))
@@ -251,10 +253,9 @@ static bool matches_saved_harms(const struct runs *runs, uint32_t side)
     return true;
 }
 
-/* Returns true if the runs of `side` reproduce the baseline. Another version of raftsim may
- * measure or hash the same runs differently, so either equal trace hashes or equal metric values
- * suffice. The harms must always match, because Kafka records can be lost without changing the
- * hash. */
+/* Returns true if the runs of scenario `side` reproduce the baseline. Either the trace hashes or
+ * the metric values must match; another version of raftsim may compute one of them differently. The
+ * harms must always match, because a run can lose Kafka records without changing its hash. */
 static bool reproduces_baseline(const struct baseline_check *check, uint32_t side)
 {
     return matches_saved_harms(check->runs, side) &&
@@ -310,6 +311,7 @@ static void fail_if_more_harm_than_saved(struct baseline_check *check)
         check->change.rating = RATING_WORSE;
 }
 
+/* Returns whether the baseline check passes, fails or is undecided. */
 static enum verdict gate_verdict(const struct baseline_check *check, uint32_t before)
 {
     enum verdict verdict = change_gate(&check->change);
@@ -326,8 +328,8 @@ static enum verdict gate_verdict(const struct baseline_check *check, uint32_t be
     return unchanged && verdict == VERDICT_UNDECIDED ? VERDICT_PASS : verdict;
 }
 
-/* Evaluates the objectives on the check's seeds. If they need more seeds than that, runs as many
- * as `raftsim test` would. */
+/* Evaluates the scenario's objectives on the seeds of the baseline check. If the objectives need
+ * more seeds, it runs as many as `raftsim test` would. */
 static struct objective_answers evaluate_objectives(struct runs *runs, uint32_t side,
                                                     const struct scenario *scenario)
 {
@@ -345,8 +347,8 @@ static struct objective_answers evaluate_objectives(struct runs *runs, uint32_t 
     return answers;
 }
 
-/* A slower change may still pass if it meets an objective that the saved scenario misses. Both
- * sides are judged by the current objectives. */
+/* Revises a verdict that did not pass: a slower scenario may still pass if it meets an objective
+ * that the saved scenario misses. Both scenarios are judged by the current objectives. */
 static void adjust_for_objectives(struct baseline_check *check)
 {
     if (!check->given->objectives.count || change_gate(&check->change) == VERDICT_PASS)
@@ -367,7 +369,7 @@ static void adjust_for_objectives(struct baseline_check *check)
     text_close(&setting);
 }
 
-static void judge_change(struct baseline_check *check, uint32_t before)
+static void compare_runs_with_baseline(struct baseline_check *check, uint32_t before)
 {
     criteria_choose_printed(&check->criteria, check->runs);
     check->change = change_judge(check->runs, &check->criteria, before, NOW, check->tolerance);
@@ -381,6 +383,7 @@ static void judge_change(struct baseline_check *check, uint32_t before)
     check->why = NULL;
 }
 
+/* Compares the finished runs with the baseline, and stores the verdict in `check`. */
 void baseline_check_judge(struct baseline_check *check, double tolerance)
 {
     const struct runs *runs = check->runs;
@@ -392,9 +395,10 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
                            ? runs_are_identical(runs, before, NOW)
                            : same && runs->sides[before].hash == runs->sides[NOW].hash;
     check->tolerance = tolerance;
-    /* If the runs reproduce the baseline, compare them with themselves: any difference from the
-     * saved values could only come from how this version measures them. */
-    judge_change(check, same && before == SAVED_VALUES ? NOW : before);
+    /* If the new runs reproduce the baseline, judge them against themselves, which gives "no
+     * change". Any difference from the saved values could only come from how this version of
+     * raftsim measures them. */
+    compare_runs_with_baseline(check, same && before == SAVED_VALUES ? NOW : before);
     if (check->verdict != VERDICT_PASS)
         return;
     bool new_build = before == SAVED_VALUES && check->baseline.plan != check->now->digest &&
@@ -437,7 +441,7 @@ static void judge_on_more_seeds(struct baseline_check *check, uint64_t seeds)
     check->criteria = criteria;
     check->objectives = (struct objective_answers){0};
     baseline_check_objectives(check);
-    judge_change(check, SAVED_VALUES);
+    compare_runs_with_baseline(check, SAVED_VALUES);
     if (check->verdict != VERDICT_PASS)
         return;
     adjust_for_objectives(check);
@@ -446,6 +450,8 @@ static void judge_on_more_seeds(struct baseline_check *check, uint64_t seeds)
         check->why = why_undecided(check);
 }
 
+/* Judges again if another scenario has exercised a changed setting. Then adds seeds if the verdict
+ * is undecided and more seeds could help. */
 void baseline_check_retry_undecided(struct baseline_check *check)
 {
     if (exercised_elsewhere(check->runs, NOW, &check->change.unexercised)) {
@@ -460,12 +466,14 @@ void baseline_check_retry_undecided(struct baseline_check *check)
         judge_on_more_seeds(check, seeds);
 }
 
+/* Evaluates the scenario's objectives into check->objectives, unless that is already done. */
 void baseline_check_objectives(struct baseline_check *check)
 {
     if (check->given->objectives.count && !check->objectives.count)
         check->objectives = evaluate_objectives(check->runs, NOW, check->given);
 }
 
+/* Appends the warning about a too short timeout, if the verdict has one. */
 void baseline_veto_text(const struct baseline_check *check, struct text *text)
 {
     if (check->change.veto.count)

@@ -8,7 +8,8 @@
 
 enum { LABEL = 12 };
 
-/* Names the phase that changed most in the same direction as the total. */
+/* Appends a sentence that names the failover phase that changed most, in the same direction as the
+ * total time. */
 static void add_most_changed_phase(const struct comparison *c, struct text *text)
 {
     enum phase most = 0;
@@ -24,10 +25,10 @@ static void add_most_changed_phase(const struct comparison *c, struct text *text
                  mean_ms < 0 ? "shorter" : "longer");
 }
 
-/* Prints how one metric changed, and which failover phase changed most. A client wait has no
- * phases, so it borrows those of a failover metric that changed the same way. */
-static void write_criterion(const struct change_verdict *verdict, const struct comparison *c,
-                            const char *label, struct doc *doc)
+/* Prints how one metric changed, and which failover phase changed most. A metric without phases,
+ * such as the client wait, uses the phases of a failover metric with the same verdict. */
+static void write_metric_change(const struct change_verdict *verdict, const struct comparison *c,
+                                const char *label, struct doc *doc)
 {
     struct text *text = doc_paragraph(doc, label, LABEL);
     compare_text(c, text);
@@ -39,8 +40,8 @@ static void write_criterion(const struct change_verdict *verdict, const struct c
         }
 }
 
-/* Prints the changes that have the given verdict, harms first, and omits harms that a more serious
- * one implies. For SAME, it prints the harms that remain. */
+/* Prints the harms, and then the metrics, whose change has this rating. A harm is omitted if a more
+ * serious one implies it. For RATING_SAME, prints only the harms that still occur. */
 static void write_changes(const struct baseline_check *check, enum rating rating, struct doc *doc)
 {
     const struct change_verdict *verdict = &check->change;
@@ -68,9 +69,9 @@ static void write_changes(const struct baseline_check *check, enum rating rating
     if (rating == RATING_BETTER && harms->rows[HARM_records_dropped].rating == RATING_WORSE)
         return;
     if (verdict->deciding->verdict == rating)
-        write_criterion(verdict, verdict->deciding, label, doc);
+        write_metric_change(verdict, verdict->deciding, label, doc);
     if (verdict->against && verdict->against->verdict == rating)
-        write_criterion(verdict, verdict->against, label, doc);
+        write_metric_change(verdict, verdict->against, label, doc);
 }
 
 static void write_missing_data_note(const struct baseline_check *check, struct doc *doc)
@@ -139,6 +140,7 @@ void baseline_name_worst_regression(const struct baseline_check *check, struct t
         }
 }
 
+/* Appends the --seeds and --metric flags needed to save this baseline again. */
 void baseline_add_save_flags(const struct baseline_check *check, struct text *command)
 {
     const struct baseline *saved = &check->baseline;

@@ -1,6 +1,6 @@
-/* Lets a check pass if it expects a symptom, such as a slow failover, that the change has
- * removed. The check must have passed before the change. A baseline does not store the result of
- * each check, so the saved scenario is run again. */
+/* Some checks expect a symptom, such as a slow failover, and fail once a change fixes it. This file
+ * lets such a check pass, provided that it passed before the change. A baseline does not store the
+ * result of each check, so the saved scenario is run again. */
 #include <stdlib.h>
 
 #include "sim/analysis/baseline/baseline.h"
@@ -21,8 +21,8 @@ static bool any_fails_by_improvement(const struct expectation_result *findings, 
     return false;
 }
 
-static bool has_passed(const struct expectation *check, const struct expectation_result *findings,
-                       uint32_t count)
+static bool did_expectation_pass(const struct expectation *check,
+                                 const struct expectation_result *findings, uint32_t count)
 {
     bool found = false;
     for (uint32_t i = 0; i < count; i++) {
@@ -40,9 +40,10 @@ static void excuse_improved_checks(struct expectation_result *findings, uint32_t
 {
     for (uint32_t i = 0; i < count; i++)
         if (fails_by_improvement(&findings[i]))
-            findings[i].held = has_passed(findings[i].expectation, saved, saved_count);
+            findings[i].held = did_expectation_pass(findings[i].expectation, saved, saved_count);
 }
 
+/* Passes the run's checks that fail only because a result is now better than they expect. */
 void baseline_excuse_run(const struct baseline_check *check, struct run *run, uint64_t seed)
 {
     if (!check || !check->saved.expect.count || run->verdict != VERDICT_EXPECTATION ||
@@ -61,6 +62,7 @@ static void add_run_to_totals(void *totals, const struct bytes *packed)
     totals_add(totals, packed);
 }
 
+/* Passes the sweep's checks that fail only because a result is now better than they expect. */
 void baseline_excuse_sweep(const struct baseline_check *check, const struct seed_range *range,
                            struct expectation_result *findings, uint32_t count)
 {

@@ -7,6 +7,7 @@
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
 
+/* Adds the traffic light, the harms and the failed checks to a JSON object. */
 void baseline_add_harms(cJSON *object, const struct harm_comparison *harms, bool passed)
 {
     cJSON_AddStringToObject(object, "light", light_name(light_of(passed, harms_remain(harms))));
@@ -41,26 +42,27 @@ static void add_change(cJSON *list, const char *metric, const struct change *cha
     cJSON_AddItemToArray(list, one);
 }
 
-static struct change rate_change(const struct run_hits sides[2], enum rating rating)
+static struct change change_from_hit_rates(const struct run_hits sides[2], enum rating rating)
 {
     return (struct change){.a = {true, (double)sides[0].hits / (double)sides[0].count},
                            .b = {true, (double)sides[1].hits / (double)sides[1].count},
                            .judged = rating};
 }
 
-static void add_statistics(cJSON *list, const struct comparison *c)
+static void add_statistic_changes(cJSON *list, const struct comparison *c)
 {
     for (int row = CHANGE_P50; row <= CHANGE_MEAN; row++)
         add_change(list, c->runs->metrics[c->metric].name, &c->changes[row]);
 }
 
-/* Adds the changes of a metric that explains a criterion but does not affect the verdict. */
+/* Adds the significant changes of a metric that only gives detail, such as one phase of a failover.
+ * It does not affect the verdict. */
 static void add_supporting_metric(cJSON *list, const struct comparison *whole, uint32_t metric)
 {
     struct comparison c;
     struct tolerance tolerance = {.share = whole->tolerance.share, .least_ms = .1};
     compare_sides(&c, whole->runs, metric, whole->sides, tolerance);
-    add_statistics(list, &c);
+    add_statistic_changes(list, &c);
     compare_close(&c);
 }
 
@@ -71,17 +73,17 @@ static void add_changes(cJSON *list, const struct change_verdict *verdict)
         const struct run_hits sides[2] = {
             {.hits = harms->rows[row].runs[0], .count = harms->seeds},
             {.hits = harms->rows[row].runs[1], .count = harms->seeds}};
-        struct change change = rate_change(sides, harms->rows[row].rating);
+        struct change change = change_from_hit_rates(sides, harms->rows[row].rating);
         add_change(list, harm_row_name(row), &change);
     }
     for (uint32_t i = 0; i < verdict->count; i++) {
         const struct comparison *c = &verdict->comparisons[i];
-        add_statistics(list, c);
+        add_statistic_changes(list, c);
         if (!c->tolerance.title ||
             c->tolerance.without_churn) /* only Raft elections have details */
             continue;
         for (const struct rate *rate = c->rates; rate < c->rates + RATES; rate++) {
-            struct change change = rate_change(rate->sides, rate->judged);
+            struct change change = change_from_hit_rates(rate->sides, rate->judged);
             add_change(list, rate->name, &change);
         }
         for (enum phase phase = 0; c->has_phases && phase < PHASE_COUNT; phase++)
