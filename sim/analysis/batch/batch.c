@@ -14,6 +14,7 @@ static bool overrides_until(const struct settings *changes)
     return false;
 }
 
+/* Reads a scenario from `text`, or from the file if `text` is NULL, and applies `changes`. */
 bool variant_read(struct scenario *variant, const char *file, const char *text,
                   const struct settings *changes, struct error *error)
 {
@@ -31,8 +32,8 @@ bool variant_read(struct scenario *variant, const char *file, const char *text,
     return ok;
 }
 
-/* The cost includes TCP packets that reach no Raft node, and a fixed amount per node for setting
- * up and judging the run, because both take CPU time. */
+/* Returns the cost of simulating the run, in events. To reflect CPU time, it includes TCP packets
+ * that reach no Raft node, and a fixed amount per node for setting up and judging the run. */
 uint64_t run_cost(const struct run *run)
 {
     enum { EVENTS_A_NODE = 50 };
@@ -66,7 +67,7 @@ static void deliver_result(void *context, uint64_t job, const struct bytes *resu
     batch_state->done++;
 }
 
-static void deliver_in_order(void *context, uint64_t job, const struct bytes *result)
+static void deliver_results_in_job_order(void *context, uint64_t job, const struct bytes *result)
 {
     struct batch_state *batch_state = context;
     must(result->size > 0);
@@ -85,7 +86,7 @@ static void report_crashed_job(void *context, uint64_t job, const char *why)
     batch_state->done++;
 }
 
-static enum workers_stop show_progress_and_poll(void *context)
+static enum workers_stop show_progress_and_check_stop(void *context)
 {
     struct batch_state *batch_state = context;
     const struct job_batch *batch = batch_state->batch;
@@ -95,22 +96,23 @@ static enum workers_stop show_progress_and_poll(void *context)
     return batch->tick ? batch->tick(batch->context) : WORKERS_GO_ON;
 }
 
-static void run_forked(struct batch_state *batch_state)
+static void run_jobs_in_forked_workers(struct batch_state *batch_state)
 {
     progress_show(&batch_state->progress, 0, batch_state->batch->count);
     workers_run(&(struct workers){.count = batch_state->batch->workers,
                                   .jobs = batch_state->batch->count,
                                   .context = batch_state,
                                   .work = run_job_in_worker,
-                                  .take = batch_state->waiting ? deliver_in_order : deliver_result,
+                                  .take = batch_state->waiting ? deliver_results_in_job_order
+                                                               : deliver_result,
                                   .lost = report_crashed_job,
-                                  .tick = show_progress_and_poll});
+                                  .tick = show_progress_and_check_stop});
 }
 
 void batch_run(const struct job_batch *batch)
 {
     struct batch_state batch_state = {.batch = batch, .progress = progress_begin(batch->what)};
-    run_forked(&batch_state);
+    run_jobs_in_forked_workers(&batch_state);
     progress_end(&batch_state.progress);
 }
 
@@ -120,10 +122,11 @@ void batch_run_in_order(const struct job_batch *batch)
                                       .waiting = allocate(batch->count, sizeof(struct bytes)),
                                       .progress = progress_begin(batch->what)};
     if (batch->workers != 1 && batch->count > 1)
-        run_forked(&batch_state);
+        run_jobs_in_forked_workers(&batch_state);
     else
         for (uint64_t job = 0;
-             job < batch->count && show_progress_and_poll(&batch_state) == WORKERS_GO_ON; job++) {
+             job < batch->count && show_progress_and_check_stop(&batch_state) == WORKERS_GO_ON;
+             job++) {
             run_job_in_worker(&batch_state, NULL, job, &batch_state.waiting[job]);
             deliver_result(&batch_state, job, &batch_state.waiting[job]);
         }

@@ -1,4 +1,4 @@
-/* Decides why a check failed: its metric is worse than allowed, or its symptom is gone. */
+/* Decides whether a scenario's check failed because a result is worse than expected, or better. */
 #ifndef SIM_ANALYSIS_BATCH_CHECKS_H
 #define SIM_ANALYSIS_BATCH_CHECKS_H
 

@@ -14,6 +14,7 @@
 
 /* ---- timers ---- */
 
+/* Returns how long the slowest voter typically waits for replies from a quorum. */
 uint64_t answer_ns(const struct scenario *scenario)
 {
     const struct raft_set *voters = &scenario->members.voters;
@@ -59,8 +60,9 @@ static uint64_t large_command_queueing_ns(const struct scenario *scenario)
     return (uint64_t)fmin(bits * NS_PER_S / ((double)least + 1), (double)NS_MAX);
 }
 
-/* Returns the total delay that overlapping faults add to a message or step. One instance of a
- * fault with a long delay is left out, because sampling covers that instance. */
+/* Returns the total delay that overlapping faults can add to a message or step. If a fault's delay
+ * is over half of `slack_ns`, one instance of that fault is not counted, because the sampled runs
+ * simulate it. */
 static uint64_t overlapping_delay_ns(const struct scenario *quiet, uint64_t slack_ns)
 {
     double sum = 0;
@@ -72,9 +74,10 @@ static uint64_t overlapping_delay_ns(const struct scenario *quiet, uint64_t slac
     return (uint64_t)fmin(sum, (double)NS_MAX);
 }
 
-/* Accounts for a delay that is too rare for short runs to contain, by subtracting it from the
- * timeout's slack as if it were always there. If it takes over 3/4 of the slack, `what` is reported
- * as a cause that sampling cannot find instead. */
+/* Subtracts a delay of `ns` from the slack, the extra delay that the timeout can absorb. This is
+ * for delays too rare to occur in short runs, which are treated as always present. If `ns` is over
+ * 3/4 of the slack, nothing is subtracted: `what` is stored as a cause of elections that sampling
+ * misses. */
 static void subtract_from_slack(struct delays *delays, uint64_t ns, const char *what)
 {
     delays->assumes |= ns > delays->margins.slack_ns / 4;
@@ -160,7 +163,8 @@ static void add_truncated_lengths(struct delay_source *source, struct delay_rang
     }
 }
 
-/* Splits the long delays into ranges by length. Returns the longest delay that is not too rare. */
+/* Groups the long delays of a distribution into ranges of similar length, and adds these to
+ * `delays`. Ranges that are too improbable are left out. Returns about the longest delay added. */
 static uint64_t add_long_delay_ranges(struct delays *delays, struct delay_source *source,
                                       const struct distribution *part, struct delay_range within)
 {
@@ -208,9 +212,9 @@ static void append_source(struct delays *delays, struct delay_source source)
     delays->sources[delays->source_count++] = source;
 }
 
-/* Adds a distribution as a source of long delays, unless its delays never exceed the usual one
- * by half of the slack. A delay counts as long if it exceeds the usual one by a quarter of the
- * slack. */
+/* Registers a delay distribution for oversampling. A delay counts as long if it exceeds the usual
+ * delay by a quarter of `slack_ns`. The distribution is skipped if it never exceeds the usual delay
+ * by half of `slack_ns`, unless it gives a fault's duration. */
 static void add_source_if_long(struct delays *delays, struct delay_source source, uint64_t slack_ns)
 {
     source.usual_ns = source.item ? 0 : distribution_median(source.distribution);
@@ -224,9 +228,9 @@ static void add_source_if_long(struct delays *delays, struct delay_source source
         delays->range_count = source.first_range;
 }
 
-/* Adds the interval between a chaos entry's faults as a source, so that sampling can make two
- * faults overlap. The range of intervals that overlap is only known during the run, so it starts
- * empty. */
+/* Registers the interval between a recurring fault's occurrences for oversampling, so that two
+ * occurrences can be made to overlap. Which intervals overlap is only known during the run, so an
+ * empty range is stored here. */
 static void add_fault_interval_source(struct delays *delays, struct item *item)
 {
     delays->ranges = make_room(delays->ranges, &delays->range_room, delays->range_count + 1,
@@ -239,8 +243,8 @@ static void add_fault_interval_source(struct delays *delays, struct item *item)
 /* Returns true if a recurring fault need not be sampled: only a long chain of overlapping
  * instances could cause an election, and such a chain is unlikely. Slow steps may queue up, so they
  * are never negligible. */
-static bool is_negligible(const struct delays *delays, const struct scenario *quiet,
-                          const struct item *item)
+static bool is_fault_negligible(const struct delays *delays, const struct scenario *quiet,
+                                const struct item *item)
 {
     enum { CHAIN = 8 };
     uint64_t slack_ns = delays->margins.slack_ns;
@@ -285,7 +289,8 @@ static void add_sources_of_fault(struct delays *delays, const struct scenario *q
         delays->obstacle = "sampling does not cover flapping links";
     if (item->chaos && item->action->ends_by && !item->for_given)
         delays->obstacle = "some chaos faults never end";
-    if (!item->chaos || (sources == delays->source_count && is_negligible(delays, quiet, item)))
+    if (!item->chaos ||
+        (sources == delays->source_count && is_fault_negligible(delays, quiet, item)))
         return;
     add_fault_interval_source(delays, item);
     add_source_if_long(delays, (struct delay_source){DELAY_LENGTH, &item->length, .item = item},
@@ -322,6 +327,7 @@ static void find_unsampled_causes(struct delays *delays, const struct scenario *
         delays->unseen = "the estimate does not cover lost broker heartbeats";
 }
 
+/* Finds the delays and faults in the scenario that can be long enough to cause an election. */
 void delays_find(struct delays *delays, struct scenario *quiet, bool of_elector)
 {
     *delays = (struct delays){0};
@@ -360,6 +366,7 @@ void delays_close(struct delays *delays)
     free(delays->ranges);
 }
 
+/* Returns how long a fault that lasts `length_ns` can stop messages from reaching a node. */
 uint64_t item_silence_ns(const struct delays *delays, const struct scenario *quiet,
                          const struct item *item, uint64_t length_ns)
 {

@@ -7,16 +7,16 @@
 #include "sim/base/text.h"
 #include "sim/scenario/scenario.h"
 
-/* Both limits are multiples of the longest election timeout. A long stall is simulated only up
- * to DELAY_TIMEOUTS_MAX. The election rate after STEADY_TIMEOUTS is taken as steady, and
- * extrapolated to the stall's full length. */
+/* A very long stall is not simulated in full: it is cut off after DELAY_TIMEOUTS_MAX. The election
+ * rate measured after STEADY_TIMEOUTS is assumed to continue for the rest of the stall. Both
+ * constants are multiples of the longest election timeout. */
 enum { STEADY_TIMEOUTS = 3, DELAY_TIMEOUTS_MAX = 4 };
 
 /* The timers that a delay must outlast to cause an election, combined over all voters. */
 struct margins {
     uint64_t least_ns, longest_ns, heartbeat_ns, answer_ns;
-    /* The delay that the shortest timeout can absorb without an election. It is least_ns minus a
-     * heartbeat interval, a typical reply time and the delays that short runs never contain. */
+    /* The longest extra delay that causes no election. It is the shortest timeout, minus a
+     * heartbeat interval, a typical reply time, and rare delays such as those of snapshots. */
     uint64_t slack_ns;
     bool spare_link; /* a single silent link cannot cause an election */
 };
@@ -52,8 +52,8 @@ struct delays {
     uint32_t source_count, range_count;
     size_t source_room, range_room;
     const char *obstacle; /* why the delays cannot be sampled, or NULL */
-    /* True if a delay that is calculated rather than simulated takes over a quarter of
-     * slack_ns. */
+    /* True if a rare delay, which is calculated rather than simulated, used up over a quarter of
+     * margins.slack_ns. */
     bool assumes;
     bool long_steps;    /* a fault makes steps take over half of the slack */
     const char *unseen; /* a cause of elections that sampling cannot find, or NULL */

@@ -4,6 +4,8 @@
 
 #include "sim/observe/measure/partition_episode.h"
 
+/* Returns true if the leader was still running when it lost leadership, except by a successful
+ * transfer. */
 bool is_deposed(enum cause cause, enum outcome outcome)
 {
     return cause != CAUSE_CRASH && cause != CAUSE_REMOVAL &&
@@ -16,16 +18,17 @@ bool is_deposed_in_partition(uint32_t cause)
            cause == PARTITION_LOST_SPURIOUS || cause == PARTITION_LOST_ISOLATE;
 }
 
+/* Counts one seed, given how many running leaders were deposed before and after a change. */
 void deposals_add(struct deposals *deposals, uint32_t before, uint32_t after)
 {
     deposals->more += after > before;
     deposals->fewer += after < before;
 }
 
-/* Different timers elect different leaders, so a fault on a named node hits the leader in
- * different seeds. Pairs of runs can therefore differ in both directions by chance. If many pairs
- * improved, reject the change only for a significant excess of worse pairs. Otherwise one worse
- * pair is enough. */
+/* Returns true if a change deposes running leaders in more seeds than chance explains. Some seeds
+ * get better or worse by chance, because different timers elect different leaders and a fault may
+ * target a named node. If few seeds got better, one worse seed is enough. Otherwise the worse seeds
+ * must be significantly more numerous. */
 bool deposals_have_increased(const struct deposals *deposals)
 {
     enum { MANY_PAIRS = 10 };

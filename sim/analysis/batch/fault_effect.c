@@ -6,6 +6,8 @@
 
 /* ---- from the action's hooks ---- */
 
+/* Returns true if the fault has any of the given effects. Total packet loss and partitions count
+ * only as CUTS_LINKS. */
 bool item_does(const struct item *item, uint64_t effects)
 {
     const struct action *action = item->action;
@@ -32,6 +34,7 @@ static uint64_t message_delay_with_fault(const struct item *item, uint64_t draw,
     return fate.delay_ns;
 }
 
+/* Returns the p99 of the delay that the fault adds to a message or a step. */
 uint64_t item_added_ns(const struct scenario *scenario, const struct item *item)
 {
     enum { DRAWS = 400 };
@@ -49,6 +52,7 @@ uint64_t item_added_ns(const struct scenario *scenario, const struct item *item)
     return most_ns;
 }
 
+/* Returns the factor by which the fault multiplies the time of a step, rounded up. */
 uint64_t item_step_factor(const struct item *item)
 {
     uint64_t growth_ns =
@@ -67,7 +71,7 @@ static struct run *run_once(const struct scenario *scenario)
     return run;
 }
 
-static bool is_healed(const struct scenario *scenario, const struct item *item)
+static bool is_healed_by_end_of_run(const struct scenario *scenario, const struct item *item)
 {
     struct run *run = run_once(scenario);
     const struct deed *deed = fault_find(
@@ -77,6 +81,7 @@ static bool is_healed(const struct scenario *scenario, const struct item *item)
     return healed;
 }
 
+/* Returns true for a timeline fault that neither expires nor is healed during a run. */
 bool item_never_ends(const struct scenario *scenario, const struct item *item)
 {
     bool outlasts_run =
@@ -85,7 +90,7 @@ bool item_never_ends(const struct scenario *scenario, const struct item *item)
         return false;
     for (uint32_t i = 0; i < scenario->item_count; i++)
         if (item_does(&scenario->items[i], EFFECT(HEALS)))
-            return !is_healed(scenario, item);
+            return !is_healed_by_end_of_run(scenario, item);
     return true;
 }
 
@@ -94,6 +99,7 @@ static bool is_link_open(const struct cluster_state *cluster, uint32_t from, uin
     return from == to || !cluster->cuts[from * cluster->stride + to];
 }
 
+/* Returns true if a run ends with cut links that do not split the nodes into separate groups. */
 bool ends_partly_connected(const struct scenario *scenario)
 {
     struct run *run = run_once(scenario);

@@ -9,9 +9,9 @@
 
 /* The number of points at which the latency and the timeout distributions are evaluated. */
 enum { ARRIVALS = 4, TIMEOUTS = 32 };
-/* A safety factor that keeps the calculated election rate an upper bound over TCP, where the
- * formula is rough. At 1 to 3 % loss, runs show about as many elections as the formula predicts; at
- * higher loss they show fewer. */
+/* Over TCP, the calculated election rate is multiplied by this safety factor to keep it an upper
+ * bound, because the formula is rough. At 1 to 3 % loss, runs show about as many elections as the
+ * formula predicts; at higher loss they show fewer. */
 enum { TCP_MARGIN = 4 };
 #define HEAVY_LOSS 0.25
 #define LOSS_MAX 0.75 /* the formula counts from heartbeats that arrive, so it fails if few do */
@@ -77,6 +77,7 @@ static double heartbeats_per_day(const struct heartbeat_path *path, double heart
     return (double)DAY_NS / heartbeat_ns * (1 - path->lost);
 }
 
+/* Returns how many times per day a follower's election timer expires on this path. */
 double timeouts_per_day(const struct heartbeat_path *path, const struct raft_options *timers)
 {
     double unit_ns = (double)timer_unit_ns(timers), sum = 0;
@@ -132,8 +133,8 @@ struct link_rates {
 struct calculation {
     const struct scenario *scenario;
     const struct raft_options *timers;
-    double added_loss;             /* packet loss that faults add */
-    struct link_rates *link_rates; /* [class_count] */
+    double packet_loss_from_faults; /* packet loss that faults add */
+    struct link_rates *link_rates;  /* [class_count] */
 };
 
 static const struct link_class *link_of(const struct scenario *scenario, uint32_t from, uint32_t to)
@@ -172,6 +173,8 @@ static double no_reply_probability(const struct heartbeat_path *path,
     return pow(path->unanswered, floor((double)timers->election_base / (double)timers->heartbeat));
 }
 
+/* Returns how often packet loss between the leader and follower `id` causes timeouts. The result is
+ * cached per link class. */
 static const struct link_rates *link_rates_for(const struct calculation *calc, uint32_t leader,
                                                uint32_t id)
 {
@@ -181,8 +184,8 @@ static const struct link_rates *link_rates_for(const struct calculation *calc, u
     struct link_rates *one = &calc->link_rates[link - calc->scenario->classes];
     if (one->back == back)
         return one;
-    double arrives = (1 - probability_number(link->loss)) * (1 - calc->added_loss);
-    double returns = (1 - probability_number(back->loss)) * (1 - calc->added_loss);
+    double arrives = (1 - probability_number(link->loss)) * (1 - calc->packet_loss_from_faults);
+    double returns = (1 - probability_number(back->loss)) * (1 - calc->packet_loss_from_faults);
     struct heartbeat_path path = {&link->latency, link->fifo, 1 - arrives, 1 - arrives * returns,
                                   .longest_ns = INFINITY};
     if (link->fifo || calc->scenario->tcp)
@@ -201,6 +204,7 @@ static const struct link_rates *link_rates_for(const struct calculation *calc, u
     return one;
 }
 
+/* Returns true if a voter with these options refuses pre-votes while it has a leader. */
 bool refuses_pre_votes(const struct raft_options *options)
 {
     return options->pre_vote &&
@@ -226,8 +230,9 @@ static double loss_elections_per_day(const struct calculation *calc, uint32_t le
      * to grant it. */
     if (refuses_pre_votes(timers) && count > 2)
         timeouts *= binomial_tail(count / 2, count - 2, willing);
-    /* Over TCP, a separate quorum timeout catches any stall that outlasts it, so count one
-     * quorum check per heartbeat. */
+    /* Count how often the leader checks its quorum: normally once per election timeout. Over TCP
+     * with a separate quorum timeout, count once per heartbeat, because any stall that outlasts
+     * that timeout is noticed. */
     uint64_t period =
         calc->scenario->tcp && timers->quorum_timeout ? timers->heartbeat : timers->election_base;
     double checks_a_day = (double)DAY_NS / ((double)period * (double)timer_unit_ns(timers));
@@ -246,7 +251,8 @@ bool loss_is_heavy(const struct item *item)
     return item_does(item, EFFECT(LOSES_PACKETS)) && fault_loss_probability(item) >= HEAVY_LOSS;
 }
 
-static double added_loss(const struct scenario *scenario, const struct raft_options *timers)
+static double packet_loss_from_faults(const struct scenario *scenario,
+                                      const struct raft_options *timers)
 {
     double arrives = 1;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
@@ -261,10 +267,12 @@ static double added_loss(const struct scenario *scenario, const struct raft_opti
     return 1 - arrives;
 }
 
+/* Returns an upper bound on the elections per day that packet loss causes with these timers. */
 double loss_bound_per_day(const struct scenario *scenario, const struct raft_options *timers)
 {
-    struct calculation calc = {scenario, timers, .added_loss = added_loss(scenario, timers)};
-    if (calc.added_loss > LOSS_MAX)
+    struct calculation calc = {
+        scenario, timers, .packet_loss_from_faults = packet_loss_from_faults(scenario, timers)};
+    if (calc.packet_loss_from_faults > LOSS_MAX)
         return INFINITY;
     double most = 0;
     calc.link_rates = allocate(scenario->class_count, sizeof *calc.link_rates);
@@ -274,6 +282,8 @@ double loss_bound_per_day(const struct scenario *scenario, const struct raft_opt
     return scenario->tcp ? TCP_MARGIN * most : most;
 }
 
+/* Returns an upper bound on the elections per day that packet loss causes, using the timers of the
+ * most vulnerable voter. */
 double worst_loss_bound_per_day(const struct scenario *scenario)
 {
     const struct raft_set *voters = &scenario->members.voters;

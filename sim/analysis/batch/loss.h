@@ -20,16 +20,17 @@ struct heartbeat_path {
 /* Returns how many times per day a follower's election timer expires on this path. */
 double timeouts_per_day(const struct heartbeat_path *path, const struct raft_options *timers);
 
-/* Returns a bound on the elections per day for the leader with the worst links. Its followers may
- * miss heartbeats, or with check-quorum it may miss their replies. If voters that have a leader
- * refuse pre-votes, half of them must miss its heartbeats at the same time. */
+/* Returns an upper bound on the elections per day that packet loss causes, for the leader with the
+ * worst links. An election follows if a follower misses heartbeats or, with check-quorum, if the
+ * leader misses replies. If voters refuse pre-votes while they have a leader, half of them must
+ * miss heartbeats at the same time. */
 double loss_bound_per_day(const struct scenario *scenario, const struct raft_options *timers);
 /* Returns an upper bound on the elections per day that packet loss causes, using the timers of
  * the most vulnerable voter. */
 double worst_loss_bound_per_day(const struct scenario *scenario);
-/* Returns true if the fault drops at least a quarter of the packets. Such a fault is modelled as
- * a total silence, like a pause, unless it can outlast the timeout. Lighter loss is modelled as
- * permanent loss on all links. */
+/* Returns true if the fault drops at least a quarter of the packets. Such heavy loss is modelled as
+ * a total silence, like a pause. Lighter loss, and heavy loss that can outlast the election
+ * timeout, is modelled as permanent loss on all links. */
 bool loss_is_heavy(const struct item *item);
 
 /* Returns true if a voter that has a leader refuses pre-votes, so that one bad link cannot depose

@@ -80,9 +80,10 @@ static void add_unbiased_runs(const struct needless_request *request, struct til
     needless->lost += plain.lost;
 }
 
-/* Counts elections in up to PLAIN_RUNS unbiased runs. Each lasts many timeouts, so a long
- * timeout makes it expensive. If the bound for packet loss already exceeds the limit, more runs
- * only narrow the interval, so they are done only as far as the budget allows. */
+/* Counts elections in up to PLAIN_RUNS ordinary runs, whose delays are not oversampled. If packet
+ * loss alone may exceed request->limit, more runs only narrow the confidence interval. Then it does
+ * one run, and only as many more as the event budget allows, because runs with a long timeout are
+ * expensive. */
 static void count_in_unbiased_runs(const struct needless_request *request, struct tilt *tilt,
                                    struct needless *needless)
 {
@@ -95,8 +96,8 @@ static void count_in_unbiased_runs(const struct needless_request *request, struc
         add_unbiased_runs(request, tilt, done, runs, needless);
 }
 
-/* Counts the elections that consecutive lost packets cause, which importance sampling cannot
- * find, by adding unbiased runs. Does nothing if the budget is too small to expect one such
+/* Adds ordinary runs to count the elections caused by consecutive lost packets, which importance
+ * sampling cannot find. Does nothing if request->events is too small to expect even one such
  * election. */
 static void count_loss_elections(const struct needless_request *request, struct tilt *tilt,
                                  struct needless *needless)
@@ -131,15 +132,19 @@ static bool can_stop_sampling(const struct needless_request *request,
         return found->hits >= hits || found->bounds.high <= limit / 10 || found->hits == 0;
     if (found->bounds.low > limit)
         return found->hits >= hits;
-    /* The budget is too small to prove a low rate. */
+    /* Give up if no election was seen and the remaining events are too few to prove that the rate
+     * is below `limit`. */
     return found->hits == 0 && found->unseen > limit * (1 + left) * 4;
 }
 
+/* Runs rounds of doubling size until the election rate is known well enough or the event budget is
+ * spent. */
 static struct sampled_rate sample_until_settled(const struct needless_request *request,
                                                 struct sampler *sampler,
                                                 const struct needless *needless)
 {
-    /* If loss alone may exceed the limit, sampling still measures how much the delays add. */
+    /* Subtract the elections that packet loss may cause from the allowed rate. If they alone reach
+     * it, subtract nothing, so that sampling still measures the effect of delays. */
     double limit =
         request->limit - (needless->loss_bound < request->limit ? needless->loss_bound : 0);
     const struct tilt_sums *all = &sampler->all;
@@ -211,7 +216,7 @@ static struct sampled_rate estimate_by_sampling(const struct needless_request *r
 
 /* ---- the estimate ---- */
 
-static const char *why_unknown(const struct sampled_rate *found)
+static const char *why_rate_is_unknown(const struct sampled_rate *found)
 {
     if (found->obstacle)
         return found->obstacle;
@@ -227,8 +232,8 @@ static void combine_estimates(struct needless *needless, const struct sampled_ra
     const struct confidence plain = counted_rate_interval(needless);
     uint64_t counted = needless->seen.hits;
     double high = found->bounds.high + needless->loss_bound;
-    /* Ordinary runs include every cause of elections, so their count overrules the other
-     * estimates. */
+    /* If the ordinary runs had significantly more elections than estimated, trust their count: they
+     * include every cause of elections. */
     bool refuted = plain.low > high;
     bool has_rate = found->hits >= MIN_HITS && !found->vague && !refuted &&
                     needless->loss_bound <= found->rate / 10;
@@ -252,7 +257,7 @@ static void combine_estimates(struct needless *needless, const struct sampled_ra
         *needless->cause = '\0';
     if (needless->method == NEEDLESS_UNKNOWN)
         needless->obstacle = refuted ? "ordinary runs had more elections than sampling predicted"
-                                     : why_unknown(found);
+                                     : why_rate_is_unknown(found);
 }
 
 /* Returns true if a long delay or packet loss could cause needless elections in this
@@ -266,21 +271,24 @@ static bool can_have_rare_elections(struct scenario *quiet, double limit)
     return found || worst_loss_bound_per_day(quiet) > limit;
 }
 
-bool needless_may_differ(const struct scenario *was, const struct scenario *is)
+/* Returns true if a change may alter the rate of needless elections. This is much cheaper than
+ * estimating both rates. */
+bool needless_may_differ(const struct scenario *before, const struct scenario *after)
 {
     const struct quiet_plan plan = {.duration_ns = DAYS_A_MONTH * DAY_NS, .standing = true};
-    struct scenario before, after;
-    if (strcmp(was->text, is->text) == 0)
+    struct scenario quiet_before, quiet_after;
+    if (strcmp(before->text, after->text) == 0)
         return false;
-    bool read = crash_free_scenario_read(was, &plan, &before);
-    read = crash_free_scenario_read(is, &plan, &after) && read;
-    bool differs = read && strcmp(before.text, after.text) != 0 &&
-                   can_have_rare_elections(&after, needless_limit(is));
-    scenario_close(&before);
-    scenario_close(&after);
+    bool read = crash_free_scenario_read(before, &plan, &quiet_before);
+    read = crash_free_scenario_read(after, &plan, &quiet_after) && read;
+    bool differs = read && strcmp(quiet_before.text, quiet_after.text) != 0 &&
+                   can_have_rare_elections(&quiet_after, needless_limit(after));
+    scenario_close(&quiet_before);
+    scenario_close(&quiet_after);
     return differs;
 }
 
+/* Estimates how many times per day the scenario replaces a healthy leader. */
 struct needless needless_estimate(const struct needless_request *request)
 {
     const struct quiet_plan plan = {

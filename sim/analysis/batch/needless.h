@@ -11,8 +11,8 @@
 /* The default limit: one needless election per month. `tune --spurious` changes it. */
 #define NEEDLESS_PER_DAY (1.0 / DAYS_A_MONTH)
 
-/* The usual budget of an estimate, in simulated events. A smaller budget is raised to this until
- * the minimum number of runs is done. */
+/* The number of events that one estimate usually simulates. An estimate with a smaller budget may
+ * still use this many to complete its minimum number of runs. */
 enum { NEEDLESS_EVENTS = 10000000 };
 
 /* The methods by which a rate can be obtained, as X(id, name). */
@@ -63,18 +63,19 @@ struct needless_request {
 };
 
 struct needless needless_estimate(const struct needless_request *request);
-/* Returns true if `was` and `is` may have different rates of needless elections: they differ
- * even without their crashes, and `is` has a delay or a loss that can outlast its timeouts. This
- * test is much cheaper than an estimate. */
-bool needless_may_differ(const struct scenario *was, const struct scenario *is);
+/* Returns true if a change may alter the rate of needless elections. The two scenarios must differ
+ * in more than their crashes, and `after` must have a delay or packet loss that can outlast its
+ * timeouts. This test is much cheaper than an estimate. */
+bool needless_may_differ(const struct scenario *before, const struct scenario *after);
 
 static inline bool needless_is_measured(const struct needless *needless)
 {
     return needless->method >= NEEDLESS_COUNTED;
 }
 
-/* A rate also counts as TOO_MANY if only its upper bound is above the limit, unless the rate is
- * unknown. */
+/* Whether the rate of needless elections is within a limit. FEW_ENOUGH: its upper bound is within
+ * the limit. CANNOT_TELL: the rate is unknown and its lower bound is within the limit. TOO_MANY:
+ * all other cases. */
 enum needless_verdict { NEEDLESS_FEW_ENOUGH, NEEDLESS_TOO_MANY, NEEDLESS_CANNOT_TELL };
 
 static inline enum needless_verdict needless_verdict(const struct needless *needless, double limit)
@@ -90,8 +91,9 @@ static inline enum needless_verdict needless_verdict(const struct needless *need
 
 /* Returns the allowed elections per day: the scenario's objective, or else the default. */
 double needless_limit(const struct scenario *scenario);
-/* Removes the upper bound if the estimate cannot show that the scenario meets its objective.
- * Returns whether it did so; `obstacle` then has the reason. */
+/* Marks the estimated rate as unknown if it cannot prove the scenario's objective on needless
+ * elections, for example because the delays were not measured. Returns true if it did so;
+ * found->obstacle then has the reason. */
 bool needless_drop_unproven_bound(struct needless *found, const struct scenario *scenario);
 /* Evaluates the objective needless_per_month, if there is one. The result does not depend on the
  * user's seed. */

@@ -14,12 +14,15 @@ static const char *why_unprovable(const struct scenario *scenario)
     return delays_are_placeholders(scenario) ? "the scenario's delays were not measured" : NULL;
 }
 
+/* Returns the allowed needless elections per day: the scenario's objective, or the default. */
 double needless_limit(const struct scenario *scenario)
 {
     double limit = objectives_election_rate_limit(scenario);
     return limit > 0 ? limit / DAYS_A_MONTH : NEEDLESS_PER_DAY;
 }
 
+/* Marks the estimated rate as unknown if it cannot prove the scenario's objective on needless
+ * elections. Returns true if it did so. */
 bool needless_drop_unproven_bound(struct needless *found, const struct scenario *scenario)
 {
     const char *reason =
@@ -32,6 +35,8 @@ bool needless_drop_unproven_bound(struct needless *found, const struct scenario 
     return true;
 }
 
+/* Estimates the rate of needless elections and judges the scenario's objective on it, if there is
+ * one. */
 void needless_evaluate_objective(struct objective_answers *answers, const struct scenario *scenario,
                                  uint32_t jobs)
 {

@@ -39,6 +39,7 @@ static void remove_start_and_end_times(const struct scenario *scenario, cJSON *o
 
 /* ---- faults ---- */
 
+/* Returns true for a timeline fault that slows a node or degrades a link, and never ends. */
 bool item_is_permanent_slowdown(const struct scenario *scenario, const struct item *item)
 {
     uint64_t slows = EFFECT(SLOWS_STEPS) | EFFECT(SLOWS_WRITES) | EFFECT(DELAYS) |
@@ -52,10 +53,12 @@ static bool is_recurring_slowdown(const struct item *item)
            !item_does(item, EFFECT(CUTS_LINKS));
 }
 
-/* A link cut that nearly always lasts longer than this is an outage, so the election that it
- * causes is not needless. */
+/* A link cut that nearly always lasts longer than this is a real outage. An election during such a
+ * cut does not count as needless. */
 #define SHORT_CUT_NS (10 * NS_PER_S)
 
+/* Returns true for a fault that is part of normal operation: a permanent or recurring slowdown, or
+ * a brief recurring link cut. */
 bool is_everyday_fault(const struct scenario *scenario, const struct item *item)
 {
     if (!item->chaos)
@@ -65,6 +68,8 @@ bool is_everyday_fault(const struct scenario *scenario, const struct item *item)
     return is_recurring_slowdown(item) || item_does(item, EFFECT(FLAPS_LINKS));
 }
 
+/* Returns a fault that can keep deposing leaders, but that the estimate of needless elections
+ * omits; or NULL. */
 const struct item *fault_omitted_from_estimate(const struct scenario *scenario)
 {
     uint64_t deposes = EFFECTS_ON_SOME_LINKS | EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT) |
@@ -80,8 +85,9 @@ const struct item *fault_omitted_from_estimate(const struct scenario *scenario)
     return NULL;
 }
 
-/* The number of overlapping faults is Poisson-distributed, and capped if the gaps have a minimum.
- */
+/* Returns how many instances of a recurring fault can be active at once. Overlaps follow a Poisson
+ * distribution; those rarer than once in a thousand months are ignored. A minimum gap between
+ * instances also caps the number. */
 uint32_t item_max_overlaps(const struct item *item)
 {
     enum { MOST = 1000 };
@@ -170,7 +176,7 @@ static bool disk_is_slow(const struct scenario *scenario)
 
 /* Makes the clients run all the time, and removes Kafka clients unless `topics` is set. Adds a
  * writing client if the disk is slow and no client writes often. */
-static void adapt_clients(const struct scenario *scenario, bool topics, cJSON *root)
+static void adapt_clients_for_long_run(const struct scenario *scenario, bool topics, cJSON *root)
 {
     cJSON *clients = json_member(root, "clients");
     bool proposes = false;
@@ -241,7 +247,7 @@ static bool build_crash_free_scenario(const struct scenario *scenario,
         remove_member(json.root, "elector");
     }
     keep_slowdowns(scenario, plan->standing, json.root);
-    adapt_clients(scenario, topics, json.root);
+    adapt_clients_for_long_run(scenario, topics, json.root);
     set_member(
         json.root, "duration",
         cJSON_CreateString(duration_write(last_node_start_ns(scenario) + plan->duration_ns).text));

@@ -9,12 +9,13 @@
 /* The number of jobs per round is fixed, so that the result does not depend on the number of
  * workers. */
 enum { ROUND_JOBS = 8 };
-/* How many long delays the sampler injects at first, for each of the TILT_STAGES. The first
- * value is per window in which an incident may begin; the others are per election timeout during an
- * incident. */
+/* The number of long delays that the first biased round aims to inject. [0] applies before an
+ * incident (a series of long delays) has begun, per time window. [1] and [2] apply to the second
+ * and to later delays of an incident, per election timeout. */
 static const double first_delays[TILT_STAGES] = {1.5, 0.7, 0.5};
-/* Upper limits on the probability of biasing a draw and on the two learning rates. They keep any
- * one run from getting an extreme weight. */
+/* CHANCE_MAX caps the probability that a draw is biased. The learning rates cap how far earlier
+ * rounds can move the sampling probabilities. All three keep any one run from getting an extreme
+ * weight. */
 #define CHANCE_MAX 0.8
 #define ELECTION_LEARNING_RATE 0.6
 #define NEAR_MISS_LEARNING_RATE 0.25
@@ -89,8 +90,8 @@ static void add_weighted_draws(const struct layout *at, const struct tilted_resu
         sums[at->draw_count + i] += weight * incident->taken[i];
 }
 
-static void add_incident(const struct sampler *sampler, const struct tilted_result *incident,
-                         double *sums)
+static void add_run_to_weighted_sums(const struct sampler *sampler,
+                                     const struct tilted_result *incident, double *sums)
 {
     const struct layout at = layout_of_sums(sampler->tilt);
     const struct long_delay *longest = incident->delays;
@@ -102,7 +103,7 @@ static void add_incident(const struct sampler *sampler, const struct tilted_resu
     sums[at.causes + longest->source] += incident->elections;
 }
 
-static void run_job(void *context, struct run **worlds, uint64_t job, struct bytes *result)
+static void run_sampling_job(void *context, struct run **worlds, uint64_t job, struct bytes *result)
 {
     const struct round *round = context;
     const struct sampler *sampler = round->sampler;
@@ -121,7 +122,7 @@ static void run_job(void *context, struct run **worlds, uint64_t job, struct byt
         if (!sampler->rounds)
             count_unbiased_draws(sampler, one, weighted);
         else if (one->elections > 0 || one->danger > 0)
-            add_incident(sampler, one, weighted);
+            add_run_to_weighted_sums(sampler, one, weighted);
         if (one->elections > head.largest) {
             head.largest = one->elections;
             head.largest_seed = seed;
@@ -156,7 +157,8 @@ static void run_round(struct sampler *sampler, uint64_t runs)
     struct round round = {sampler, (runs + ROUND_JOBS - 1) / ROUND_JOBS,
                           .weighted = allocate(ROUND_JOBS * at.count, sizeof(double))};
     batch_run(&(struct job_batch){"batches of runs with long delays", ROUND_JOBS, sampler->jobs,
-                                  &round, run_job, receive_result, .lost = count_crashed_job});
+                                  &round, run_sampling_job, receive_result,
+                                  .lost = count_crashed_job});
     struct tilt_sums sums = {0};
     const struct job_head *largest = round.heads;
     for (size_t job = 0; job < ROUND_JOBS; job++) {
@@ -300,9 +302,9 @@ static struct confidence gamma_interval(double sum, double squares)
                                count_interval((uint64_t)hits - 1).high * sum / hits};
 }
 
-/* Estimates the election rate from the last two rounds. The upper bound allows for one more
- * election (Fay and Feuer 1997), with the weight of a near miss. Heavily weighted runs that
- * happened to have no election therefore cannot hide a high rate. */
+/* Estimates the election rate from the last two rounds. The upper bound assumes one more election
+ * than was seen (Fay and Feuer 1997), weighted like a run that nearly had one. Otherwise the bound
+ * would be too low whenever a heavily weighted run narrowly avoided an election. */
 struct sampled_rate sampler_rate(const struct sampler *sampler)
 {
     struct tilt_sums sums = sampler->last[0];

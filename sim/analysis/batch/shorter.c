@@ -26,7 +26,7 @@ static bool has_template_delays(const struct scenario *scenario)
            fsync->a == NS_PER_MS && fsync->b == 4 * NS_PER_MS;
 }
 
-static bool states_latency(const struct scenario *scenario)
+static bool specifies_network_latency(const struct scenario *scenario)
 {
     struct json json;
     struct error error;
@@ -39,11 +39,14 @@ static bool states_latency(const struct scenario *scenario)
     return stated;
 }
 
+/* Returns true if the scenario's network and disk delays are defaults or invented, not measured. */
 bool delays_are_placeholders(const struct scenario *scenario)
 {
-    return scenario->invented_delays || has_template_delays(scenario) || !states_latency(scenario);
+    return scenario->invented_delays || has_template_delays(scenario) ||
+           !specifies_network_latency(scenario);
 }
 
+/* Appends a warning that the scenario's delays were not measured. */
 void placeholders_text(const struct scenario *scenario, struct text *text)
 {
     bool invented = scenario->invented_delays;
@@ -59,8 +62,8 @@ void placeholders_text(const struct scenario *scenario, struct text *text)
 struct reduced_timeout {
     uint64_t timeout_ns; /* the new minimum timeout, or 0 if no timeout gets shorter */
     uint64_t heartbeat_ns;
-    uint64_t was_ns, was_longest_ns; /* the old range of the timeout */
-    uint64_t was_heartbeat_ns;
+    uint64_t old_ns, old_longest_ns; /* the old range of the timeout */
+    uint64_t old_heartbeat_ns;
     bool of_elector;
 };
 
@@ -70,24 +73,28 @@ static uint64_t tolerated_delay_ns(const struct reduced_timeout *reduced)
     return reduced->timeout_ns - min_u64(reduced->heartbeat_ns, reduced->timeout_ns / 2);
 }
 
+/* Stores `reduced` in `shortest` if its timeout got shorter and tolerates less heartbeat delay. */
 static void keep_tighter_reduction(struct reduced_timeout *shortest, struct reduced_timeout reduced)
 {
     uint64_t ns = tolerated_delay_ns(&reduced), least_ns = tolerated_delay_ns(shortest);
-    if (reduced.timeout_ns && reduced.timeout_ns < reduced.was_ns &&
+    if (reduced.timeout_ns && reduced.timeout_ns < reduced.old_ns &&
         (!shortest->timeout_ns || ns < least_ns ||
-         (ns == least_ns && reduced.was_longest_ns > shortest->was_longest_ns)))
+         (ns == least_ns && reduced.old_longest_ns > shortest->old_longest_ns)))
         *shortest = reduced;
 }
 
-static struct reduced_timeout shortest_reduced_timeout(const struct scenario *was,
-                                                       const struct scenario *is)
+/* Among the timeouts that the change shortens, returns the one that tolerates the least heartbeat
+ * delay. */
+static struct reduced_timeout shortest_reduced_timeout(const struct scenario *before,
+                                                       const struct scenario *after)
 {
     struct reduced_timeout reduced = {0};
-    for (uint32_t id = 1; id <= was->node_count; id++) {
-        uint32_t same = scenario_node(is, was->nodes[id].name);
+    for (uint32_t id = 1; id <= before->node_count; id++) {
+        uint32_t same = scenario_node(after, before->nodes[id].name);
         if (!same)
             continue;
-        const struct raft_options *from = &was->nodes[id].options, *to = &is->nodes[same].options;
+        const struct raft_options *from = &before->nodes[id].options,
+                                  *to = &after->nodes[same].options;
         const uint64_t timers[][3] = {
             {to->election_min, from->election_min, from->election_max},
             {to->candidate_min, from->candidate_min, from->candidate_max},
@@ -96,30 +103,31 @@ static struct reduced_timeout shortest_reduced_timeout(const struct scenario *wa
             keep_tighter_reduction(
                 &reduced,
                 (struct reduced_timeout){.timeout_ns = timers[i][0] * timer_unit_ns(to),
-                                         .was_ns = timers[i][1] * timer_unit_ns(from),
-                                         .was_longest_ns = timers[i][2] * timer_unit_ns(from),
-                                         .was_heartbeat_ns = from->heartbeat * timer_unit_ns(from),
+                                         .old_ns = timers[i][1] * timer_unit_ns(from),
+                                         .old_longest_ns = timers[i][2] * timer_unit_ns(from),
+                                         .old_heartbeat_ns = from->heartbeat * timer_unit_ns(from),
                                          .heartbeat_ns = to->heartbeat * timer_unit_ns(to)});
     }
-    if (was->elector && was->elector == is->elector)
-        keep_tighter_reduction(&reduced, (struct reduced_timeout){
-                                             .timeout_ns = is->elector_options.timeout_ns,
-                                             .was_ns = was->elector_options.timeout_ns,
-                                             .was_longest_ns = was->elector_options.timeout_ns,
-                                             .was_heartbeat_ns = was->elector_options.heartbeat_ns,
-                                             .of_elector = true,
-                                             .heartbeat_ns = is->elector_options.heartbeat_ns});
+    if (before->elector && before->elector == after->elector)
+        keep_tighter_reduction(
+            &reduced,
+            (struct reduced_timeout){.timeout_ns = after->elector_options.timeout_ns,
+                                     .old_ns = before->elector_options.timeout_ns,
+                                     .old_longest_ns = before->elector_options.timeout_ns,
+                                     .old_heartbeat_ns = before->elector_options.heartbeat_ns,
+                                     .of_elector = true,
+                                     .heartbeat_ns = after->elector_options.heartbeat_ns});
     return reduced;
 }
 
-static bool shortens_elector_timeout(const struct scenario *was, const struct scenario *is)
+static bool shortens_elector_timeout(const struct scenario *before, const struct scenario *after)
 {
-    return is->elector && is->elector_options.timeout_ns < was->elector_options.timeout_ns;
+    return after->elector && after->elector_options.timeout_ns < before->elector_options.timeout_ns;
 }
 
-bool shortens_timeouts(const struct scenario *was, const struct scenario *is)
+bool shortens_timeouts(const struct scenario *before, const struct scenario *after)
 {
-    return shortest_reduced_timeout(was, is).timeout_ns > 0;
+    return shortest_reduced_timeout(before, after).timeout_ns > 0;
 }
 
 /* ---- the system's recommended minimum ---- */
@@ -154,13 +162,13 @@ bool timeout_is_below_recommended(const struct scenario *scenario, uint64_t time
 
 /* Returns true if a fault delays heartbeats for longer than the shortened timeout tolerates.
  * Delays that outlast even the old timeout are ignored, because they cause an election anyway. */
-static bool fault_outlasts_timeout(const struct scenario *was,
+static bool fault_outlasts_timeout(const struct scenario *before,
                                    const struct reduced_timeout *reduced, struct text *why)
 {
     const struct fault_silence found = silence_find(
-        was, (struct silence_query){reduced->of_elector, reduced->was_heartbeat_ns,
-                                    tolerated_delay_ns(reduced),
-                                    reduced->was_longest_ns + reduced->was_heartbeat_ns});
+        before, (struct silence_query){reduced->of_elector, reduced->old_heartbeat_ns,
+                                       tolerated_delay_ns(reduced),
+                                       reduced->old_longest_ns + reduced->old_heartbeat_ns});
     if (found.item && why)
         text_add(why,
                  "A timeout of %s would be too short, because the scenario's %s\"%s\" fault "
@@ -202,6 +210,7 @@ static uint64_t voter_timeout_ns(const struct scenario *scenario)
     return timers->election_base * timer_unit_ns(timers);
 }
 
+/* Returns how long a leader can pause before a follower times out. */
 uint64_t tolerated_pause_ns(const struct scenario *scenario, const struct raft_options *timers)
 {
     uint64_t unit_ns = timer_unit_ns(timers);
@@ -210,12 +219,16 @@ uint64_t tolerated_pause_ns(const struct scenario *scenario, const struct raft_o
            min_u64(least_ns, timers->heartbeat * unit_ns + slowest_link_p99_ns(scenario));
 }
 
-bool tightens_timers(const struct scenario *was, const struct scenario *is)
+/* Returns true if the change shortens a timeout, or the leader pause that followers tolerate. */
+bool tightens_timers(const struct scenario *before, const struct scenario *after)
 {
-    return shortens_timeouts(was, is) || tolerated_pause_ns(is, first_voter_timers(is)) <
-                                             tolerated_pause_ns(is, first_voter_timers(was));
+    return shortens_timeouts(before, after) ||
+           tolerated_pause_ns(after, first_voter_timers(after)) <
+               tolerated_pause_ns(after, first_voter_timers(before));
 }
 
+/* Returns true if the scenario's timeouts risk deposing healthy leaders, and appends the reason to
+ * `why`. `relaxed` is a scenario with longer timers to compare with. */
 bool timers_are_too_tight(const struct scenario *scenario, const struct scenario *relaxed,
                           struct text *why)
 {
@@ -254,8 +267,8 @@ static bool is_significantly_higher(const struct needless *less, const struct ne
     return more->bounds.low > limit && more->bounds.low > less->bounds.high;
 }
 
-/* Returns true if a more precise estimate might show that the rate `more` exceeds the rate
- * `less`, which the current intervals do not show. */
+/* Returns true if the two estimates should be repeated more precisely: `more` looks higher than
+ * `less`, but not yet significantly. */
 static bool needs_more_precision(const struct needless *less, const struct needless *more,
                                  double limit)
 {
@@ -267,23 +280,24 @@ static bool needs_more_precision(const struct needless *less, const struct needl
            more->bounds.high > 1.25 * less->bounds.high;
 }
 
-static bool may_raise_needless_rate(const struct scenario *was, const struct scenario *is)
+static bool may_raise_needless_rate(const struct scenario *before, const struct scenario *after)
 {
-    return !delays_are_placeholders(is) &&
-           (tightens_timers(was, is) || needless_may_differ(was, is));
+    return !delays_are_placeholders(after) &&
+           (tightens_timers(before, after) || needless_may_differ(before, after));
 }
 
-enum needless_trend needless_compare(const struct scenario *was, const struct scenario *is,
+/* Returns whether the change raises or lowers the rate of needless elections significantly. */
+enum needless_trend needless_compare(const struct scenario *before, const struct scenario *after,
                                      bool seeks_fall, struct needless rates[2])
 {
-    bool rise = may_raise_needless_rate(was, is),
-         fall = seeks_fall && may_raise_needless_rate(is, was);
+    bool rise = may_raise_needless_rate(before, after),
+         fall = seeks_fall && may_raise_needless_rate(after, before);
     if (!rise && !fall)
         return NEEDLESS_STEADY;
-    bool of_elector =
-        shortens_elector_timeout(was, is) || (fall && shortens_elector_timeout(is, was));
-    const struct scenario *const plans[2] = {was, is};
-    const double limits[2] = {needless_limit(was), needless_limit(is)};
+    bool of_elector = shortens_elector_timeout(before, after) ||
+                      (fall && shortens_elector_timeout(after, before));
+    const struct scenario *const plans[2] = {before, after};
+    const double limits[2] = {needless_limit(before), needless_limit(after)};
     rates[rise] = estimate_needless_rate(plans[rise], of_elector);
     if (rise != fall && rates[rise].bounds.high <= limits[rise])
         return NEEDLESS_STEADY;
@@ -296,12 +310,14 @@ enum needless_trend needless_compare(const struct scenario *was, const struct sc
     if (rise && is_significantly_higher(&rates[0], &rates[1], limits[1]))
         return NEEDLESS_RISE;
     if (rise && rates[0].bounds.high <= limits[1] && rates[1].loss_bound > limits[1] &&
-        !delays_are_placeholders(was))
+        !delays_are_placeholders(before))
         return NEEDLESS_MAY_RISE;
     return fall && is_significantly_higher(&rates[1], &rates[0], limits[0]) ? NEEDLESS_FALL
                                                                             : NEEDLESS_STEADY;
 }
 
+/* Returns true if the election timeout meets the recommended minimum and causes few enough needless
+ * elections. */
 bool timeouts_suffice(const struct scenario *scenario)
 {
     if (timeout_is_below_recommended(scenario, voter_timeout_ns(scenario), NULL))
@@ -339,22 +355,24 @@ bool variant_with_timers_of(struct scenario *variant, const struct scenario *sce
 /* A timeout is excessive if one that is this many times shorter would suffice. */
 enum { EXCESS_FACTOR = 3 };
 
-bool timeouts_are_excessive(const struct scenario *was, const struct scenario *is)
+/* Returns true if the change makes the election timeout far longer than necessary. */
+bool timeouts_are_excessive(const struct scenario *before, const struct scenario *after)
 {
-    if (voter_timeout_ns(is) / EXCESS_FACTOR <= voter_timeout_ns(was))
+    if (voter_timeout_ns(after) / EXCESS_FACTOR <= voter_timeout_ns(before))
         return false;
-    struct raft_options timers = *first_voter_timers(is);
+    struct raft_options timers = *first_voter_timers(after);
     uint64_t *times[] = {&timers.tick_ns,       &timers.heartbeat,     &timers.election_base,
                          &timers.election_min,  &timers.election_max,  &timers.candidate_min,
                          &timers.candidate_max, &timers.quorum_timeout};
     for (size_t i = timers.tick_ns ? 1 : countof(times); i-- > 0;)
         *times[i] /= EXCESS_FACTOR;
     struct scenario shorter;
-    bool excessive = !variant_with_timers(&shorter, is, &timers) || timeouts_suffice(&shorter);
+    bool excessive = !variant_with_timers(&shorter, after, &timers) || timeouts_suffice(&shorter);
     scenario_close(&shorter);
     return excessive;
 }
 
+/* Returns true if the scenario has significantly more needless elections than it allows. */
 bool needless_exceeds_limit(const struct scenario *scenario, struct text *why)
 {
     const struct needless found = estimate_needless_rate(scenario, false);
@@ -393,68 +411,76 @@ static struct day run_without_crashes(const struct scenario *scenario,
     return day;
 }
 
-/* Returns the most serious harm that only `after` has, or HARM_COUNT. A shorter timeout also
- * lowers the threshold of a HARM_EXCESS, so such a harm counts only if its amount has grown too. */
-static enum harm_id added_harm(const struct day *before, const struct day *after)
+/* Returns the most serious harm that only `new_run` has, or HARM_COUNT. A harm of kind HARM_EXCESS
+ * (too much of something normal) counts only if its amount has grown, because a shorter timeout
+ * also lowers the threshold for reporting it. */
+static enum harm_id added_harm(const struct day *old_run, const struct day *new_run)
 {
-    for (uint32_t left = after->harms & ~before->harms; left; left &= left - 1) {
+    for (uint32_t left = new_run->harms & ~old_run->harms; left; left &= left - 1) {
         enum harm_id id = harms_first_in_table(left);
-        if (harm_at(id)->kind != HARM_EXCESS || after->amounts[id] > before->amounts[id])
+        if (harm_at(id)->kind != HARM_EXCESS || new_run->amounts[id] > old_run->amounts[id])
             return id;
     }
     return HARM_COUNT;
 }
 
-static bool long_run_shows_new_harm(const struct scenario *was, const struct scenario *is,
+static bool long_run_shows_new_harm(const struct scenario *before, const struct scenario *after,
                                     struct text *why)
 {
     struct quiet_plan plan = {
-        .duration_ns = DAY_NS, .standing = true, .topics = shortens_elector_timeout(was, is)};
-    uint64_t pilot_ns = run_without_crashes(is, &plan, PILOT_EVENTS).simulated_ns;
+        .duration_ns = DAY_NS, .standing = true, .topics = shortens_elector_timeout(before, after)};
+    uint64_t pilot_ns = run_without_crashes(after, &plan, PILOT_EVENTS).simulated_ns;
     if (pilot_ns < plan.duration_ns / PILOTS)
         plan.duration_ns = round_down(pilot_ns * PILOTS + 1, 2);
-    const struct day after = run_without_crashes(is, &plan, LONG_EVENTS);
-    if (!after.harms)
+    const struct day new_run = run_without_crashes(after, &plan, LONG_EVENTS);
+    if (!new_run.harms)
         return false;
-    plan.duration_ns = min_u64(plan.duration_ns, after.simulated_ns + 1);
-    const struct day before = run_without_crashes(was, &plan, LONG_EVENTS);
-    enum harm_id harm = added_harm(&before, &after);
+    plan.duration_ns = min_u64(plan.duration_ns, new_run.simulated_ns + 1);
+    const struct day old_run = run_without_crashes(before, &plan, LONG_EVENTS);
+    enum harm_id harm = added_harm(&old_run, &new_run);
     if (harm != HARM_COUNT && why)
         text_add(why, "With a timeout of %s, a crash-free run of %s showed a new harm: %s.",
-                 short_duration(shortest_reduced_timeout(was, is).timeout_ns).text,
+                 short_duration(shortest_reduced_timeout(before, after).timeout_ns).text,
                  short_span(plan.duration_ns).text, harm_at(harm)->title);
     return harm != HARM_COUNT;
 }
 
 /* ---- the veto ---- */
 
-bool shorter_fails_quick_checks(const struct scenario *was, const struct scenario *is,
+/* Returns true if the change shortens a timeout and a cheap check shows that this is risky. */
+bool shorter_fails_quick_checks(const struct scenario *before, const struct scenario *after,
                                 struct text *why)
 {
-    const struct reduced_timeout reduced = shortest_reduced_timeout(was, is);
+    const struct reduced_timeout reduced = shortest_reduced_timeout(before, after);
     if (!reduced.timeout_ns)
         return false;
-    if (!delays_are_placeholders(was))
-        return timeout_is_below_recommended(is, reduced.timeout_ns, why) ||
-               fault_outlasts_timeout(was, &reduced, why);
+    if (!delays_are_placeholders(before))
+        return timeout_is_below_recommended(after, reduced.timeout_ns, why) ||
+               fault_outlasts_timeout(before, &reduced, why);
     if (why)
-        placeholders_text(was, why);
+        placeholders_text(before, why);
     return true;
 }
 
-bool shorter_is_ruled_out(const struct scenario *was, const struct scenario *is, struct text *why)
+/* Returns true if the change shortens a timeout enough to risk deposing healthy leaders. */
+bool shorter_is_ruled_out(const struct scenario *before, const struct scenario *after,
+                          struct text *why)
 {
-    if (!shortens_timeouts(was, is))
+    if (!shortens_timeouts(before, after))
         return false;
-    if (shorter_fails_quick_checks(was, is, why))
+    if (shorter_fails_quick_checks(before, after, why))
         return true;
-    const struct needless found = estimate_needless_rate(is, shortens_elector_timeout(was, is));
-    return found.bounds.high > needless_limit(is) &&
-           explain_rejection(shortest_reduced_timeout(was, is).timeout_ns, &found, why);
+    const struct needless found =
+        estimate_needless_rate(after, shortens_elector_timeout(before, after));
+    return found.bounds.high > needless_limit(after) &&
+           explain_rejection(shortest_reduced_timeout(before, after).timeout_ns, &found, why);
 }
 
-bool shorter_is_vetoed(const struct scenario *was, const struct scenario *is, struct text *why)
+/* Returns true if the change shortens a timeout, and that risks deposing healthy leaders or causes
+ * a new harm in a long run. */
+bool shorter_is_vetoed(const struct scenario *before, const struct scenario *after,
+                       struct text *why)
 {
-    return shorter_is_ruled_out(was, is, why) ||
-           (shortens_timeouts(was, is) && long_run_shows_new_harm(was, is, why));
+    return shorter_is_ruled_out(before, after, why) ||
+           (shortens_timeouts(before, after) && long_run_shows_new_harm(before, after, why));
 }

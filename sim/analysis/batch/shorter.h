@@ -14,19 +14,22 @@ bool delays_are_placeholders(const struct scenario *scenario);
 /* Appends a warning that the delays were not measured, and how to fix that. */
 void placeholders_text(const struct scenario *scenario, struct text *text);
 
-/* Returns true if any node, or the elector, has a shorter timeout in `is` than in `was`. */
-bool shortens_timeouts(const struct scenario *was, const struct scenario *is);
-/* Returns true if `is` shortens a timeout and that is too risky. The reason is appended to `why`,
- * which may be NULL. The result does not depend on the user's seed. */
-bool shorter_is_vetoed(const struct scenario *was, const struct scenario *is, struct text *why);
+/* Returns true if any node, or the elector, has a shorter timeout in `after` than in `before`. */
+bool shortens_timeouts(const struct scenario *before, const struct scenario *after);
+/* Returns true if `after` shortens a timeout and that is too risky. The reason is appended to
+ * `why`, which may be NULL. The result does not depend on the user's seed. */
+bool shorter_is_vetoed(const struct scenario *before, const struct scenario *after,
+                       struct text *why);
 
-/* Returns true if `is` shortens a timeout and that fails the quick checks below or may cause too
- * many needless elections. Unlike shorter_is_vetoed, it does no long run to look for new harms. */
-bool shorter_is_ruled_out(const struct scenario *was, const struct scenario *is, struct text *why);
-/* Runs only the quick checks. Returns true if `is` shortens a timeout although the delays were
- * not measured, or shortens it below the system's recommended minimum or below a silence that a
- * fault causes. */
-bool shorter_fails_quick_checks(const struct scenario *was, const struct scenario *is,
+/* Returns true if `after` shortens a timeout too much: it fails shorter_fails_quick_checks, or may
+ * cause too many needless elections. Unlike shorter_is_vetoed, it does no long run to look for new
+ * harms. */
+bool shorter_is_ruled_out(const struct scenario *before, const struct scenario *after,
+                          struct text *why);
+/* Returns true if `after` shortens a timeout and a cheap check objects. There are three objections:
+ * the scenario's delays were not measured; the timeout is below the system's recommended minimum;
+ * or a fault delays heartbeats for longer than the timeout tolerates. */
+bool shorter_fails_quick_checks(const struct scenario *before, const struct scenario *after,
                                 struct text *why);
 
 /* Any host may pause for this long, for example for a garbage collection. */
@@ -34,12 +37,13 @@ bool shorter_fails_quick_checks(const struct scenario *was, const struct scenari
 /* Returns how long a leader can pause before a follower times out, assuming that its next message
  * is slow. Returns 0 if there is no margin. */
 uint64_t tolerated_pause_ns(const struct scenario *scenario, const struct raft_options *timers);
-/* Returns true if `is` tolerates a shorter leader pause than `was`, through a shorter timeout or
- * less frequent heartbeats. */
-bool tightens_timers(const struct scenario *was, const struct scenario *is);
-/* Returns true if the scenario's timeouts are too short by the default rules of `tune`, and
- * appends the reason to `why`. Two problems count only if the longer timers of `relaxed` fix them:
- * losing the leader to a pause of USUAL_PAUSE_NS, and an unknown rate of needless elections. */
+/* Returns true if `after` tolerates a shorter leader pause than `before`, through a shorter timeout
+ * or less frequent heartbeats. */
+bool tightens_timers(const struct scenario *before, const struct scenario *after);
+/* Returns true if the scenario's timeouts are too short by the default rules of `tune`, and appends
+ * the reason to `why`. `relaxed` is a scenario with longer timers. Losing the leader to a pause of
+ * USUAL_PAUSE_NS counts only if `relaxed` survives that pause. An unknown rate of needless
+ * elections counts only if the rate of `relaxed` is known to be low. */
 bool timers_are_too_tight(const struct scenario *scenario, const struct scenario *relaxed,
                           struct text *why);
 /* Returns true if the election timeout is below the system's recommended minimum or causes too
@@ -47,16 +51,17 @@ bool timers_are_too_tight(const struct scenario *scenario, const struct scenario
 bool timeouts_are_too_short(const struct scenario *scenario, struct text *why);
 /* Returns true if the rate of needless elections is significantly above needless_limit. */
 bool needless_exceeds_limit(const struct scenario *scenario, struct text *why);
-/* How a change moves the rate of needless elections: significantly up to above the limit, or
- * significantly down from above it. A rate based on unmeasured delays never counts as too high.
- * needless_compare stores both estimates in `rates` unless the trend is STEADY. */
+/* How a change affects the rate of needless elections. RISE: a significant rise to above
+ * needless_limit. FALL: a significant fall from above it. A rate based on unmeasured delays never
+ * counts as too high. needless_compare stores both estimates in `rates` unless the trend is
+ * STEADY. */
 enum needless_trend {
     NEEDLESS_STEADY,
     NEEDLESS_RISE,
     NEEDLESS_MAY_RISE, /* only the bound for packet loss crosses the limit */
     NEEDLESS_FALL
 };
-enum needless_trend needless_compare(const struct scenario *was, const struct scenario *is,
+enum needless_trend needless_compare(const struct scenario *before, const struct scenario *after,
                                      bool seeks_fall, struct needless rates[2]);
 /* Gives a scenario the Raft timers of `source`. The caller closes `variant` even if this fails. */
 bool variant_with_timers_of(struct scenario *variant, const struct scenario *scenario,
@@ -64,7 +69,7 @@ bool variant_with_timers_of(struct scenario *variant, const struct scenario *sce
 /* Are the election timeouts known to be long enough for the scenario's own delays? */
 bool timeouts_suffice(const struct scenario *scenario);
 /* Does the change make the election timeouts far longer than necessary? */
-bool timeouts_are_excessive(const struct scenario *was, const struct scenario *is);
+bool timeouts_are_excessive(const struct scenario *before, const struct scenario *after);
 /* Returns true if the election timeout is below the minimum number of round trips that the
  * simulated system recommends. */
 bool timeout_is_below_recommended(const struct scenario *scenario, uint64_t timeout_ns,

@@ -24,9 +24,9 @@ struct search {
     const struct item *item;
 };
 
-static const struct item *fault_during(const struct search *search,
-                                       const struct cluster_state *cluster,
-                                       const struct record *record, uint64_t since_ns)
+static const struct item *fault_on_link_since(const struct search *search,
+                                              const struct cluster_state *cluster,
+                                              const struct record *record, uint64_t since_ns)
 {
     const uint32_t ends[] = {record->peer, record->node};
     for (size_t i = 0; i < countof(ends); i++) {
@@ -65,7 +65,7 @@ static void track_message_gap(void *state, const struct cluster_state *cluster,
     if (before.starts != last->starts || before.term != last->term || gap_ns <= search->usual_ns ||
         gap_ns > search->query.up_to_ns)
         return;
-    const struct item *item = fault_during(search, cluster, record, before.at_ns);
+    const struct item *item = fault_on_link_since(search, cluster, record, before.at_ns);
     if (item && gap_ns > search->longest_ns) {
         search->longest_ns = gap_ns;
         search->item = item;
@@ -103,6 +103,7 @@ static struct fault_silence search_runs_for_silence(const struct scenario *scena
     return found;
 }
 
+/* Searches a few runs for a fault that delays heartbeats by a time within the query's range. */
 struct fault_silence silence_find(const struct scenario *scenario, struct silence_query query)
 {
     struct search search = {query, allocate(scenario->item_count + 1, sizeof(bool)),

@@ -10,9 +10,9 @@
 
 #define TWO_TO_64 18446744073709551616.0
 #define RUN_EVENTS_MAX 2000000
-/* Both are multiples of the longest election timeout. A chaos fault that begins an incident is
- * forced to occur after about FAULT_TIMEOUTS. A run waits at most WAIT_TIMEOUTS for its first
- * leader, or for the end of an incident. */
+/* If a run studies a chaos fault, the fault is forced to occur after about FAULT_TIMEOUTS. A run
+ * waits at most WAIT_TIMEOUTS for its first leader, or for its delays and elections to end. Both
+ * constants are multiples of the longest election timeout. */
 enum { FAULT_TIMEOUTS = 3, WAIT_TIMEOUTS = 30 };
 /* The warm-up from the first leader to the first biased draw, in heartbeat intervals. */
 enum { WARM_BEATS = 3 };
@@ -43,9 +43,9 @@ struct tilted_run {
     uint64_t began_ns;                   /* when the incident began; 0 until then */
     bool over;
     double weight;
-    /* Extrapolation factor for a first delay that was cut off at DELAY_TIMEOUTS_MAX. Each
-     * election between STEADY_TIMEOUTS and the cut stands for this many elections in the full
-     * delay. */
+    /* The weight of each election between STEADY_TIMEOUTS and DELAY_TIMEOUTS_MAX. It is above 1 if
+     * the first delay was cut off, because these elections then also stand for those in the part
+     * that was not simulated. */
     double stretch;
     bool steady; /* a later delay may cause an election that `stretch` applies to */
     uint64_t elections, counted_ns;
@@ -69,11 +69,14 @@ static double draw_uniform(struct tilted_run *now)
     return (double)(chance_draw(now->key, now->rolls++) >> 11) / (double)(UINT64_C(1) << 53);
 }
 
+/* Returns the time at which all current long delays and elections will have ended. */
 static uint64_t calm_from_ns(const struct tilted_run *now)
 {
     return max_u64(now->busy_ns, now->electing_ns);
 }
 
+/* Returns true from the first long delay until all delays and elections have ended. Once they have,
+ * it sets now->over. */
 static bool is_in_incident(struct tilted_run *now)
 {
     now->over |= now->began_ns && now->cluster->now_ns >= calm_from_ns(now);
@@ -95,9 +98,10 @@ static bool may_begin_incident(const struct tilt *tilt, uint32_t source)
 
 /* ---- draws ---- */
 
-/* Returns a factor, at most 1, that scales the probability of biasing a draw. A long stall
- * contains more draws, so each gets a lower probability. In a stall that was cut off, draws are
- * favoured if their election would fall into the part that is extrapolated. */
+/* Returns a factor, at most 1, by which to scale the probability of biasing a draw. The factor is
+ * lower during a long stall, which contains more draws. If the stall is too long to simulate in
+ * full, the factor is raised near its simulated end, because elections there are extrapolated to
+ * the rest of the stall. */
 static double bias_probability_scale(const struct tilt *tilt)
 {
     const struct tilted_run *now = &tilt->now;
@@ -218,7 +222,7 @@ static uint64_t draw_fault_interval(struct tilt *tilt, uint32_t id, uint64_t bit
     return distribution_sample(every, bits);
 }
 
-static uint64_t draw_through_hook(struct distribution_hook *self, uint64_t bits)
+static uint64_t draw_from_hooked_distribution(struct distribution_hook *self, uint64_t bits)
 {
     const struct hook *hook = (const struct hook *)self;
     const struct delay_source *source = &hook->tilt->delays.sources[hook->source];
@@ -378,6 +382,8 @@ static bool run_incident(struct tilt *tilt, struct run *run)
     return true;
 }
 
+/* Simulates one short run in which long delays are oversampled, and returns its weighted number of
+ * elections. */
 const struct tilted_result *tilt_run(struct tilt *tilt, struct run *run, const double *chances,
                                      uint64_t seed)
 {
@@ -399,6 +405,7 @@ const struct tilted_result *tilt_run(struct tilt *tilt, struct run *run, const d
     return incident;
 }
 
+/* Repeats a tilt_run with the observers in `options`, so that the run can be shown. */
 const struct tilted_result *tilt_replay(struct tilt *tilt, struct run *run, const double *chances,
                                         uint64_t seed, const struct run_options *options)
 {
@@ -413,6 +420,7 @@ const struct tilted_result *tilt_replay(struct tilt *tilt, struct run *run, cons
     return &tilt->incident;
 }
 
+/* Does an ordinary run, without oversampling, and returns the elections after the first leader. */
 uint64_t tilt_count_unbiased_elections(struct tilt *tilt, struct run *run, uint64_t seed,
                                        uint64_t events, uint64_t *ns)
 {
@@ -440,6 +448,7 @@ static uint64_t window_ns(const struct scenario *quiet, const struct margins *ma
     return ns;
 }
 
+/* Creates an importance sampler that draws the scenario's long delays more often. */
 struct tilt *tilt_new(struct scenario *quiet, bool of_elector)
 {
     struct tilt *tilt = allocate(1, sizeof *tilt);
@@ -455,7 +464,7 @@ struct tilt *tilt_new(struct scenario *quiet, bool of_elector)
     bool drawn = false;
     for (uint32_t id = 0; id < delays->source_count; id++) {
         const struct delay_source *source = &delays->sources[id];
-        tilt->hooks[id] = (struct hook){{draw_through_hook}, tilt, .source = id};
+        tilt->hooks[id] = (struct hook){{draw_from_hooked_distribution}, tilt, .source = id};
         distribution_add_hook(source->distribution, &tilt->hooks[id].hook);
         if (source->role == DELAY_GAP)
             tilt->starters[tilt->starter_count++] = id;
@@ -481,6 +490,7 @@ const struct delays *tilt_delays(const struct tilt *tilt)
     return &tilt->delays;
 }
 
+/* Returns the time window for the first long delay, divided by the shortest election timeout. */
 double tilt_window_ratio(const struct tilt *tilt)
 {
     return (double)tilt->window_ns / (double)tilt->delays.margins.least_ns;

@@ -29,9 +29,10 @@ struct tilted_result {
     double danger;   /* the run's weight if its delays use up most of the slack, else 0 */
     bool found_busy; /* the cluster was not calm when the incident could first begin */
     bool cut_short;  /* the run found no leader, broke a rule or reached its limit of events */
-    /* Corrects the time that the run represents, which is normally one window (the period in
-     * which an incident may begin). An incident adds its own length and removes the rest of the
-     * window. The value is weighted, and measured in windows. */
+    /* A correction to the simulated time that this run stands for, in windows. A run normally
+     * stands for one window, the period in which an incident may begin. If an incident begins, the
+     * run stands for the time until the incident ends instead. The value is multiplied by the run's
+     * weight. */
     double extra_time;
     uint64_t end_ns;
     uint32_t delay_count;
