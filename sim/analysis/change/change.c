@@ -16,8 +16,8 @@ static uint32_t first_printed_criterion(const struct criteria *criteria)
     return 0;
 }
 
-static void judge_criteria(struct change_verdict *verdict, const struct criteria *criteria,
-                           double tolerance)
+static void compare_all_metrics(struct change_verdict *verdict, const struct criteria *criteria,
+                                double tolerance)
 {
     const struct runs *runs = verdict->harms.runs;
     const uint32_t *sides = verdict->harms.sides;
@@ -78,9 +78,9 @@ static uint32_t vanished_harms(const struct harm_comparison *harms)
     return vanished;
 }
 
-/* Combines the verdicts on harms and on times. A slower B is BETTER if it fixes a harm, and
- * MIXED if it only reduces one. Neither applies if B breaks safety or ends more runs without a
- * leader, or if a metric that the user named decided. */
+/* Sets the overall rating from the ratings of harms and of times. A slower B is rated BETTER if it
+ * fixes a harm, and MIXED if it only reduces one. B gets no such credit if it breaks safety or ends
+ * more runs without a leader. Nor does it if a metric given with --metric decided the rating. */
 static void adjust_for_harms(struct change_verdict *verdict)
 {
     const struct comparison *deciding = verdict->deciding;
@@ -141,13 +141,14 @@ static void adjust_for_acks(struct change_verdict *verdict)
                  words[harms->ack_risk[weaker]]);
 }
 
-static struct change_verdict judge_without_veto(const struct runs *runs,
-                                                const struct criteria *criteria, uint32_t before,
-                                                uint32_t after, double tolerance)
+static struct change_verdict judge_harms_and_metrics(const struct runs *runs,
+                                                     const struct criteria *criteria,
+                                                     uint32_t before, uint32_t after,
+                                                     double tolerance)
 {
     const struct scenario *const plans[2] = {runs->sides[before].plan, runs->sides[after].plan};
     struct change_verdict verdict = {.harms = harms_compare(runs, before, after, tolerance)};
-    judge_criteria(&verdict, criteria, tolerance);
+    compare_all_metrics(&verdict, criteria, tolerance);
     adjust_for_harms(&verdict);
     if (plans[0] && before != after)
         veto_check_faster_side(&verdict, plans);
@@ -155,12 +156,15 @@ static struct change_verdict judge_without_veto(const struct runs *runs,
     return verdict;
 }
 
+/* Decides whether scenario `after` is better or worse than `before` under one of several faults.
+ * The caller looks for changed settings that no run exercised. */
 struct change_verdict change_judge_one_fault(const struct runs *runs,
                                              const struct criteria *criteria, uint32_t before,
                                              uint32_t after, double tolerance)
 {
     const struct scenario *first = runs->sides[before].plan;
-    struct change_verdict verdict = judge_without_veto(runs, criteria, before, after, tolerance);
+    struct change_verdict verdict =
+        judge_harms_and_metrics(runs, criteria, before, after, tolerance);
     if (first && before != after) {
         const struct harm_change *undecided = &verdict.harms.undecided;
         verdict.undecided = undecided->rating == RATING_UNSURE || undecided->runs[1] == runs->done;
@@ -171,6 +175,7 @@ struct change_verdict change_judge_one_fault(const struct runs *runs,
     return verdict;
 }
 
+/* Decides whether scenario `after` is better or worse than `before`, from their finished runs. */
 struct change_verdict change_judge(const struct runs *runs, const struct criteria *criteria,
                                    uint32_t before, uint32_t after, double tolerance)
 {
@@ -183,6 +188,7 @@ struct change_verdict change_judge(const struct runs *runs, const struct criteri
     return verdict;
 }
 
+/* Runs the original scenario, plans[0], and the changed one, plans[1], and compares them. */
 struct change_trial *change_try(const struct scenario *const plans[2], uint64_t first_seed,
                                 uint64_t seeds, uint32_t jobs, double tolerance)
 {
@@ -197,16 +203,17 @@ struct change_trial *change_try(const struct scenario *const plans[2], uint64_t 
     runs_execute(runs, jobs, "seeds with and without a change");
     criteria_choose_printed(&criteria, runs);
     runs->sides[0].lacks = 1U << ROW_MISSED;
-    trial->verdict = judge_without_veto(runs, &criteria, 0, runs->side_count - 1, tolerance);
+    trial->verdict = judge_harms_and_metrics(runs, &criteria, 0, runs->side_count - 1, tolerance);
     return trial;
 }
 
+/* Compares two parameter combinations of a study by their harms and metrics only. */
 struct change_verdict change_judge_combinations(const struct runs *runs,
                                                 const struct criteria *criteria, uint32_t before,
                                                 uint32_t after, double tolerance)
 {
     struct change_verdict verdict = {.harms = harms_compare(runs, before, after, tolerance)};
-    judge_criteria(&verdict, criteria, tolerance);
+    compare_all_metrics(&verdict, criteria, tolerance);
     adjust_for_harms(&verdict);
     adjust_for_acks(&verdict);
     return verdict;
@@ -226,6 +233,7 @@ static enum verdict gate_verdict_for(enum rating rating)
     return rating == RATING_MIXED || rating == RATING_UNSURE ? VERDICT_UNDECIDED : VERDICT_PASS;
 }
 
+/* Returns true if runs broke safety and B is also slower than A in some metric. */
 bool change_is_unsafe_and_slower(const struct change_verdict *verdict)
 {
     for (uint32_t i = 0; verdict->rating == RATING_UNSAFE && i < verdict->count; i++)
@@ -234,6 +242,7 @@ bool change_is_unsafe_and_slower(const struct change_verdict *verdict)
     return false;
 }
 
+/* Returns whether a change passes, fails or is undecided when used as a CI gate. */
 enum verdict change_gate(const struct change_verdict *verdict)
 {
     if (change_is_unsafe_and_slower(verdict))
@@ -241,8 +250,9 @@ enum verdict change_gate(const struct change_verdict *verdict)
     return veto_adjust_gate_verdict(verdict, gate_verdict_for(verdict->rating));
 }
 
-/* Asks for twice the estimated number of seeds, because the estimate suffices only about half of
- * the time. */
+/* Returns the number of seeds with which to retry an undecided comparison, or 0 if a retry would
+ * not help. It doubles the estimated need, because the estimate suffices only about half of the
+ * time. */
 uint64_t change_seeds_for_retry(const struct change_verdict *verdict)
 {
     enum { TIMES_MAX = 10, SEEDS_MAX = 10000 };

@@ -29,8 +29,9 @@ struct change_verdict {
      * printed. */
     const struct comparison *deciding;
     const struct comparison *against; /* a criterion that moved the other way, or NULL */
-    /* Why a slower side is rated MIXED rather than WORSE. `avoided` is the bit set of the harms
-     * that it avoids. `too_short` explains why the faster side's timeouts are too short. */
+    /* Two reasons why a slower scenario is rated MIXED rather than WORSE. `avoided` is the bit set
+     * of the harms that the slower one avoids. `too_short` explains why the faster one's timeouts
+     * are too short. */
     uint32_t avoided;
     struct text too_short;
     bool undecided; /* all of B's runs are undecided, or significantly more than A's */
@@ -96,9 +97,9 @@ void veto_judge(struct change_verdict *verdict, const struct scenario *before,
                 const struct scenario *after);
 /* Returns the headline for a faster B whose shorter timeout is vetoed. */
 const char *veto_headline(const struct change_verdict *verdict);
-/* Returns VERDICT_PASS if too short timeouts are the only objection: B is faster but gets a
- * warning, or B is slower because A's timeout had to be raised. Returns `otherwise` in all other
- * cases. */
+/* Returns VERDICT_PASS if the only objection to a change concerns a too short timeout, and
+ * `otherwise` if not. There are two such cases: B is faster because its timeout is too short, which
+ * only gets a warning; or B is slower because it raises A's too short timeout. */
 enum verdict veto_adjust_gate_verdict(const struct change_verdict *verdict, enum verdict otherwise);
 
 /* ---- words.c ---- */

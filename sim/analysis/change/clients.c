@@ -28,6 +28,8 @@ static int client_similarity(const struct scenario *one, const struct client_pla
                                           : 0);
 }
 
+/* Returns, for each client of `one`, the index of the most similar client of `other`, or
+ * NO_PARTNER. The caller frees the array. */
 uint32_t *clients_pair(const struct scenario *one, const struct scenario *other)
 {
     uint32_t *partners = allocate(one->client_count + 1U, sizeof *partners);
@@ -46,6 +48,7 @@ uint32_t *clients_pair(const struct scenario *one, const struct scenario *other)
     return partners;
 }
 
+/* Returns the median time between the busiest client's requests, or NS_MAX without clients. */
 uint64_t clients_interval_ns(const struct scenario *scenario)
 {
     uint64_t shortest_ns = NS_MAX;

@@ -18,6 +18,8 @@ _Static_assert(countof(table) < CRITERIA_MAX, "the table and a named metric fit"
 
 /* ---- the most common cause of failover ---- */
 
+/* Does a few runs to find the most common cause of leader loss, and returns the names of the
+ * metrics that measure such failovers. */
 struct usual_episodes typical_failover_metrics_find(const struct scenario *scenario, uint64_t seed)
 {
     enum { TRIES = 8 };
@@ -67,6 +69,7 @@ static void add_criterion(struct criteria *criteria, const struct criterion *row
     criteria->items[criteria->count++] = (struct chosen_criterion){.row = row, .metric = metric};
 }
 
+/* Adds a metric that the user named to those by which the scenarios are compared. */
 void criteria_add_named(struct criteria *criteria, struct runs *runs, const char *metric)
 {
     add_criterion(criteria, NULL, compare_ask(runs, metric));
@@ -93,6 +96,8 @@ static bool is_sum_over_partitions(const char *metric)
         metric);
 }
 
+/* Returns false if the metric sums over partitions and the partition count changed or nodes were
+ * added. */
 bool sums_are_comparable(const char *metric, const struct scenario *before,
                          const struct scenario *after)
 {
@@ -168,6 +173,7 @@ static bool request_metric(const struct criterion *row, struct runs *runs,
     return applies;
 }
 
+/* Adds every default metric (criteria.def) that applies to the compared scenarios. */
 void criteria_add_table(struct criteria *criteria, struct runs *runs,
                         const struct usual_episodes *usual)
 {
@@ -192,6 +198,7 @@ void criteria_add_defaults(struct criteria *criteria, struct runs *runs)
 
 /* ---- after the runs ---- */
 
+/* Decides which metrics `compare` prints a table for. */
 void criteria_choose_printed(struct criteria *criteria, struct runs *runs)
 {
     bool any = false;
@@ -219,10 +226,9 @@ static double shortest_timeout_ms(const struct runs *runs)
     return value_ms(shortest_ns).number;
 }
 
-/* Returns the smallest change in cold-start time that matters. If the scenario has other
- * results, such as failovers, cold starts are ignored and the value is infinite. Otherwise it is a
- * tenth of the election timeout, which tolerates a round of pre-votes but still detects a longer
- * timeout. */
+/* Returns the smallest change in cold-start time that matters: a tenth of the election timeout.
+ * That tolerates a round of pre-votes but still detects a longer timeout. If the scenario has other
+ * results, such as failovers, it returns infinity so that cold starts are ignored. */
 static double cold_start_threshold_ms(const struct criteria *criteria, const struct runs *runs)
 {
     const struct chosen_criterion *start = &criteria->items[criteria->count - 1];
@@ -247,6 +253,7 @@ static double longest_failover_ms(const struct criteria *criteria, const struct 
     return longest;
 }
 
+/* Returns how much longer B's client waits may look just because its clients send more often. */
 double criteria_sampling_error_ms(const struct criteria *criteria, const struct runs *runs,
                                   const uint32_t sides[2])
 {
@@ -260,6 +267,7 @@ double criteria_sampling_error_ms(const struct criteria *criteria, const struct 
                 longest_failover_ms(criteria, runs, sides[0]));
 }
 
+/* Returns how much one metric may change before the change counts. */
 struct tolerance criteria_tolerance(const struct criteria *criteria,
                                     const struct chosen_criterion *chosen, const struct runs *runs,
                                     double share)

@@ -22,9 +22,8 @@ struct criterion {
     bool needs_same_partitions; /* the metric depends on each partition's write rate */
     enum episode_set episodes;  /* only outages with the most common cause count */
     bool with_churn;            /* its comparison also judges term churn */
-    /* The position of this criterion's table in the output of `compare`, from 1. The table is
-     * printed if any run exceeds usual_ms. With position 0, it is printed only if it affects the
-     * verdict. */
+    /* Where `compare` prints this metric's table, counting from 1. It is printed if the metric
+     * exceeds usual_ms in any run. With 0, it is printed only if the metric affects the verdict. */
     uint32_t listed;
     double usual_ms;
 };
@@ -67,8 +66,9 @@ struct tolerance criteria_tolerance(const struct criteria *criteria,
  * more of the same failover. */
 double criteria_sampling_error_ms(const struct criteria *criteria, const struct runs *runs,
                                   const uint32_t sides[2]);
-/* Returns false for a sum over partitions if their number differs, or if nodes were added. Added
- * nodes change the placement, so a fault may happen to hit more partitions. */
+/* Returns true if a metric can be compared between two scenarios. A metric that sums over
+ * partitions cannot if the number of partitions differs. Nor can it if nodes were added: that
+ * changes the placement, so a fault may happen to hit more partitions. */
 bool sums_are_comparable(const char *metric, const struct scenario *before,
                          const struct scenario *after);
 /* Returns the smallest change that matters in a metric of criteria.def whose usual value is

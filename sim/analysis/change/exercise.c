@@ -50,20 +50,22 @@ static bool any_run_differs(const struct runs *runs, uint32_t side, const struct
 
 /* ---- events that a setting needs to take effect ---- */
 
-/* Returns true if the event that a setting applies to never happened. `signs` lists the metrics
- * that count this event. Returns false if the runs measure none of them. */
-static bool lacks_evidence(const struct runs *runs, const struct side *side, const char *signs)
+/* Returns true if the event that a setting applies to, such as a failover, never happened.
+ * `event_metrics` lists the metrics that count this event. Returns false if the runs measure none
+ * of them. */
+static bool lacks_evidence(const struct runs *runs, const struct side *side,
+                           const char *event_metrics)
 {
     bool measured = false;
     for (uint32_t i = 0; i < side->columns.run_count; i++) {
-        if (!metric_list_contains(signs, side->columns.run[i].name))
+        if (!metric_list_contains(event_metrics, side->columns.run[i].name))
             continue;
         if (side->largest[i] > 0)
             return false;
         measured = true;
     }
     for (uint32_t i = 0; i < runs->metric_count; i++)
-        if (runs->metrics[i].compared && metric_list_contains(signs, runs->metrics[i].name))
+        if (runs->metrics[i].compared && metric_list_contains(event_metrics, runs->metrics[i].name))
             return false;
     return measured;
 }
@@ -92,6 +94,7 @@ static bool is_known_exercised(const struct paths *exercised, const struct scena
     return listed;
 }
 
+/* Returns true if another scenario has since exercised one of the `unexercised` settings. */
 bool exercised_elsewhere(const struct runs *runs, uint32_t after,
                          const struct differences *unexercised)
 {
@@ -116,15 +119,15 @@ static struct key_effect test_changed_key(const struct runs *runs, uint32_t befo
 {
     const struct scenario *changed = runs->sides[after].plan;
     const struct exercise *exercise = difference->field ? difference->field->exercise : NULL;
-    const char *signs = exercise ? exercise->signs : NULL;
+    const char *event_metrics = exercise ? exercise->signs : NULL;
     struct scenario undone;
     struct error ignored;
     /* Some settings cannot be undone alone, such as the tick length without the tick counts. */
     bool valid = variant_read(&undone, changed->file, difference->undone, NULL, &ignored);
     struct key_effect effect = {
         .only_respelled = valid && scenarios_have_same_settings(&undone, changed),
-        .lacks_evidence = lacks_evidence(runs, &runs->sides[before], signs) &&
-                          lacks_evidence(runs, &runs->sides[after], signs),
+        .lacks_evidence = lacks_evidence(runs, &runs->sides[before], event_metrics) &&
+                          lacks_evidence(runs, &runs->sides[after], event_metrics),
         .setting = valid && exercise ? system_setting_for_difference(&undone, changed) : NULL};
     char *identity = change_identity(changed, difference);
     if (!effect.only_respelled && !effect.lacks_evidence && !paths_contain(exercised, identity) &&
@@ -136,9 +139,10 @@ static struct key_effect test_changed_key(const struct runs *runs, uint32_t befo
     return effect;
 }
 
-/* Returns true if a changed key needs no warning. One etcd or Kafka setting may set several
- * keys, and exercising one of them covers the others. The exception is a key whose event never
- * happened: an election timeout needs a failover, although it affects every startup. */
+/* Returns true if a changed key needs no "not exercised" warning. One etcd or Kafka setting may set
+ * several keys, and exercising any of them covers the rest. But a key is never covered that way if
+ * the event it applies to did not happen. For example, testing an election timeout takes a
+ * failover, although the timeout also affects startup. */
 static bool is_key_covered(const struct key_effect *effects, size_t count,
                            const struct key_effect *key)
 {
@@ -186,8 +190,8 @@ static bool gives_up_too_soon(const struct scenario *first, const struct scenari
            plan->give_up_ns / 2 < second->elector_options.timeout_ns;
 }
 
-/* Adds to `found` each risky give_up that no run exercised. It counts as exercised if some
- * client waited that long, or about as long as a failover takes. */
+/* Adds to `found` each producer's shortened give_up time that no run tested. A run tests it if some
+ * client waited for the give_up time, or for half of the elector's timeout. */
 static void add_unexercised_give_ups(const struct runs *runs, uint32_t before, uint32_t after,
                                      struct paths *exercised, struct differences *found)
 {
@@ -224,6 +228,7 @@ static void add_unexercised_give_ups(const struct runs *runs, uint32_t before, u
 static const struct exercise real_cluster = {"a real cluster", NULL};
 static const struct field unsimulated = {.name = "settings", .exercise = &real_cluster};
 
+/* Adds an entry to `found` if two configuration files differ in settings that are not simulated. */
 void unexercised_add_unsimulated(struct differences *found, const struct cluster_shape *first,
                                  const struct cluster_shape *second,
                                  enum shape_comparison comparison)
@@ -236,6 +241,7 @@ void unexercised_add_unsimulated(struct differences *found, const struct cluster
         (struct key_difference){.path = list.data, .field = &unsimulated};
 }
 
+/* Returns the settings that differ between two scenarios but that no run put to the test. */
 struct differences unexercised_find(const struct runs *runs, uint32_t before, uint32_t after)
 {
     if (runs->done <= runs->last - runs->first)
@@ -264,6 +270,7 @@ static void describe_unsimulated(const struct key_difference *item, bool is_firs
              is_first ? "the" : " The", item->path);
 }
 
+/* Appends a sentence that names the changed settings that no standard fault exercised. */
 void unexercised_by_faults_text(const struct differences *unexercised, struct text *text)
 {
     const struct key_difference *items = unexercised->items;
@@ -281,6 +288,7 @@ void unexercised_by_faults_text(const struct differences *unexercised, struct te
         describe_unsimulated(&items[simulated], !simulated, text);
 }
 
+/* Appends sentences that name the untested settings and the fault needed to test each. */
 void unexercised_text(const struct differences *unexercised, struct text *text)
 {
     const struct key_difference *items = unexercised->items;

@@ -41,9 +41,10 @@ static bool exceeds_by_fraction(float amount, float other, double tolerance)
     return (double)amount > (double)other + tolerance * fabs((double)other);
 }
 
-/* Returns which run is worse (0 for A, 1 for B, or NEITHER) when only run `has` has the harm.
- * Whether a HARM_EXCESS or HARM_STATE is reported depends on the timeouts, so the measured amounts
- * decide. For a HARM_EXCESS, the other run is worse if its longer timeout hides a larger amount. */
+/* Returns which run is worse (0 for A, 1 for B, or NEITHER) when only run `has` reports the harm.
+ * For a HARM_EVENT, that run is worse. Other harms are reported above a threshold that depends on
+ * the timeouts, so their measured amounts decide. A HARM_EXCESS can even count against the other
+ * run, if its longer timeout hides a larger amount. */
 static int worse_side_if_one_harmed(const struct pair *pair, enum harm_id id, int has)
 {
     enum harm_kind kind = harm_at(id)->kind;
@@ -78,8 +79,9 @@ static int worse_side_if_both_harmed(const struct pair *pair, enum harm_id id)
     return exceeds_by_fraction(first, second, pair->tolerance) ? 0 : NEITHER;
 }
 
-/* Returns which run did worse on the checks that both scenarios have: 0 for A, 1 for B, or
- * NEITHER. A failed check counts only if its value is too bad in that run alone. */
+/* Returns which run did worse on the checks that both scenarios have: 0 for A, 1 for B, or NEITHER.
+ * A check counts against a run only if its value is worse than allowed in that run and not in the
+ * other. */
 static int worse_side_in_checks(const struct pair *pair)
 {
     const struct run_account *first = pair->accounts[0];
@@ -141,8 +143,8 @@ static void tally_ack_strength(struct harm_comparison *comparison, const struct 
 /* Adds one seed's runs of A and B to the counts for each harm. A serious harm can hide a lesser
  * one: a cluster that broke safety has stopped, for example. So a lesser harm does not count
  * against the run that avoids the serious harm, or has less than half as much of it. */
-static void tally_seed(struct harm_comparison *comparison, const struct pair *pair, uint32_t known,
-                       uint64_t seed)
+static void count_harms_of_seed(struct harm_comparison *comparison, const struct pair *pair,
+                                uint32_t known, uint64_t seed)
 {
     const struct run_account *first = pair->accounts[0];
     const struct run_account *second = pair->accounts[1];
@@ -158,8 +160,9 @@ static void tally_seed(struct harm_comparison *comparison, const struct pair *pa
         if (worse == 0 && pair->stops_waiting &&
             (id == HARM_client_outage || id == HARM_clients_unserved))
             worse = NEITHER;
-        /* Dropped records count even if the run avoids a long wait, because giving up is what
-         * shortens the wait. Only broken safety excuses them. */
+        /* Do not count a lesser harm against a run that avoided a more serious one. Dropped Kafka
+         * records are the exception, because dropping them is how a producer avoids a long wait.
+         * They are ignored only if safety was broken. */
         if (excused[worse] &&
             (id != HARM_records_dropped || harms_have(first->harms | second->harms, HARM_safety)))
             worse = NEITHER;
@@ -201,8 +204,9 @@ static void pair_identical_checks(struct pair *pair)
                 pair->partners[missed_bit(i)] |= UINT64_C(1) << missed_bit(j);
 }
 
-/* Applies a sign test: if nothing had changed, seeds would count against both sides equally often.
- * A HARM_EXCESS occurs now and then in any cluster, so only a significant change in it counts. */
+/* Rates the change in one harm with a sign test: without a real change, A and B would each be worse
+ * on equally many seeds. A HARM_EXCESS occurs now and then in any cluster, so it is never rated
+ * UNSURE. */
 static enum rating sign_test_verdict(const struct harm_change *change, uint32_t row,
                                      bool same_seeds)
 {
@@ -264,7 +268,7 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
         pair.undecided[1] = second->facts[job].verdict == VERDICT_UNDECIDED;
         pair.stopped_early[0] = stopped_early(first, job);
         pair.stopped_early[1] = stopped_early(second, job);
-        tally_seed(&comparison, &pair, ~first->lacks, runs->first + second->shift + job);
+        count_harms_of_seed(&comparison, &pair, ~first->lacks, runs->first + second->shift + job);
         if (first->plan)
             tally_ack_strength(&comparison, &pair, runs->first + second->shift + job);
         comparison.seeds++;
@@ -284,6 +288,7 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
     return comparison;
 }
 
+/* Returns true if the change makes this harm more frequent, even if not significantly. */
 bool harm_is_added(const struct harm_change *change, enum harm_id id, uint64_t seeds)
 {
     enum { MANY_RUNS = 10 };
@@ -315,11 +320,13 @@ const char *harm_row_title(uint32_t row)
     return row == ROW_MISSED ? "checks failed" : harm_at(row)->title;
 }
 
+/* Returns true if any run of B has a harm or fails a check. */
 bool harms_remain(const struct harm_comparison *comparison)
 {
     return comparison->harms[1] || comparison->rows[ROW_MISSED].runs[1];
 }
 
+/* Returns the index of the harm ranked `place` by seriousness; 0 is the most serious. */
 uint32_t harms_row_by_seriousness(const struct harm_comparison *comparison, uint32_t place)
 {
     uint32_t rows = (1U << HARM_ROWS) - 1;
@@ -328,6 +335,7 @@ uint32_t harms_row_by_seriousness(const struct harm_comparison *comparison, uint
     return harms_pop_most_serious(&rows, comparison->outweighed);
 }
 
+/* Returns the index of the harm to name in a headline, or HARM_ROWS if there is none. */
 uint32_t harms_headline_row(const struct harm_comparison *comparison)
 {
     for (uint32_t place = 0; place < HARM_ROWS; place++) {
@@ -364,6 +372,7 @@ static void add_failed_checks(const struct harm_comparison *comparison, struct t
     add_check_names(comparison, account->missed & ~account->gone, text);
 }
 
+/* Appends a sentence if B fails a check only because the problem that it expects is gone. */
 void harms_symptom_gone_text(const struct harm_comparison *comparison, struct text *text)
 {
     if (!comparison->gone)

@@ -38,15 +38,15 @@ struct harm_comparison {
     enum rating verdict; /* the worst of the rows; BETTER only if none is worse or unsure */
 };
 
-/* Compares the harms of two scenarios seed by seed. `tolerance` is the fraction by which the
- * amount of a harm may grow. It does not apply to a new harm, except to one that is only too much
- * of something normal (HARM_EXCESS). */
+/* Compares the harms of two scenarios seed by seed. `tolerance` is the fraction by which the amount
+ * of an existing harm may grow. A new harm gets no tolerance, unless it is merely too much of
+ * something normal (HARM_EXCESS). */
 struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, uint32_t after,
                                      double tolerance);
 
-/* Returns true if advice should be withheld because the change adds this harm. There may be too few
- * runs for significance, so one run with a new harm is enough. A harm that already occurs at random
- * may become slightly more frequent. */
+/* Returns true if the change adds this harm, and so should not be recommended. One run with a new
+ * harm is enough, because there may be too few runs for significance. A harm that already occurs at
+ * random may become slightly more frequent without counting. */
 bool harm_is_added(const struct harm_change *change, enum harm_id id, uint64_t seeds);
 /* Returns the bit set of the harms that the change adds, even if not significantly. */
 uint32_t harms_added(const struct harm_comparison *comparison);

@@ -63,6 +63,7 @@ static enum rating verdict_if_objective_gained(const struct change_verdict *verd
     return unsure ? RATING_UNSURE : RATING_BETTER;
 }
 
+/* Revises the verdict on a change if only one of the two scenarios meets an objective. */
 void change_weigh_objectives(struct change_verdict *verdict, const struct objective_answers *before,
                              const struct objective_answers *after)
 {
@@ -89,6 +90,7 @@ void change_weigh_objectives(struct change_verdict *verdict, const struct object
     text_close(&words);
 }
 
+/* Appends a KEY=VALUE setting that gives another scenario the objectives of this one. */
 void objectives_setting(const struct scenario *scenario, struct text *setting)
 {
     struct json json;

@@ -8,10 +8,10 @@ static bool has_changed(const struct criterion_change *move)
            move->rating == RATING_MIXED;
 }
 
-/* Returns the index of the criterion that decides the verdict. Broken safety or a regression in
- * a metric that the user named always decides. Otherwise the first criterion that changed decides;
- * a gain in a user's metric is considered last, because its size is not comparable. If nothing
- * changed, the worst rating decides. */
+/* Returns the index of the metric that decides the verdict, or NO_MOVE. In order of priority, it
+ * is: one that shows broken safety or a regression in a metric named by the user; the first that
+ * changed; or the one with the worst rating. An improvement in a user's metric comes after other
+ * changes, because its size cannot be compared with theirs. */
 static int find_deciding_criterion(const struct criterion_change *moves, int count)
 {
     int found = NO_MOVE;
@@ -49,6 +49,7 @@ static int find_largest_change(const struct criterion_change *moves, int count,
     return found;
 }
 
+/* Combines the verdicts of several metrics, ordered by importance, into one verdict. */
 struct ranked ranking_decide(const struct criterion_change *moves, int count)
 {
     int at = find_deciding_criterion(moves, count);

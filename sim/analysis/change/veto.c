@@ -54,8 +54,8 @@ static bool has_cost_beyond_longer_timeout(const struct change_verdict *verdict,
            (verdict->rating != RATING_SAME && !tightens_timers(after, before));
 }
 
-/* Returns true if B's timeout is far longer than necessary, or if B is slower even than A with
- * B's timers. */
+/* Returns true if B gives up more speed than avoiding needless elections requires. Either B's
+ * timeout is far longer than necessary, or B is still slower when A is given the same timers. */
 static bool is_slower_than_needed(const struct change_verdict *verdict,
                                   const struct scenario *before, const struct scenario *after)
 {
@@ -107,6 +107,8 @@ static void adjust_for_needless_elections(struct change_verdict *verdict,
     }
 }
 
+/* Stores any objection to B's shorter timeout, and revises the verdict if the rate of needless
+ * elections changes. */
 void veto_judge(struct change_verdict *verdict, const struct scenario *before,
                 const struct scenario *after)
 {
@@ -117,6 +119,7 @@ void veto_judge(struct change_verdict *verdict, const struct scenario *before,
         adjust_for_needless_elections(verdict, before, after);
 }
 
+/* Returns the headline for a B that is faster only with a timeout that is not advised. */
 const char *veto_headline(const struct change_verdict *verdict)
 {
     const struct harm_comparison *harms = &verdict->harms;
@@ -125,6 +128,7 @@ const char *veto_headline(const struct change_verdict *verdict)
     return only_untested ? "FASTER ON ASSUMED DELAYS" : VETOED_HEADLINE;
 }
 
+/* Returns VERDICT_PASS if the only objection concerns a too short timeout, else `otherwise`. */
 enum verdict veto_adjust_gate_verdict(const struct change_verdict *verdict, enum verdict otherwise)
 {
     bool accepted = verdict->reason ? verdict->reason == REASON_NEEDLESS
