@@ -5,6 +5,7 @@
 
 #include "sim/analysis/compare/report.h"
 
+/* Asks the runs to measure the extra metrics that the CSV output has columns for. */
 void compare_csv_request_metrics(struct runs *runs)
 {
     static const char *const metrics[] = {"terms.begun", "terms.failed", "outage.longest_ms"};
@@ -24,7 +25,7 @@ static bool needs_count_column(const struct asked_metric *metric)
     return is_per_outage_metric(metric) && metric->column == 0;
 }
 
-static bool is_criterion_without_table(const struct compare_report *report, uint32_t metric)
+static bool is_metric_without_table(const struct compare_report *report, uint32_t metric)
 {
     for (uint32_t i = 0; i < report->criteria.count; i++) {
         const struct chosen_criterion *chosen = &report->criteria.items[i];
@@ -39,7 +40,7 @@ static void order_metrics(const struct compare_report *report, uint32_t *order)
 {
     for (int late = 0; late < 2; late++)
         for (uint32_t metric = 0; metric < report->runs->metric_count; metric++)
-            if (is_criterion_without_table(report, metric) == late)
+            if (is_metric_without_table(report, metric) == late)
                 *order++ = metric;
 }
 
@@ -107,6 +108,7 @@ static void write_run(const struct compare_report *report, const uint32_t *order
     text_close(&words);
 }
 
+/* Writes the comparison as CSV, with one row per run. */
 void compare_csv(const struct compare_report *report, FILE *out)
 {
     const struct runs *runs = report->runs;

@@ -9,6 +9,7 @@
 
 enum { NAME_COLUMNS = 60 };
 
+/* Copies the finite values of a sorted sample for plotting. The caller frees `items`. */
 struct drawn_samples samples_to_draw(const struct sample *sample)
 {
     struct drawn_samples samples = {.all = sample->count};
@@ -28,6 +29,8 @@ struct drawn_samples samples_to_draw(const struct sample *sample)
     return samples;
 }
 
+/* Returns the metric comparison to plot: the deciding one, or the first printed one if that has no
+ * samples. */
 const struct comparison *comparison_to_chart(const struct compare_report *report)
 {
     const struct comparison *c = report->variants[1].change.deciding;

@@ -4,6 +4,7 @@
 
 #include "sim/analysis/compare/report.h"
 
+/* Counts one scenario's runs that have this verdict, and picks an example seed. */
 struct side_failure side_failure(const struct runs *runs, uint32_t side, enum verdict verdict)
 {
     struct side_failure failure = {0};
@@ -80,6 +81,7 @@ void compare_print_failures(const struct compare_report *report, struct doc *doc
                  runs->done + runs->lost < all ? ", interrupted" : "");
 }
 
+/* Returns true if a run of any compared scenario broke safety. */
 bool compare_is_unsafe(const struct runs *runs)
 {
     for (uint32_t side = 0; side < runs->side_count; side++)

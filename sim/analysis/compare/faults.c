@@ -70,6 +70,7 @@ static const char *why_not_applicable(const struct starter *cluster, const char 
     return "does not apply to A";
 }
 
+/* Generates the scenarios of A and B for every standard fault. */
 bool fault_comparison_read(struct fault_comparison *all, struct error *error)
 {
     struct starter_row rows[STARTER_ROWS_MAX];
@@ -113,8 +114,9 @@ static void add_fault_tolerance_warning(const struct starter *a, const struct st
     }
 }
 
-/* Returns true if B has more redundancy than A and in no respect less. Two voters are no gain over
- * one, because the quorum then needs both. A higher min ISR must leave a spare replica. */
+/* Returns true if B has more nodes, brokers, zones or replicas than A, or a higher min ISR, and no
+ * fewer of any. Going from one voter to two does not count, because the quorum then needs both. A
+ * higher min ISR counts only if it stays below the number of replicas. */
 static bool has_more_redundancy(const struct starter *a, const struct starter *b)
 {
     const uint64_t counts[][2] = {{a->nodes, b->nodes},
@@ -166,9 +168,9 @@ static bool seems_slower(const struct change_verdict *change)
     return false;
 }
 
-/* Repeats a comparison that did not pass, on more and fresh seeds: among a dozen faults, one
- * often looks significant by chance. If a rare harm or a missed limit is in question, the original
- * seeds are kept, because it might not recur on others. */
+/* Repeats a comparison that did not pass, on more seeds: among a dozen faults, one often looks
+ * significant by chance. The new seeds normally replace the old ones. The old seeds are kept if
+ * they showed a rare harm or a missed objective or check, which might not recur on others. */
 static void confirm_with_more_seeds(const struct fault_comparison *all,
                                     struct compare_report *report,
                                     struct comparison_request request)
@@ -245,9 +247,9 @@ static void compare_under_fault(const struct fault_comparison *all, struct compa
 
 /* ---- all faults ---- */
 
-/* Removes min.insync.replicas from the unexercised settings, so that it does not block a change
- * that adds redundancy. A higher value that leaves a spare replica acts only after a second
- * failure, and then protects data. */
+/* Removes min.insync.replicas from the list of untested settings, so that raising it does not block
+ * a change. With a spare replica, the higher value takes effect only after a second failure, and
+ * then it protects data. */
 static void remove_min_isr_difference(struct differences *found)
 {
     size_t kept = 0;
@@ -259,8 +261,8 @@ static void remove_min_isr_difference(struct differences *found)
     found->count = kept;
 }
 
-/* Finds the changed settings that no fault exercised. `exercised` accumulates across the faults,
- * so the shortest list of unexercised settings is the answer. */
+/* Finds the changed settings that no fault exercised. Each fault's search skips the settings that
+ * earlier faults exercised, so the shortest list found is kept. */
 static void find_unexercised(struct fault_comparison *all)
 {
     struct paths exercised = {0};
@@ -310,7 +312,8 @@ static void accept_small_cost_of_fix(struct fault_comparison *all)
     }
 }
 
-static bool is_more_serious(const struct compared_fault *one, const struct compared_fault *other)
+static bool has_more_serious_result(const struct compared_fault *one,
+                                    const struct compared_fault *other)
 {
     if (one->gate != other->gate)
         return one->gate < other->gate;
@@ -335,7 +338,7 @@ static void combine_verdicts(struct fault_comparison *all)
             continue;
         fault->gate = objectives_verdict(&fault->report.variants[1].objectives, fault->gate);
         all->rating = rating_worst(all->rating, fault->rating);
-        if (!all->leading || is_more_serious(fault, all->leading))
+        if (!all->leading || has_more_serious_result(fault, all->leading))
             all->leading = fault;
     }
     all->gate = all->leading ? all->leading->gate : VERDICT_UNDECIDED;

@@ -27,7 +27,7 @@ static const char *result_label(const struct compared_fault *fault)
     return fault->excuse ? "similar" : rating_name(fault->rating);
 }
 
-static enum light fault_light(const struct compared_fault *fault)
+static enum light traffic_light_of_fault(const struct compared_fault *fault)
 {
     return light_of(fault->gate == VERDICT_PASS,
                     strcmp(result_label(fault), "cost") == 0 ||
@@ -87,11 +87,12 @@ static size_t count_faults_with_result(const struct fault_comparison *all, const
     return count;
 }
 
-static enum light overall_light(const struct fault_comparison *all)
+static enum light overall_traffic_light(const struct fault_comparison *all)
 {
     bool caveat = false;
     for (size_t i = 0; i < all->count; i++)
-        caveat |= all->faults[i].report.runs && fault_light(&all->faults[i]) != LIGHT_GREEN;
+        caveat |=
+            all->faults[i].report.runs && traffic_light_of_fault(&all->faults[i]) != LIGHT_GREEN;
     return light_of(all->gate == VERDICT_PASS, caveat);
 }
 
@@ -216,7 +217,7 @@ static void print_table(const struct fault_comparison *all, struct doc *doc)
         size_t room = MEASURE_COLUMNS - min_u64(text_width(figure.texts[0].text), 20);
         doc_row(doc, fault->row.title);
         doc_cell(doc, result_label(fault));
-        doc_paint(doc, light_paint(fault_light(fault)));
+        doc_paint(doc, light_paint(traffic_light_of_fault(fault)));
         text_shortened(doc_cell(doc, ""), figure.title,
                        doc->format == DOC_TEXT ? room : sizeof figure.title);
         doc_cell(doc, figure.texts[0].text);
@@ -272,7 +273,7 @@ void fault_comparison_print(const struct fault_comparison *all, struct doc *doc)
         comment_headline(doc, all->clusters[0]->preset->name, text_of(&headline));
     } else {
         text_add(doc_paragraph(doc, "", 0), "%s", text_of(&headline));
-        doc_paint(doc, light_paint(overall_light(all)));
+        doc_paint(doc, light_paint(overall_traffic_light(all)));
     }
     text_close(&headline);
     if (all->leading)
@@ -307,7 +308,7 @@ static cJSON *fault_to_json(const struct fault_comparison *all, const struct com
         return object;
     struct text command = {0};
     add_explain_command(all, fault, &command);
-    cJSON_AddStringToObject(object, "light", light_name(fault_light(fault)));
+    cJSON_AddStringToObject(object, "light", light_name(traffic_light_of_fault(fault)));
     cJSON_AddStringToObject(object, "why", text_of(&command));
     cJSON_AddItemToObject(object, "comparison", compare_tree(&fault->report));
     text_close(&command);
@@ -322,7 +323,7 @@ cJSON *fault_comparison_to_json(const struct fault_comparison *all)
     cJSON_AddStringToObject(object, "schema", "raftsim-compare-faults/1");
     cJSON_AddStringToObject(object, "preset", all->clusters[0]->preset->name);
     cJSON_AddStringToObject(object, "verdict", rating_name(all->rating));
-    cJSON_AddStringToObject(object, "light", light_name(overall_light(all)));
+    cJSON_AddStringToObject(object, "light", light_name(overall_traffic_light(all)));
     cJSON_AddStringToObject(object, "headline", text_of(&text));
     cJSON_AddBoolToObject(object, "complete", all->complete);
     text_clear(&text);

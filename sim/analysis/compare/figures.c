@@ -14,6 +14,7 @@ static void set_count_of_total(struct pair_figure *figure, int side, uint64_t co
              short_count(count).text, short_count(all).text);
 }
 
+/* Returns, for A and for B, the number of runs with this harm. */
 struct pair_figure value_pair_of_harm(const struct harm_comparison *harms, uint32_t row)
 {
     struct pair_figure figure = {FIGURE_OF_AMOUNT, .unit = "runs",
@@ -27,6 +28,7 @@ struct pair_figure value_pair_of_harm(const struct harm_comparison *harms, uint3
     return figure;
 }
 
+/* Returns, for A and for B, the number of runs with weaker acknowledgements than the other. */
 struct pair_figure value_pair_of_acks(const struct harm_comparison *harms)
 {
     struct pair_figure figure = {FIGURE_OF_AMOUNT, "weaker acknowledgements (runs)", "runs",
@@ -90,6 +92,7 @@ static struct pair_figure value_pair_of_statistic(const struct comparison *c,
     return figure;
 }
 
+/* Returns A's and B's values of the statistic or rate that best shows how a metric changed. */
 struct pair_figure value_pair_of_comparison(const struct comparison *c)
 {
     static const int statistics[] = {CHANGE_P99, CHANGE_P999, CHANGE_P90, CHANGE_P50, CHANGE_MEAN};
@@ -152,8 +155,8 @@ const char *chart_metric_name(const struct comparison *c)
     return is_key && c->tolerance.title ? c->tolerance.title : plain_name(c);
 }
 
-/* A missed objective or check opens the headline, unless the comparison itself has a more
- * serious verdict. */
+/* Returns true if the headline should begin with an objective or check that B misses. It should
+ * unless the comparison with A has a more serious verdict. */
 bool compare_missed_limit_comes_first(const struct compare_report *report)
 {
     const struct variant *variant = &report->variants[1];
@@ -161,6 +164,7 @@ bool compare_missed_limit_comes_first(const struct compare_report *report)
            objectives_verdict(&variant->objectives, VERDICT_PASS) <= change_gate(&variant->change);
 }
 
+/* Returns A's and B's values of the objective, harm or metric that the headline names first. */
 struct pair_figure value_pair_of_headline(const struct compare_report *report)
 {
     const struct change_verdict *change = &report->variants[1].change;

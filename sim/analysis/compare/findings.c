@@ -6,6 +6,7 @@
 
 /* ---- their order ---- */
 
+/* Returns the worst rating of any scenario compared with A. */
 enum rating compare_verdict(const struct compare_report *report)
 {
     enum rating verdict = RATING_SAME;
@@ -19,6 +20,7 @@ enum verdict scenario_gate_verdict(const struct variant *variant)
     return objectives_verdict(&variant->objectives, change_gate(&variant->change));
 }
 
+/* Returns the traffic light (green, amber or red) for the whole comparison. */
 enum light compare_light(const struct compare_report *report)
 {
     bool passed = true;
@@ -37,8 +39,9 @@ enum light compare_light(const struct compare_report *report)
     return light_of(passed, harmed);
 }
 
-/* Returns the rating by which a metric is sorted among the findings. It keeps the metric from
- * being listed before the deciding metric, or before a harm that outweighs it. */
+/* Returns the rating that decides a metric's position in the list of findings. It is capped so that
+ * the metric is listed neither before the metric that decided the verdict, nor before a more
+ * important harm. */
 static enum rating metric_sort_verdict(const struct change_verdict *change,
                                        const struct comparison *c)
 {
@@ -111,6 +114,7 @@ static bool affects_a_verdict(const struct compare_report *report, uint32_t crit
     return false;
 }
 
+/* Judges every other scenario against A, and selects the metrics to print. */
 void compare_judge(struct compare_report *report, double tolerance)
 {
     const struct criteria *criteria = &report->criteria;
@@ -132,6 +136,7 @@ void compare_judge(struct compare_report *report, double tolerance)
 
 /* ---- in words ---- */
 
+/* Appends a sentence about an objective or check that B misses or leaves undecided. */
 void missed_limit_sentence(const struct variant *variant, struct text *text)
 {
     const struct objective_answer *undecided =
@@ -148,6 +153,7 @@ void missed_limit_sentence(const struct variant *variant, struct text *text)
     }
 }
 
+/* Appends the warning that this scenario's shorter timeout may depose healthy leaders. */
 void veto_sentence(const struct compare_report *report, uint32_t side, struct text *text)
 {
     text_add(text, "%s%s shortens a timeout, which may depose healthy leaders. %s",
@@ -286,6 +292,8 @@ void compare_harms_table(const struct compare_report *report, uint32_t side, str
     }
 }
 
+/* Appends the command that explains a run with the headline's harm. Returns false if there is no
+ * such run. */
 bool add_harm_command(const struct compare_report *report, uint32_t side, struct text *text)
 {
     const struct harm_comparison *harms = &report->variants[side].change.harms;

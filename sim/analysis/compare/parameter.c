@@ -13,6 +13,7 @@ enum { USUAL_STEPS = 8 };
 /* A relative tolerance, so that floating-point error does not drop a range's last value. */
 #define ROUNDING_MARGIN 1e-9
 
+/* Parses a plain number, a percentage or a time. The unit is AMOUNT_NONE for other text. */
 struct amount amount_read(const char *text, size_t size)
 {
     struct text bare = {0};
@@ -205,6 +206,7 @@ static bool reject_mixed_percentages(const struct parameter *parameter, const ch
                   text, plain);
 }
 
+/* Parses a --matrix argument, "PATH=V1,V2", in which each value may be a range. */
 bool parameter_read(struct parameter *parameter, const char *text, struct error *error)
 {
     size_t head = strcspn(text, "=");

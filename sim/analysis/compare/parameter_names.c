@@ -104,6 +104,7 @@ static bool is_interval(const char *list)
     return low.unit != AMOUNT_NONE && low.unit == high.unit && low.number <= high.number;
 }
 
+/* Appends a value in readable form, without its parameter's name, such as "on" or "150ms-155ms". */
 void parameter_plain_value(const char *value, struct text *text)
 {
     size_t start = text->count;

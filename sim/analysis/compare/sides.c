@@ -26,6 +26,7 @@ static bool add_files_parameter(struct compare_report *report, const struct side
     return fits;
 }
 
+/* Parses the parameters to vary, and counts the scenarios to compare. */
 bool sides_plan(struct compare_report *report, const struct sides_request *request,
                 struct error *error)
 {
@@ -145,6 +146,7 @@ const struct scenario *first_invalid_scenario(const struct compare_report *repor
     return NULL;
 }
 
+/* Reads all scenarios to compare, each with its own settings applied. */
 bool sides_read(struct compare_report *report, const struct sides_request *request,
                 struct error *error)
 {
@@ -165,6 +167,7 @@ bool sides_read(struct compare_report *report, const struct sides_request *reque
     return true;
 }
 
+/* Sets up the runs of all compared scenarios, for seeds `first` to `last`. */
 struct runs *sides_open_runs(struct compare_report *report, uint64_t first, uint64_t last)
 {
     struct runs *runs = allocate(1, sizeof *runs);
@@ -178,6 +181,7 @@ struct runs *sides_open_runs(struct compare_report *report, uint64_t first, uint
     return runs;
 }
 
+/* Returns the default number of seeds, raised if any scenario's objectives need more. */
 uint64_t sides_default_runs(const struct compare_report *report)
 {
     uint64_t runs = SWEEP_DEFAULT_SEEDS;
@@ -186,6 +190,7 @@ uint64_t sides_default_runs(const struct compare_report *report)
     return runs;
 }
 
+/* Runs all compared scenarios, and evaluates their objectives and sweep checks. */
 void sides_execute(struct compare_report *report, uint32_t jobs)
 {
     struct runs *runs = report->runs;
@@ -197,7 +202,7 @@ void sides_execute(struct compare_report *report, uint32_t jobs)
         struct variant *variant = &report->variants[side];
         variant->objectives = runs_objectives(runs, side);
         for (uint32_t i = 0; report->is_gate && i < variant->objectives.count; i++)
-            /* A gate must decide every objective, so none is left to a sweep. */
+            /* When used as a CI gate, never defer an objective to a later sweep. */
             variant->objectives.items[i].needs_sweep = false;
         variant->missed = missed_objective(&variant->objectives);
         if (!*variant->missed.name)
@@ -216,6 +221,8 @@ static void close_results(struct compare_report *report)
     report->metric_count = 0;
 }
 
+/* Runs all scenarios on the requested seeds and judges them against A, discarding earlier
+ * results. */
 void sides_compare(struct compare_report *report, const struct comparison_request *request)
 {
     close_results(report);
@@ -231,6 +238,7 @@ void sides_compare(struct compare_report *report, const struct comparison_reques
     compare_judge(report, request->tolerance);
 }
 
+/* Frees the compared scenarios and their results. */
 void sides_close(struct compare_report *report)
 {
     close_results(report);
@@ -243,6 +251,7 @@ void sides_close(struct compare_report *report)
 
 /* ---- in words ---- */
 
+/* Returns "A", "B", or the scenario's number in a parameter study. */
 struct short_text side_id(const struct compare_report *report, uint32_t side)
 {
     struct short_text id = {"A"};
@@ -253,6 +262,7 @@ struct short_text side_id(const struct compare_report *report, uint32_t side)
     return id;
 }
 
+/* Returns a scenario's label: its parameter values in a study, otherwise "A" or "B". */
 struct short_text side_name(const struct compare_report *report, uint32_t side)
 {
     enum { NAME_COLUMNS = 36 };
@@ -291,6 +301,7 @@ bool is_deployed_config_setting(const char *setting)
     return setting_has_key(setting, DEPLOYED_KEY);
 }
 
+/* Appends the `explain` command that replays one seed of a compared scenario. */
 void add_seed_command(const struct compare_report *report, uint32_t side, uint64_t seed,
                       struct text *text)
 {

@@ -6,6 +6,7 @@
 #include "sim/analysis/batch/checks.h"
 #include "sim/analysis/sweep/sweep.h"
 
+/* Returns true if the scenario has checks in sweep.expect. */
 bool sweep_checks_exist(const struct scenario *scenario)
 {
     return scenario->sweep_expect.count > 0;
@@ -45,6 +46,7 @@ static void add_run_to_totals(void *totals, const struct bytes *packed)
     totals_add(totals, packed);
 }
 
+/* Executes the runs, and stores in `missed` each scenario's first failed check of sweep.expect. */
 void sweep_checks_execute(struct runs *runs, uint32_t jobs, struct missed_limit *missed)
 {
     const struct seed_range range = {runs->first, runs->last, .shards = 1};

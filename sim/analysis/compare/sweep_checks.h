@@ -1,6 +1,6 @@
 /* Finds the checks in sweep.expect that a compared scenario fails because a value is worse than
- * allowed. A check that expects a bad value only documents a symptom, so a scenario that does
- * better is not reported. */
+ * allowed. Failing with a better value than expected is not reported, because such a check only
+ * documents a known problem. */
 #ifndef SIM_ANALYSIS_COMPARE_SWEEP_CHECKS_H
 #define SIM_ANALYSIS_COMPARE_SWEEP_CHECKS_H
 

@@ -143,6 +143,7 @@ static bool write_page(const struct compare_report *report, const char *folder, 
     return ok && drawn;
 }
 
+/* Registers the names of all files that a comparison may write into the output folder. */
 void compare_declare_files(struct out_folder *folder, const char *name)
 {
     out_folder_declare(folder, "index.html");
@@ -152,6 +153,7 @@ void compare_declare_files(struct out_folder *folder, const char *name)
     draw_file_names(&folder->declared, "%s" BARS_SUFFIX, name);
 }
 
+/* Writes the comparison's charts and its index.html into the folder. */
 enum drawn compare_web(const void *report, const char *folder, const char *name,
                        struct error *error)
 {
@@ -159,6 +161,7 @@ enum drawn compare_web(const void *report, const char *folder, const char *name,
     return write_page(report, folder, name, error) ? drawn : DRAWN_FAILED;
 }
 
+/* Adds a verdict box to the page, with the text before the first colon as its heading. */
 void web_sentence(struct doc *doc, enum light light, const char *sentence)
 {
     const char *colon = strstr(sentence, ": ");
