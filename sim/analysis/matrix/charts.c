@@ -97,6 +97,8 @@ static struct axis value_axis(const char *label, bool is_time, struct extent ext
                          .to = extent.most > 0 ? extent.most * (log ? 1.2 : 1.06) : 1};
 }
 
+/* Returns the axis for a result's values, and adds notes on confidence intervals and missing values
+ * to the chart. */
 static struct axis result_axis(struct canvas *canvas, const struct result_series *result, int first,
                                int last)
 {
@@ -244,7 +246,8 @@ struct stroke {
     const char *name;
 };
 
-static void add_line(struct canvas *canvas, const struct line *line, struct stroke stroke)
+static void add_line_with_confidence_band(struct canvas *canvas, const struct line *line,
+                                          struct stroke stroke)
 {
     struct point points[SIDES_MAX];
     struct series *floors = NULL;
@@ -288,7 +291,7 @@ static void fill_line_chart(struct canvas *canvas, const struct result_series *r
             continue;
         struct line line = line_starting_at_row(canvas, row);
         for (int figure = first; figure <= last; figure++)
-            add_line(
+            add_line_with_confidence_band(
                 canvas, &line,
                 (struct stroke){result, figure, colour++,
                                 line.name.count ? text_of(&line.name) : result->names[figure]});
@@ -330,6 +333,7 @@ static void add_bars(struct canvas *canvas, const struct result_series *result, 
     }
 }
 
+/* Draws a result with one horizontal strip per parameter combination. */
 static void fill_lane_chart(struct canvas *canvas, const struct result_series *result)
 {
     enum { LANE_PIXELS = 46, TALL_LANE_PIXELS = 72, MARK_COLUMNS = 22 };
@@ -370,8 +374,8 @@ static void fill_lane_chart(struct canvas *canvas, const struct result_series *r
     }
 }
 
-/* Returns the result whose chart files have no suffix in their name. Scripts rely on these
- * names, so the choice is fixed and does not follow the order of the page. */
+/* Returns the result, such as failover time, whose chart gets the plain file name without a suffix.
+ * Scripts rely on these names, so the choice does not follow the order of the page. */
 static const struct result_series *result_without_suffix(const struct matrix *matrix)
 {
     static const enum quantity order[] = {QUANTITY_FAILOVER, QUANTITY_WAIT, QUANTITY_CONVERGENCE,
@@ -411,8 +415,8 @@ static void draw_result(struct canvas *canvas, const struct result_series *resul
 
 /* ---- whole distributions ---- */
 
-/* Draws each row's distribution. If there are more rows than colours, it picks evenly spaced
- * rows. */
+/* Draws a percentile curve for each parameter combination. If there are more combinations than
+ * colours, it draws an evenly spaced selection. */
 static void draw_distributions(struct canvas *canvas)
 {
     const struct matrix *matrix = canvas->matrix;
@@ -509,8 +513,9 @@ static void add_heat_map_cells(struct canvas *canvas, const struct result_series
     }
 }
 
-/* Draws a heat map over two parameters. Columns are narrow, so they get the parameter with fewer
- * values. If only one parameter is numeric and has few enough values, it gets the columns. */
+/* Draws a heat map over two parameters. The parameter with fewer values goes on the x axis, because
+ * columns are narrow. As an exception, if only one parameter is numeric, it goes on the x axis
+ * provided that it has at most LINES_MAX values. */
 static void draw_heat_map(struct canvas *canvas, const struct result_series *result)
 {
     enum { ROW_PIXELS = 30, TICK_ROOM = 16 };
@@ -574,8 +579,8 @@ enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const ch
     return drawn ? canvas.drawn : DRAWN_FAILED;
 }
 
-/* Declares every file name that a result's charts may get, because the result whose chart has no
- * suffix is known only after the runs. */
+/* Registers every file name that one result's charts may get, with and without a suffix. Which name
+ * is used is known only after the runs. */
 static void declare_chart_file_names(struct paths *names, const char *name, const char *key,
                                      const char *tail)
 {
@@ -589,6 +594,7 @@ static void declare_chart_file_names(struct paths *names, const char *name, cons
     text_close(&suffix);
 }
 
+/* Registers the names of all files that a parameter study may write into the output folder. */
 void matrix_declare_files(struct out_folder *folder, const char *name, const char *const *metrics,
                           uint32_t metric_count)
 {

@@ -11,8 +11,8 @@ static bool is_better_row(const struct matrix *matrix, uint32_t row, uint32_t ot
     return there == RATING_BETTER;
 }
 
-/* A failed check alone does not rule a row out, because the check may expect a symptom that the
- * row has fixed. Comparing the rows decides that case. */
+/* Returns why a parameter combination cannot be recommended, or OBSTACLE_NONE. A run that fails a
+ * check is no obstacle, because the check may expect a problem that this combination fixes. */
 enum row_obstacle matrix_why_not_recommended(const struct matrix *matrix, uint32_t row)
 {
     const struct row_outcome *outcome = &matrix->outcomes[row];
@@ -29,9 +29,9 @@ static bool is_more_extreme_row(const struct matrix *matrix, uint32_t row, uint3
     return as_worst ? is_better_row(matrix, other, row) : is_better_row(matrix, row, other);
 }
 
-/* Returns the rows that no other row in `rows` beats, or with `as_worst` those that beat no
- * other. A first pass finds a likely winner and drops the rows that lose to it, which saves
- * comparing all pairs. */
+/* Returns the best of the parameter combinations in the bit set `rows`: those that no other beats.
+ * With `as_worst`, returns those that beat no other. To avoid comparing all pairs, it first finds a
+ * likely winner and drops all that lose to it. */
 static uint64_t unbeaten_rows(const struct matrix *matrix, uint64_t rows, bool as_worst)
 {
     enum { ALL_PAIRS_MAX = 8 };
@@ -50,6 +50,7 @@ static uint64_t unbeaten_rows(const struct matrix *matrix, uint64_t rows, bool a
     return rows;
 }
 
+/* Returns true if each of two top-ranked parameter combinations is worse in some way. */
 bool matrix_is_trade_off(const struct matrix *matrix, uint32_t row, uint32_t other)
 {
     enum rating rating = matrix_compare_rows(matrix, row, other)->rating;
@@ -76,8 +77,8 @@ static uint64_t without_rows_rated(const struct matrix *matrix, uint64_t rows, e
     return rows;
 }
 
-/* Returns the rows in which the faults took effect. A row whose fault never fired, such as a
- * loss of 0 %, can be neither the best nor the worst. */
+/* Returns the bit set of the parameter combinations in which the faults took effect. If a fault
+ * never fired, as with a loss of 0 %, the combination is not ranked as best or worst. */
 static uint64_t tested_rows(const struct matrix *matrix)
 {
     uint64_t rows = 0;

@@ -9,7 +9,7 @@ enum { NAMED_MAX = 3 };
 
 /* ---- rows in words ---- */
 
-static const char *list_separator(uint64_t all, uint64_t left)
+static const char *separator_before_next_item(uint64_t all, uint64_t left)
 {
     return left == all ? "" : left & (left - 1) ? ", " : " or ";
 }
@@ -24,8 +24,9 @@ static void add_value_by_rank(const struct matrix *matrix, uint32_t axis, uint32
     parameter_label(parameter, parameter_value(parameter, index), text);
 }
 
-/* Returns true if a value must be preceded by its parameter's name. It need not be if its label
- * includes the name, or if there is only one parameter and the text has named it. */
+/* Returns true if the parameter's name must be written before its value. The name is omitted if the
+ * value's label includes it, as in "5 nodes". It is also omitted if the study has one parameter and
+ * `text` already names it. */
 static bool needs_parameter_name(const struct matrix *matrix, uint32_t axis,
                                  const struct text *text)
 {
@@ -47,7 +48,7 @@ static void add_value_set(const struct matrix *matrix, uint32_t axis, uint64_t p
         text_add(text, "%s", at);
     if (!is_range) {
         for (uint64_t left = places; left; left &= left - 1) {
-            text_add(text, "%s", list_separator(places, left));
+            text_add(text, "%s", separator_before_next_item(places, left));
             add_value_by_rank(matrix, axis, first_row_in_set(left), text);
         }
         return;
@@ -60,9 +61,9 @@ static void add_value_set(const struct matrix *matrix, uint32_t axis, uint64_t p
     add_value_by_rank(matrix, axis, last, text);
 }
 
-/* Appends `opening` and a description of the rows, leaving out parameters that make no difference.
- * Returns false, appending nothing, if the set is empty, has all rows, or is too scattered to
- * name. */
+/* Appends `opening` and the parameter values that identify a set of combinations, `rows`. A
+ * parameter is left out if the set has all its values. Returns false and appends nothing if the set
+ * is empty, complete, or too irregular to describe. */
 static bool describe_rows(const struct matrix *matrix, uint64_t rows, const char *opening,
                           const char *at, struct text *text)
 {
@@ -79,7 +80,7 @@ static bool describe_rows(const struct matrix *matrix, uint64_t rows, const char
         return false;
     text_add(text, "%s%s", opening, is_grid ? "" : at);
     for (uint64_t left = rows; !is_grid && left; left &= left - 1)
-        text_add(text, "%s%s", list_separator(rows, left),
+        text_add(text, "%s%s", separator_before_next_item(rows, left),
                  matrix_row_name(matrix, first_row_in_set(left)).text);
     for (uint32_t axis = 0; is_grid && axis < report->axis_count; axis++)
         if (rows_count(places[axis]) < report->axes[axis].count) {
@@ -173,8 +174,8 @@ static const struct row_step *opposing_change(const struct matrix *matrix,
                               step->rating == RATING_BETTER ? RATING_WORSE : RATING_BETTER);
 }
 
-/* Appends what else changes between the step's two rows: a much larger change, an opposite
- * change, or a harm that the better row has. */
+/* Appends what else changes between the two parameter combinations of `step`: another result that
+ * changes much more, a result that changes the other way, or a harm in the better combination. */
 static void add_side_effects(const struct matrix *matrix, const struct row_step *step,
                              uint32_t axis, struct text *text)
 {
@@ -296,8 +297,8 @@ static void describe_result_range(const struct matrix *matrix, struct text *text
              has_gaps ? " where it was measured" : "");
 }
 
-/* Names the rows with weaker acknowledgements than the best row. That lowers their rank even
- * without harm, but the table does not show it. */
+/* Appends a sentence that names the parameter combinations with weaker acknowledgements than the
+ * best one. They rank lower even without harm, and the table does not show why. */
 static void describe_weaker_acks(const struct matrix *matrix, struct text *text)
 {
     uint64_t weaker = 0;
@@ -350,8 +351,8 @@ static bool loses_leader(const struct matrix *matrix, uint32_t row)
            (side->results.raft.cause_count && side->results.raft.elections.most > 1);
 }
 
-/* Appends the parameter values at which the leader survives, and those at which the objectives
- * are met. Only rows without harm are reported as successes. */
+/* Appends the parameter values at which the leader survives, and those at which the objectives are
+ * met. Either claim is left out if a harm occurs at any of those values. */
 static void describe_safe_values(const struct matrix *matrix, struct text *text)
 {
     const struct compare_report *report = matrix->report;
@@ -422,7 +423,8 @@ static void describe_gain_and_loss(const struct matrix *matrix, uint32_t from, u
     text_add(text, ".");
 }
 
-/* Returns the row that looks best, or worst, in the first chart. */
+/* Returns the parameter combination in `rows` with the best, or worst, typical value of the study's
+ * main result. */
 static uint32_t most_extreme_row(const struct matrix *matrix, uint64_t rows, bool worst)
 {
     const struct result_series *lead = matrix->lead;

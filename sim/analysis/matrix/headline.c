@@ -17,6 +17,8 @@ static bool has_lower_values(const struct matrix *matrix, uint32_t first, uint32
     return first < second;
 }
 
+/* Returns the first parameter combination with a harm, preferring a harm that others avoid. Returns
+ * the number of combinations if none has a harm. */
 uint32_t matrix_first_harmed_row(const struct matrix *matrix, enum harm_id *harm)
 {
     uint32_t common = HARMS_ALL;
@@ -48,8 +50,8 @@ static uint32_t count_rows_with_verdict(const struct matrix *matrix, enum verdic
     return count;
 }
 
-/* Appends a sentence about rows with undecided runs, because their statistics omit whatever
- * those runs did not reach. */
+/* Appends a warning about parameter combinations with undecided runs. Their statistics may be
+ * incomplete, because such runs can stop early. */
 static void describe_undecided_rows(const struct matrix *matrix, struct text *text)
 {
     uint32_t first = 0, rows = count_rows_with_verdict(matrix, VERDICT_UNDECIDED, &first);
@@ -139,7 +141,8 @@ static void describe_harm(const struct matrix *matrix, enum harm_id harm, struct
     }
 }
 
-/* Names all harmed rows, the most serious harm and the most frequent one. */
+/* Appends a sentence that names the parameter combinations with a harm, the most serious harm and
+ * the most frequent one. */
 static void describe_harms(const struct matrix *matrix, struct text *text)
 {
     uint32_t harms = 0, outweighed = 0;

@@ -14,7 +14,7 @@ static void count_and_keep_first_seed(struct side_failure *runs, uint64_t seed)
         runs->seed = seed;
 }
 
-static struct row_outcome outcome_of(const struct runs *runs, uint32_t side)
+static struct row_outcome summarise_run_outcomes(const struct runs *runs, uint32_t side)
 {
     struct row_outcome outcome = {.verdict = VERDICT_PASS};
     for (uint64_t seed = runs->first; seed <= runs->last; seed++) {
@@ -140,8 +140,9 @@ static struct chosen_cause choose_failover_cause(const struct runs *runs)
     return (struct chosen_cause){NULL, false};
 }
 
-/* Returns this row's failovers with the wanted cause. If the rows are different scenario files,
- * their faults differ, so each row uses its own main cause. */
+/* Returns one parameter combination's failovers with the `wanted` cause. With `of_files`, the study
+ * compares scenario files with different faults, so it returns the file's own main cause
+ * instead. */
 static struct chosen_cause failover_cause_for_row(const struct results *results,
                                                   struct chosen_cause wanted, bool of_files)
 {
@@ -156,8 +157,8 @@ static struct chosen_cause failover_cause_for_row(const struct results *results,
     return (struct chosen_cause){NULL, false};
 }
 
-static void add_row(struct matrix *matrix, uint32_t side, struct chosen_cause wanted,
-                    const struct scenario *base)
+static void add_combination_to_table(struct matrix *matrix, uint32_t side,
+                                     struct chosen_cause wanted, const struct scenario *base)
 {
     const struct compare_report *report = matrix->report;
     const struct variant *variant = &report->variants[side];
@@ -169,7 +170,7 @@ static void add_row(struct matrix *matrix, uint32_t side, struct chosen_cause wa
     struct table_row *row = table_add(&matrix->table, &runs->results, own.cause);
     for (uint32_t i = 0; i < report->axis_count; i++)
         text_add(&row->keys[i], "%s", variant->values[i]);
-    *outcome = outcome_of(report->runs, side);
+    *outcome = summarise_run_outcomes(report->runs, side);
     matrix->harmed |= outcome->harms ? row_bit(side - report->first_row) : 0;
     outcome->misses = *variant->missed.name != 0;
     describe_outcome(row, outcome, report, side);
@@ -218,8 +219,9 @@ static struct scale parameter_scale(const struct parameter *axis)
 
 /* ---- the whole study ---- */
 
-/* The default metrics are chosen for the first row that loses a leader, so that they match the
- * failovers shown in the table. */
+/* Selects the metrics by which the study compares parameter combinations: `metrics`, or else the
+ * defaults. The defaults are those of the first combination that loses a leader, so that they match
+ * the failovers shown in the table. */
 void matrix_add_criteria(struct compare_report *report, const char *const *metrics, uint32_t count)
 {
     struct runs *runs = report->runs;
@@ -235,9 +237,9 @@ void matrix_add_criteria(struct compare_report *report, const char *const *metri
     }
 }
 
-/* Marks the best rows as vetoed if their timeout is too short, even if it is the scenario's own
- * timeout. The test takes extra runs, so it is done only for the best rows, and only if the timeout
- * varies in the study. Returns true if a row was vetoed. */
+/* Marks the best parameter combinations as not advised if their timeout is too short, even if it is
+ * the scenario's own. Returns true if it marked any. The test needs extra runs, so it skips
+ * combinations in `checked`, and is done only if the study varies the timeout. */
 static bool veto_best_rows(struct matrix *matrix, uint64_t *checked)
 {
     bool vetoed = false;
@@ -260,6 +262,8 @@ static bool veto_best_rows(struct matrix *matrix, uint64_t *checked)
     return vetoed;
 }
 
+/* Compares the parameter combinations to find each parameter's effect, the main result, and the
+ * best and worst combinations. */
 static void judge_rows(struct matrix *matrix)
 {
     uint64_t checked = 0;
@@ -301,7 +305,7 @@ struct matrix *matrix_new(const struct compare_report *report, const struct scen
         matrix->scales[i] = parameter_scale(&report->axes[i]);
     }
     for (uint32_t side = report->first_row; side < report->side_count; side++)
-        add_row(matrix, side, cause, base);
+        add_combination_to_table(matrix, side, cause, base);
     if (report->runs->done)
         judge_rows(matrix);
     return matrix;
@@ -336,8 +340,9 @@ enum verdict matrix_verdict(const struct matrix *matrix)
     return worst;
 }
 
-/* Rows that are worse than A make the light red only if the study is used as a gate. Otherwise
- * finding such rows is the study's purpose, and the light is amber. */
+/* Returns the traffic light for the whole study. A parameter combination that is worse than A makes
+ * it red only if the study is a CI gate. Otherwise it is amber, because finding such combinations
+ * is the study's purpose. */
 enum light matrix_light(const struct matrix *matrix)
 {
     const struct compare_report *report = matrix->report;

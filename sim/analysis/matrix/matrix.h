@@ -188,7 +188,8 @@ enum row_obstacle {
     OBSTACLES
 };
 enum row_obstacle matrix_why_not_recommended(const struct matrix *matrix, uint32_t row);
-/* Returns true if each of two top-ranked rows is worse than the other in some way. */
+/* Returns true if choosing between two top-ranked parameter combinations is a trade-off: each is
+ * worse than the other in some way. */
 bool matrix_is_trade_off(const struct matrix *matrix, uint32_t row, uint32_t other);
 struct extremes matrix_find_best_and_worst(const struct matrix *matrix);
 
@@ -203,9 +204,9 @@ void matrix_findings_text(const struct matrix *matrix, struct text *text);
 
 /* ---- headline.c ---- */
 
-/* Returns the first row, in order of parameter values, with a harm that some other row avoids.
- * Falls back to the first row with any harm, and then to the number of rows. Stores the harm in
- * `harm`. */
+/* Returns the first row (parameter combination), in order of parameter values, that has a harm, and
+ * stores the harm in `harm`. It prefers a harm that some other row avoids. Returns the number of
+ * rows if no row has a harm. */
 uint32_t matrix_first_harmed_row(const struct matrix *matrix, enum harm_id *harm);
 /* Appends the headline: failures, harms, trends, and the best and worst values. */
 void matrix_headline(const struct matrix *matrix, struct text *text);

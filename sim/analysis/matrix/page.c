@@ -25,8 +25,9 @@ matching_objective_result(const struct matrix *matrix, uint32_t row,
     return own && own->state == wanted->state ? own : NULL;
 }
 
-/* Prints one line that names all rows in which an objective has this state. Prints nothing if a
- * row before `first` has already produced that line. */
+/* Prints one line that names all parameter combinations in which an objective has the same state as
+ * in `answer`, such as "missed". Prints nothing if a combination before `first` has already
+ * produced that line. */
 static void print_objective(const struct matrix *matrix, uint32_t first,
                             const struct objective_answer *answer, struct doc *doc)
 {
@@ -157,8 +158,8 @@ static void print_harms(const struct matrix *matrix, struct doc *doc)
     }
 }
 
-/* Prints the command that explains a run of the row with the most serious failure, or else with the
- * most harmed runs. */
+/* Prints an `explain` command for a run of the worst parameter combination: the one with the most
+ * serious failure or, in a tie, with the most harmed runs. */
 static void print_replay_command(const struct matrix *matrix, struct doc *doc)
 {
     uint32_t worst = 0;
@@ -358,6 +359,7 @@ static void add_tiles(const struct matrix *matrix, struct doc *doc)
     doc_print(doc, "</div>\n");
 }
 
+/* Writes the study's index.html, charts, results.csv and results.json into the folder. */
 enum drawn matrix_web(const void *of, const char *folder, const char *name, struct error *error)
 {
     const struct matrix *matrix = of;

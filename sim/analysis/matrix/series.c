@@ -135,8 +135,8 @@ static void add_outages_and_churn(struct matrix *matrix, uint32_t index)
         add_column_series(matrix, QUANTITY_CHURN, JUDGED_BY_CHURN, index);
 }
 
-/* Adds a series for each compared metric. If some rows have no failover, failover times mean
- * little, so they come after the time without a leader. */
+/* Adds a series for each compared metric. If some parameter combinations have no failover, failover
+ * times are hard to compare, so they are added after the time without a leader. */
 static void add_all_criterion_series(struct matrix *matrix)
 {
     const struct criteria *criteria = &matrix->report->criteria;
@@ -155,6 +155,8 @@ static void add_all_criterion_series(struct matrix *matrix)
         }
 }
 
+/* Adds a series that counts the affected runs for each harm that occurs. `events` selects harms
+ * such as lost data (true) or all other harms (false). */
 static void add_harm_series(struct matrix *matrix, bool events)
 {
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
@@ -176,9 +178,9 @@ static void add_harm_series(struct matrix *matrix, bool events)
     }
 }
 
-/* Adds all result series, most important first. Harms such as lost data or broken safety come
- * before the times, in which they do not show. Other harms come last, because times say more about
- * them than a count of runs. */
+/* Collects all results that the study can report, most important first. Harms such as lost data or
+ * broken safety come before the times, because times do not reveal them. Other harms come last,
+ * because the times describe them better than a count of runs does. */
 void matrix_add_series(struct matrix *matrix)
 {
     static const enum quantity columns[] = {QUANTITY_WAIT, QUANTITY_FAILOVER, QUANTITY_CONVERGENCE,

@@ -8,8 +8,8 @@
 
 /* ---- two rows ---- */
 
-/* Stores a change between two rows only if a reader can see it: the printed values must differ,
- * in the direction that the rating claims. */
+/* Stores `step`, a change between two parameter combinations, only if the output would show it: the
+ * two rounded values must differ, and in the direction of its rating. */
 static void store_change_if_visible(struct row_step *steps, struct row_step step)
 {
     const struct result_series *result = step.result;
@@ -24,6 +24,8 @@ static void store_change_if_visible(struct row_step *steps, struct row_step step
         *steps = step;
 }
 
+/* Stores the change in one statistic of the study's table, such as p50, between two parameter
+ * combinations. */
 static void store_table_value_change(struct row_step *steps, struct row_step step, int figure,
                                      enum rating rating)
 {
@@ -84,6 +86,7 @@ static void store_result_changes(struct row_step *steps, struct row_step step,
     }
 }
 
+/* Compares two parameter combinations. The result is cached in `matrix`. */
 const struct row_change *matrix_compare_rows(const struct matrix *matrix, uint32_t from,
                                              uint32_t to)
 {
@@ -110,6 +113,8 @@ const struct row_change *matrix_compare_rows(const struct matrix *matrix, uint32
     return change;
 }
 
+/* Returns the most important change with this rating between two parameter combinations, or
+ * NULL. */
 const struct row_step *matrix_main_change(const struct matrix *matrix, uint32_t from, uint32_t to,
                                           enum rating rating)
 {
@@ -153,6 +158,7 @@ static double absolute_change(const struct row_step *step)
     return step ? fabs(step->figures[1].value - step->figures[0].value) : -1;
 }
 
+/* Returns another duration that changes the same way as `step`, but by far more; or NULL. */
 const struct row_step *matrix_much_larger_change(const struct matrix *matrix,
                                                  const struct row_step *step)
 {
@@ -189,6 +195,7 @@ static struct trend trend_of_statistic(const struct matrix *matrix, uint32_t axi
     return trend;
 }
 
+/* Returns the most important result that parameter `axis` changes, with its largest changes. */
 struct trend matrix_trend(const struct matrix *matrix, uint32_t axis)
 {
     struct trend trend = {.rating = RATING_SAME};
