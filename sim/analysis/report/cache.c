@@ -7,8 +7,8 @@
 
 #include "sim/base/file.h"
 
-/* Versions up to 0.5.0 wrote no manifest, so recognise their store by the hash of its runs in
- * index.html. */
+/* Returns true if the folder's index.html contains the hash of this store's runs. That identifies a
+ * store written by a report up to version 0.5.0, which wrote no manifest. */
 static bool is_store_named_in_page(const char *folder, const char *path)
 {
     char *page = file_text(path_join(folder, "index.html").text), stated[32];
@@ -21,10 +21,9 @@ static bool is_store_named_in_page(const char *folder, const char *path)
 /* The writer of a store. PROBABLY_BY_REPORT means that a sweep may also have written to it. */
 enum store_owner { OWNED_BY_USER, PROBABLY_BY_REPORT, OWNED_BY_REPORT };
 
-/* Determines who wrote the store, from the folder's manifest. While a report has the store open,
- * and so also after a SIGKILL, the manifest holds the scenario's digest instead of the file's hash.
- * store_plan_read waits for any report that is still running, so it must come before reading the
- * manifest. */
+/* Determines from the folder's manifest whether a report wrote the store. A finished report lists
+ * the file's hash there. A running or killed report lists the scenario's digest instead.
+ * store_plan_read waits for a running report to finish, so call it before reading the manifest. */
 static enum store_owner find_store_owner(const char *folder, const char *path)
 {
     struct store_plan plan;
@@ -45,7 +44,8 @@ static enum store_owner find_store_owner(const char *folder, const char *path)
     return owner;
 }
 
-/* An empty file counts as missing, because a report that is killed at its start leaves one. */
+/* Returns true if the file is missing or empty. A report that is killed at its start leaves an
+ * empty file. */
 static bool is_missing_or_empty(const char *path)
 {
     struct stat file;
@@ -131,8 +131,8 @@ enum store_end run_cache_open(struct run_cache *cache, struct store **store,
                : STORE_FAILED;
 }
 
-/* Errors are ignored: the scenario's digest then stays in the manifest and still identifies the
- * store. */
+/* Writes the finished store's hash to the folder's manifest. Errors are ignored, because the
+ * scenario's digest then stays in the manifest and still identifies the store. */
 void run_cache_close(struct run_cache *cache)
 {
     uint64_t hash;

@@ -42,6 +42,7 @@ void run_pages_close(struct run_pages *pages)
         text_close(&pages->items[i].name);
 }
 
+/* Writes "seed N", as a link if that run has a timeline page. */
 void add_seed(const struct report_page *report_page, uint64_t seed, struct doc *doc)
 {
     const struct run_page *page = find_page(report_page->runs, seed);
@@ -90,6 +91,7 @@ static void add_outage_length(const struct worst *worst, struct doc *doc)
               worst->of_partition ? "an acknowledgement" : "a working leader");
 }
 
+/* Writes the report's section on individual runs. */
 void part_runs(const struct report_page *report_page, struct doc *doc)
 {
     const struct study *study = report_page->study;

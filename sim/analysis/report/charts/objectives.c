@@ -1,4 +1,4 @@
-/* Charts each time that has an objective as a percentile curve next to its limit. */
+/* For each objective on a duration, charts the duration's percentile curve and the limit. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
