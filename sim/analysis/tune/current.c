@@ -45,6 +45,8 @@ static void render_example_run(void *context, const char *delays)
     must(fclose(out) == 0);
 }
 
+/* Returns true if the rate of needless elections is provably within the allowed rate, which
+ * requires measured delays. */
 bool tune_rate_is_within_limit(const struct tune *tune, const struct needless *needless)
 {
     return needless->bounds.high <= tune->demands.a_day && !tune->placeholders;

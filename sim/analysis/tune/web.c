@@ -7,7 +7,7 @@
 #include "sim/show/gnuplot/diagram.h"
 #include "sim/show/notes.h"
 
-static struct short_text timeout_figure(const struct candidate *one)
+static struct short_text timeout_range_text(const struct candidate *one)
 {
     return timeout_words(&one->timers);
 }
@@ -32,7 +32,7 @@ static const struct {
     const char *title, *note;
     struct short_text (*figure)(const struct candidate *one);
 } tiles[] = {
-    {"Election timeout", "Each node picks a random timeout in this range.", timeout_figure},
+    {"Election timeout", "Each node picks a random timeout in this range.", timeout_range_text},
     {"Failover p99", "From the leader's crash to the next leader's first commit.",
      failover_p99_text},
     {"Needless elections per month", "Elections that replace a healthy leader.",
@@ -86,7 +86,7 @@ static struct judged_settings candidates_with_objectives(const struct tune *tune
     for (uint32_t i = 0; i < tune->count; i++) {
         if (!tune->candidates[i].objectives.count)
             continue;
-        settings.names[settings.count] = timeout_figure(&tune->candidates[i]);
+        settings.names[settings.count] = timeout_range_text(&tune->candidates[i]);
         settings.answers[settings.count++] = &tune->candidates[i].objectives;
     }
     return settings;
@@ -138,6 +138,7 @@ static bool write_page(const struct tune_report *report, const char *folder, con
     return ok && drawn;
 }
 
+/* Writes the charts and the index.html of `tune` into the folder. */
 enum drawn tune_web(const void *report, const char *folder, const char *prefix, struct error *error)
 {
     enum drawn drawn = tune_draw(report, folder, prefix, error);
