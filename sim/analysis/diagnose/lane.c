@@ -122,9 +122,9 @@ static void end_lost_leadership(const struct incident *incident, uint64_t node, 
     add_state_change(lane, change);
 }
 
-/* Returns when the member went down. If its exit as the leader caused an outage, that is the start
- * of the outage. Otherwise it is `from_ns`. A former leader without a log also gets `from_ns`,
- * because it may have run again since the outage. */
+/* Returns when the member went down: the start of the outage if the member caused one by exiting as
+ * the leader, and otherwise `from_ns`. For a former leader without a log, always returns `from_ns`,
+ * because that member may have run again since the outage. */
 static uint64_t went_down_at_ns(const struct incident *incident, uint64_t node,
                                 const struct lane *lane, uint64_t from_ns, uint64_t to_ns)
 {

@@ -353,7 +353,7 @@ static bool voter_lists_conflict(const struct incident *incident,
         has_same_voters(earlier, later))
         return false;
     if (logs->format->hides_following && incident->end.leader)
-        return false; /* these followers do not log membership changes either */
+        return false; /* this system's followers log neither their leader nor membership changes */
     const uint64_t settled_ns = later->configuration->high_ns + incident->election_ns;
     return last_line_ns(&incident->end, logs, earlier->id) > settled_ns &&
            last_line_ns(&incident->end, logs, later->id) > settled_ns;

@@ -146,7 +146,8 @@ static uint32_t add_voter_records(struct drawing *drawing, const struct fact *fa
     bool older = fact->log_term > fact->peer_term ||
                  (fact->log_term == fact->peer_term && fact->log_index > fact->peer_last);
     record.message = fact->prevote ? RAFT_MSG_PREVOTE : RAFT_MSG_VOTE;
-    record.term += ignores && !fact->prevote; /* the voter stays in its own term */
+    /* a voter that ignores a request logs its own term; assume that the request's is one higher */
+    record.term += ignores && !fact->prevote;
     record.cause = add_message_arrival(drawing, SENT_REQUEST, record);
     record.kind = votes ? RECORD_VOTED : RECORD_REFUSED;
     uint32_t line = record.cause;

@@ -276,12 +276,12 @@ static void add_outage_fault(struct replay *replay, const struct logged_outage *
         add_fault(replay, "pause", 0, at_ns, shown->low_ns);
         break;
     case LOST_LATE:
-    case LOST_COUNT: /* unknown: the leader is silent until the next one is elected */
+    case LOST_COUNT: /* unknown cause: pause the leader until the next one is elected */
         add_fault(replay, "pause", 0, middle_ns, elected_instant(incident, outage).high_ns);
         break;
     case LOST_RESTART: /* add_crash_faults has added these restarts already */
     case LOST_QUORUM:
-    case LOST_REJOIN: /* the rival's earlier fault makes the leader step down */
+    case LOST_REJOIN: /* the rejoining member's earlier fault makes the leader step down */
     case LOST_STARTER:
         break;
     }
@@ -492,7 +492,7 @@ static void write_scenario(const struct replay *replay, uint64_t seed, struct te
  * times. */
 struct likeness {
     uint32_t alike;
-    bool differs; /* after those, the run has a leader that the logs lack */
+    bool differs; /* after the matching leaders, the run has a leader that the logs lack */
     uint64_t apart_ns, seed, events;
 };
 

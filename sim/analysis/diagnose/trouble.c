@@ -1,12 +1,12 @@
 /* Turns the end state of a cluster into the findings from which the recovery steps are chosen (see
- * remedy/ladder.h), and prints those steps as text and JSON. */
+ * remedy/ladder.h). Also prints those steps as text and JSON. */
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/analysis/remedy/ladder.h"
 #include "sim/scenario/system_tools.h"
 #include "sim/show/json/tree.h"
 
-/* Returns true if `node` sent `peer` at least 3 vote requests since it last heard from it, and
- * nothing else shows the peer's state. */
+/* Returns true if `node` has sent `peer` at least 3 vote requests since it last heard from `peer`,
+ * and nothing else shows the peer's state. */
 static bool has_unanswered_vote_requests(const struct incident *incident, uint64_t node,
                                          uint64_t peer)
 {
@@ -41,7 +41,8 @@ static bool cannot_reach_peer(const struct incident *incident, uint64_t node, ui
 }
 
 /* Returns true if the member is running and takes part in elections. A server whose address changed
- * appears as two members. Only the new one counts, although it is in no voter list. */
+ * appears as two members, one per address. Only the member with the new address counts, although no
+ * voter list names it. */
 static bool takes_part_in_elections(const struct member_state *state)
 {
     if (state->presence != PRESENCE_RUNS || state->activity == ACTIVITY_UNKNOWN)

@@ -52,9 +52,9 @@ static bool mentions_network_error(const char *text)
 }
 
 /* Returns true if these errors contradict the finding that the link's peer is unreachable.
- * Certificate, authorisation and disk errors contradict it, because an unreachable peer cannot
- * cause them. Other non-network errors contradict it if they name the peer after the last failure
- * to reach it. */
+ * Certificate, authorisation and disk errors do, because an unreachable peer cannot cause them. Any
+ * other non-network error does only if it names the peer and comes after the last failed
+ * connection. */
 static bool contradicts_unreachable_peer(const struct logs *logs, const struct unread *group,
                                          const struct broken_link *link)
 {

@@ -248,7 +248,7 @@ void outage_text(const struct incident *incident, const struct logged_outage *ou
         add_cause_phrase(incident, outage, cause, text);
     if (cause == LOST_COUNT && !reply && !outage->after && outage->first != SIZE_MAX &&
         !incident->end.leader_is_lost && outage->before->leader) {
-        /* The candidate may itself be the member that was cut off. */
+        /* Name the candidate as the only witness, because it may itself have been cut off. */
         text_add(text, ", at least as seen by ");
         add_member_name(incident, incident->campaigns[outage->first].node, text);
     }

@@ -105,9 +105,9 @@ struct node_fault fault_delaying_exchange(const struct explain *explain, struct 
     return exchange.peer ? likelier_fault(fault, fault_of_link(explain, exchange)) : fault;
 }
 
-/* Returns the fault that most likely delayed a client's messages, if any. A client uses the best
- * link of the nodes that it runs next to. So a fault is blamed only if all those links have one,
- * and the mildest is returned. */
+/* Returns the fault that most likely delayed a client's messages, if any. A client shares the links
+ * of the nodes that it runs next to, and uses the best of those links. So a fault is blamed only if
+ * every such link is faulty. The mildest of these faults is returned. */
 struct node_fault fault_delaying_client(const struct explain *explain, uint32_t client,
                                         struct exchange exchange)
 {

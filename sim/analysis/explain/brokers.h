@@ -54,7 +54,8 @@ struct brokers_seen {
     uint64_t *answered_ns; /* [leader * (nodes + 1) + follower]: time of the latest fetch reply */
     struct slowness *slow; /* [broker] */
     struct {
-        uint64_t at_ns, took_ns; /* took_ns: time since the leader's previous reply */
+        /* at_ns: when the fetch arrived; took_ns: time since the leader's previous reply */
+        uint64_t at_ns, took_ns;
         uint32_t leader, follower;
     } fetch;                /* the latest fetch that reached a leader */
     struct packed arrivals; /* [Kafka record number - 1]: when a broker last received that record */

@@ -132,9 +132,9 @@ const struct message_wait *delay_blocking_vote(const struct explain *explain, ui
     return find_delay_in_exchange(&explain->watch->waits, exchange);
 }
 
-/* Describes the message delay that kept a vote from arriving. If the delayed message is older than
- * the campaign, describes the stuck link instead: of several messages stuck together, only the
- * oldest is stored. */
+/* Describes the message delay that kept a vote from arriving. When several messages are stuck on
+ * one link, only the oldest is stored. If that message is older than the campaign, this describes
+ * the stuck link instead of the message. */
 void delayed_vote_text(const struct explain *explain, uint32_t campaign,
                        const struct watched_vote *ballot, struct text *text)
 {

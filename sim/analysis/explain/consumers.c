@@ -31,7 +31,8 @@ static uint64_t coordinator_wait_ns(const struct watch *watch, uint32_t client,
     return total_ns;
 }
 
-/* Ends the sentence, noting if the offsets partition has only one replica or needs all in sync. */
+/* Ends the sentence. First adds a clause if the offsets partition has only one replica, or needs
+ * all of its replicas in sync. */
 static void offsets_replicas_text(const struct explain *explain, uint32_t partition,
                                   struct text *text)
 {

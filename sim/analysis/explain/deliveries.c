@@ -48,9 +48,9 @@ static uint16_t followers_behind(const struct cluster_state *cluster, uint32_t b
     return behind;
 }
 
-/* Works out why a Kafka record is stuck while its broker handles a record of partition `ahead`. If
- * that other record waits for a follower that is also in this partition's ISR, reports a wait for
- * the follower, not a wait in the queue. */
+/* Works out why a Kafka record is stuck while its broker handles a record of partition `ahead`.
+ * That other record may be waiting for a follower that is in the ISR of both partitions. The stuck
+ * record then counts as waiting for the follower, not as queued. */
 static void set_stage_at_broker(const struct cluster_state *cluster, struct delivery *now,
                                 uint32_t ahead)
 {
@@ -167,7 +167,8 @@ static void update_stage_from_message(struct pending_record *pending, const stru
         return;
     if (request)
         pending->stage = sent ? DELIVERY_SENT : DELIVERY_RECEIVED;
-    else if (pending->stage != DELIVERY_SENT) /* otherwise the reply is for an earlier attempt */
+    /* at DELIVERY_SENT, a reply is for an earlier attempt */
+    else if (pending->stage != DELIVERY_SENT)
         pending->stage = sent || !message->reject ? DELIVERY_REPLIED : DELIVERY_REFUSED;
 }
 

@@ -51,7 +51,8 @@ uint64_t last_leader_contact_ns(const struct explained_run *told, uint32_t campa
     measures_campaigns(told->report->run->measures, &campaigns);
     if (is_forced(&campaigns[campaign]) || start->restart.how == RESTART_CAMPAIGN)
         return UINT64_MAX;
-    /* If the node has been the leader since then, its wait began only when it stepped down. */
+    /* If the node led after it last heard from a leader, its wait began only when it stepped
+     * down. */
     for (uint32_t i = campaign; start->heard && i-- > 0 && campaigns[i].at_ns >= start->heard_ns;)
         if (campaigns[i].node == campaigns[campaign].node && campaigns[i].won &&
             !campaigns[i].prevote)

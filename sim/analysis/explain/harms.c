@@ -31,9 +31,9 @@ static void coinciding_faults_text(const struct explain *explain, struct fault_q
         drop_trailing_char(text, ' ');
 }
 
-/* Names the faults that were in effect during the harm. For a harm that lasts to the end of the run
- * (HARM_STATE), searches from its start. Other harms have no known start, so the whole run is
- * searched. */
+/* Names the faults that were in effect during the harm. A harm that lasts to the end of the run
+ * (HARM_STATE) has a known start, so only faults from then on count. For other harms, the faults of
+ * the whole run count. */
 static void faults_during_harm_text(const struct explain *explain, enum harm_id id,
                                     struct text *text)
 {

@@ -376,7 +376,8 @@ static const struct fencing *fencing_of_lost_leader(const struct outage_context 
     return NULL;
 }
 
-/* Adds a hint to check the controller if it fenced all other brokers at once while they were up. */
+/* Adds a hint to check the controller, if the controller fenced all other brokers at once although
+ * they were running. */
 static void all_fenced_text(const struct explain *explain, const struct fencing *fencing,
                             struct text *text)
 {
@@ -653,7 +654,8 @@ static struct node_fault fault_delaying_stuck_record(const struct outage_context
     return fault;
 }
 
-/* Returns a phrase for how the leader's own fault held it up, or NULL if it did not. */
+/* Returns a phrase for how a fault on the leader delayed its work, such as "it was paused". Returns
+ * NULL if the fault does not explain the delay. */
 static const char *leader_fault_phrase(const struct outage_stretch *stretch,
                                        const struct deed *fault)
 {

@@ -159,7 +159,7 @@ uint64_t quorum_missing_ns(const struct explain *explain, uint32_t at)
     return all_ns;
 }
 
-/* Returns when a quorum was connected again after this state, or NONE_NS if it never was. */
+/* Returns when the quorum loss that includes `missing` ended, or NONE_NS if it never did. */
 static uint64_t quorum_regained_ns(const struct watch *watch, const struct no_quorum *missing)
 {
     const struct no_quorum *end = watch->no_quorums + watch->no_quorum_count;
@@ -168,8 +168,8 @@ static uint64_t quorum_regained_ns(const struct watch *watch, const struct no_qu
     return missing->to_ns;
 }
 
-/* Finds the longest quorum loss during outage `at`. Returns the state of the voters that lasted
- * longest within that loss, or NULL. */
+/* Finds the longest quorum loss during outage `at`. The voters' state may change during one loss,
+ * so this returns the state that lasted longest. Returns NULL if there was no loss. */
 static const struct no_quorum *longest_quorum_loss(const struct explain *explain, uint32_t at)
 {
     const struct no_quorum *all = explain->watch->no_quorums, *found = NULL;
@@ -218,8 +218,8 @@ static const struct membership *last_membership_change(const struct watch *watch
     return NULL;
 }
 
-/* Returns the operator action that removed or demoted the voter, or NULL: the last membership
- * action on the node since it became a voter. */
+/* Returns the operator action that removed or demoted the voter, or NULL. That is the last
+ * membership action on the node since it became a voter. */
 static const struct deed *action_removing_voter(const struct explain *explain,
                                                 const struct membership *removal)
 {
@@ -234,7 +234,8 @@ static const struct deed *action_removing_voter(const struct explain *explain,
     return deed && (!joined || deed->began_ns >= joined->at_ns) ? deed : NULL;
 }
 
-/* Adds a sentence if the quorum grew because voters joined after the last voter had left. */
+/* Adds a sentence if the quorum size grew because of voters that joined after the latest removal or
+ * demotion. */
 static void quorum_growth_text(const struct explain *explain, const struct no_quorum *missing,
                                struct text *text)
 {

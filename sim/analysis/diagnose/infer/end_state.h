@@ -38,20 +38,22 @@ struct member_state {
     bool is_voter; /* all count as voters until a line lists them */
     enum activity activity;
     enum presence presence;
-    uint64_t missing_ns;         /* for how long it has been down or unreachable */
-    const struct fact *wiped;    /* its restart with lost data, or NULL */
-    const struct fact *since;    /* the line that shows its activity, or NULL if that is unknown */
-    const struct fact *doubt;    /* the line from which it no longer follows the last leader */
+    uint64_t missing_ns;      /* for how long it has been down or unreachable */
+    const struct fact *wiped; /* its restart with lost data, or NULL */
+    const struct fact *since; /* the line that shows its activity, or NULL if that is unknown */
+    /* the first line that shows the member no longer following the last leader, or NULL */
+    const struct fact *doubt;
     uint64_t last_leaderless_ns; /* when it last showed that it has no leader */
-    const struct fact *denial;   /* its last refusal of a connection for a configuration error */
+    /* the last line in which the member refused a connection because of a configuration error */
+    const struct fact *denial;
     const struct fact *configuration; /* its latest list of voters, or NULL */
     uint64_t voters[VOTERS_MAX];
     uint32_t voter_count;
     const struct fact *naming; /* its last line that names its current leader, or NULL */
     struct stalls disk, late;
     const struct fact *last_warning; /* as the leader: its latest stall or unanswered heartbeat */
-    /* True if the member stopped campaigning and kept running, which implies that it has a leader
-     * that no line names. */
+    /* True if the member stopped campaigning and kept running. It must then have a leader, although
+     * no line names that leader. */
     bool has_settled;
 };
 
@@ -80,9 +82,9 @@ struct end {
     bool leader_is_lost;
     bool voters_known;               /* a line lists the voters or gives the quorum size */
     uint32_t voters[PRESENCE_COUNT]; /* how many voters are in each state */
-    /* True if the voters are known, and too many for a quorum have been down or unreachable for
-     * several election timeouts. This is no proof of a permanent loss: unreachable members may have
-     * a leader among themselves, or may return. */
+    /* True if the voters are known, and so many have been down or unreachable for several election
+     * timeouts that no quorum remains. This is no proof of a permanent loss: unreachable members
+     * may have a leader among themselves, or may return. */
     bool majority_is_lost;
     struct member_state *member_states; /* in the order of the logs' members */
     struct broken_link *links;          /* the broken links, sorted by node and peer */

@@ -52,15 +52,17 @@ const char *lost_noun(enum lost_cause cause);
 /* A leader and its term. */
 struct logged_leadership {
     uint64_t term, leader;
-    size_t at;  /* index of the first log line that shows this leadership */
-    size_t era; /* how many times the term numbers had restarted before it */
+    size_t at; /* index of the first log line that shows this leadership */
+    /* how many times the term numbers had restarted (after data loss) before this leadership */
+    size_t era;
 };
 
 /* A member that restarted after losing its data. */
 struct wipe {
     const struct fact *start;
-    uint64_t term;   /* the term that it had reached, or 0 if unknown */
-    bool begins_era; /* a leader was then elected in a term that had been used already */
+    uint64_t term; /* the term that it had reached, or 0 if unknown */
+    /* the term numbers then restarted: a leader was elected in a term that was already used */
+    bool begins_era;
 };
 
 enum { VOTES_MAX = 16, QUOTED_MAX = 6 };
@@ -94,8 +96,8 @@ struct logged_outage {
     uint64_t rival; /* the member that made the leader step down, or 0 */
     /* True if the program may log a shutdown in a form that raftsim does not recognize. */
     bool may_hide_shutdown;
-    /* Set only if no next election is logged: a later line that nevertheless names a leader, or
-     * NULL. */
+    /* A line that names a leader after the loss, or NULL. Set only if the logs show no election
+     * after the loss. */
     const struct fact *later_naming;
 };
 
@@ -133,7 +135,8 @@ struct incident {
     bool declared_gone;                 /* the user says that missing members never return */
     uint64_t from_ns, to_ns;            /* the time range that is reported */
     struct text advice[LOST_COUNT];     /* by cause; see diagnose_advise */
-    /* A placeholder for the unknown leader before logs that begin with a restart of all members. */
+    /* If the logs begin with a restart of a majority, this stands for the unknown leader before
+     * that restart. */
     struct logged_leadership earlier;
 };
 

@@ -71,7 +71,9 @@ static enum trigger infer_campaign_trigger(const struct incident *incident,
                                            const struct logged_campaign *campaign)
 {
     const struct logged_campaign *prevote;
-    bool lost = false; /* etcd logs the loss after the campaign that it caused */
+    /* Set once a lost-leader line is found. etcd writes that line after the line of the resulting
+     * campaign. */
+    bool lost = false;
     for (size_t i = campaign->at; i-- > 0;) {
         const struct fact *before = &incident->logs->facts[i];
         if (before->node != campaign->node)
@@ -167,7 +169,7 @@ static bool are_rival_campaigns(const struct incident *incident, const struct lo
 static bool has_rival_campaign(const struct incident *incident,
                                const struct logged_campaign *campaign)
 {
-    enum { NEAR = 100 }; /* campaigns before and after it */
+    enum { NEAR = 100 }; /* how many campaigns to check before and after this one */
     size_t at = (size_t)(campaign - incident->campaigns);
     size_t to = at + NEAR < incident->campaign_count ? at + NEAR : incident->campaign_count;
     for (size_t i = at > NEAR ? at - NEAR : 0; i < to; i++)
@@ -221,8 +223,8 @@ static void set_campaign_outcome(const struct incident *incident, struct logged_
 
 /* ---- processes ---- */
 
-/* Estimates when a restarted process had ended: when a peer lost its connection to it, or else at
- * its last line, `before`. */
+/* Estimates when a restarted process had ended. Uses the time at which a peer lost its connection
+ * to the process. If no peer logged that, uses the process's last line, `before`. */
 static uint64_t estimate_exit_ns(const struct fact *before, const struct fact *start)
 {
     for (const struct fact *fact = before; fact < start; fact++)
@@ -244,7 +246,7 @@ static void find_down_periods(struct incident *incident)
                                         is_startup_preamble(logs, before)))
             before--;
         if (before == start || before->node != start->node || !start->count)
-            continue; /* a start without log entries is the first one */
+            continue; /* an empty Raft log means that this is the member's first start */
         incident->downs = make_room(incident->downs, &incident->down_room, incident->down_count + 1,
                                     sizeof *incident->downs);
         incident->downs[incident->down_count++] =
@@ -265,7 +267,8 @@ static bool has_later_term_campaign(const struct incident *incident,
     return false;
 }
 
-/* Dates the initial outage from the last start of a member before the first election. */
+/* Sets the start of the initial outage to the last time that a member started before the first
+ * election. */
 static void find_cold_start(struct incident *incident, struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
@@ -319,7 +322,8 @@ static void detect_restart_at_log_start(struct incident *incident, struct logged
     outage->before = &incident->earlier;
     outage->possible = UINT32_C(1) << LOST_RESTART;
     outage->is_proven = count == incident->voters || count == QUOTED_MAX;
-    /* The leader may have kept running, without a quorum or until it was restarted too. */
+    /* Not every voter restarted. The leader may have kept running and lost its quorum, or may have
+     * been stopped later. */
     if (!outage->is_proven)
         outage->possible |= UINT32_C(1) << LOST_QUORUM | UINT32_C(1) << LOST_STOP;
 }
@@ -376,7 +380,8 @@ static size_t first_campaign_of_outage(const struct incident *incident,
     const struct logged_leadership *before = outage->before;
     const struct fact *noticed = before ? line_where_winner_lost_leader(incident, outage) : NULL;
     size_t from = before ? before->at : 0, to = outage->after ? outage->after->at : logs->count;
-    struct map returned = {0}; /* maps a node to where it last began to follow the old leader */
+    /* maps a node to the index of the line where it last began to follow the old leader */
+    struct map returned = {0};
     size_t first = SIZE_MAX;
     for (size_t i = from; before && i < to; i++)
         if (logs->facts[i].kind == FACT_FOLLOWS && logs->facts[i].term == before->term)
@@ -432,9 +437,9 @@ static void add_outage(struct incident *incident, const struct logged_leadership
     kraft_refine_outage(incident, &outage);
     if (!before && incident->begins_cold)
         detect_restart_at_log_start(incident, &outage);
-    /* Do not report an outage of the last leader on pre-votes alone: they show only that one member
-     * did not hear it. The exception is a system that does not log votes, where a pre-vote may be
-     * the only trace of an election. */
+    /* If the logs end without a new leader, pre-votes alone do not prove an outage. They show only
+     * that one member did not hear the leader. The exception is a system that does not log votes,
+     * where a pre-vote may be the only trace of an election. */
     bool unlogged = incident->logs->format->hides_votes && outage.first != SIZE_MAX;
     if (!after && before && !incident->end.leader_is_lost &&
         (incident->end.leading == LEADING_YES ||
@@ -449,9 +454,10 @@ static void add_outage(struct incident *incident, const struct logged_leadership
     incident->outages[incident->outage_count++] = outage;
 }
 
-/* Raises the earliest possible time of campaign lines whose timestamps have only whole seconds.
- * Otherwise a campaign could appear to start right when the leader was lost. Members first wait an
- * election timeout, minus the ticks that they had already counted. */
+/* Narrows the time range of campaign lines whose timestamps have only whole seconds. A member
+ * cannot campaign right when the leader is lost: it first waits an election timeout, minus the
+ * ticks that it had already counted. So each line's earliest possible time is raised by that
+ * wait. */
 static void narrow_campaign_times(const struct incident *incident, struct logs *logs,
                                   const struct logged_outage *outage)
 {

@@ -1,8 +1,9 @@
 /* Refines the time and cause of an outage of KRaft's controllers.
  *
- * Followers fetch from the leader, and campaign exactly one fetch timeout after its last answer.
- * The leader resigns after one and a half fetch timeouts without requests from a majority. So these
- * lines date a fault more precisely than the random timeouts of other systems do. */
+ * Followers fetch from the leader, and campaign exactly one fetch timeout after the leader's last
+ * answer. The leader resigns after one and a half fetch timeouts without requests from a majority.
+ * These timeouts are fixed, so KRaft's logs date a fault more precisely than the logs of systems
+ * with random timeouts. */
 #include "sim/logs/formats/kraft.h"
 #include "sim/analysis/diagnose/infer/parts.h"
 
@@ -107,9 +108,9 @@ static void explain_resignation(const struct logs *logs, struct logged_outage *o
     set_cause_and_evidence(logs, outage, possible, resigned, timeouts->last);
 }
 
-/* Explains a resignation when no follower logged a timeout, so the followers may have been down. A
- * network partition makes connection attempts hang, whereas a host without the process rejects them
- * at once. */
+/* Explains a leader's resignation when no follower logged a timeout. The followers were probably
+ * down if the leader's connection attempts failed at once. A network partition would have made the
+ * attempts hang. */
 static void explain_lone_resignation(const struct incident *incident, struct logged_outage *outage,
                                      const struct fact *resigned, uint64_t fetch_ns)
 {
@@ -174,9 +175,10 @@ static const struct fact *find_failed_connection(const struct logs *logs,
     return search_first(logs, &links);
 }
 
-/* Adds other possible causes if a closed connection is weak evidence of a crash. It is weak if
- * another follower's connection to the leader stayed open. It is also weak if the node that logged
- * it lost all other voters at once, although they went on to elect a leader. */
+/* Adds other possible causes if a closed connection to the leader is only weak evidence of a crash.
+ * The evidence is weak if another follower's connection stayed open. It is also weak if the
+ * reporting node lost its connections to all other voters at once, although those voters went on to
+ * elect a leader. */
 static void allow_causes_besides_crash(const struct incident *incident,
                                        struct logged_outage *outage)
 {
@@ -221,8 +223,8 @@ static void set_loss_time_from_majority(const struct incident *incident,
     outage->high_ns = first->high_ns;
 }
 
-/* Dates a shutdown by the resignation, not the signal: a node that is also a broker leads the
- * quorum until its partitions have moved. */
+/* Dates a shutdown by the leader's resignation, not by the shutdown signal. A controller that is
+ * also a broker keeps leading after the signal, until its partitions have moved. */
 static void set_loss_time_from_resignation(const struct logs *logs, struct logged_outage *outage)
 {
     const struct search resigns = {.kinds = KIND(LEADER_LOST),

@@ -162,9 +162,9 @@ static void sort_leaderships(struct incident *incident)
                 by_term);
 }
 
-/* Returns the term of the leader that this line reports as lost. The member may already be in a
- * later term, by its own campaign or from a message. For a step-down, the term is in the next
- * line. */
+/* Returns the term of the leader that this line reports as lost. The line's own term may be later,
+ * because the member may already have campaigned or received a newer term. A step-down line may
+ * give no term; the member's next line then supplies it. */
 static uint64_t term_of_lost_leader(const struct logs *logs, const struct fact *lost)
 {
     const struct search next = {.kinds = KIND(FOLLOWER), .node = lost->node, .to = logs->count};
@@ -204,7 +204,8 @@ static void add_earlier_leadership(struct incident *incident)
         bool precedes = first && (size_t)(fact - logs->facts) <= first->at;
         if (!precedes && first && leader_of_term(incident, fact->term, 0) == leader)
             return;
-        /* The line may already carry the successor's term. Assume the term before it then. */
+        /* The line may already carry the successor's term. If so, assume that the lost leader had
+         * the previous term. */
         if (precedes && term == first->term && leader != first->leader && term)
             term--;
         if (!first || (term < first->term && (term || precedes)))
@@ -219,8 +220,8 @@ static bool is_replication_line(const struct fact *fact)
            ((fact->kind == FACT_CONNECTED || fact->kind == FACT_DISCONNECTED) && fact->by_leader);
 }
 
-/* Adds a leadership for a member that replicates before any known election and then takes another
- * role, because only a leader replicates. */
+/* Adds a leadership for a member that sent heartbeats or entries before any known election, and
+ * later took another role. Only a leader sends those messages. */
 static void add_replicating_leadership(struct incident *incident)
 {
     const struct logs *logs = incident->logs;
@@ -263,9 +264,9 @@ static void add_resigned_leaderships(struct incident *incident)
                            (size_t)(fact - logs->facts));
 }
 
-/* Merges consecutive leaderships of one member if the later term is only a guess. A follower that
- * campaigns and then follows the same leader again proves no new term: its campaign may have been a
- * pre-vote, and its line has no term. */
+/* Merges consecutive leaderships of one member if the later term is only a guess. The guess arises
+ * when a follower campaigns, and then follows the same leader again in a line without a term. That
+ * proves no new term, because the campaign may have been a pre-vote. */
 static void merge_guessed_terms(struct incident *incident)
 {
     size_t kept = 0;

@@ -35,8 +35,8 @@ static uint32_t count_voters_where(const struct incident *incident,
     return count;
 }
 
-/* Returns true if no quorum remains without `missing` voters, even in the largest cluster that the
- * logs allow. */
+/* Returns true if the loss of `missing` voters leaves no quorum, even in the largest cluster that
+ * is consistent with the logs. */
 static bool is_quorum_lost_without(const struct incident *incident, uint32_t missing)
 {
     return incident->most_voters <= missing + incident->most_voters / 2;
@@ -106,8 +106,8 @@ static bool a_voter_lacks_a_leader(const struct incident *incident)
     return count_voters_where(incident, lacks_a_leader) > 0;
 }
 
-/* Returns true if the member's log shows that it was not elected. It would have logged a win,
- * unless that was before its log begins. */
+/* Returns true if the member's log shows that it was not elected. A winner logs its win, but a log
+ * that begins after the election would lack that line. */
 static bool log_shows_it_was_not_elected(const struct incident *incident,
                                          const struct member_state *state)
 {
@@ -377,8 +377,8 @@ static bool no_loss_before_first_leader(const struct incident *incident)
     return first->point_ns < incident->from_ns || (start && !start->count);
 }
 
-/* Returns true if the logs would show a re-election of the same member, which lines without terms
- * can hide. */
+/* Returns true if the logs would show a re-election of the same member. Log lines that give no term
+ * can hide such a re-election. */
 static bool would_logs_show_reelection(const struct incident *incident)
 {
     return !incident->logs->format->hides_votes || has_own_log(incident, last_leader(incident)) ||
@@ -400,8 +400,8 @@ static bool no_restart_hides_a_loss(const struct incident *incident)
 bool logs_prove(const struct incident *incident, enum statement statement)
 {
     enum { NEEDS_MAX = 7 };
-    /* Each row lists the conditions of one statement. A condition may assume that those before it
-     * hold. */
+    /* Each row lists the conditions of one statement. A condition may assume that the earlier
+     * conditions in its row hold. */
     static bool (*const needs[STATEMENT_COUNT][NEEDS_MAX])(const struct incident *) = {
         [STATEMENT_LEADS] = {was_any_leader_elected, keeps_leadership, a_member_confirms_leader,
                              leader_reaches_quorum, all_leader_losses_refuted,

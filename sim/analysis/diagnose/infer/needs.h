@@ -8,8 +8,8 @@
 #include "sim/analysis/diagnose/infer/incident.h"
 
 enum statement {
-    /* end_open evaluates the first four while it still has all broken links, and stores the results
-     * in incident->end. */
+    /* end_open evaluates the first four statements, because they need the full list of broken
+     * links, which only end_open has. It stores the results in incident->end. */
     STATEMENT_LEADS,         /* "m1 leads at the end" */
     STATEMENT_LEADER_LOST,   /* "m1, the leader, was lost", although no successor is logged */
     STATEMENT_NO_LEADER,     /* "There is no leader" */

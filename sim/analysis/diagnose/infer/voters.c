@@ -1,8 +1,8 @@
 /* Determines how many voters the cluster has, and whether the logs prove that number. */
 #include "sim/analysis/diagnose/infer/parts.h"
 
-/* If no line gives the number of voters, it is assumed to lie in this range, or to be higher if the
- * logs name more members. */
+/* If no line gives the number of voters, assume a number in this range. Assume more if the logs
+ * name more members. */
 enum { LEAST_VOTERS = 3, MOST_VOTERS = 5 };
 
 static const struct fact *last_line_of_kinds(const struct logs *logs, uint64_t kinds)
@@ -21,8 +21,8 @@ static void add_voter(struct logs *logs, uint64_t id)
         member->is_voter = true;
 }
 
-/* Marks a candidate and the members that it asked for votes as voters. Returns false and marks none
- * unless the log continues after the requests, which shows that the list is complete. */
+/* Marks a candidate, and the members that it asked for votes, as voters. If the log ends with these
+ * requests, some may be missing, so this marks nobody and returns false. */
 static bool mark_asked_as_voters(struct logs *logs, const struct fact *campaign)
 {
     const struct search own = {
@@ -41,8 +41,8 @@ static bool mark_asked_as_voters(struct logs *logs, const struct fact *campaign)
     return true;
 }
 
-/* Returns true if this voter list may be incomplete. While it starts, etcd logs a longer list for
- * each voter that it reads, and the log may be cut between two of these lines. */
+/* Returns true if this voter list may be incomplete. At startup, etcd adds the voters one by one
+ * and logs the growing list each time. The log may be cut before the full list. */
 static bool may_voter_list_be_partial(const struct logs *logs, const struct fact *list,
                                       uint32_t voters)
 {
@@ -67,7 +67,8 @@ static uint32_t count_known_voters(const struct logs *logs)
 
 void find_voters(struct incident *incident, struct logs *logs)
 {
-    enum { ROUNDS = 2 }; /* try two campaigns, as the log may be cut within the last */
+    /* try the last two campaigns, as the log may be cut in the middle of the last one */
+    enum { ROUNDS = 2 };
     const uint64_t campaigns = KIND(CANDIDATE) | KIND(PRECANDIDATE);
     const struct fact *list = last_line_of_kinds(logs, KIND(VOTERS)),
                       *quorum = last_line_of_kinds(logs, KIND(QUORUM));

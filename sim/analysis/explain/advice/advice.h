@@ -31,8 +31,9 @@ struct advice {
     /* The faults and conditions that were each necessary for the harm. */
     struct lines necessary;
     bool partly_known; /* the budget was too small to test each fault */
-    /* When no single fault is necessary: whether the harm needs the faults together, or occurs
-     * without any. Both are false if that is unknown. */
+    /* Set only if no single fault is necessary. `needs_faults`: the harm disappears when all faults
+     * are removed. `needs_no_fault`: the harm occurs even then. Both are false if that is
+     * unknown. */
     bool needs_faults, needs_no_fault;
     struct fixes fixes; /* all fixes that were run, best first */
     uint32_t untried;   /* the number of fixes skipped for lack of budget */

@@ -176,8 +176,8 @@ static void propose_better_cpus_and_clocks(struct fixes *fixes)
 {
     const struct scenario *scenario = fixes->scenario;
     struct fix *fix = add_fault_removal(fixes, CPU);
-    /* A leader runs one processing step per message, and the steps add up. So treat a step as slow
-     * from 1 % of the election timeout. */
+    /* A leader runs one processing step per message, and the steps add up. So a step counts as slow
+     * if it can take 1 % of the election timeout or more. */
     if (distribution_high(&scenario->step_time) * 100 >= min_election_timeout_ns(fixes->options)) {
         fix_set(fix, "cluster.step=%s", duration_write(FAST_STEP_NS).text);
         name_slowness_as_cause(fix, "processing steps", &scenario->step_time);

@@ -196,8 +196,8 @@ static bool is_configuration_change(const struct fix *fix)
     return settings >> fix->effort & 1 || (fix->effort == EFFORT_VERSION && *fix->own);
 }
 
-/* Fills in the fix's flags by comparing the scenario before and after it. Also describes the change
- * in the real system's setting names, unless fix->own already does. */
+/* Fills in the fix's flags by comparing the scenario with and without the fix. If fix->own is
+ * empty, also fills it with the change in the real system's setting names. */
 static void complete_description(const struct scenario *before, const struct scenario *after,
                                  struct fix *fix)
 {

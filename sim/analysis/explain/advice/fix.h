@@ -67,8 +67,8 @@ struct judgement {
     enum harm_id added; /* the most serious harm that more runs have than before */
     bool single_voter;  /* the fix leaves the cluster with one voter */
     bool other_faults;  /* a fault did not fire on this seed, so the runs cannot be compared */
-    /* The number of other seeds that showed the harm (with or without the fix), and on how many of
-     * them the fix helped. The medians cover the same seeds. */
+    /* `seeds` counts the other seeds that showed the harm, with or without the fix. `better` counts
+     * those on which the fix helped. The medians below are taken over `seeds`. */
     uint32_t seeds, better;
     uint64_t median, median_before;
     uint64_t changes, changes_before; /* leader changes, summed over all trials */
@@ -83,8 +83,8 @@ struct fix {
     uint32_t traits;
     bool names_version; /* `own` names another version, not a setting */
     bool by_command;    /* leadership is transferred by an operator's command, not by a setting */
-    /* The fix is never rated as a complete cure: it assumes that an accident does not happen, or
-     * only changes a timer to hide or shorten the harm. */
+    /* True if the fix must never be rated as a complete cure. Such a fix assumes that an accident
+     * does not happen, or only changes a timer to hide or shorten the harm. */
     bool only_mitigates;
     bool shortens; /* the fix shortens a timeout after which a leader counts as lost */
     bool lengthens;

@@ -21,8 +21,8 @@ static void add_run_pair_to_totals(struct sums *sums, const struct score *const 
 {
     for (size_t side = 0; side < 2; side++) {
         uint32_t harms = scores[side]->harms;
-        /* a safety violation stops the run early, so do not blame the fix for harms that it
-         * uncovers */
+        /* A safety violation stops the run early and hides later harms. So if the run without the
+         * fix had a violation, count the harms of the fixed run as already present. */
         if (side == 0)
             harms |= broke_safety_rule(scores[0]) ? scores[1]->harms : harms_implied(harms);
         for (enum harm_id id = 0; id < HARM_COUNT; id++)
@@ -117,8 +117,8 @@ struct judgement judge_fix(const struct trials *trials, const struct trial_varia
             judgement.other_faults |= i == 0;
             continue;
         }
-        /* If this run may elect any first leader, the harm's size depends on whether the faults
-         * happen to hit that leader. Then compare only which harms occur, not their size. */
+        /* On some trials the first leader is left to chance. The harm's size then depends on
+         * whether the faults happen to hit that leader, so compare only which harms occur. */
         bool counts = !trials->first_leader || !is_first_leader_left_random(i);
         add_run_pair_to_totals(&sums, scores, counts);
         judgement.single_voter |= scores[1]->fewest_voters == 1 && scores[0]->fewest_voters > 1;

@@ -75,8 +75,8 @@ static uint32_t count_common(const struct raft_set *set, const struct raft_set *
 }
 
 /* Puts a voter into the zone with the fewest voters, or a broker into the zone with the fewest
- * brokers. With only two zones, a voter gets no zone, which stands for a third site: one of two
- * zones would always hold at least half of the voters. */
+ * brokers. If there are only two zones, one of them would always hold at least half of the voters.
+ * So the voter is then left without a zone, which simulates a third site. */
 static void assign_zone(const struct scenario *scenario, struct raft_set *zones, uint32_t id,
                         const struct shape *shape)
 {
@@ -232,8 +232,8 @@ static void propose_rack_awareness(struct fixes *fixes)
 /* ---- more voters and brokers ---- */
 
 /* Returns true if an added node would escape the faults only because the scenario does not name it.
- * That would make the fix look too good. This is assumed if one kind of fault hits all `peers`, or
- * if links between named nodes are cut. Always false with fewer than three peers. */
+ * The fix would then look too good. A new node is assumed to escape if one kind of fault hits all
+ * `peers`, or if links between named nodes are cut. Always false with fewer than three peers. */
 static bool would_new_node_escape_faults(const struct fixes *fixes, const struct raft_set *peers)
 {
     const struct scenario *scenario = fixes->scenario;

@@ -17,8 +17,8 @@ static bool is_harm_gone_in_variant(struct advice *advice, struct trial_variant 
     run_variants_against_baseline(&advice->trials, variants, 1, &advice->before, budget);
     advice->partly_known |= !fix.variant.tried || !fix.variant.scores->decided;
     struct judgement judgement = judge_fix(&advice->trials, &advice->before, &fix);
-    /* The harm does not count as gone if a more serious harm remains, which may just be hiding
-     * it. */
+    /* The harm does not count as gone while a more serious harm remains, because the serious harm
+     * may only be hiding the lesser one. */
     bool gone = judgement.level == LEVEL_GONE && judgement.left >= advice->trials.goal.harm &&
                 fix.variant.scores[0].amount < advice->before.scores[0].amount;
     variant_close(&fix.variant);

@@ -349,8 +349,9 @@ static bool is_fix_redundant(const struct fixes *fixes, const struct fix *fix)
     return false;
 }
 
-/* Returns true if the run with the fix has a harm more serious than any without it. Ranks the harms
- * of both runs in the same order, so that a harm that was already there cannot count as new. */
+/* Returns true if the fix adds a harm that is more serious than every harm of the run without the
+ * fix. Both runs' harms are ranked in the same order, so that an existing harm cannot count as
+ * new. */
 static bool adds_more_serious_harm(const struct score *after, const struct score *before)
 {
     return harms_most_serious(before->harms | after->harms, before->outweighed) !=
@@ -377,7 +378,7 @@ static bool is_fix_confirmed(struct advice *advice, const struct fix *fix)
     return deposals.more == 0 && !shortens_timeout_too_much(advice, fix, false);
 }
 
-/* Returns true if the fix makes the plain scenario worse across seeds, and stores the reason in
+/* Returns true if the fix makes the scenario worse across ordinary seeds, and stores the reason in
  * fix->loss. The earlier reruns can miss this, because they force the first leader and add a
  * client. */
 static bool is_worse_across_seeds(const struct advice *advice, struct fix *fix)

@@ -116,8 +116,8 @@ static bool is_rolling_restart(const struct fixes *fixes, const struct deed *dee
 }
 
 /* Guesses whether a permanent crash was a planned retirement. Returns true if new servers joined
- * before it. Also returns true if it hit a group that an accident would not: all voters while spare
- * servers exist, or some nodes of every zone. */
+ * before the crash. Also returns true if the crashed nodes are an unlikely group for an accident:
+ * all voters while spare servers exist, or some nodes of every zone. */
 static bool looks_like_retirement(const struct fixes *fixes, const struct deed *deed)
 {
     const struct scenario *scenario = fixes->scenario;
@@ -212,8 +212,8 @@ static void propose_graceful_shutdown(struct fixes *fixes, bool transfers)
 struct turns {
     struct fix *fix;
     uint64_t wait_ns; /* the pause after each step */
-    bool retires;     /* servers that stop permanently leave the cluster first */
-    bool moved;       /* their replicas have been moved */
+    bool retires;     /* remove a server from the cluster before stopping it permanently */
+    bool moved;       /* the replicas of those retiring servers have been moved away */
     uint64_t free_ns, late_ns;
 };
 
@@ -329,7 +329,7 @@ static uint64_t postpone_faults_of_restart(const struct fixes *fixes, const stru
 }
 
 /* Lengthens the pause between nodes for a timeline entry that hits them in turn (an "each:"
- * target). The entry has a single interval, so only its first firing is handled. */
+ * target). One interval applies to all of the entry's firings, so this acts only on the first. */
 static void lengthen_rolling_interval(const struct fixes *fixes, struct turns *turns,
                                       const struct deed *deed)
 {

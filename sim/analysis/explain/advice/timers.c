@@ -120,10 +120,12 @@ static uint64_t broadcast_time_ns(const struct fixes *fixes)
            syncs * min_u64(distribution_high(&fixes->scenario->fsync), NS_MAX / syncs);
 }
 
-/* Proposes up to four longer election timeouts, shortest first. Two are 2 and 5 times the current
- * timeout. One is twice the broadcast time, which must be far below the timeout (Raft paper,
- * section 5.6). One outlasts the longest silence of any node. The last two also make the
- * check-quorum timeout long enough. */
+/* Proposes up to four longer election timeouts, shortest first:
+ * - 2 times the current timeout;
+ * - 5 times the current timeout;
+ * - twice the broadcast time, which must be far below the timeout (Raft paper, section 5.6);
+ * - a timeout that outlasts the longest silence of any node.
+ * The last two are scaled so that the check-quorum timeout is long enough too. */
 static void propose_longer_timeouts(struct fixes *fixes)
 {
     static const struct fix_kind long_enough = {

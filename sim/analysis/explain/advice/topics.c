@@ -170,8 +170,8 @@ static int adjusted_setting(const struct metadata_topic *topic, enum topic_key k
 }
 
 /* Returns true if this topic change should also be made to the consumer offsets topic. Only
- * availability matters for that topic, so changes that protect data are skipped. More replicas
- * apply only above three, because a separate fix raises it to three. */
+ * availability matters for that topic, so changes that protect data are skipped. A replication
+ * factor of three or less is skipped too, because a separate fix raises that topic's to three. */
 static bool applies_to_offsets(const struct topic_row *row, int value)
 {
     return row->key == REPLICAS ? value > 3 : !(row->kind.traits & KEEPS_DATA);
@@ -220,8 +220,9 @@ static void propose_topic_setting_change(struct fixes *fixes, const struct topic
             text_add(&own, " for %s", scenario->topic_names[i]);
         if (row->key == REPLICAS && topic->replication_factor < 3)
             fix_format(fix, condition, "a replication factor of %u", topic->replication_factor);
-        /* Requiring all replicas in sync lets no broker fail. So lowering the minimum counts as a
-         * normal setting, not a risky one, as long as it stays at two or more. */
+        /* If the minimum ISR size equals the replication factor, no broker may fail. So lowering
+         * the minimum counts as a normal setting, not a risky one, as long as it stays at two or
+         * more. */
         if (row->key == IN_SYNC && step < 0 && value >= 2) {
             fix->effort = EFFORT_SETTING;
             fix_format(fix, condition, "a minimum ISR size of %u", topic->min_insync);

@@ -339,9 +339,9 @@ static const struct fix_kind *suggest_risk_reducing_action(const struct advice *
     return NULL;
 }
 
-/* Returns true if the fix may help, and so must not be listed under "no help". That includes every
- * operator intervention: it may come too late for the longest wait, by which fixes are rated, but
- * still prevent later waits. */
+/* Returns true if the fix may help, and so must not be listed under "no help". Every operator
+ * intervention may help. Fixes are rated by the longest wait, and an intervention that comes too
+ * late for that wait can still prevent later ones. */
 static bool may_help(const struct advice *advice, const struct fix *fix)
 {
     return fix->judgement.level != LEVEL_SAME || fix->judgement.other_faults ||

@@ -42,8 +42,8 @@ static bool add_generic_sentence(const struct record *record, const char *node, 
     return true;
 }
 
-/* Hashes an event's index and value, to tell its sentence from others. Returns 0 for the kinds of
- * event that share a sentence whatever those numbers are. */
+/* Hashes an event's index and value, so that events with different numbers get different sentences.
+ * Returns 0 for the kinds of event whose sentence does not depend on these numbers. */
 static uint64_t hash_of_index_and_value(const struct record *record)
 {
     const uint8_t *plain = KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST, RECORD_WRITE,

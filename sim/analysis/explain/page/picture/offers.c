@@ -81,7 +81,9 @@ static void add_what_if_command(const struct report *report, cJSON *tree)
     report_command(report, "plot", &command);
     text_add(&command, " --seed %" PRIu64, report->run->seed);
     const char *suffix = strstr(text_of(&name), SUFFIX);
-    if (suffix) /* number the run; each earlier what-if fault added two --set options */
+    /* Number the name after the count of what-if faults. Each earlier one added two --set
+     * options. */
+    if (suffix)
         text_add(&command, " --set name=%.*s" SUFFIX "-%u", (int)(suffix - text_of(&name)),
                  text_of(&name), (report->settings ? report->settings->count : 0) / 2 + 1);
     else

@@ -41,8 +41,8 @@ static size_t count_events_until(const struct recording *recording, uint64_t at_
     return low;
 }
 
-/* Returns when the controller last heard from the lost leader, or NS_MAX if that was more than two
- * session timeouts before its decision. */
+/* Returns when the controller last heard from the lost leader. Returns NS_MAX if no heartbeat
+ * arrived in the two session timeouts before the controller's decision. */
 static uint64_t last_heartbeat_ns(const struct facts *facts,
                                   const struct partition_episode *episode)
 {
