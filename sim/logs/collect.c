@@ -134,9 +134,10 @@ static void make_room_for_fact(struct logs *logs)
     logs->facts = make_room(logs->facts, &logs->room, logs->count + 1, sizeof *logs->facts);
 }
 
-/* Returns true if this repetitive line should be stored. Only one line of a kind is kept per
- * peer and second. For slow syncs and late heartbeats, that is the one with the longest delay;
- * otherwise it is the earliest. Removes the stored line if this one replaces it. */
+/* Returns true if this repetitive line should be stored. Only one line of a kind is kept per peer
+ * and second. For slow syncs and late heartbeats, the line with the longest delay is kept; for
+ * other kinds, the earliest line. If `fact` is the better line, the line stored before is
+ * removed. */
 static bool keep_unless_repeat(struct logs *logs, const struct fact *fact, bool newest_first)
 {
     enum { NEAR = 64 };
@@ -280,8 +281,8 @@ static void keep_busiest_raft_group(struct logs *logs)
 }
 
 /* Sets the commit count of Vault's first start to 0. Vault already has a log entry then, so the
- * start would look like a restart. Also drops the lines of the temporary one-node Raft that
- * `vault operator init` runs before it. */
+ * start would look like a restart. Also drops the lines of the temporary one-node Raft that `vault
+ * operator init` runs before the first start. */
 static void mark_first_starts(struct logs *logs)
 {
     struct later {
@@ -305,7 +306,8 @@ static void mark_first_starts(struct logs *logs)
 }
 
 /* Makes `list` the current voters. A restarted process replays its log and adds the members one by
- * one, so its lists are ignored until they are as long as the known one. */
+ * one, so the lists that it logs are ignored until one has at least as many voters as are already
+ * known. */
 static void apply_voter_list(struct logs *logs, const struct voter_list *list, bool *replays)
 {
     uint64_t known = 0;

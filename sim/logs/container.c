@@ -56,7 +56,8 @@ static void report_skipped(const struct walk *walk, const char *name, const char
         walk->visitor->skip(walk->visitor->context, name, why);
 }
 
-/* Reads the rest of the stream. Otherwise libarchive would unpack it without the size limit. */
+/* Reads and discards the rest of the stream, so that those bytes count against the size limit.
+ * Otherwise libarchive would unpack them with no limit. */
 static void drain_stream(struct log_stream *stream)
 {
     char rest[1 << 14];

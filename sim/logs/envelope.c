@@ -223,9 +223,9 @@ static const char *strip_logcli_labels(const char *at, struct log_entry *entry)
     return skip_blanks(at + 1);
 }
 
-/* Stores a collector's timestamp. An inner wrapper's time replaces an outer one's, because it is
- * closer to the program's. The exception is when that would lose the time zone, which syslog
- * omits. */
+/* Stores a collector's timestamp. An inner wrapper's time replaces an outer one's, because the
+ * inner time is closer to when the program wrote the line. But a time without a zone, such as
+ * syslog's, never replaces a time with a zone. */
 static void store_collector_time(struct log_entry *entry, const struct stamp *stamp)
 {
     if (stamp->has_zone || !entry->received.has_zone)
@@ -270,7 +270,8 @@ static const char *strip_journal_full_prefix(const char *at, struct log_entry *e
         stamp.has_zone = strncmp(at, " UTC ", 5) == 0;
         at += 1 + strcspn(at + 1, " ");
     }
-    /* -o verbose has a cursor here. Drop the line, or its time would be read as the program's. */
+    /* -o verbose has a cursor here. Drop the line, so that its timestamp is not mistaken for one
+     * that the program logged. */
     if (strncmp(at, " [s=", 4) == 0)
         return at + strlen(at);
     const char *inner = strip_syslog_header(skip_blanks(at), entry);

@@ -88,8 +88,9 @@ static uint64_t topic_id_in(const char *text)
 
 enum subject { OF_NOTHING, OF_BROKER, OF_TOPIC, OF_PARTITION };
 
-/* The known kinds of line. A line must start with `begins` and contain `holds`. Its broker, topic
- * or partition comes right after `begins`. The first match wins. */
+/* The known kinds of line. A line must start with the text in `begins` and contain the text in
+ * `holds`. The line's broker, topic or partition comes right after `begins`. The first match
+ * wins. */
 static const struct form {
     const char *begins, *holds;
     enum kafka_event event;
@@ -247,8 +248,9 @@ static const char *const verbs[] = {
     [KAFKA_MIN_ISR] = "applies min.insync.replicas of",
 };
 
-/* Numbers are packed as varints, offset from KAFKA_NOT_LOGGED: base 128, lowest digit first, with
- * the high bit set in all but the last. Most take one byte. */
+/* A number is packed by subtracting KAFKA_NOT_LOGGED, which makes it non-negative, and writing a
+ * varint: base 128, lowest digit first, with the high bit set in all but the last byte. Most
+ * numbers take one byte. */
 enum { BASE = 128 };
 
 static void pack_number(struct text *text, int32_t number)

@@ -14,7 +14,7 @@ bool kafka_number_after(const char *text, const char *label, uint64_t *number);
 /* The order matters: callers test for a group of events by its first and last value. */
 enum kafka_event {
     KAFKA_NOTHING,
-    /* Logged by the active controller when it decides. */
+    /* The active controller logs this group of events when it decides on a change. */
     KAFKA_SESSION_ENDED,
     KAFKA_SHUTDOWN_GRANTED,
     KAFKA_EXIT_GRANTED,    /* after a controlled shutdown has moved its partitions */
@@ -22,14 +22,15 @@ enum kafka_event {
     KAFKA_UNFENCING_GRANTED,
     KAFKA_REGISTERED_AGAIN, /* by a new process */
     KAFKA_PARTITIONS_CHANGE,
-    /* Logged by each controller when it applies a metadata record, and again after each start. */
+    /* Each controller logs this group when it applies a metadata record, and again when it replays
+     * the record after a start. */
     KAFKA_FENCED,
     KAFKA_UNFENCED,
     KAFKA_SHUTTING_DOWN,
     KAFKA_PARTITION_CREATED,
     KAFKA_PARTITION_CHANGED, /* at level DEBUG, unless the election was unclean */
     KAFKA_TOPIC_REMOVED,
-    /* Logged by a broker about itself. */
+    /* A broker logs this group about itself. */
     KAFKA_STARTS,
     KAFKA_STOPS,
     KAFKA_HEARTBEAT_FAILED,

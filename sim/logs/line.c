@@ -9,7 +9,8 @@
 enum { VALUE_SIZE = 4096, WORD_ROOM = 160 };
 
 /* The keys that can name the subject of a message, in order of preference. hclog's text format puts
- * that key first, but its JSON sorts keys alphabetically. */
+ * the subject's key first, but hclog's JSON sorts keys alphabetically, so this list is needed to
+ * restore the order. */
 static const char *const subjects[] = {"peer",      "target",  "from",   "server-id",
                                        "candidate", "node",    "leader", "follower",
                                        "index",     "command", "address"};

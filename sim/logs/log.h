@@ -143,7 +143,7 @@ struct log_text {
     bool prevote;
 };
 
-/* How the logs write a member's id. Do not use this to infer which system wrote them. */
+/* How the logs write a member's id. Do not use this to infer which system wrote the logs. */
 enum log_ids { IDS_HEXADECIMAL, IDS_DECIMAL, IDS_FROM_ZERO, IDS_NAMES };
 
 /* A program that logs in this format, with its default settings. A LOGS row in sim/scenario/systems
@@ -192,7 +192,7 @@ struct log_format {
 
     /* How the system behaves. */
     uint64_t silence_ns; /* the idle time after which a connection times out */
-    uint64_t probe_ns;   /* how long after a success a failure may still be logged */
+    uint64_t probe_ns;   /* a connection failure may be logged this long after a contact */
     bool checks_quorum;  /* a leader without replies always steps down */
     /* A follower checks for heartbeats only when its timer fires, so it may take three election
      * timeouts instead of two to notice a lost leader. */

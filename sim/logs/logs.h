@@ -45,8 +45,8 @@ struct member {
     bool is_voter; /* at the end of the logs */
 };
 
-/* A sign that lines attributed to one member come from several: the first line whose unrecognised
- * prefix differs from the previous line's. See prefix.h. */
+/* Evidence that lines attributed to one member were written by several members. It identifies the
+ * first line whose unrecognised prefix differs from the previous line's prefix. See prefix.h. */
 struct merged {
     uint64_t node; /* 0 if there is no such line */
     uint64_t line;
@@ -63,8 +63,8 @@ struct log_index {
 };
 
 struct logs {
-    /* The period to report; a grain_ns of 0 means no limit. If a limit has no date, the reader uses
-     * the first such time of day after the logs begin. */
+    /* The start and end of the period to report. A limit whose grain_ns is 0 is not set. A limit
+     * with only a time of day means the first occurrence of that time after the logs begin. */
     struct stamp since, until;
     const struct log_format *format; /* the same for all files */
     const struct log_program *program;

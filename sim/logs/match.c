@@ -244,7 +244,7 @@ static bool read_member(const char **at, const struct log_format *format, uint64
         return false;
     if (ids != IDS_HEXADECIMAL)
         snprintf(label, LABEL_SIZE, "%s%" PRIu64, *id < 10000 ? "node " : "", *id);
-    *id += ids == IDS_FROM_ZERO; /* elsewhere, id 0 means "no member" */
+    *id += ids == IDS_FROM_ZERO; /* shift 0-based ids, because raftsim uses 0 for "no member" */
     return true;
 }
 

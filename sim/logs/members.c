@@ -213,8 +213,8 @@ static void disambiguate_addresses(struct logs *logs)
     }
 }
 
-/* Sets each member's short name for tables. If two would be equal, all shortened names get a number
- * instead, as in "ip-10#2". */
+/* Sets each member's short name for tables. If two short names would be equal, every name that had
+ * to be shortened gets a number at its end, as in "ip-10#2". */
 static void shorten_names(struct logs *logs)
 {
     struct member *members = logs->members;

@@ -50,8 +50,8 @@ static void index_possible_cause(struct map *map, const struct logs *logs, size_
     if (fact->kind == FACT_LEADER)
         keep_earliest_cause(find_or_add_cause_entry(map, CAUSE_ELECTED, key, false), facts,
                             position);
-    /* "Became follower" means entering a term only right after a "higher term" line. A member also
-     * logs it for a term that it has long been in, such as when it starts. */
+    /* Treat "became follower" as entering a new term only if it directly follows a "higher term"
+     * line. A member also logs "became follower" in an old term, such as when it starts. */
     bool enters = position > 0 && fact[-1].source == fact->source &&
                   fact[-1].kind == FACT_HIGHER_TERM && fact[-1].term == fact->term;
     if (fact->kind == FACT_LEADER || fact->kind == FACT_CANDIDATE ||

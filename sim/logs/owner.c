@@ -51,9 +51,9 @@ static bool join_names_differ(const struct fact *one, const struct fact *other)
 }
 
 /* Returns true if this line must come from a different member than the earlier lines of its log.
- * One sign is a "lost leader" line from a member that is itself the leader. The other is a
- * changed name in the first gossip join after a start, where a process always names itself. Also
- * updates `writers`. */
+ * There are two such cases. In the first, the line says "lost leader", but the writer so far is the
+ * leader. In the second, the first gossip join after a start has a different name than last time; a
+ * process always names itself in that join. Also updates `writers`. */
 static bool is_from_another_writer(struct writers *writers, const struct fact *fact)
 {
     const struct fact *role = writers->role, *joined = writers->own_join;
@@ -163,8 +163,8 @@ static bool has_any_member_log(const struct logs *logs, const struct writers *al
 
 /* Assigns a member to each log that does not name its writer. Uses the member of a related log,
  * such as a rotated file, if there is one. Otherwise a log that shows elections gets a made-up
- * member id. A few stray lines in another log's file get no id, because a known member may have
- * written them. */
+ * member id. A few stray lines that share a file with another log get no made-up id, because a
+ * known member may have written them. */
 static void assign_unidentified_logs(struct logs *logs, const struct writers *all)
 {
     bool any_named = has_any_member_log(logs, all);
@@ -229,7 +229,7 @@ static uint64_t only_remaining_voter(const struct logs *logs, const struct map *
 
 /* Finds out which member an unidentified writer is, from its first election win: it must be the
  * next leader that the other logs name. Returns 0 if the writer stepped down, or another member
- * won, before they named one. */
+ * won, before the other logs named a leader. */
 static uint64_t leader_named_by_others(const struct logs *logs, uint64_t writer)
 {
     const struct fact *end = logs->facts + logs->count, *won = NULL, *named = NULL;
@@ -378,7 +378,7 @@ static void drop_duplicate_facts(struct logs *logs)
 /* ---- one source for each member and file ---- */
 
 struct placed {
-    uint64_t at_ns; /* never less than that of the line before */
+    uint64_t at_ns; /* the line's time, raised to at least the previous line's time */
     const struct fact *fact;
 };
 

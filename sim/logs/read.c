@@ -97,10 +97,10 @@ static bool has_program_marker(const struct log_entry *entry, const char *mark)
            (strncmp(mark, entry->origin.unit, size) == 0 && strcmp(mark + size, "[") == 0);
 }
 
-/* Sets logs->program, such as k3s or PD, from marker text in the current line. A marker that
- * names a program is final. A guess from the line layout is not, because a client may log in the
- * same layout. That guess is replaced by an earlier row of `programs`, or when a line decides
- * the log format (`settles`). */
+/* Sets logs->program, such as k3s or PD, from marker text in the current line. A marker that names
+ * a program is final. A guess from the line layout is provisional, because a client may log in the
+ * same layout. The guess is replaced if a line matches an earlier row of `programs`, or if a line
+ * decides the log format (`settles` is true). */
 static void identify_program(struct log_reader *reader, bool settles)
 {
     const struct log_program *row = reader->logs->format->programs, *known = reader->logs->program;

@@ -19,7 +19,7 @@ void reboots_scan_line(struct reboots *reboots, const struct log_entry *entry, b
     for (size_t i = 0; i < countof(marks) && (is_kernel || *entry->line == '-'); i++)
         is_mark |= strstr(entry->line, marks[i]) != NULL;
     /* Count the pending boot marker only if the host stayed the same: in a journal of several
-     * hosts, journalctl also prints one where the host changes. */
+     * hosts, journalctl also prints a boot marker wherever the host changes. */
     if (reboots->pending && (entry->number != reboots->pending + 1 || !*entry->origin.label ||
                              name_hash(entry->origin.label) == reboots->host))
         add_reboot(reboots, reboots->pending);

@@ -5,7 +5,8 @@
 #include "sim/base/map.h"
 #include "sim/logs/entry.h"
 
-/* journalctl prints one of the first two between boots, and the kernel starts with the third. */
+/* Text that marks a reboot. journalctl prints one of the first two strings between boots. The
+ * kernel's log starts with the third string. */
 #define REBOOT_MARKS                                                                               \
     {                                                                                              \
         "-- Boot ", "-- Reboot --", "Linux version "                                               \

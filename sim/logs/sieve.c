@@ -137,9 +137,10 @@ static const char *find_next_search_string(const struct sieve *sieve, const char
     return NULL;
 }
 
-/* Returns a position in the next line that may match a log pattern, or NULL. A line with a
- * Unicode space counts too, because it may match once that space is replaced. Searches in small
- * windows, or each Unicode space would repeat a long search for the next pattern. */
+/* Returns a position in the next line that may match a log pattern, or NULL. A line with a Unicode
+ * space counts too, because it may match once that space is replaced. The search works in small
+ * windows. Otherwise, the long scan for the next pattern would be repeated after each Unicode
+ * space. */
 const char *sieve_next_candidate(const struct sieve *sieve, const char *at, const char *end)
 {
     enum { WINDOW = 1024 };

@@ -23,8 +23,8 @@ struct skim {
     uint64_t *fates;
     uint64_t block, exact;
     uint32_t decoded[LEVEL_FATAL + 1]; /* lines decoded in this block, by level */
-    /* Caches where each log level (such as "WARN") was last found, and its first bytes. Most lines
-     * have it at the same position. */
+    /* `marks` caches where in a line each log level (such as "WARN") was last found, since most
+     * lines have the level at the same position. `mark_bytes` caches the first bytes there. */
     struct level_mark marks[LEVEL_FATAL + 1];
     uint32_t mark_bytes[LEVEL_FATAL + 1];
     bool is_open;  /* the line before was decoded */
@@ -120,8 +120,8 @@ static bool count_without_decoding(struct skim *skim, struct unread_result resul
     return false;
 }
 
-/* Hashes the Java exception that `line` names, or returns 0. This keeps messages apart that are
- * equal but are followed by different exceptions. */
+/* Hashes the Java exception that `line` names, or returns 0. The hash distinguishes equal messages
+ * that are followed by different exceptions. */
 static uint64_t hash_exception(const char *line, const char *limit)
 {
     enum { NEAR = 200 };

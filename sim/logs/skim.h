@@ -1,6 +1,7 @@
-/* Decides which errors and warnings of a large file are worth decoding, among the lines that cannot
- * match a pattern. The first few thousand are all decoded. After that, a line with the same letters
- * as an earlier one is only counted as a repeat. All other lines are only counted. */
+/* Speeds up large files by deciding which lines to decode among those that cannot match a pattern.
+ * Only errors and warnings are decoded, and other lines are just counted. The first few thousand
+ * errors and warnings are all decoded. After that, one with the same letters as an earlier line is
+ * just counted as a repeat. */
 #ifndef SIM_LOGS_SKIM_H
 #define SIM_LOGS_SKIM_H
 

@@ -16,8 +16,8 @@ enum {
     JOINED = '\037', /* marks a partial line that has already been appended to an earlier one */
 };
 
-/* A pod, host or program whose last line in each block is decoded, to find out when its log
- * ends. */
+/* A watched pod, host or program. The splitter decodes its last line in each block of the file, to
+ * find out when its log ends. */
 struct followed {
     struct log_origin origin;
     const char *last; /* in the current block, or NULL */

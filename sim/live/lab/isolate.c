@@ -16,8 +16,8 @@
 
 #include "sim/base/system.h"
 
-/* Forks into a new PID namespace. This uses clone, because unshare(CLONE_NEWPID) would put all
- * later children of the caller there too. */
+/* Forks into a new PID namespace. Uses clone(), because unshare(CLONE_NEWPID) would also put the
+ * caller's later children into that namespace. */
 static pid_t fork_into_namespace(void)
 {
     long flags = CLONE_NEWPID | SIGCHLD;

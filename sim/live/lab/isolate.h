@@ -1,7 +1,7 @@
-/* Forks the isolated child processes of a lab. Each is the first process of a PID namespace, so the
- * kernel kills its descendants when it ends. It dies with the caller, however the caller ends. Each
- * leads its own session, so Ctrl-C does not reach it, and the scheduler gives it its own share of
- * the CPU. */
+/* Forks the isolated child processes that run in the private network (lab.h). A child is the first
+ * process of a PID namespace, so the kernel kills the child's descendants when the child ends. A
+ * child dies with the caller, however the caller ends. A child also leads its own session, which
+ * shields it from Ctrl-C and gives it a separate share of the CPU. */
 #ifndef SIM_LIVE_LAB_ISOLATE_H
 #define SIM_LIVE_LAB_ISOLATE_H
 

@@ -160,7 +160,7 @@ bool lab_start(struct lab *lab, uint32_t host, const struct lab_process *process
 void lab_signal(struct lab *lab, uint32_t host, int signal)
 {
     process_signal(process_of(lab, host), signal);
-    lab->due_ns = 0; /* so lab_wait returns all earlier output before its next timeout */
+    lab->due_ns = 0; /* make lab_wait return all output so far before its next timeout */
 }
 
 bool lab_send(struct lab *lab, uint32_t host, const void *bytes, size_t size)
@@ -259,8 +259,9 @@ static struct lab_event wait_for_event(struct lab *lab, uint64_t until_ns, uint6
     return (struct lab_event){.kind = LAB_INTERRUPT, .at_ns = wall_ns()};
 }
 
-/* Raises the event's time to that of the previous event if it is earlier. That can happen because a
- * write is timestamped just before it becomes readable, or because the system clock was set. */
+/* Keeps event times from going backwards: an event stamped before the previous event gets that
+ * event's time. Stamps can be out of order because a write is stamped just before it becomes
+ * readable, or because the system clock was set. */
 static struct lab_event make_time_monotonic(struct lab *lab, struct lab_event event)
 {
     lab->last_ns = event.at_ns = max_u64(event.at_ns, lab->last_ns);

@@ -12,9 +12,10 @@ struct lab;
 /* Returns true if this build can open a lab. Otherwise `error` explains that it needs Linux. */
 bool lab_is_supported(struct error *error);
 
-/* Opens a lab and moves the calling process into new namespaces, so it works only once per process.
- * Returns NULL on failure; `error` then names the kernel setting that forbids it. From here on,
- * SIGINT and SIGTERM do not end the process, but make every lab_wait return LAB_INTERRUPT. */
+/* Opens a lab and moves the calling process into new namespaces, so a process can call this only
+ * once. Returns NULL on failure; `error` then names the kernel setting that forbids the namespaces.
+ * After this call, SIGINT and SIGTERM do not end the process, but make every lab_wait return
+ * LAB_INTERRUPT. */
 struct lab *lab_open(const struct lab_plan *plan, struct error *error);
 void lab_close(struct lab *lab);
 
@@ -24,8 +25,8 @@ struct short_text lab_address(uint32_t host);
 const char *lab_folder(const struct lab *lab, uint32_t host);
 bool lab_clear_folder(struct lab *lab, uint32_t host, struct error *error);
 
-/* Configures all links; `links` is indexed by from * (host_count + 1) + to. They are in effect when
- * this returns. `*since_ns` is set to about when they took effect. */
+/* Configures all links; `links` is indexed by from * (host_count + 1) + to. The new settings are in
+ * effect on return. Sets `*since_ns` to the approximate time at which they took effect. */
 bool lab_set_links(struct lab *lab, const struct lab_link *links, uint64_t *since_ns,
                    struct error *error);
 

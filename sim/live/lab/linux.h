@@ -1,5 +1,6 @@
-/* Defines LAB_LINUX if this build can have a lab. Each C file in this folder includes it first.
- * Without LAB_LINUX, the stubs in unsupported.c are compiled instead. */
+/* Defines LAB_LINUX if this build supports the private network (lab.h). Each C file in this folder
+ * includes this header first. Without LAB_LINUX, the stubs in unsupported.c are compiled
+ * instead. */
 #ifndef SIM_LIVE_LAB_LINUX_H
 #define SIM_LIVE_LAB_LINUX_H
 

@@ -1,5 +1,6 @@
-/* Sets up the network namespaces of a lab. Each host has one, with a veth to the hub, a router
- * without an address. The hub is the caller's namespace, and has no other device. */
+/* Sets up the network namespaces of the private network (lab.h). Each host has its own namespace,
+ * connected to the hub by a veth. The hub is the caller's namespace. It acts as a router, and has
+ * no address and no devices besides loopback and those veths. */
 #ifndef SIM_LIVE_LAB_NETWORK_H
 #define SIM_LIVE_LAB_NETWORK_H
 
@@ -8,9 +9,10 @@
 /* Host n has the address LAB_SUBNET + n, and the hub's veth to it has the index HUB_PORTS + n. */
 enum { LAB_SUBNET = 10 << 24 | 77 << 16, HUB_PORTS = 100 };
 
-/* Moves the caller into the hub and a new mount namespace, and also into a user namespace if it is
- * unprivileged. Stores each host's namespace descriptor in namespaces[host]; some may be set even
- * on failure. With plan->delays, the relay forwards the packets instead of the hub. */
+/* Moves the caller into the hub's network namespace and a new mount namespace. An unprivileged
+ * caller also enters a new user namespace. Stores each host's namespace descriptor in
+ * namespaces[host]; some may be set even on failure. With plan->delays, the relay forwards the
+ * packets instead of the hub. */
 bool network_open(const struct lab_plan *plan, int *namespaces, struct error *error);
 
 #endif

@@ -81,8 +81,8 @@ static void set_environment(char *const *settings, const char *folder)
         putenv(*settings);
 }
 
-/* Runs the host's program or function in the keeper's child. The keeper learns of a successful
- * start when the descriptor `started` closes; otherwise it reads an errno value from it. */
+/* Runs the host's program or function in the keeper's child. On success, the descriptor `started`
+ * just closes. On failure, the child writes an errno value to `started` for the keeper to read. */
 static _Noreturn void run_child(const struct lab_process *what, struct process_place place,
                                 int started)
 {

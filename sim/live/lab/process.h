@@ -1,6 +1,6 @@
-/* Runs the process of one host and reads its output. The process is the child of a keeper, the
- * first process of its PID namespace. A server must not be that first process, because the kernel
- * would drop the signals that it has no handler for. */
+/* Runs the process of one host and reads its output. The process has a supervising parent, the
+ * "keeper", which is PID 1 of the host's PID namespace. A server must not be PID 1 itself, because
+ * the kernel drops signals for which PID 1 has no handler. */
 #ifndef SIM_LIVE_LAB_PROCESS_H
 #define SIM_LIVE_LAB_PROCESS_H
 

@@ -33,8 +33,8 @@ enum { QUEUE_MAX = 8 << 20 };
 /* The descriptors of the relay's process. */
 enum { ARRIVALS, DEPARTURES, ERRORS, TIMER, DESCRIPTORS };
 
-/* This struct is shared with the relay's process. The `delays` pointers are valid there too,
- * because it is a fork of the caller. */
+/* This struct is shared with the relay's process. That process is a fork of the caller, so the
+ * `delays` pointers are valid in both. */
 struct relay {
     pid_t process;
     uint32_t host_count;
@@ -145,8 +145,8 @@ static void send_to_host(struct packet *packet, uint32_t to)
     sendmsg(DEPARTURES, &message, 0);
 }
 
-/* Sends the most overdue packet and returns 0. If none is due, returns when the next one will be,
- * or NS_MAX. */
+/* Sends the most overdue packet and returns 0. If no packet is due, returns the time at which the
+ * next packet is due, or NS_MAX. */
 static uint64_t send_next_due_packet(const struct relay *relay, struct queue *queues)
 {
     uint32_t link = 0;

@@ -6,8 +6,9 @@
 
 #include "sim/base/base.h"
 
-/* Converts a CLOCK_REALTIME stamp to the clock of wall_ns. `*offset_ns` must be 0 at first. It
- * changes only when the machine's date is set, so that stamps keep their order. */
+/* Converts a CLOCK_REALTIME stamp to the clock of wall_ns. `*offset_ns` caches the difference
+ * between the two clocks, and must be 0 at first. To keep stamps in order, the cached value changes
+ * only when the machine's date is set. */
 uint64_t realtime_to_wall_ns(uint64_t *offset_ns, struct timespec stamp);
 
 /* Returns a descriptor that becomes readable at the time given to alarm_set, or -1. The timeout of

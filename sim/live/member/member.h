@@ -23,8 +23,8 @@ struct member_plan {
     uint32_t id;
     uint32_t start; /* how often this node was started before */
     int listener;   /* a TCP socket that is bound to its address */
-    /* If true, the driver delays this node's syncs. If false, the node itself makes each sync last
-     * as long as the scenario's disk.fsync. */
+    /* If true, raftsim intercepts and delays this node's syncs. If false, the node itself makes
+     * each sync last as long as the scenario's disk.fsync. */
     bool syncs_are_held;
 };
 

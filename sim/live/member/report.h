@@ -24,8 +24,8 @@ enum member_report_kind {
      *
      * DURABLE has only `value`: all writes up to this ticket are durable.
      *
-     * PROPOSAL_DROPPED comes without a PROPOSED: a follower refused a command that a client awaits.
-     * `peer` is its leader. */
+     * PROPOSAL_DROPPED means that a follower refused a command that a client awaits. `peer` is the
+     * follower's leader. There is no PROPOSED record for that command. */
     MEMBER_RECORD,
 };
 

@@ -10,8 +10,8 @@
  *   4        checksum of the entries
  *   1        a newline, so that no record ends in a zero
  *
- * A file that ends inside a record, or in zeros, is torn. Any other wrong byte is damage, also in
- * the last record: the node may have acknowledged it.
+ * A file that ends inside a record, or in zeros, is torn. Any other wrong byte counts as damage,
+ * even in the last record, because the node may have acknowledged that record.
  *
  * A disk that loses the end of a synced file looks like a crash; no format can tell the two apart.
  * A power failure that keeps a later block of one sync and loses an earlier one looks like damage,

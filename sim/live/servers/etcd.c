@@ -56,8 +56,8 @@ static bool etcd_supports_options(const struct server *server, const struct scen
         possible.raft.election_base = possible.raft.election_min = options->raft.election_base;
         possible.raft.election_max = 2 * options->raft.election_base - 1;
     }
-    /* Accept any self_vote setting. etcd cannot be configured to match it, but it changes the
-     * election time by at most one fsync. */
+    /* Accept any self_vote setting. etcd has no such option, but the setting changes the election
+     * time by at most one fsync. */
     possible.raft.self_vote_durable = options->raft.self_vote_durable;
     possible.raft.pre_vote = options->raft.pre_vote;
     possible.host.skip_first_ticks = options->host.skip_first_ticks;
@@ -92,9 +92,9 @@ static void add_address_flags(struct arguments *flags, const struct raft_members
     text_close(&all);
 }
 
-/* Starts an etcd member, with the same flags on every restart, as an init system would. So a member
- * whose disk was wiped exits if a peer remembers it: etcd requires it to be removed and added
- * again. */
+/* Starts an etcd member, with the same flags on every restart, as an init system would. As a
+ * result, a member with a wiped disk exits if a peer still remembers that member. etcd requires
+ * such a member to be removed and added again. */
 static bool start_member(struct deployment *deployment, uint32_t id,
                          const struct node_options *options, struct error *error)
 {

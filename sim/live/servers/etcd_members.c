@@ -173,7 +173,8 @@ void etcd_members_read(struct deployment *deployment, uint32_t id, const char *l
     else if (removed && strstr(line, "\"msg\":\"removed member\""))
         emit_membership_change(deployment, id, read_member_removal(deployment, removed));
     else if (strstr(line, "\"msg\":\"applied snapshot\""))
-        /* The changes inside a snapshot are not logged, so assume that it has them all. */
+        /* Assume that a snapshot includes all membership changes so far: etcd does not log
+         * which. */
         emit_membership_change(deployment, id, cluster->change_count);
 }
 

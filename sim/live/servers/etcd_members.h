@@ -10,9 +10,9 @@ enum { ETCD_CLIENT_PORT = 2379, ETCD_PEER_PORT = 2380 };
 /* The state of an etcd deployment. */
 struct etcd_cluster {
     struct logged logged; /* must be the first field; see logged.h */
-    /* One entry for each member id seen so far. The entries detect duplicate log lines: etcd never
-     * reuses an id, so a second line about the same change comes from another member or a log
-     * replay. */
+    /* One entry for each member id seen so far. The entries keep a membership change from being
+     * counted twice. etcd never reuses an id, so a second line that adds or removes the same id
+     * must come from another member or a log replay. */
     struct etcd_member_entry *entries;
     size_t entry_count, entry_room;
     struct raft_members *history; /* element n - 1 holds the members after the n-th change */

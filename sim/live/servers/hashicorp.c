@@ -111,8 +111,8 @@ static uint32_t infer_transferring_leader(const struct deployment *deployment, u
     return 0;
 }
 
-/* Emits the start of a campaign. The line does not show whether it is a pre-vote, so that is
- * derived from the server's version. The target of a transfer skips the pre-vote. */
+/* Emits the start of a campaign. The server's version determines whether the campaign is a
+ * pre-vote, since the log line does not say. The target of a transfer skips the pre-vote. */
 static void handle_campaign(struct deployment *deployment, uint32_t id, uint64_t term)
 {
     uint32_t leader = infer_transferring_leader(deployment, id);
@@ -131,8 +131,8 @@ static void handle_campaign(struct deployment *deployment, uint32_t id, uint64_t
         emit_event(deployment, RECORD_BECAME_CANDIDATE, id, 0, term);
 }
 
-/* Returns the candidate that voter `id` refused because it had already voted in `term`; the line
- * does not name it. Returns 0 unless exactly one candidate fits. */
+/* Returns the candidate that voter `id` refused because it had already voted in `term`; the log
+ * line does not name the candidate. Returns 0 unless exactly one candidate fits. */
 static uint32_t infer_refused_candidate(const struct deployment *deployment, uint32_t id,
                                         uint64_t term)
 {

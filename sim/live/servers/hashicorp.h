@@ -8,8 +8,8 @@
 
 #include "sim/live/servers/system.h"
 
-/* Returns the integer multiplier (1 to 10) of the library's timeouts that approximates the
- * options. */
+/* Returns the whole factor (1 to 10) by which to scale the library's default timeouts so that they
+ * approximate the timeouts in `options`. */
 uint64_t hashicorp_timeout_multiplier(const struct node_options *options);
 /* Returns the server's options with its timeouts, but not its heartbeat, scaled by
  * hashicorp_timeout_multiplier. */

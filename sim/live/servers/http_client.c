@@ -21,8 +21,8 @@
 enum { HEAD_MAX = 4096, ORDER_MAX = 256, IDLE_MAX = 8, WAIT_MAX_MS = 1000 };
 
 #define PROBE_TIMEOUT_NS (2 * NS_PER_S)
-/* How much longer than its timeout a write waits for a response after the command "linger on".
- * Only the first LINGERING_MAX connections wait longer. */
+/* After the command "linger on", a write waits this long past its timeout for a response. Only the
+ * first LINGERING_MAX connections get this extra time. */
 #define LINGER_NS (10 * NS_PER_S)
 enum { LINGERING_MAX = HTTP_WRITES_MAX / 4 };
 

@@ -198,7 +198,7 @@ static bool write_log4j_config(const struct deployment *deployment, const char *
     return write_and_free_text(folder, "logging.properties", &text, error);
 }
 
-/* Writes a hosts file for Java, which looks up the machine's name. Log4j 2 prints a stack trace if
+/* Writes a hosts file so that Java can resolve the machine's name. Log4j 2 prints a stack trace if
  * that name has no address. */
 static bool write_hosts_file(const struct deployment *deployment, uint32_t host,
                              struct error *error)
@@ -340,8 +340,9 @@ const struct system system_kafka = {
     .has_topics = true,
     .shows_commits = true,
     /* Start all controllers at once, as the simulation does. A controller that started after the
-     * first election would have an unfair advantage in the next one: its peers would first have to
-     * connect to it, and its JVM has never served a request. */
+     * first election would have an unfair advantage in the next election. Rival candidates would be
+     * slow to get its vote: they must first connect to it, and its JVM has never served a
+     * request. */
     .starts_together = true,
     .starts_slowly = true,
     .find = find_kafka,

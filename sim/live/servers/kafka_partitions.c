@@ -272,9 +272,9 @@ static void commit_leader_change(struct kafka_partitions *partitions,
     }
 }
 
-/* Emits an event when a broker's log shows that it gained or lost a partition's leadership.
- * Remembers whether the broker led, because the "follower" line does not show it: Kafka 3.9 logs
- * the new leader as the previous one. */
+/* Emits an event when a broker's log shows that it gained or lost a partition's leadership. To
+ * detect a loss, this function remembers whether the broker led. The "follower" line cannot be
+ * trusted for that: Kafka 3.9 logs the new leader as "Previous leader". */
 static void read_broker_line(struct kafka_partitions *partitions,
                              const struct deployment *deployment, uint32_t id, const char *text)
 {

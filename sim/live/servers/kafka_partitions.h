@@ -1,8 +1,9 @@
 /* Reads the fencing of brokers and the leaders of partitions from the logs of all Kafka nodes.
  *
- * The active controller logs each change when it decides on it, and then the offset at which it
- * wrote it. The change takes effect when any controller logs that this offset is committed. So a
- * change that is lost with its controller is never recorded, and a replayed one only once. */
+ * The active controller first logs a change that it has decided on, and then the change's offset in
+ * the metadata log. The change takes effect when any controller logs that this offset is committed.
+ * So a change that is lost with its controller is never recorded, and a replayed change is recorded
+ * only once. */
 #ifndef SIM_LIVE_SERVERS_KAFKA_PARTITIONS_H
 #define SIM_LIVE_SERVERS_KAFKA_PARTITIONS_H
 

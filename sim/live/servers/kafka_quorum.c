@@ -123,8 +123,8 @@ static void read_vote_refusal(struct kafka_voter *voter, const struct deployment
 }
 
 /* Emits RECORD_COMMITTED when a leader logs the first high watermark of its epoch. Only a leader's
- * line contains "based on". Offsets count from 0 and the watermark is the first uncommitted one, so
- * it equals Raft's commit index. */
+ * line contains "based on". The watermark is the first uncommitted offset. Offsets count from 0 and
+ * Raft indexes from 1, so the watermark equals Raft's commit index. */
 static void read_first_commit(const struct deployment *deployment, uint32_t id, const char *text)
 {
     struct record record = {.node = id};

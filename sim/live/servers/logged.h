@@ -13,8 +13,8 @@
 struct logged_member {
     uint64_t name; /* its id in the logs; 0 if not seen yet */
     uint64_t term; /* the highest term seen for its current process */
-    /* The highest term in its own campaign lines. `term`, in contrast, may be inferred from a
-     * peer's log. */
+    /* The highest term in the campaign lines of this member's own log. `term`, in contrast, may be
+     * inferred from a peer's log. */
     uint64_t own_term;
     uint64_t campaign_term; /* the term that its latest campaign was for, or 0 */
     uint64_t won_term;      /* the latest term in which it was the leader */
@@ -49,7 +49,7 @@ struct log_reader {
 void logged_read_line(struct deployment *deployment, uint32_t id, const char *line,
                       const struct log_reader *reader);
 
-/* Updates the member's state from the trace event, and passes the event to the driver. Events
+/* Updates the member's state from the trace event, and passes the event to deployment->emit. Events
  * before the member's RECORD_STARTED are dropped. */
 void logged_emit_event(struct deployment *deployment, struct record record);
 

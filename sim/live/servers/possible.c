@@ -89,8 +89,9 @@ struct node_options requested_options(const struct server *server, const struct 
         snapshot->keep = own.keep;
     if (snapshot->interval_ns == preset.interval_ns)
         snapshot->interval_ns = own.interval_ns;
-    /* Ignore remove_dead_after if it is off or comes from the preset: live_add_required_overrides
-     * turns it off, because no live server removes dead members. */
+    /* Use the server's own remove_dead_after if the scenario's value is off or comes from the
+     * preset. No live server removes dead members, so live_add_required_overrides turns that option
+     * off anyway. */
     if (!options.host.dead_after_ns || options.host.dead_after_ns == preset_dead_after_ns(scenario))
         options.host.dead_after_ns =
             *server->preset ? server_preset_options(server).host.dead_after_ns : 0;

@@ -13,12 +13,12 @@ struct node_options server_preset_options(const struct server *server);
 struct node_options requested_options(const struct server *server, const struct scenario *scenario,
                                       struct node_options options);
 
-/* Returns the key of the first option in which the two differ, or NULL. Ignores options that have
- * no effect in a live run: the tick phase, the kind of clock, and autopilot's limits. */
+/* Returns the key of the first option in which `a` and `b` differ, or NULL. Ignores options that
+ * have no effect in a live run: the tick phase, the kind of clock, and autopilot's limits. */
 const char *first_differing_option(const struct node_options *a, const struct node_options *b);
 
 /* Sets an error that the server does not support this value of the option `key`, and returns false.
- * `settable` lists, for the message, the options that it can change. */
+ * The message quotes `settable`, the list of options that the server can change. */
 bool refuse_unsupported_option(const struct server *server, const char *key, const char *settable,
                                struct error *error);
 /* Returns the time after which the scenario's preset removes a dead member, or 0 if it never

@@ -73,8 +73,8 @@ static _Noreturn void exec_program(char *const *argv, int output)
     _exit(127);
 }
 
-/* Returns true if the child has exited. It is not reaped, so that no other process can reuse the id
- * of its process group. */
+/* Returns true if the child has exited. Does not reap the child, so that no other process can reuse
+ * the child's process group id. */
 static bool has_exited(pid_t child)
 {
     siginfo_t info = {0};

@@ -15,13 +15,14 @@ struct server {
     char preset[32];  /* the preset that models this version, or "" */
 };
 
-/* One run's cluster. In the lab, node `id` is host `id`, and client `n` is host node_count + n. */
+/* One run's cluster. In the private network, node `id` is host `id`, and client `n` is host
+ * node_count + n. */
 struct deployment {
     const struct server *server;
     const struct scenario *scenario;
     struct lab *lab;
     uint64_t seed;
-    bool holds_syncs; /* the driver intercepts and delays each sync */
+    bool holds_syncs; /* raftsim intercepts and delays each sync */
     /* Indexed by [from][to]: the reason (enum disconnect) for which a built-in node's dials must
      * fail. */
     uint8_t spoiled[LAB_HOSTS_MAX + 1][LAB_HOSTS_MAX + 1];
@@ -59,7 +60,7 @@ struct system {
     uint64_t start_ns; /* the longest that members and clients may need to start */
     bool has_topics;   /* its clients produce; otherwise they propose */
     bool shows_grants; /* a candidate logs each answer to its requests for votes */
-    /* Leaders log the snapshots they send, and followers those they restore. */
+    /* Leaders log each snapshot that they send, and followers log each that they restore. */
     bool shows_snapshots;
     bool shows_commits; /* leaders log their first commit; otherwise a probe write detects it */
     /* If true, all members start at once in the warm-up. Otherwise each starts when the previous
@@ -74,7 +75,8 @@ struct system {
      * obstacle: an option of cluster.raft, or the full path of another key. */
     bool (*accepts)(const struct server *server, const struct scenario *scenario,
                     const struct node_options *options, const char **key, struct error *error);
-    /* Writes the member's settings into its folder and starts it. Must not wait for it. */
+    /* Writes the member's settings into its folder and starts it. Must not wait until the member is
+     * up. */
     bool (*start_member)(struct deployment *deployment, uint32_t id,
                          const struct node_options *options, struct error *error);
     /* Starts a client. Number client_count + 1 is raftsim's own client, which probes new

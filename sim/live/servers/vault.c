@@ -20,7 +20,7 @@ struct vault {
     struct logged logged;
     struct vault_secrets *secrets; /* shared with the operators' processes */
     /* These two arrays describe each member's current process. */
-    bool listens[LAB_HOSTS_MAX + 1]; /* it listens to peers; its Raft log lines count from then */
+    bool listens[LAB_HOSTS_MAX + 1]; /* it listens to peers; earlier Raft log lines are ignored */
     bool settled[LAB_HOSTS_MAX + 1]; /* its timeouts have dropped to the configured values */
     uint32_t voters;                 /* the number of voters in the latest configuration */
 };
@@ -55,9 +55,9 @@ static bool vault_supports_options(const struct server *server, const struct sce
     return hashicorp_accepts(server, scenario, key, error);
 }
 
-/* Appends a server's configuration. Only the log level "trace" shows when its timeouts have
- * settled. Autopilot runs every second instead of every 10 s, so that it promotes new servers
- * sooner; by default it removes none. */
+/* Appends a server's configuration. The log level is "trace", because only that level shows when
+ * Vault lowers its startup timeouts to the configured values. Autopilot runs every second instead
+ * of every 10 s, to promote new servers sooner. By default, autopilot removes no servers. */
 static void append_vault_config(struct text *config, uint32_t id, uint64_t multiplier)
 {
     struct short_text own = lab_address(id);

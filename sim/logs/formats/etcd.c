@@ -157,8 +157,9 @@ static uint64_t parse_local_member_id(const char *line)
     return strtoull(found + strspn(found, " \""), NULL, 16);
 }
 
-/* Returns true unless the logs come from etcd 3.3 to 3.6, whose shutdown lines are the only ones
- * recognised. If no version is logged, lines about peer connections are taken as proof of etcd. */
+/* Returns true if the server is not etcd 3.3 to 3.6. raftsim recognises the shutdown lines of only
+ * those versions. If no version is logged, lines about peer connections are taken as proof of
+ * etcd. */
 static bool is_unknown_server(const struct logs *logs)
 {
     if (logs->program->mark)

@@ -74,8 +74,8 @@ static const struct log_text texts[] = {
     {"java.net.UnknownHostException", FACT_DISCONNECTED, "because=name", false},
     {"java.nio.channels.UnresolvedAddressException", FACT_DISCONNECTED, "because=name", false},
     {"SocketException: Network is unreachable", FACT_DISCONNECTED, "because=no-route", false},
-    /* These lines name no peer. The first two are matched for their timestamp, which the exception
-     * on the next line lacks. */
+    /* These lines name no peer. The first two patterns only supply a timestamp: the exception that
+     * Kafka logs on the following line has none. */
     {"failed due to authentication error", FACT_DENIED, NULL, false},
     {"] Unexpected error handling request RequestHeader(apiKey=VOTE", FACT_DENIED, NULL, false},
     {"errors.SslAuthenticationException", FACT_DENIED, "because=certificate", false},
@@ -238,14 +238,15 @@ static bool is_role_change(const struct fact *fact)
            fact->kind == FACT_FOLLOWER || fact->kind == FACT_START;
 }
 
-/* Drops lines in which a node follows its old leader again without having heard from it. In
- * Kafka 4, a node does that whenever its pre-vote fails. Such a line is kept only if the node's
- * log then continues for a fetch timeout without losing the leader again. */
+/* Drops lines that wrongly suggest that a node has heard from its old leader again. In Kafka 4, a
+ * node goes back to following its old leader whenever its pre-vote fails. Such a line is kept only
+ * if the node's log continues for a fetch timeout, and the node does not lose the leader in that
+ * time. */
 static void drop_unconfirmed_follows(struct logs *logs)
 {
     /* Both maps are keyed by node. `followed` holds the last term in which the node followed a
-     * leader. `doubted` holds 1 + the position of the line in which it returned to that leader,
-     * until that return is confirmed. */
+     * leader. `doubted` holds 1 + the position of a line, not yet confirmed, in which the node
+     * followed that leader again. */
     struct map followed = {0}, doubted = {0};
     for (size_t i = 0; i < logs->count; i++) {
         struct fact *fact = &logs->facts[i];

@@ -23,7 +23,7 @@
 #include "sim/live/member/reporter.h"
 #include "sim/live/member/ticker.h"
 
-/* An outgoing message that waits for a write to become durable, or for the loop to be unblocked. */
+/* An outgoing message that is held back until a disk write is durable, or a blocking sync ends. */
 struct held {
     struct held *next;
     struct raft_message message;
@@ -126,7 +126,8 @@ static void transmit_message(struct member *member, const struct raft_message *m
     mesh_send(member->mesh, &(struct mesh_message){message->to, encoded->data, encoded->size});
 }
 
-/* A vote or an acknowledgement must not leave before what it promises is durable. */
+/* Returns true if the message may be sent now. A vote or an acknowledgement must wait until the
+ * state that it promises is on disk. Nothing is sent during a blocking sync. */
 static bool may_send(const struct member *member, const struct raft_message *message)
 {
     return message->wait <= member->persisted && !member->blocked;
@@ -318,8 +319,8 @@ static void on_connection_changed(void *context, uint32_t peer, enum disconnect 
                                          .detail = (uint8_t)why});
 }
 
-/* Steps the core if its deadline has passed. The timerfd need not be read, because finish_event
- * sets it again, which clears it. */
+/* Steps the core if its deadline has passed. There is no need to read the timerfd: finish_event
+ * rearms the timer, and rearming clears the expiry. */
 static void on_alarm(uv_poll_t *poll, int status, int events)
 {
     struct member *member = poll->loop->data;
@@ -592,8 +593,8 @@ static void open_loop(struct member *member)
     uv_timer_init(loop, &member->start_timer);
     uv_timer_init(loop, &member->stop_timer);
     loop->data = member;
-    /* libuv has made standard input non-blocking, and with it the output, which is the same socket.
-     * Undo that, because reports must block when the buffer is full. */
+    /* Restore blocking mode, because reports must block when the buffer is full. libuv made
+     * standard input non-blocking, and standard output is the same socket. */
     fcntl(STDIN_FILENO, F_SETFL, flags);
 }
 

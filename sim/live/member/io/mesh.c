@@ -3,9 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* At most UNVERIFIED_MAX accepted connections may be waiting for their TLS handshake. Accepting
- * another closes the oldest, so that silent connections can neither use up the descriptors nor keep
- * peers out. */
+/* At most UNVERIFIED_MAX accepted connections may be waiting for their TLS handshake. Beyond that
+ * limit, the oldest waiting connection is closed, so that silent connections can neither use up the
+ * descriptors nor keep peers out. */
 enum { UNVERIFIED_MAX = 64, BACKLOG = 128 };
 
 struct queued_message {
@@ -184,8 +184,9 @@ static void forget_incoming_stream(struct mesh *mesh, const struct stream *strea
             mesh->peers[id].in = NULL;
 }
 
-/* Makes a newly authenticated stream the peer's incoming connection, and closes the previous one.
- * The peer has abandoned that connection, which this end might otherwise never notice. */
+/* Makes a newly authenticated stream the peer's incoming connection, and closes the old connection.
+ * A peer that dials again has abandoned the old connection, but this end might never notice by
+ * itself. */
 static void on_peer_authenticated(void *owner, struct stream *stream)
 {
     struct mesh *mesh = owner;

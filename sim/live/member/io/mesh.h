@@ -33,7 +33,7 @@ struct mesh_plan {
     uint32_t node_count;
     int listener; /* a bound TCP socket, which the mesh takes over */
     void *context;
-    /* Called for each incoming message. Return false if it is invalid, to close its connection. */
+    /* Called for each incoming message. Returning false (invalid message) closes the connection. */
     bool (*received)(void *context, const struct mesh_message *message);
     /* Called for a message that was dropped before it was sent. Sent messages may be lost without
      * notice. This callback must not call the mesh. */

@@ -50,9 +50,9 @@ static bool set_file_error(struct error *error, const char *verb, const char *pa
     return refuse(error, "cannot %s %s: %s", verb, path, strerror(reason));
 }
 
-/* Decodes the file, cuts off a torn tail, and initialises a new file. It syncs even if nothing
- * changed: what a killed process wrote may be only in the page cache, and the node is about to
- * treat it as durable. */
+/* Decodes the file, cuts off a torn tail, and initialises a new file. Syncs the file even if
+ * nothing changed. The writes of a killed process may be only in the page cache, and the node is
+ * about to treat them as durable. */
 static bool recover_log_file(struct storage *storage, struct bytes *contents,
                              const struct raft_write *first, struct wal *wal, struct error *error)
 {

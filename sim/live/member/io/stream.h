@@ -1,9 +1,9 @@
 /* One connection that carries frames over TLS over TCP. Messages go only from the end that dials to
- * the end that accepts. The accepting end sends one empty frame, the greeting. From it the dialer
- * learns whether both ends agree on the version, the cluster and each other's ids. The dialer
- * reports a mismatch, because its messages are the ones that get lost. It learns of a refused
- * certificate from a TLS alert. In each frame, the sender must be the node named in the
- * certificate, and the receiver must be the node that reads it.
+ * the end that accepts. The accepting end sends one empty frame, the greeting. From the greeting,
+ * the dialer learns whether both ends agree on the version, the cluster and each other's ids. A
+ * mismatch is reported by the dialer, whose messages would be lost. A TLS alert tells the dialer if
+ * its certificate was refused. In each frame, the sender must be the node named in the certificate,
+ * and the receiver must be the node that reads it.
  *
  * TCP_NODELAY is set, or a small message could wait 40 ms for the acknowledgement of the previous
  * one. */
@@ -32,7 +32,7 @@ struct stream_handlers {
     void (*opened)(void *owner, struct stream *stream);
     /* Called on the dialing end when stream_is_writable has become true. */
     void (*writable)(void *owner, struct stream *stream);
-    /* Called on the accepting end for each message. Return false if it is invalid, to make the
+    /* Called on the accepting end for each message. Returning false (invalid message) makes the
      * stream fail. */
     bool (*received)(void *owner, struct stream *stream, const uint8_t *bytes, size_t size);
     /* Called last, when the stream has failed. The stream closes itself. */

@@ -8,8 +8,9 @@ struct authority;   /* signs certificates */
 struct credentials; /* a node's key and certificate, and the one authority that it trusts */
 struct tls;         /* one end of a connection */
 
-/* Call this first in a forked process. OpenSSL detects a fork only by a new process id, which may
- * be unchanged in another PID namespace: parent and child would then generate the same keys. */
+/* Call this first in a forked process. OpenSSL detects a fork only by a changed process id, but a
+ * child in a new PID namespace may have the same id as its parent. Without reseeding, both would
+ * then generate the same keys. */
 void tls_reseed(void);
 
 struct authority *authority_new(void);
@@ -27,8 +28,8 @@ enum tls_status {
     TLS_BROKEN,
 };
 
-/* Creates one end of a connection. If it `dials`, its first handshake bytes are ready to send at
- * once. */
+/* Creates one end of a connection. If `dials` is true, this end is the TLS client, and its first
+ * handshake bytes are ready to send at once. */
 struct tls *tls_new(const struct credentials *credentials, bool dials);
 void tls_free(struct tls *tls);
 
@@ -39,8 +40,8 @@ uint32_t tls_peer(const struct tls *tls);
 /* Encrypts data for sending. Call it only after the handshake, and while the status is TLS_GOOD. */
 void tls_send(struct tls *tls, const void *plain, size_t size);
 
-/* Any call above may leave bytes for the network: a handshake, data, or the alert that says why
- * the connection fails. tls_take_output moves `size` of them to `into`. */
+/* Any call above may leave bytes for the network: a handshake, data, or the alert that says why the
+ * connection fails. tls_take_output moves `size` of those bytes to `into`. */
 size_t tls_output_size(const struct tls *tls);
 void tls_take_output(struct tls *tls, void *into, size_t size);
 
