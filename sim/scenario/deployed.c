@@ -14,13 +14,13 @@
 
 enum { FILE_MAX = 1 << 20 };
 
-/* Describes a broker setting that raftsim simulates. If two rows have the same key, the later one
- * wins. */
+/* Describes a broker setting that raftsim simulates. If the file sets two settings that map to the
+ * same scenario key, the later one in this table wins. */
 static const struct broker_setting {
     const char *systems, *name;
     const char *part, *key; /* the scenario's section and key that receive the value */
-    /* VALUE_NEVER marks a boolean setting whose value false sets the scenario's duration `key` to
-     * 0. */
+    /* VALUE_NEVER is for a boolean setting. If the setting is false, the scenario's duration `key`
+     * becomes 0. */
     enum { VALUE_MS, VALUE_SECONDS, VALUE_COUNT, VALUE_SWITCH, VALUE_IS_ONE, VALUE_NEVER } kind;
     bool of_topic_only; /* valid only in a topic's configuration */
     bool of_offsets;    /* applies only to the offsets topic */
@@ -103,8 +103,8 @@ static const char *strip_flag_prefix(const char *name)
 }
 
 /* Returns true if this broker setting should be read from the file. Settings of the offsets topic
- * matter only if the scenario has a consumer. The exception is its replication factor, which a
- * caller that sets `only_values` needs to choose the number of brokers. */
+ * matter only if the scenario has a consumer. That topic's replication factor is also read if
+ * `only_values` is set, because the caller chooses the number of brokers from it. */
 static bool is_broker_setting_relevant(const struct deployment *deployment,
                                        const struct broker_setting *setting)
 {
@@ -237,9 +237,9 @@ static bool is_from_flag(const struct deployment *deployment, const cJSON *value
     return deployment->json->marks[value->valueint].setting != 0;
 }
 
-/* Sets a scenario key to a value from the settings file. A value from --set is always kept. The
- * scenario's own value is kept too, unless the file was given with --settings: otherwise a
- * comparison could miss a change to that file. Errors in the new value point to the "settings"
+/* Sets a scenario key to a value from the settings file. Never replaces a value from --set.
+ * Replaces a value written in the scenario only if the file was given with --settings, so that a
+ * comparison cannot miss a change to that file. Errors in the new value point to the "settings"
  * key. */
 static void set_key_unless_overridden(struct deployment *deployment, cJSON *object, const char *key,
                                       const char *value)
@@ -397,8 +397,9 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
             text_add(&summary, "; not used: %s", text_of(&lookup->unused));
         for (size_t i = 0; !any && i < lookup->wanted_count; i++)
             text_add(&summary, "%s%s", i ? ", " : "; raftsim looks for ", deployment->rows[i].name);
-        /* Refuse a file without known settings only if the scenario names it. On the command line
-         * such a file is valid: a pull request can add the first setting or remove the last. */
+        /* If the file has no known setting, refuse it, unless it was given on the command line.
+         * There it is valid, because a pull request can add the first setting or remove the
+         * last. */
         if (!any && !is_from_flag(deployment, deployment->settings))
             ok = refuse(error, "%.200s: %s", lookup->file, text_of(&summary));
     }
@@ -516,9 +517,9 @@ static bool is_raft_option(const char *name)
     return false;
 }
 
-/* Returns true if `name` is the setting's exact name or its environment variable. A looser spelling
- * may be a mistyped option, or another system's setting: election-timeout is not hashicorp's
- * ElectionTimeout. */
+/* Returns true if `name` is the setting's exact name or its environment variable. Other spellings
+ * are not accepted, because they may be a mistyped option or another system's setting. For example,
+ * etcd's election-timeout is not hashicorp's ElectionTimeout. */
 static bool names_setting_exactly(const char *preset, size_t position, const char *name)
 {
     const char *own = system_setting_name(preset, position);
@@ -658,7 +659,7 @@ static bool derive_settings_from_timers(struct deployment *deployment, const cha
 }
 
 /* Removes the timer options from cluster.raft. Keeps "timeout_grain" if the new timers do not use
- * ticks, because no system setting would write it back. */
+ * ticks, because the key could not be restored from the real system's settings. */
 static void drop_timers(cJSON *raft, const struct raft_options *wanted)
 {
     for (size_t i = 0; i < option_count(); i++) {
@@ -708,8 +709,8 @@ static bool apply_assignments(struct deployment *deployment, const uint32_t *pos
             continue;
         deployment->mark.setting = positions[i] + 1;
         /* Choose the values that this override is applied on top of. The first timer override
-         * starts from the scenario's current timers. A profile, which replaces all timers, and a
-         * non-timer setting start from the system's defaults. */
+         * starts from the scenario's current timers. A non-timer override starts from the system's
+         * defaults. So does a profile (a named set of all timers). */
         if (!timers || setting->unit == UNIT_OF_PROFILE)
             memset(deployment->values, 0, sizeof deployment->values);
         else if (!parts && !derive_settings_from_timers(deployment, named.item, error))

@@ -5,9 +5,9 @@
 #include "sim/base/json.h"
 #include "sim/config/lookup/shape.h"
 
-/* Adds the node, zone and replica counts from `shape` where the scenario omits them; errors in them
- * point to `mark`. A different count in the scenario wins, and is marked as overridden in
- * `shape`. */
+/* Adds the node, zone and replica counts from `shape` where the scenario omits them. Errors in the
+ * added counts are reported at `mark`. If the scenario has a different count, the scenario wins,
+ * and the file's count is marked as overridden in `shape`. */
 void apply_topology_to_scenario(struct json *json, struct json_mark mark,
                                 struct cluster_shape *shape);
 

@@ -141,7 +141,8 @@ void differences_close(struct differences *differences)
 
 /* ---- differences in the parsed settings ---- */
 
-/* Returns the name of the real system's setting that turns `undone` into `changed`, or NULL. */
+/* Returns the name of the real system's setting that accounts for the difference between the
+ * scenarios `undone` and `changed`, or NULL. */
 const char *system_setting_for_difference(const struct scenario *undone,
                                           const struct scenario *changed)
 {

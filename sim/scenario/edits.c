@@ -190,8 +190,8 @@ static bool is_same_json(const cJSON *old, const cJSON *now)
 static void compare_values(struct key_edits *edits, const char *path, const cJSON *old,
                            const cJSON *now);
 
-/* Compares two lists element by element. If their lengths differ, the first elements that do not
- * match count as added or removed. */
+/* Compares two lists element by element. If one list is longer by n, its first n mismatching
+ * elements count as added or removed. */
 // NOLINTNEXTLINE(misc-no-recursion): the depth is limited by a scenario that was read
 static void compare_lists(struct key_edits *edits, const char *path, const cJSON *old,
                           const cJSON *now)

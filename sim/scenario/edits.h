@@ -7,8 +7,8 @@
 #include "sim/scenario/scenario.h"
 
 /* Appends a line for each changed value, such as "election-timeout: 1000 ms → 2000 ms". `typed`
- * holds the user's --set overrides: a key that was set there by its scenario path is shown under
- * that path, not under the system's name for it. */
+ * holds the user's --set overrides. If the user typed a key's scenario path, the line shows that
+ * path instead of the real system's setting name. */
 void describe_scenario_changes(const struct scenario *before, const struct scenario *after,
                                const struct settings *typed, struct text *lines);
 

@@ -43,7 +43,7 @@ static void remove_last_component(struct text *path)
 }
 
 /* Lists the folders in which to look for "scenarios/". The current folder comes first. If the
- * program has embedded scenarios, they are the only other place, because it may have been copied
+ * executable has embedded scenarios, adds only those: such an executable may have been copied
  * anywhere. Otherwise adds PREFIX/ and PREFIX/share/raftsim/, where the program is
  * PREFIX/build/raftsim or PREFIX/bin/raftsim. */
 static void add_search_prefixes(struct paths *places)

@@ -14,9 +14,9 @@
 
 /* ---- scenarios with the wrong file extension ---- */
 
-/* Returns true if the JSON or YAML text appears to contain this key. With `outer`, an indented YAML
- * key does not count. This searches the text instead of parsing it, so that it also recognises a
- * scenario with a syntax error. */
+/* Returns true if the JSON or YAML text appears to contain this key. If `outer` is true, an
+ * indented YAML key does not count. This searches the text instead of parsing it, so that it also
+ * recognises a scenario with a syntax error. */
 static bool text_has_key(const char *text, const char *key, bool outer)
 {
     for (const char *at = text; (at = strstr(at, key)) != NULL; at++) {

@@ -133,9 +133,9 @@ static int by_bound(const void *a, const void *b)
     return (left > right) - (left < right);
 }
 
-/* Adds a sample's count to the bucket with the same upper bound. A named series may appear once per
- * cluster member, and is summed. An unnamed series that appears twice comes from a second query,
- * and is refused. */
+/* Adds a sample's count to the bucket with the same upper bound. A series with a metric name may
+ * repeat, once per cluster member; the counts are summed. A repeated series without a metric name
+ * is refused, because it comes from a second query. */
 static bool add_to_bucket(struct histogram *histogram, const struct bucket_sample *sample,
                           struct error *error)
 {

@@ -175,9 +175,10 @@ bool lay_out(const struct reader *reader)
     if (place_all_replicas(
             &(struct reader){.json = reader->json, .scenario = scenario, .error = &ignored}))
         return true;
-    /* The default elector's placement failed, so retry with the "fixed" elector's. The scenario's
-     * reassignments may have been written for the fixed placement. With Kafka's placement, they can
-     * give one partition more brokers than raftsim allows. */
+    /* Placing replicas by the default elector's rules (Kafka's) failed, so retry with the rules of
+     * the "fixed" elector. The scenario's reassignments may have been written for the fixed
+     * placement. Under Kafka's placement, the same reassignments can give one partition more
+     * brokers than raftsim allows. */
     const struct elector_rules *rules = scenario->elector;
     free(scenario->targets);
     scenario->targets = NULL;

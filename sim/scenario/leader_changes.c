@@ -9,8 +9,8 @@
 #include "sim/logs/stamp.h"
 #include "sim/scenario/histogram.h"
 
-/* The minimum uptime at which an undated scrape is dated by Go's last garbage collection. That time
- * can be two minutes early, which would distort a shorter uptime too much. */
+/* If a scrape has no timestamp, the time of Go's last garbage collection is used instead. That
+ * estimate can be two minutes early, so it is used only if the uptime is at least this long. */
 #define COLLECTED_MIN_NS (600 * NS_PER_S)
 /* Compare two scrapes only if they are at least this far apart; closer ones may come from different
  * members. */
@@ -115,9 +115,9 @@ static struct leader_changes changes_since_start(const struct scrape *scrape)
                                    values[SYNCS]};
 }
 
-/* Returns the leader changes up to the scrape `last`. Counts from the process's start if its uptime
- * is known, and otherwise from the scrape `first`. Also counts from the start if the two scrapes
- * cannot be compared: they are undated or too close, or a restart reset a counter. */
+/* Returns the leader changes up to the scrape `last`. Normally counts from the process's start.
+ * Counts from the scrape `first` only if the uptime is unknown and the scrapes are comparable: both
+ * are dated, they are far enough apart, and no restart reset a counter. */
 static struct leader_changes changes_between(const struct scrape *first, const struct scrape *last)
 {
     struct leader_changes all = changes_since_start(last);

@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Remembers which file and column a JSON object's measured data came from. They are kept in the
- * object's valuestring, which cJSON copies and frees but does not print. */
+/* Remembers which file and column a JSON object's measured data came from. The names are kept in
+ * the object's valuestring, which cJSON copies and frees but does not print. */
 void measurement_attach_source(cJSON *value, const char *file, const char *column,
                                const char *remark)
 {

@@ -76,8 +76,8 @@ static void shuffle_racks_and_brokers(struct placer *placer)
     }
 }
 
-/* Returns the rack's next broker for this partition, or 0 if the partition already uses them
- * all. */
+/* Returns the rack's next broker for this partition, or 0 if the partition already uses every
+ * broker of the rack. */
 static uint16_t next_broker_in_rack(const struct placer *placer, struct placer_rack *rack)
 {
     if (rack->round != placer->round) {

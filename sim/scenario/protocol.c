@@ -4,7 +4,7 @@
 #include "sim/backends/backend.h"
 #include "sim/scenario/read.h"
 
-/* These messages exist only if the leader pushes its log; KRaft's followers fetch it. */
+/* These messages exist only if the leader pushes its log; in KRaft, followers fetch the log. */
 #define PUSHED                                                                                     \
     (RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(APPEND_REPLY) | RAFT_MSG_BIT(HEARTBEAT) |                 \
      RAFT_MSG_BIT(HEARTBEAT_REPLY) | RAFT_MSG_BIT(TIMEOUT_NOW) | RAFT_MSG_BIT(PROPOSE))

@@ -342,8 +342,8 @@ static const char *why_rows_are_not_samples(const struct sample_column *chosen,
     return NULL;
 }
 
-/* Refuses a table whose rows are not single samples. If the scenario names the column, this only
- * causes a warning. */
+/* Refuses a table whose rows are not single samples. If the scenario chose the column explicitly,
+ * accepts the table and sets `is_summary`, which causes a warning. */
 static bool check_rows_are_samples(struct sample_file *file, const struct sample_column *columns)
 {
     for (size_t i = 0; i < file->columns; i++) {

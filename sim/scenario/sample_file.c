@@ -37,7 +37,8 @@ bool sample_is_blank_or_comment(const char *line, bool in_table)
     return !*line || (*line == '#' && !(in_table && isalnum((unsigned char)line[1])));
 }
 
-/* Returns the nanoseconds in a unit such as "ms", or 0 if the word is no unit from ns to s. */
+/* Returns the length in ns of a time unit such as "ms". Returns 0 unless the word is a time unit
+ * between nanoseconds and seconds. */
 uint64_t sample_unit(const char *word, size_t size)
 {
     for (size_t i = 0; i < duration_unit_count(); i++)

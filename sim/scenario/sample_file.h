@@ -47,11 +47,11 @@ const char *sample_next_line(const char *line);
 /* Returns true for a blank line or a comment. In a table, a spreadsheet's "#N/A" is not a
  * comment. */
 bool sample_is_blank_or_comment(const char *line, bool in_table);
-/* Returns the next cell without its quotes and blanks, and advances `*rest`, to NULL after the last
- * cell. */
+/* Returns the next cell without its quotes and blanks, and advances `*rest`. After the last cell,
+ * `*rest` is NULL. */
 struct sample_cell sample_next_cell(const char *line, const char **rest, char separator);
-/* Returns the nanoseconds in a unit from ns to s, ignoring case, or 0 if the word is not such a
- * unit. */
+/* Returns the length in ns of a time unit such as "ms", ignoring case. Returns 0 unless the word is
+ * a time unit between nanoseconds and seconds. */
 uint64_t sample_unit(const char *word, size_t size);
 /* Returns true if the cell is empty, or a placeholder such as NaN. */
 bool sample_is_missing(struct sample_cell cell);

@@ -129,8 +129,8 @@ static bool read_ping(struct sample_file *file)
         }
         uint64_t span = ping.span;
         count_requests(&ping, line);
-        /* Count duplicate replies. In other languages, "(DUP!)" is recognised by its "!)" and by a
-         * sequence number that does not advance. */
+        /* Count duplicate replies. A localised ping translates "(DUP!)", so also count a reply that
+         * contains "!)" and does not advance the sequence number. */
         if (strstr(line, "DUP!") || (time.size && strstr(line, "!)") && ping.span == span)) {
             file->duplicates++;
         } else if (time.size) {

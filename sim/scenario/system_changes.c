@@ -29,8 +29,8 @@ static bool other_options_differ(const struct raft_options *a, const struct raft
            a->refuse_until_timeout != b->refuse_until_timeout || a->flavor != b->flavor;
 }
 
-/* Returns the options that differ, as bits of enum parts. The bounds of the random election timeout
- * count only if they change by a different factor than the timeout itself. */
+/* Returns the options that differ, as bits of `enum parts`. The bounds of the random election
+ * timeout count only if they change by a different factor than the timeout itself. */
 static uint32_t differing_option_bits(const struct node_options *a, const struct node_options *b)
 {
     uint32_t parts = other_options_differ(&a->raft, &b->raft) ? OTHER : 0;
@@ -151,8 +151,8 @@ static double nearest_allowed_factor(const char *preset, const struct setting *s
     return (setting->most ? fmin(wanted, setting->most) : wanted) / value;
 }
 
-/* Shortens the election timeout by shortening the tick, for a system that would refuse fewer ticks.
- * Returns false if the tick cannot be configured, or would become 0. */
+/* Shortens the election timeout by shortening the tick. This is for a system that would refuse a
+ * timeout of fewer ticks. Returns false if the tick cannot be configured, or would become 0. */
 static bool shorten_tick(const char *preset, struct raft_options *options, double times)
 {
     if (!recommended_setting_for(preset, TICK))

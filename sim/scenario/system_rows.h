@@ -23,7 +23,7 @@ enum parts {
     SKIP_TICKS = 1 << 12,
     LEAVES = 1 << 13,
     HANDS_OVER = 1 << 14,
-    REMOVES_DEAD = 1 << 15, /* dead servers are removed; for a boolean, after setting.value */
+    REMOVES_DEAD = 1 << 15, /* delay before a dead server is removed */
     MIN_VOTERS = 1 << 16,
     READ_LEASE = 1 << 17,
     STALE_CHECK = 1 << 18,
@@ -63,8 +63,10 @@ struct setting {
     uint32_t follows; /* the option that the default scales with, or 0 if it is fixed */
     enum unit_of_setting unit;
     enum { LESS_IS_REFUSED, LESS_IS_DEFAULT, ZERO_IS_DEFAULT, ZERO_IS_VALID } low;
-    uint32_t value;        /* default (times in ms), or 0 to take it from the preset's option */
-    uint32_t least, most;  /* accepted range; 0 means a minimum of 1, or no maximum */
+    /* The default (times in ms), or 0 to take it from the preset's option. For a REMOVES_DEAD
+     * switch, the delay that applies when the switch is on. */
+    uint32_t value;
+    uint32_t least, most;  /* valid range; `least` 0 means 1, and `most` 0 means no maximum */
     uint32_t advised_from; /* smallest value to recommend; below it the model is too optimistic */
     uint32_t effective_to; /* larger values act like this one; 0 means no limit */
     /* If set, `section` and `key` say where the setting is found in the system's configuration
@@ -123,8 +125,8 @@ double setting_value(const struct setting *setting, const struct node_options *p
 /* Returns the value that the setting has if users omit it, given the other options. */
 double setting_default(const struct setting *setting, const struct node_options *preset,
                        const struct node_options *options);
-/* Returns true if some value of the setting can produce these options. That requires all timers
- * that it controls to differ from the preset's by the same factor. */
+/* Returns true if some value of the setting can produce these options. If the setting controls
+ * several timers, they must all differ from the preset's timers by the same factor. */
 bool setting_can_express(const struct setting *setting, const struct node_options *preset,
                          const struct node_options *options);
 /* Appends the setting and its value, such as "election-timeout = 150 ms". */

@@ -8,8 +8,8 @@
 /* The largest value of a setting without its own maximum; every system stores at least 32 bits. */
 enum { VALUE_MAX = INT32_MAX };
 
-/* A constraint between two timers that the real system checks at startup. Timer `part` must be at
- * least `times` times timer `other`, plus `ticks` ticks. */
+/* A constraint between two timers that the real system checks at startup. With `part` and `other`
+ * as the timers, it requires: part >= times * other + ticks * (length of a tick). */
 static const struct rule {
     const char *systems;
     uint32_t part;
@@ -115,8 +115,8 @@ static struct side evaluate_rule_operand(const char *preset, const struct system
     return side;
 }
 
-/* Returns true for a duration such as the read lease, if the user has not set it. Advice can then
- * choose a value for it that satisfies the rule. */
+/* Returns true if this side of the rule is an optional duration, such as the read lease, that the
+ * user has not set. Advice can then choose a value that satisfies the rule. */
 static bool is_unset_dependent_duration(const struct side *side)
 {
     return side->setting && side->setting->parts & COMPANIONS && !side->given;
@@ -188,8 +188,8 @@ void options_to_setting_values(const char *preset, const struct node_options *op
         bool differs = setting->parts & COMPANIONS
                            ? node_option_value(options, setting->parts) > 0
                            : value != setting_default(setting, &defaults, options);
-        /* Treat a value below the minimum as not given if the system would replace it with its
-         * default. */
+        /* Some systems replace a value below the minimum with the default. Treat such a value as
+         * not given. */
         bool ignored = setting->low == LESS_IS_DEFAULT && value < setting->least;
         values[i].number = value;
         if (differs && !ignored && same_way && setting_can_express(setting, &defaults, options))

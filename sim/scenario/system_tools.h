@@ -27,7 +27,7 @@ struct system_logs {
     const char *system;           /* NULL if raftsim has no commands for the program */
     const char *format, *program; /* the names of a log_format and of one of its programs */
     const char *preset;           /* used if the logs do not state their version */
-    bool lacks_flags; /* this program does not have the flags that the log_format mentions */
+    bool lacks_flags; /* advice must not name the log_format's flags: this program lacks them */
 };
 /* Returns the system that writes logs of this format and program. An unknown program gets the
  * "paper" preset, which has no recovery advice. */
@@ -64,8 +64,8 @@ struct system_remedies {
     const char *says[HOW_COUNT];
 };
 /* Returns the recovery advice on topic `how` for this system and version, or NULL. The first
- * matching REMEDIES row wins. A system that has its own rows inherits none from its base. `preset`
- * may be NULL, and `version` may be "". */
+ * matching REMEDIES row wins. A system with its own REMEDIES rows inherits none from the system
+ * that it is built on. `preset` may be NULL, and `version` may be "". */
 const char *system_remedy(const char *preset, const char *version, enum how how);
 
 #endif

@@ -69,7 +69,8 @@ bool system_setting_matches(const char *preset, size_t position, const char *wor
     const char *argument = name ? strchr(name, '=') : NULL; /* as in --etcd-arg=NAME */
     if (!name || !matches_name(word, size, argument ? argument + 1 : name))
         return false;
-    /* ETCD_ELECTION_TIMEOUT matches both of Kubespray's names. Let only the primary one match. */
+    /* ETCD_ELECTION_TIMEOUT matches both names that Kubespray has for this setting. Accept only the
+     * match with the primary name. */
     const struct setting *primary = setting_primary(setting_at(position), preset);
     return primary == setting_at(position) || !matches_name(word, size, primary->name);
 }

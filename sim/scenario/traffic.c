@@ -11,8 +11,8 @@ static bool any_restart_changes_options(const struct scenario *scenario)
     return false;
 }
 
-/* Returns the kinds of Raft message that the node can send. With `any`, assumes that its options
- * may change. */
+/* Returns the kinds of Raft message that the node can send. If `any` is true, assumes that the node
+ * may run with any options. */
 static uint64_t raft_messages_of_node(const struct traffic *traffic, const struct node_plan *node,
                                       bool any)
 {

@@ -8,7 +8,7 @@
 struct traffic {
     const struct scenario *scenario;
     uint64_t effects;       /* union of the effects of all the scenario's actions */
-    uint64_t raft_kinds;    /* the kinds of message that its Raft can send */
+    uint64_t raft_kinds;    /* the kinds of message that the scenario's Raft can send */
     struct raft_set nodes;  /* nodes that can ever run */
     struct raft_set voters; /* nodes that can ever vote */
 };

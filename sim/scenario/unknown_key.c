@@ -164,10 +164,9 @@ static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *objec
     bool close = nearest && suggestion.distance <= 1;
     const struct field *inner =
         keys->tables[0] == client_fields ? client_operation_with_key(key) : NULL;
-    /* Decide whether to tell the user that the key is a real system's setting. If a similar valid
-     * key exists, suggest that key instead, except for a Raft option whose value is neither a
-     * boolean nor a string. Such a value, like a bare number, may mean something else under the
-     * other name. */
+    /* If the key is a real system's setting, tell the user so, unless a similar valid key can be
+     * suggested. Among Raft options, suggest the similar key only if the value is a boolean or a
+     * string. A bare number, for example, may mean something else under the suggested key. */
     bool setting = is_setting_name(key) &&
                    !(nearest && (!keys->options || cJSON_IsBool(value) || cJSON_IsString(value)));
     if (keys->open && !(close && !json_member(object, nearest) &&

@@ -5,8 +5,9 @@
 #include "sim/observe/run/account.h"
 #include "sim/observe/run/expectation.h"
 
-/* Returns true if the objective replaces the default time limit for failovers. An objective for the
- * startup, a window or a single cause does not, because other failovers still use the default. */
+/* Returns true if the objective replaces the default time limit for failovers. Returns false for an
+ * objective that covers only the startup, a time window or a single cause, because other failovers
+ * still use the default. */
 static bool replaces_default_limit(const struct expectation *objective)
 {
     struct metric_ref ref;

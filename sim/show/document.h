@@ -1,7 +1,8 @@
 /* Lays out paragraphs, commands and tables for the terminal, Markdown or HTML.
  *
- * A function that returns a text opens a piece, to which the caller adds plain text. The next call
- * on the document wraps, pads, colours and escapes that piece; the pointer is valid until then. */
+ * Functions that return a `struct text *` open a "piece": a paragraph, command or table cell. The
+ * caller appends plain text to the piece. The next call on the document wraps, pads, colours and
+ * escapes the piece, and invalidates the pointer. */
 #ifndef SIM_SHOW_DOCUMENT_H
 #define SIM_SHOW_DOCUMENT_H
 
@@ -14,8 +15,9 @@ enum doc_format { DOC_TEXT, DOC_MARKDOWN, DOC_HTML };
 enum paint { PAINT_NONE, PAINT_GOOD, PAINT_WARN, PAINT_BAD, PAINT_TITLE, PAINT_DIM };
 enum { DOC_COLUMNS_MAX = 14, DOC_HIDDEN = -1 };
 
-/* A table column. Positions apply only to plain text. There a cell is shifted right if it would
- * overlap the previous cell, and left if it would run off the page. */
+/* A table column. The positions `at` and `narrow` apply only to plain-text output. In that output,
+ * a cell is shifted right if it would overlap the previous cell, and left if it would run off the
+ * page. */
 struct doc_column {
     const char *title; /* a NULL title ends the array of columns */
     int at;            /* where its cells begin, or end if they are aligned right */

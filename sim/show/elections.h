@@ -24,7 +24,7 @@ void outages_add(struct doc *doc, const struct outage_row *row);
 
 struct campaign_row {
     uint64_t term, node;
-    uint32_t group; /* only campaigns of one group count as repeats */
+    uint32_t group; /* failed campaigns share a row only if this number is equal */
     struct short_text at, name;
     char votes[64]; /* at most CAMPAIGN_VOTES_WIDTH characters */
     const char *why;
@@ -41,7 +41,7 @@ struct campaign_table {
     enum origin origin;
     size_t rows_max;
     size_t rows, added, repeats;
-    struct campaign_row printed, repeated; /* the last row printed, and the last repeat */
+    struct campaign_row printed, repeated; /* last row printed, and last row merged into it */
     bool prevotes;
 };
 

@@ -43,8 +43,8 @@ enum ending process_ending_of_fault(const struct deed *deed)
 }
 
 /* Returns the fault or operator action that ended the node's process at `at_ns`, or NULL. A kill
- * must begin exactly then. A SIGTERM or full disk need only be active, because those end the
- * process after a delay. */
+ * matches only if it began exactly at `at_ns`. A SIGTERM or a full disk ends the process after a
+ * delay, so it matches if it is still active at `at_ns`. */
 const struct deed *fault_that_ended_process(const struct cluster_state *cluster, uint32_t node,
                                             uint64_t at_ns)
 {
@@ -87,8 +87,9 @@ static bool hits_only_followers(const struct item *item)
 }
 
 /* Returns a bit set of the ways in which the scenario's actions can end a leader's process. For
- * partitions, ENDING_STOP is left out unless it is the only way: stopping a broker is normally
- * reported under its own cause, and counts as "crash" only if the leadership hand-over fails. */
+ * partitions, ENDING_STOP is left out, unless no other ending is possible. The reason is that a
+ * broker's graceful stop has a separate failover cause. It counts as "crash" only if the leadership
+ * hand-over fails. */
 uint32_t possible_leader_endings(const struct scenario *scenario, bool of_partitions)
 {
     uint32_t endings = 0;

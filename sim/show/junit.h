@@ -16,7 +16,7 @@ struct junit_case {
     uint32_t line;
     uint64_t work_ns;
     enum junit_outcome outcome;
-    const char *message;       /* one line, unless the case passed */
+    const char *message;       /* one line; not used if the case passed */
     const char *type, *detail; /* for a failure or an error */
 };
 

@@ -36,7 +36,8 @@ struct glyph {
     const char *name;
 };
 
-/* The lines are kept in `body` until the legend above them is known. */
+/* A timeline being drawn. Its lines are buffered in `body`, because the legend is printed first but
+ * is known only at the end. */
 struct lanes {
     struct doc body;
     struct scope scope;

@@ -5,9 +5,9 @@
 #include "sim/show/document.h"
 
 enum light {
-    LIGHT_GREEN, /* it passed, and nothing lasting went wrong */
-    LIGHT_AMBER, /* it passed, but has a harm */
-    LIGHT_RED    /* it failed, or is undecided */
+    LIGHT_GREEN, /* passed, with no lasting harm */
+    LIGHT_AMBER, /* passed, but a harm such as a long outage occurred */
+    LIGHT_RED    /* failed or undecided */
 };
 
 static inline enum light light_of(bool passed, uint32_t harms)

@@ -2,9 +2,9 @@
 
 #define MS_PER_DAY 86400e3
 
-/* Two rates count as similar if they differ by at most FACTOR, because the measured histograms
- * have coarse buckets (a factor of 2 wide). With fewer than COUNT_MIN leader changes, a rate cannot
- * be estimated that closely. */
+/* Two rates count as similar if their ratio is at most FACTOR. The tolerance is wide because each
+ * bucket of the measured histograms spans a factor of 2. Estimating a rate to within FACTOR takes
+ * at least COUNT_MIN leader changes. */
 enum { FACTOR = 3, COUNT_MIN = 5 };
 
 enum agreement { SIMILAR, FEWER, MORE, TOO_FEW, TIME_UNKNOWN, NO_LEADER };

@@ -132,7 +132,7 @@ bool scenario_has_notes(const struct scenario *scenario)
     const struct note *first = next_note(scenario, NULL, &text);
     text_close(&text);
     return first &&
-           first->write != describe_accepted_rules; /* `test` lists those once for all scenarios */
+           first->write != describe_accepted_rules; /* `raftsim test` prints this note only once */
 }
 
 void notes_print(const struct scenario *scenario, const char *whose, struct doc *doc)

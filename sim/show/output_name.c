@@ -50,8 +50,8 @@ static bool is_name_of_other_scenario(const char *name, const char *file)
     return reserved;
 }
 
-/* Returns true if the name belongs to `owner`, and registers it first if it is free. Each line of
- * `names` has the form "NAME OWNER". */
+/* Registers the name for `owner` if the name is free. Returns true if the name now belongs to
+ * `owner`. Each line of `names` has the form "NAME OWNER". */
 static bool claim_name(FILE *names, const char *name, const char *owner, const char *file)
 {
     char *line = NULL;
@@ -93,7 +93,8 @@ void output_name(const struct scenario *scenario, const char *file, const char *
     text_add(&path, "%s/.raftsim-names", folder);
     FILE *names = directories_make(folder, &error) ? fopen(text_of(&path), "a+") : NULL;
     if (names) {
-        /* Commands may run in parallel. A file system without locks is used unlocked. */
+        /* Lock the file, because commands may run in parallel. If the file system has no locks,
+         * continue without one. */
         rewind(names);
         int locked = lockf(fileno(names), F_LOCK, 0);
         (void)locked;

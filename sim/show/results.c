@@ -382,8 +382,8 @@ const struct leader_results *results_main_convergence(const struct results *resu
 }
 
 /* Returns the 95 % interval of a count's mean per run. Most runs have exactly the minimum count, so
- * the interval is computed for the excess over that minimum. It allows for several events falling
- * into the same run. */
+ * the interval is computed for the excess over that minimum. The interval allows for events that
+ * cluster in the same run. */
 struct result_bounds result_count_bounds(struct result_count count, uint64_t runs)
 {
     if (runs < 2)

@@ -26,7 +26,7 @@ struct result_bounds {
 };
 
 struct result_times {
-    uint64_t count, unended; /* the count includes the unended */
+    uint64_t count, unended; /* `count` includes the `unended` (unfinished) times */
     struct result_time p50, p99, longest;
     struct result_bounds p50_bounds, p99_bounds;
 };
@@ -54,42 +54,41 @@ struct result_count {
 struct leader_results {
     struct result_times convergence; /* times of the elections that converged */
     uint64_t unconverged;
-    struct result_count elections; /* elections won; excludes a partition's first */
-    struct result_count changes;   /* elections that another node won */
+    struct result_count elections; /* elections won, except each partition's first */
+    struct result_count changes;   /* elections that changed the leader */
     struct result_cause failover[RESULT_CAUSES_MAX]; /* unplanned causes first, then by frequency */
     uint32_t cause_count;
 };
 
 struct first_terms {
-    uint64_t elections, won; /* all that had a winner, and those won in their first term */
+    uint64_t elections, won; /* elections with a winner; `won` counts first-term wins only */
 };
 
 /* The results of one or many runs. The struct owns no memory, and {0} means no runs. */
 struct results {
     uint64_t runs;
     bool producers;  /* the waits are of producers only */
-    bool topics;     /* `partitions` has results, which come first */
+    bool topics;     /* `partitions` is filled in, and is printed before `raft` */
     bool controller; /* the Raft leader is called "controller" */
     bool epochs;     /* terms are called "epochs" */
-    /* The runs do not show when followers learn of a leader, so convergence ends at the leader's
-     * first commit. */
+    /* True if the runs do not show when followers learn of a leader. Convergence then ends at the
+     * leader's first commit. */
     bool followers_unseen;
     struct leader_results raft, partitions;
     /* Cold starts are kept apart from failovers, because their times differ greatly.
      * raft.convergence covers only elections after a lost leader. If there were no such elections,
-     * it equals cold_starts. */
+     * raft.convergence is a copy of `cold_starts`. */
     struct result_times cold_starts;
     bool only_cold_starts;
     struct first_terms first_terms, cold_first_terms; /* for failovers, and for cold starts */
-    /* The number of failovers that exceed the limit of a check on total_ms, but that the check
-     * ignores because the old leader resumed without an election. */
+    /* Counts failovers that took longer than an "expect" limit on total_ms without failing that
+     * check. The check ignores a failover if the old leader resumed without an election. */
     uint64_t unchecked_failovers;
     uint64_t resumed; /* outages that ended without an election, and so have no convergence time */
     struct result_time
         stuck; /* the longest that a partition's leader was stuck; only for one run */
     struct result_count terms, failed_terms;
-    /* These are known only if every run lasted its whole duration, and that is at least a
-     * minute. */
+    /* Both values are known only if no run ended early and the duration is at least a minute. */
     struct value terms_per_minute, leaderless_share;
     struct result_times waits;      /* each run's longest wait of a client or producer */
     struct result_times cold_waits; /* each run's longest wait during the cold start */

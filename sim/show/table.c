@@ -61,8 +61,9 @@ static void set_p50_and_p99(struct table_figure figures[TABLE_FIGURES],
 }
 
 /* Sets the p50 and p99 of the convergence time. Elections that never converged have no time. If
- * they exceed 10 % of the converged ones, p50 is marked as a lower bound; for p99, 1 % is enough.
- * Both percentiles stay unknown if there were failovers but only the cold start converged. */
+ * their number exceeds 1 % of the converged elections, p99 is marked as a lower bound. Above 10 %,
+ * so is p50. Both percentiles stay unknown if there were failovers but only the cold start
+ * converged. */
 static void set_convergence(struct table_figure figures[TABLE_FIGURES],
                             const struct results *results, bool has_failover)
 {

@@ -44,7 +44,7 @@ struct table_row {
     struct text keys[TABLE_KEYS_MAX]; /* the scenario's name, or the value of each parameter */
     enum light light;
     struct text verdict; /* in a few words */
-    struct text change;  /* the verdict of the change against a baseline, or against A */
+    struct text change;  /* how the result compares with the baseline or with scenario A */
     struct text details; /* what changed, and the harms */
     struct text command; /* a command that replays the failing run */
     struct text link;    /* a link to the picture of that run */

@@ -16,7 +16,7 @@
 /* Samples of a duration, in ms. Unfinished ones are kept with their length so far. */
 struct times {
     struct spool ended, unended;
-    struct spool sizes;      /* two counts per run with samples: ended and unended */
+    struct spool sizes;      /* for each run that has samples: how many ended, how many did not */
     uint64_t run, in_run[2]; /* the latest run and its counts, not yet in `sizes` */
 };
 
@@ -36,7 +36,7 @@ struct results_tally {
     uint64_t outage_ms, outage_rest_ns;  /* integers, so that the order of runs cannot matter */
     uint64_t elections;                  /* Raft elections in the current run */
     uint64_t simulated_ms;               /* sum over all runs */
-    struct run_hits changes;             /* elections after the first */
+    struct run_hits changes;             /* Raft elections, except each run's first */
     double total_bounds_ms[CAUSE_COUNT]; /* per cause, the tightest limit on total_ms */
 };
 
@@ -405,8 +405,8 @@ static struct result_times summarise_times(struct results_tally *tally, struct t
     for (uint64_t percent = 0; curve && percent < CURVE_POINTS; percent++)
         curve[percent] =
             value_at_rank(sorted, percent ? quantile_rank(result.count, percent, 100) : 1);
-    /* Compute these in ascending order, because a percentile above all finished times reorders
-     * `items`. */
+    /* Compute the lower percentiles first. quantile_of reorders `items` when a percentile falls on
+     * an unfinished time. */
     result.p50 = quantile_of(items, &result, 50);
     if (result.count >= RESULT_P99_SAMPLES)
         result.p99 = quantile_of(items, &result, 99);
@@ -455,7 +455,7 @@ static void summarise_leader_results(struct results_tally *tally, struct leaders
 }
 
 /* Marks the client waits as lower bounds if they are far below the longest outage. This happens
- * with clients that do not wait for replies: they are observed only when a command reaches a
+ * with clients that do not wait for replies. Their waits are measured only when a command reaches a
  * running node. */
 static void mark_waits_as_lower_bounds(const struct scenario *scenario, struct results *results)
 {

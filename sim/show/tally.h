@@ -56,7 +56,7 @@ struct tallied_run {
     uint64_t seed, simulated_ns;
     double counts[TALLIED_COUNTS], outage_total_ms, wait_ms, cold_wait_ms;
     bool still_waits;
-    bool of_servers; /* real servers: the first election is not timed, and followers are not seen */
+    bool of_servers; /* ran on real servers: no timing of the first election or of followers */
 };
 
 struct tallied_episode {

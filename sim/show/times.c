@@ -30,8 +30,8 @@ struct estimate {
     char setting[80]; /* the argument for --set, such as "cluster.step=..." */
 };
 
-/* Fits a lognormal distribution to the samples' median and quartiles, which a single stall of the
- * machine does not affect. */
+/* Fits a lognormal distribution to the samples' median and quartiles, because a single stall of the
+ * machine does not distort those statistics. */
 static struct estimate fit_distribution(const struct process_times *times, const struct key *key)
 {
     const double quartiles_apart = 1.349, sigma_max = 1; /* in standard deviations */

@@ -72,9 +72,8 @@ void transport_text(const struct scenario *scenario, struct text *text)
 
 /* ---- faults that act differently on TCP ---- */
 
-/* Returns a name such as "heavy loss" if this loss rate acts differently on TCP, or else NULL.
- * Loss of up to 10 % does not: real clusters then elect leaders as the connectionless model
- * does. */
+/* Returns a name such as "heavy loss" if this loss rate acts differently on TCP, or else NULL. With
+ * up to 10 % loss, real clusters on TCP elect leaders as the connectionless model predicts. */
 static const char *loss_name_if_tcp_sensitive(uint64_t loss, bool both_ways)
 {
     if (loss == UINT64_MAX)

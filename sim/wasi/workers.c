@@ -7,8 +7,9 @@
 
 enum { TICK_NS = 100 * NS_PER_MS };
 
-/* Runs the jobs one after another. The state from workers->open is never freed, as in a forked
- * worker: the web page starts a fresh WebAssembly instance for each command. */
+/* Runs the jobs one after another. As in a forked worker, the state from workers->open is never
+ * freed. That is harmless, because the web page starts a fresh WebAssembly instance for each
+ * command. */
 uint64_t workers_run(const struct workers *workers)
 {
     void *state = workers->open ? workers->open(workers->context) : NULL;

@@ -7,15 +7,15 @@
 
 #include "sim/show/output.h"
 
-/* One trace event on the page. `flags` holds bits of enum shot_flag. `cause` and `besides` are
+/* One trace event on the page. `flags` holds bits of `enum shot_flag`. `cause` and `besides` are
  * the 1-based positions of up to two events that caused this one, or 0. */
 struct picture_record {
     uint64_t at_us; /* time since the page's start; records are sorted by it */
     uint64_t term;
-    uint32_t node, peer;     /* 1-based positions in "nodes", or 0 */
-    uint32_t word, sentence; /* positions in "words" and "sentences" */
+    uint32_t node, peer;     /* 1-based positions in the page's JSON list "nodes", or 0 */
+    uint32_t word, sentence; /* positions in the page's JSON lists "words" and "sentences" */
     uint32_t cause, besides;
-    uint8_t kind, message, flags; /* enum record_kind, enum raft_message_kind */
+    uint8_t kind, message, flags; /* `kind`: enum record_kind; `message`: enum raft_message_kind */
 };
 
 enum picture_process { PROCESS_ABSENT, PROCESS_DOWN, PROCESS_BLOCKED, PROCESS_RUNS };

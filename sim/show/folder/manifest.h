@@ -18,8 +18,8 @@ struct manifest {
     size_t count, room;
 };
 
-/* Reads the entries whose files still exist. A folder without a list has none. Returns false if
- * some other file has the list's name. */
+/* Reads the entries whose files still exist. A folder without a manifest has no entries. Returns
+ * false if .raftsim-files exists but is not a manifest. */
 bool manifest_read(struct manifest *manifest, const char *folder);
 bool manifest_write(const struct manifest *manifest, const char *path, struct error *error);
 void manifest_close(struct manifest *manifest);
@@ -29,7 +29,8 @@ void manifest_remove(struct manifest *manifest, const char *name);
 bool manifest_has_name(const struct manifest *manifest, const char *name);
 bool manifest_has(const struct manifest *manifest, const char *name, uint64_t hash);
 
-/* Returns false unless the path is a readable regular file. A symbolic link is not one. */
+/* Hashes the file's content. Returns false for a symbolic link, and for anything else that is not a
+ * readable regular file. */
 bool manifest_hash_file(const char *path, uint64_t *hash);
 
 #endif

@@ -104,7 +104,7 @@ struct picture_size {
     double width, height;
 };
 
-/* Reads the two numbers after the first `mark`. They are 0 if there is none. */
+/* Reads the two numbers after the first `mark`. Both are 0 if `mark` is missing. */
 static struct picture_size parse_size_after(const char *text, const char *mark)
 {
     const char *at = strstr(text, mark);
@@ -183,7 +183,7 @@ static bool is_live_log(const struct head *file, const char *faults)
 
 static const struct dependant {
     const char *ending;
-    const char *companion; /* NULL: the chart's script, which has the same stem */
+    const char *companion; /* file name; NULL means the gnuplot script with the same stem */
     bool (*fits)(const struct head *file, const char *companion);
 } dependants[] = {
     {".dat", NULL, is_chart_data},       {".narrow.svg", NULL, is_chart_svg},

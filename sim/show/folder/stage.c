@@ -59,7 +59,7 @@ bool staging_open(struct staging *stage, const char *folder, struct error *error
     enum lock_result lock = LOCK_REMOVED;
     while (lock == LOCK_REMOVED)
         lock = acquire_folder_lock(stage);
-    if (lock == LOCK_HELD) /* only with the lock: otherwise they may still be in use */
+    if (lock == LOCK_HELD) /* without the lock, old staging folders may still be in use */
         remove_abandoned_stages(text_of(&stage->root));
     if (lock != LOCK_FAILED) {
         text_add(&stage->path, "%s/" STAGE_PREFIX "XXXXXX", text_of(&stage->root));

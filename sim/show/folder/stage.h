@@ -13,7 +13,7 @@ struct staging {
 
 /* Creates the folder, waits for its lock, and removes what a killed raftsim left unfinished. */
 bool staging_open(struct staging *stage, const char *folder, struct error *error);
-/* Removes the stage with its files, and unlocks the folder. */
+/* Removes the staging folder with its files, and unlocks the output folder. */
 void staging_close(struct staging *stage);
 
 #endif

@@ -260,9 +260,9 @@ static void remove_entries(struct manifest *manifest, const struct manifest *ent
         manifest_remove(manifest, entries->items[i].name);
 }
 
-/* Moves the `fresh` files into place, and deletes the `old` files that they do not replace.
- * Meanwhile the manifest lists both sets, so that all are still known after SIGKILL. All data is on
- * the disk before the first file is replaced. */
+/* Moves the `fresh` files into place, and deletes the `old` files that they do not replace. During
+ * the move the manifest lists both sets, so that raftsim still recognises its files after a
+ * SIGKILL. All data is on the disk before the first file is replaced. */
 static bool replace_files(struct out_folder *folder, const struct manifest *old,
                           const struct manifest *fresh, struct error *error)
 {
@@ -310,8 +310,8 @@ static bool unlock_folder(struct out_folder *folder, bool ok, struct error *erro
     return ok;
 }
 
-/* Moves the files into place if all were `written`, else discards them. Unlocks the folder. Returns
- * whether they are in place. */
+/* Moves the staged files into place if `written` is true, and otherwise discards them. Unlocks the
+ * folder. Returns true if the files are in place. */
 bool out_folder_end(struct out_folder *folder, bool written, struct error *error)
 {
     struct manifest old = {0}, fresh = {0};

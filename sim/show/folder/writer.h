@@ -28,7 +28,7 @@ void out_folder_declare(struct out_folder *folder, const char *format, ...)
 
 enum folder_check {
     FOLDER_READY,
-    FOLDER_CLASH, /* a file that must not be replaced has a declared name: the user's mistake */
+    FOLDER_CLASH, /* user error: an output would overwrite a file that must be kept */
     FOLDER_UNWRITABLE,
 };
 /* Checks that all declared names can be written. Creates the folder if it is missing. */
@@ -41,8 +41,8 @@ const char *out_folder_begin(struct out_folder *folder, struct error *error);
 bool out_folder_accepts(const struct out_folder *folder, const char *name);
 /* Returns false after SIGINT or SIGTERM: partial results should not replace a complete page. */
 bool out_folder_uninterrupted(const struct out_folder *folder, struct error *error);
-/* Moves the files into place if all were `written`, else discards them. Unlocks the folder. Returns
- * whether they are in place. */
+/* Moves the staged files into place if `written` is true, and otherwise discards them. Unlocks the
+ * folder. Returns true if the files are in place. */
 bool out_folder_end(struct out_folder *folder, bool written, struct error *error);
 
 /* Returns true if the file with this name is an input or another output of the command. */

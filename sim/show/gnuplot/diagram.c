@@ -6,8 +6,9 @@
 
 #include "sim/show/results.h"
 
-/* Sizes in SVG pixels. Title, note, legend and marks go above the panel, where they cover no data.
- * So does the label of the y axis, which then needs no rotating. */
+/* Sizes in SVG pixels. The title, note, legend and marker labels go above the plot area (the
+ * panel), where they cover no data. The y axis label goes there too, so that it need not be
+ * rotated. */
 enum {
     WIDTH = 560,
     NARROW_WIDTH = 360,
@@ -189,7 +190,7 @@ static void add_tick(const struct axis *axis, double at, struct text *ticks)
     text_add(ticks, "' %.10g", at);
 }
 
-/* Adds ticks at powers of ten, and at 2 and 5 times each if there is room. */
+/* Adds ticks at 1, 10, 100 and so on. If there is room, also adds 2, 5, 20, 50 and so on. */
 static void add_log_ticks(const struct axis *axis, double most, struct text *ticks)
 {
     static const double digits[] = {1, 2, 5};
@@ -201,7 +202,7 @@ static void add_log_ticks(const struct axis *axis, double most, struct text *tic
             add_tick(axis, digits[i] * pow(10, power), ticks);
 }
 
-/* Adds evenly spaced ticks: at most `most` steps of 1, 2 or 5 times a power of ten. */
+/* Adds evenly spaced ticks, with at most `most` steps. A step is 1, 2 or 5 times a power of ten. */
 static void add_linear_ticks(const struct axis *axis, double most, struct text *ticks)
 {
     double least = (axis->to - axis->from) / most, power = pow(10, floor(log10(least)));

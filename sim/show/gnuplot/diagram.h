@@ -42,7 +42,7 @@ struct axis {
     const char *label; /* the quantity, with its unit unless `time` is set */
     bool time;         /* values are in ms, and shown in s if `to` is above a second */
     bool log, whole;   /* logarithmic scale; ticks only at whole numbers */
-    bool tail;         /* counts nines: 0.9, 0.99 and 0.999 are evenly spaced */
+    bool tail;         /* percentile scale: 0.9, 0.99 and 0.999 are evenly spaced */
     bool lanes;        /* its ticks label lanes, so it has no grid */
     double from, to;   /* the range; if both are 0, it fits the data */
     struct text ticks; /* custom ticks, such as "'0.9' 1, '0.99' 2"; may be empty */
@@ -96,12 +96,12 @@ void diagram_add_tooltips(const struct diagram *diagram, struct text *xml);
 
 /* ---- curve.c: distributions ---- */
 
-/* Samples to draw. `items` holds `count` values in ascending order. The remaining `all` -
- * `count` samples have no value, and rank above all others. */
+/* Samples to draw. There are `all` samples, of which `count` have a value. `items` holds those
+ * values in ascending order. Samples without a value rank highest. */
 struct drawn_samples {
     double *items;
     size_t count, all;
-    size_t independent; /* effective sample size (base/sampling.h); only for a band */
+    size_t independent; /* effective sample size (base/sampling.h); for the confidence band */
 };
 
 /* Widens the axis to cover the samples from the smallest to a little beyond the quantile

@@ -208,7 +208,8 @@ void web_figure(struct doc *doc, const struct web_figure *figure)
     if (layouts[0]) {
         text_add(html, "<figure class=\"%s\">\n", layouts[1] ? "diagram" : "wide");
         for (size_t i = 0; i < countof(layouts) && layouts[i]; i++) {
-            struct short_text prefix; /* based on the page offset, since a name may be user input */
+            /* Prefix the SVG's ids with the page offset: the chart's name may be user input. */
+            struct short_text prefix;
             snprintf(prefix.text, sizeof prefix.text, "c%zx", html->count);
             add_svg(html, layouts[i], prefix.text, figure->alt);
         }

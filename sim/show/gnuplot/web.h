@@ -52,8 +52,8 @@ struct web_figure {
     const char *alt;           /* what it shows, for screen readers */
     const char *caption;       /* how to read it */
 };
-/* Adds the chart, its layout for phones if it has one, and links to its files; nothing if it was
- * not drawn. */
+/* Adds the chart, its narrow version for phones if there is one, and links to its files. Adds
+ * nothing if the chart was not drawn. */
 void web_figure(struct doc *doc, const struct web_figure *figure);
 
 #endif

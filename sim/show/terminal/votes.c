@@ -61,8 +61,8 @@ static uint32_t column_of_reply(const struct scope *scope, const struct vote_ans
     return (uint32_t)((answer->at_ns - scope->from_ns) / scope->step_ns);
 }
 
-/* Returns how many columns from `column` up to `end` show a follower and so can hold text. The last
- * one is kept as a dot. */
+/* Returns how many columns a label may overwrite, from `column` up to `end`. A label may cover only
+ * consecutive follower dots, and must leave the last dot visible. */
 static size_t room_for_text(const struct page *page, const struct scope *scope, uint32_t node,
                             uint32_t column, uint32_t end)
 {
