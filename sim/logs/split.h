@@ -16,11 +16,11 @@ enum { SPLIT_BLOCK = 1 << 20 }; /* bytes read at once; a longer line is cut ther
 struct splitting {
     const struct sieve *sieve;
     struct date today; /* supplies the year for timestamps without one */
-    /* Receives each decoded line, and returns true if it recognised the line. From then on, the
-     * last line of that pod or host in each block is decoded too. */
+    /* Receives each decoded line, and returns true if it recognised the line. Once a line of a pod
+     * or host is recognised, that pod's or host's last line in each block is decoded too. */
     bool (*take)(void *context, struct log_entry *entry);
     void *context;
-    /* Lines that are not passed to `take` are counted in these two. */
+    /* Lines that are not passed to `take` are counted in `unread` and `fates`. */
     struct unread_table *unread;
     uint64_t *fates;
 };

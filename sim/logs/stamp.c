@@ -269,8 +269,8 @@ void local_zone_infer(struct local_zone *zone, const struct stamp *stamp)
     uint64_t if_local_ns =
         absolute_difference(bare->at_ns, zoned->at_ns + (uint64_t)zoned->east_ns);
     uint64_t gap_ns = min_u64(if_utc_ns, if_local_ns);
-    /* Keep the known zone unless these two lines are close in time. A close pair may override it,
-     * because daylight saving time changes the zone. */
+    /* Replace a known zone only if these two lines are close in time. The zone can change within a
+     * log, because of daylight saving time. */
     if (zone->is_known && gap_ns > max_u64(zone->gap_ns, 60 * NS_PER_S))
         return;
     *zone = (struct local_zone){*stamp, if_local_ns < if_utc_ns ? zoned->east_ns : 0, gap_ns, true};

@@ -18,7 +18,7 @@ struct log_stream {
     /* An optional callback that counts the bytes read. The stream ends if it returns false. */
     bool (*allow)(void *meter, size_t count);
     void *meter;
-    struct error problem; /* why it ended early, or "" */
+    struct error problem; /* why the stream ended early, or "" */
     char head[STREAM_HEAD];
     size_t head_size, head_read;
 };
@@ -29,7 +29,7 @@ size_t stream_read(struct log_stream *stream, char *bytes, size_t room);
 /* Reads the first bytes into `head` without consuming them. Call it before the first
  * stream_read. */
 void stream_peek(struct log_stream *stream);
-/* A stream over bytes in memory. `rest` is moved on as they are read. */
+/* A stream over bytes in memory. Reading advances `rest`. */
 struct log_bytes {
     const char *data;
     size_t size;

@@ -39,9 +39,9 @@ static bool shows_prevotes(const struct logs *logs)
     return shown;
 }
 
-/* Turns each FACT_CAMPAIGN line into a pre-vote or a real candidacy. With pre-vote on, it is a
- * pre-vote unless the win follows directly: the target of a leadership transfer skips the
- * pre-vote. */
+/* Turns each FACT_CAMPAIGN line into a pre-vote or a real candidacy. With pre-vote on, a campaign
+ * counts as a pre-vote. The exception is a campaign that is directly followed by a win, because the
+ * target of a leadership transfer skips the pre-vote. */
 static void classify_campaign_lines(struct logs *logs)
 {
     struct known *next = allocate_per_source_state(logs);
@@ -59,9 +59,9 @@ static void classify_campaign_lines(struct logs *logs)
     free(next);
 }
 
-/* Gives each "lost leader" line the term that the member was in before its next campaign, which
- * follows at once. If `all` is set, every other line without a term also gets one from the later
- * lines of its log. */
+/* Fills in the term of each "lost leader" line. A member campaigns right after such a line, so the
+ * line gets the term from before that campaign. If `all` is set, every other line without a term
+ * also gets its term from the later lines of its log. */
 static void infer_terms_from_later_lines(struct logs *logs, bool all)
 {
     struct known *next = allocate_per_source_state(logs);
@@ -77,8 +77,8 @@ static void infer_terms_from_later_lines(struct logs *logs, bool all)
     free(next);
 }
 
-/* Returns the term of the first line in which a follower lost the winner of `won` as its leader,
- * or 0 if there is no such line. */
+/* Finds the first line in which a follower reports losing the leader that `won` elected. Returns
+ * that line's term, or 0 if there is no such line. */
 static uint64_t term_when_leader_was_lost(const struct logs *logs, const struct fact *won)
 {
     const struct fact *first = NULL;
@@ -177,9 +177,9 @@ static void infer_terms_from_leaders(struct logs *logs)
         if (fact->kind != FACT_FOLLOWS || !fact->term_at_least)
             continue;
         const struct win *won = first_win_from_term(wins, count, fact->peer, fact->term);
-        /* Adopt the leader's term, unless it is a higher term that was won after this line. With
-         * pre-vote, the member may be returning to a leader whose win happened before that
-         * leader's log begins. */
+        /* Adopt the term of the leader's win, unless that term is higher and was won after this
+         * line. Such a win may be a later election: with pre-vote, the member may be returning to a
+         * leader that first won before the leader's log begins. */
         if (won && (won->term == fact->term || won->at_ns <= fact->at_ns + NS_PER_S)) {
             fact->term = won->term;
             fact->term_at_least = false;

@@ -7,7 +7,8 @@
 /* Time zone offsets are multiples of 15 minutes. */
 #define QUARTER_NS ((int64_t)NS_PER_S * 900)
 
-/* Starts a new stretch: a series of lines from one origin in which time does not jump back. */
+/* Starts a new stretch: a series of lines from one pod, host or program in which time does not jump
+ * back. */
 static void begin_stretch(struct tracks *tracks, struct track *track,
                           const struct log_origin *origin)
 {
@@ -126,7 +127,8 @@ const struct track *tracks_timestamp_entry(struct tracks *tracks, const struct l
     if (own.grain_ns && entry->received.grain_ns) {
         bool knew = track->knows_zone;
         infer_zone_offset(track, &own, &entry->received);
-        /* Discard the times so far, which were in another zone. */
+        /* The zone offset has just become known. Discard the earlier times, which were in another
+         * zone. */
         if (!knew && track->zone_ns && track->keeps_own) {
             tracks->stretches[track->stretch].first_ns = UINT64_MAX;
             tracks->stretches[track->stretch].last_ns = 0;

@@ -86,7 +86,8 @@ static uint64_t hash_constant_words(uint64_t shape, const char *text, const char
     return shape;
 }
 
-/* Returns the end of a JSON string whose inner quotes are no longer escaped. */
+/* Returns the end of a JSON string value. The text is already unescaped, so a lone quote may be
+ * part of the value. */
 static const char *json_string_end(const char *value)
 {
     const char *end = strstr(value, "\",\"");
@@ -357,8 +358,9 @@ static bool is_stack_frame(const char *text)
     return has_prefix(text, "at ") || has_prefix(text, "... ") || has_prefix(text, "Suppressed: ");
 }
 
-/* Adds a continuation line to the pending message. Of a stack trace, only the exception and the
- * last "Caused by" are kept. If the message ends in ':' or '=', the line is kept as its rest. */
+/* Adds a continuation line to the pending message. From a stack trace, only the exception and the
+ * last "Caused by" are kept. If the message ends in ':' or '=', the line is appended, because it
+ * completes the message. */
 static void add_continuation_line(struct unread_table *table, const char *text)
 {
     const char *before = table->text.count ? &table->text.data[table->text.count - 1] : "";
@@ -379,8 +381,8 @@ static bool is_continuation(const struct unread_table *table, const struct unrea
                             const char *text)
 {
     struct stamp own;
-    /* A line that names a known error starts a new message, or it would be hidden in the stack
-     * trace of an unrelated line. */
+    /* Treat a line that names a known error as a new message. Otherwise the error would be hidden
+     * in the stack trace of an unrelated line. */
     if (reason_is_specific(line->reason) && !line->is_read &&
         (table->after != AFTER_UNREAD || !is_exception(text)))
         return false;

@@ -36,7 +36,8 @@ struct unread {
     enum warning_subject subject;
     uint64_t longest_ns; /* the longest heartbeat delay or slow disk write */
     bool is_foreign;     /* from a program none of whose lines were recognised */
-    /* Normal after a failover; kept only because it shows a failed connection. */
+    /* The warning is normal after a failover, and is kept only because it shows a failed
+     * connection. */
     bool is_routine;
     /* The text, place and time of the group's earliest line. */
     char *text, *path;

@@ -1,5 +1,5 @@
-/* Reads "network.connections", and decides from it and the preset which TCP connections carry each
- * kind of message. */
+/* Reads the scenario key "network.connections". That key and the preset decide which TCP
+ * connections carry each kind of message. */
 #include "sim/scenario/read.h"
 
 struct given {

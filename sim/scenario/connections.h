@@ -29,8 +29,8 @@ struct channel_rule {
     bool of_leader;  /* restarts in each term, and batches all waiting messages in one call */
     bool pipelined;  /* keeps one connection per term; can send before the last reply */
     bool of_session; /* `timeout_ns` is capped at the broker heartbeat's timeout */
-    /* If true, a new connection needs an extra round trip before its first request. The dialing
-     * node also closes the connection if a request stays unanswered for `timeout_ns`. */
+    /* If true, a new connection needs an extra round trip before its first request. Also, the
+     * dialing node closes the connection if a request stays unanswered for `timeout_ns`. */
     bool negotiates;
     uint32_t calls; /* limit on concurrent calls, or 0 for none */
     uint32_t queue; /* limit on waiting messages, or 0 for QUEUE_DEFAULT */
@@ -42,8 +42,8 @@ struct channel_rule {
     /* After a heartbeat call ends, the leader waits between 1 and 2 times `beat_ns` before it sends
      * the next heartbeat. */
     uint64_t beat_ns;
-    /* Percentages of the scenario's minimum election timeout. They give dial_ns, retry_max_ns and
-     * beat_ns a part that grows with that timeout. */
+    /* Each of these is a percentage of the scenario's minimum election timeout. The resulting times
+     * are added to dial_ns and retry_max_ns, and become beat_ns. */
     uint64_t dial_percent, retry_max_percent, beat_percent;
 };
 

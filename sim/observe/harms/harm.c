@@ -54,7 +54,8 @@ struct harm_sign harm_detect(enum harm_id id, const struct harm_view *view)
     return cluster_knows(view->cluster, harm->needs) ? harm->find(view) : (struct harm_sign){0};
 }
 
-/* Returns the harms that may go undetected because the driver cannot observe enough. */
+/* Returns the harms that may go undetected in this run, for example because real servers reveal
+ * less than the simulator. */
 uint32_t harms_not_checked(const struct cluster_state *cluster)
 {
     uint32_t set = 0;
@@ -83,8 +84,8 @@ static uint32_t harms_from_id_to_long_outage(enum harm_id id)
     return id < HARM_long_outage ? HARM_BIT(long_outage) - (1U << id) : 0;
 }
 
-/* Returns the harms that rank below long-outage in this run: the first one that cost less time than
- * the outage, and those between it and long-outage in the table. */
+/* Returns the harms that rank below long-outage in this run. In table order, they start at the
+ * first harm that cost less time than the outage, and end just before long-outage. */
 uint32_t harms_ranked_below_long_outage(uint32_t set, const struct harm_sign *signs)
 {
     if (!harms_have(set, HARM_long_outage))

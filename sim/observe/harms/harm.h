@@ -42,7 +42,7 @@ struct harm_sign {
     /* Total time lost to the harm, used to rank it against long-outage (see
      * harms_ranked_below_long_outage). 0 if the harm is not ranked by time. */
     uint64_t cost_ns;
-    /* The next two fields apply to HARM_STATE and HARM_EXCESS. */
+    /* `limit_ns` and `limit_count` apply to HARM_STATE and HARM_EXCESS. */
     uint64_t limit_ns;    /* a longer length_ns is a harm, even if the condition ends later */
     uint64_t limit_count; /* the smallest count that is a harm, if smaller counts are normal */
     /* The remaining fields apply only to HARM_STATE. */
@@ -93,9 +93,10 @@ const struct harm *harm_at(enum harm_id id);
 const char *harm_summary_phrase(enum harm_id id, const struct scenario *failed);
 /* Returns the harm with this name, or HARM_COUNT if there is none. */
 enum harm_id harm_find(const char *name);
-/* Checks the run for one harm. The result is empty if the driver cannot observe that harm. */
+/* Checks the run for one harm. The result is empty if the run's driver (the simulator or real
+ * servers) cannot observe that harm. */
 struct harm_sign harm_detect(enum harm_id id, const struct harm_view *view);
-/* Returns the harms that the run's driver may fail to detect. */
+/* Returns the harms that the run's driver (the simulator or real servers) may fail to detect. */
 uint32_t harms_not_checked(const struct cluster_state *cluster);
 /* Returns true if the metric is in the space-separated list. A trailing * matches any suffix. */
 bool metric_list_contains(const char *list, const char *metric);
@@ -114,12 +115,13 @@ static inline enum harm_id harms_first_in_table(uint32_t harms)
     return harms ? (enum harm_id)__builtin_ctz(harms) : HARM_COUNT;
 }
 
-/* Returns the harms that are less serious than long-outage in this run, although they precede it in
- * the table. It finds the first harm in `harms` that cost less time than the outage. The result is
- * that harm and all later ones, up to but excluding long-outage. For several runs, take the union
- * of the results. `signs` is indexed by harm id. */
+/* Returns the harms that are less serious than long-outage in this run, although they precede
+ * long-outage in the table. They start at the first harm in `harms` that cost less time than the
+ * outage, and end just before long-outage. For several runs, take the union of the results. `signs`
+ * is indexed by harm id. */
 uint32_t harms_ranked_below_long_outage(uint32_t harms, const struct harm_sign *signs);
-/* Returns the most serious harm in the set, or HARM_COUNT if the set is empty. */
+/* Returns the most serious harm in the set, or HARM_COUNT if the set is empty. `outweighed` is the
+ * result of harms_ranked_below_long_outage. */
 enum harm_id harms_most_serious(uint32_t harms, uint32_t outweighed);
 /* Removes the most serious harm from the set, which must not be empty, and returns it. */
 enum harm_id harms_pop_most_serious(uint32_t *harms, uint32_t outweighed);
@@ -132,8 +134,8 @@ uint32_t harms_that_lengthen(const struct metric *metric);
  * written most serious first. Reading skips unknown names. */
 void harms_write(uint32_t harms, uint32_t outweighed, struct text *text);
 uint32_t harms_read(const char *names);
-/* Given names that harms_write wrote, most serious first, recovers its `outweighed` argument: the
- * harms that rank below long-outage. */
+/* Parses names that harms_write wrote, and returns the harms that rank below long-outage. This
+ * recovers the `outweighed` argument of harms_write. */
 uint32_t harms_read_outweighed(const char *names);
 
 /* ---- helpers for the harm definitions in rows/ ---- */
@@ -157,8 +159,8 @@ uint64_t scenario_failover_ns(const struct scenario *scenario);
 const char *harm_leader_noun(const struct harm_view *view);
 /* Returns the total time without a working leader. */
 uint64_t harm_leaderless_ns(const struct harm_view *view);
-/* Appends a clause such as "there was no working leader for 420 ms of 4 s", unless the time is
- * 0. */
+/* Appends a clause such as "there was no working leader for 420 ms of 4 s". Appends nothing if
+ * there was always a working leader. */
 void harm_leaderless_text(const struct harm_view *view, struct text *text);
 
 #endif

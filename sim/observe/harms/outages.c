@@ -8,8 +8,8 @@
 /* Short outages count as a harm if their total exceeds both a third of the run and this many
  * ordinary failovers. */
 enum { MANY_OUTAGES = 3 };
-/* When deciding whether a client waited too long, its request timeout is added to the allowed time.
- * These are the largest timeouts that are added: the defaults of real clients. */
+/* A client's request timeout is added to the time that the client may wait. The added timeout is
+ * capped at these values, which are the defaults of real clients. */
 #define CLIENT_TIMEOUT_MAX_NS (10 * NS_PER_S)
 #define PRODUCER_TIMEOUT_MAX_NS (30 * NS_PER_S)
 
@@ -121,8 +121,8 @@ static uint64_t overlap_ns(struct interval during, uint64_t from_ns, uint64_t to
 
 #define ALL_PARTITIONS UINT32_MAX
 
-/* Returns how much of `during` is covered by outages of the leader and of one or all partitions. It
- * may stop counting once the sum reaches the interval's length. */
+/* Returns how much of `during` is covered by outages of the Raft leader and of `partition`, which
+ * may be ALL_PARTITIONS. Counting may stop once the sum reaches the length of `during`. */
 static uint64_t outage_overlap_ns(const struct harm_view *view, struct interval during,
                                   uint32_t partition)
 {
@@ -176,8 +176,8 @@ uint64_t wait_explained_ns(const struct harm_view *view, const struct service_wa
            flow_timeout_ns(view->cluster->scenario, wait->flow);
 }
 
-/* Returns true if the client's requests kept failing for longer than an ordinary failover. The time
- * counts from the last start or end of a fault, plus the time that connections need to recover. */
+/* Returns true if the client's requests kept failing for longer than an ordinary failover plus the
+ * time that connections need to recover. The time counts from the last start or end of a fault. */
 static bool did_requests_keep_failing(const struct harm_view *view,
                                       const struct client_flow *client)
 {

@@ -2,11 +2,11 @@
 
 /* A series of outages is a harm if its total downtime exceeds a tenth of the elapsed time plus an
  * allowance. The allowance is the time of two ordinary failovers. Long election timeouts would
- * inflate it, so it is capped at three times the series' mean outage: a rolling restart of three
- * nodes can cause three outages. */
+ * inflate the allowance, so it is capped at three times the series' mean outage. The factor is
+ * three because a rolling restart of three nodes can cause three outages. */
 enum { TOLERATED_ONE_IN = 10, TOLERATED_FAILOVERS = 2, TOLERATED_OUTAGES = 3 };
-/* The cap on the allowed downtime is never lower than this, because a few brief outages may fall
- * close together by chance. */
+/* The cap on the allowance is never lower than this, because a few brief outages may fall close
+ * together by chance. */
 #define TOLERATED_BURST_NS (10 * NS_PER_S)
 
 /* Adds an outage to the series, and returns true if the outages are now frequent enough to be a

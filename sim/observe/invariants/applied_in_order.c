@@ -1,6 +1,6 @@
-/* Checks that a library's state machine applies each entry once and in order. This rule tracks the
- * applied index itself, from the snapshot at each start, because a node that skips entries often
- * has a wrong counter too. */
+/* Checks that a library's state machine applies each entry once and in order. This rule keeps its
+ * own applied index, which begins at the node's snapshot whenever the node starts. The node's own
+ * index is not trusted, because it is often wrong in a node that skips entries. */
 #include <inttypes.h>
 #include <string.h>
 

@@ -1,8 +1,9 @@
 /* Checks that a follower commits only entries that it has matched against its leader's log.
- * Committing more does no damage while the logs happen to agree, so state-machine-safety would miss
- * the bug. A commit is checked only if it happens in the step that receives an append, once the
- * reply shows how far the logs matched. Other commits are skipped: a heartbeat or vote may justify
- * them by fields that raftsim cannot see, and a library may report them late. */
+ * Committing more does no damage while the logs happen to agree, so the rule state-machine-safety
+ * would miss the bug. Only a commit in the step that receives an append is checked. The check waits
+ * for the follower's reply, which shows how far the logs matched. Other commits are skipped: a
+ * library may report them late, or base them on fields of a heartbeat or vote that raftsim cannot
+ * see. */
 #include <string.h>
 
 #include "sim/observe/judge/chain.h"

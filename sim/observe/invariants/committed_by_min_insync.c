@@ -1,8 +1,8 @@
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/judge/promise.h"
 
-/* The brokers that lost their disk or page cache. This rule counts them as holding every record,
- * because they may have held it before the loss. */
+/* The brokers that lost their disk or page cache. This rule assumes that such a broker holds every
+ * record, because the broker may have held the record before the loss. */
 struct losses {
     struct raft_set brokers;
 };

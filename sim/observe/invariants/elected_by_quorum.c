@@ -5,8 +5,8 @@
 
 struct electorate {
     struct map votes; /* (node, term) -> candidate; a vote for itself counts once durable */
-    /* The (leader, term) of each election that was won only with the leader's own vote, before that
-     * vote was durable. */
+    /* The (leader, term) of each election in which the winner needed its own vote for a quorum, and
+     * that vote was not yet durable. */
     struct map awaited;
 };
 
@@ -25,9 +25,9 @@ static bool has_voted_for(const struct electorate *electorate, uint32_t id, uint
     return vote && *vote == candidate;
 }
 
-/* Returns the configuration by which a candidate must count votes. The paper uses the latest one in
- * the log, and the modelled libraries the latest committed one. A user's library reports which one
- * it uses. */
+/* Returns the configuration by which a candidate must count votes. The Raft paper uses the latest
+ * configuration in the log. The modelled libraries use the latest committed configuration. A user's
+ * library reports which configuration it uses. */
 static const struct raft_members *election_configuration(const struct cluster_state *cluster,
                                                          uint32_t id)
 {
@@ -37,8 +37,8 @@ static const struct raft_members *election_configuration(const struct cluster_st
     return members_at(cluster, id, latest ? node->view->last : node->view->commit);
 }
 
-/* Checks that a new leader has votes from a quorum. Its own vote need not be durable yet; in that
- * case it is checked when another node starts to follow the leader. */
+/* Checks that a new leader has votes from a quorum. The leader's own vote need not be durable yet.
+ * If it is not, that vote is checked when another node starts to follow the leader. */
 static void check_winner_has_quorum(struct electorate *electorate,
                                     const struct cluster_state *cluster,
                                     const struct record *record)

@@ -1,7 +1,7 @@
 #include "sim/observe/judge/contract.h"
 
-/* Returns true if a requested election could succeed. A partition with a leader can have only a
- * preferred election, and one without a leader only an unclean election. */
+/* Returns true if a requested election could succeed. If the partition has a leader, only a
+ * preferred election is possible. If it has no leader, only an unclean election is possible. */
 static bool is_election_possible(const struct controller_view *view, uint32_t partition)
 {
     const struct metadata_partition *is = &view->intended.partitions[partition];

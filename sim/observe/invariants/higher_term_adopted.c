@@ -1,9 +1,9 @@
 #include "sim/observe/judge/health.h"
 #include "sim/observe/judge/observer.h"
 
-/* Checks a leader that is still leader after its term rose. That is legal only if it is a quorum by
- * itself, and so can step down and win again in one step. Not inlined, to keep other records
- * fast. */
+/* Checks a node that is still leader after its term rose. That is legal only if the node is a
+ * quorum by itself, and so can step down and win again in one step. The function is not inlined, so
+ * that other trace events are handled quickly. */
 __attribute__((noinline)) static void check_leader_in_new_term(const struct cluster_state *cluster,
                                                                const struct record *record)
 {

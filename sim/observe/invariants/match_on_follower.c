@@ -1,9 +1,9 @@
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/judge/observer.h"
 
-/* Checks that the follower's log matches the leader's up to a raised match index. Skips the check
- * if the follower may have lost the entries since it acknowledged them, in a crash or to a leader
- * of a later term. */
+/* When a match index rises, checks that the follower's log matches the leader's up to that index.
+ * Skips the check if a crash or a later leader may have removed the entries since the follower
+ * acknowledged them. */
 static void check_match_index_against_log(void *state, const struct cluster_state *cluster,
                                           const struct record *record)
 {

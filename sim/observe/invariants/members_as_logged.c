@@ -52,9 +52,9 @@ static void check_members_match_log(const struct cluster_state *cluster,
                   member_role_name(logged, id));
 }
 
-/* Checks that a candidate has applied all committed membership changes. If changes take effect when
- * applied, it would otherwise count votes by the old configuration. A user's library is not
- * checked, because it does not report when it applies them. */
+/* Checks that a candidate has applied all committed membership changes. Where changes take effect
+ * when applied, a candidate that lags would count votes by the old configuration. A user's library
+ * is not checked, because it does not report when it applies changes. */
 static void check_candidate_applied_changes(const struct cluster_state *cluster,
                                             const struct record *record)
 {

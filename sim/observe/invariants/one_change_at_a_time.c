@@ -40,8 +40,8 @@ static void check_first_change_in_term(const struct cluster_state *cluster,
                   (unsigned long long)index);
 }
 
-/* Checks that a leader appends a membership change only after the previous one is committed.
- * Changes that it inherited are not checked: several of those may be uncommitted. */
+/* Checks that a leader appends a membership change only after the previous change is committed.
+ * Changes from earlier leaders are not checked, because several of them may be uncommitted. */
 static void check_one_change_at_a_time(void *state, const struct cluster_state *cluster,
                                        const struct record *record)
 {

@@ -35,7 +35,8 @@ static bool is_less_up_to_date(struct log_end a, struct log_end b)
 }
 
 /* Remembers the candidate's last log entry. After a crash, a node may campaign again in the same
- * term with a shorter log. A voter may answer either request, so keep the more up-to-date log. */
+ * term with a shorter log. A voter may answer the request of either campaign, so keep the more
+ * up-to-date of the two logs. */
 static void remember_candidate_log(struct candidacy *candidacy, const struct node_state *node,
                                    uint64_t term)
 {

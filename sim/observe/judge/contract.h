@@ -1,8 +1,8 @@
-/* Helpers for the rules that check a user's elector (its controller logic) against the contract in
+/* Helpers for the rules that check a user's elector (the controller logic) against the contract in
  * docs/own-elector.md. The rules read struct controller_view, raftsim's copy of what the controller
  * knows. A rule that checks a command runs before the command is added to that view. A rule that
- * checks a partition change runs after the change is added. A rule with a deadline runs after each
- * answer of the active controller. */
+ * checks a partition change runs after the change is added. A rule with a deadline runs each time
+ * the active controller's elector answers a call. */
 #ifndef SIM_OBSERVE_JUDGE_CONTRACT_H
 #define SIM_OBSERVE_JUDGE_CONTRACT_H
 

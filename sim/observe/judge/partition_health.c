@@ -82,11 +82,12 @@ bool partition_can_fail_over(const struct partition_health *health,
 
 /* ---- why a broker's heartbeats stopped ---- */
 
-/* Returns when a fault began to keep the broker's heartbeats from the controller, and whether it
- * cut their links. If the links have been down since the first missed heartbeat, the time is when
- * they went down. That is right even after a controller change, which restarts all sessions.
- * Otherwise the time is the fault's start, but at most one session timeout and check interval ago,
- * because a fault such as packet loss may have begun much earlier. */
+/* Returns the time at which a fault began to block the broker's heartbeats to the controller, and
+ * whether the fault cut the links between the two. If the links have been down since the first
+ * missed heartbeat, the result is the time at which they went down. That time is right even after a
+ * controller change, which restarts all sessions. Otherwise the result is the fault's start. A
+ * fault such as packet loss may have begun much earlier, so the result goes back at most one
+ * session timeout plus one check interval. */
 struct silence_cause broker_silence_cause(const struct partition_health *health,
                                           const struct cluster_state *cluster, uint32_t broker,
                                           uint32_t elector)

@@ -1,6 +1,6 @@
-/* Decides whether a partition's leader can acknowledge writes, and which fault cost it the
- * leadership. It uses only the state of links, processes and disks, so it also works in live runs.
- * docs/measures.md has the definitions. */
+/* Decides whether a partition's leader can acknowledge writes, and which fault made a leader lose
+ * its leadership. Only the state of links, processes and disks is used, so this also works with
+ * real servers. docs/measures.md has the definitions. */
 #ifndef SIM_OBSERVE_JUDGE_PARTITION_HEALTH_H
 #define SIM_OBSERVE_JUDGE_PARTITION_HEALTH_H
 

@@ -13,8 +13,9 @@ struct raft_set quorum_holders(const struct cluster_state *cluster, uint32_t nod
     return holders;
 }
 
-/* Returns true if the holders are a quorum of a configuration that the node replaced in this step.
- * One step may commit a change, apply it, commit more under the new members, and apply the next. */
+/* Returns true if `holders` are a quorum of any configuration that the node replaced in this step.
+ * There may be several: in one step, a node may commit and apply a membership change, commit more
+ * entries under the new members, and apply the next change. */
 static bool is_quorum_of_replaced_config(const struct cluster_state *cluster, uint32_t node,
                                          const struct raft_set *holders)
 {
@@ -38,8 +39,8 @@ bool is_entry_durable_on_quorum(const struct cluster_state *cluster, uint32_t no
 }
 
 /* At a membership change, remembers the last entry that a quorum of the old members holds. A
- * library may report one commit in several parts, so it may report entries up to this one as
- * committed after the change. */
+ * library may report one commit in several parts. So even after the change, it may report commits
+ * up to this entry that rely on the old quorum. */
 static void save_replicated_index(struct log_chain *log, const struct cluster_state *cluster,
                                   uint32_t node)
 {

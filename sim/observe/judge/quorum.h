@@ -9,9 +9,9 @@
 /* Returns the nodes whose disks hold the entry at this index of the node's log. */
 struct raft_set quorum_holders(const struct cluster_state *cluster, uint32_t node, uint64_t index);
 
-/* Returns true if the entry is on the disks of a quorum. Any configuration that the node used in
- * its last step counts. So does an earlier configuration, if a quorum of it held the entry when the
- * node switched to the next. */
+/* Returns true if the entry is on the disks of a quorum. The quorum may be of any configuration
+ * that the node used in its last step. An earlier configuration counts too, if its quorum already
+ * held the entry when the node replaced that configuration. */
 bool is_entry_durable_on_quorum(const struct cluster_state *cluster, uint32_t node, uint64_t index);
 
 /* Subscribes to membership changes and node starts. Call it after chains_open and before the

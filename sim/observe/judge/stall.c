@@ -46,7 +46,7 @@ uint64_t typical_timeout_ns(const struct scenario *scenario)
 }
 
 /* Returns twice the time of a commit over the slowest link, using the given quantile of each delay.
- * A commit takes a message, a write and a step on both the leader and a follower. */
+ * The leader and a follower each add one message, one disk write and one processing step. */
 static uint64_t commit_wait_ns(const struct scenario *scenario,
                                uint64_t (*quantile)(const struct distribution *distribution))
 {
@@ -63,9 +63,9 @@ static uint64_t usual_commit_wait_ns(const struct scenario *scenario)
     return commit_wait_ns(scenario, distribution_median);
 }
 
-/* Returns how long a leader may pause before that counts as an outage. This is the usual commit
- * time plus the shortest election timeout (a disk write may take that long too), but at most the
- * longest election timeout. */
+/* Returns how long a leader may pause before the pause counts as an outage. The limit is the usual
+ * commit time plus the shortest election timeout, which is also how long a disk write may take. The
+ * limit is capped at the longest election timeout. */
 static uint64_t tolerated_pause_ns(const struct cluster_state *cluster,
                                    const struct scenario *scenario, uint64_t longest_ns)
 {
@@ -121,8 +121,9 @@ bool stall_is_watching(const struct stall_watch *stall, const struct cluster_sta
 }
 
 /* Returns since when the leader has had queued work, or NS_MAX. Commands and heartbeats in a busy
- * node's queue are not traced, so their wait is taken to start at this time. Silence alone does not
- * count: a leader with a slow clock sends nothing for a while, but would commit at once. */
+ * node's queue are not traced, so their wait is assumed to start at the returned time. A leader
+ * that is merely silent has no queued work: with a slow clock it sends nothing for a while, but
+ * would commit at once. */
 static uint64_t backlog_since_ns(const struct stall_watch *stall,
                                  const struct cluster_state *cluster)
 {
@@ -140,7 +141,8 @@ static uint64_t backlog_since_ns(const struct stall_watch *stall,
     return max_u64(since_ns, stall->committed_ns);
 }
 
-/* Saves since when the leader has had queued work, before a crash or a fault's end clears it. */
+/* Saves the time since which the leader has had queued work, before a crash or the end of a fault
+ * clears the queue. */
 void stall_save_backlog(struct stall_watch *stall, const struct cluster_state *cluster)
 {
     stall->behind_ns = stall->leader ? backlog_since_ns(stall, cluster) : NS_MAX;

@@ -168,8 +168,8 @@ void catch_ups_observe_sent(void *state, const struct cluster_state *cluster,
 }
 
 /* Returns true if the follower had already applied everything in the snapshot. A leader may send
- * such a snapshot while the follower's reply is in flight. This needs its own check, because in an
- * idle cluster no later event would end the catch-up. */
+ * such a snapshot while the follower's reply is in flight. Without this check the catch-up would
+ * never end in an idle cluster, where no later event ends it. */
 static bool was_snapshot_unnecessary(const struct catch_ups *all,
                                      const struct cluster_state *cluster,
                                      const struct catch_up *one)

@@ -13,8 +13,9 @@ struct snapshot_transfer {
     /* end_ns: when it was restored, lost or replaced; NS_MAX in transit. */
     uint64_t sent_ns, end_ns;
     bool restored;
-    /* The leader's first log index, if the log was compacted past this restored snapshot so that
-     * another one was needed; otherwise 0. */
+    /* 0, unless the leader had compacted its log past this snapshot by the time the follower
+     * restored it. The follower then needs another snapshot, and this is the leader's first log
+     * index. */
     uint64_t outdated_by;
     uint64_t written; /* entries that were committed between sent_ns and end_ns */
 };

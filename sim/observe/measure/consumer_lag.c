@@ -39,8 +39,9 @@ static struct unread_record *find_record(const struct consumer_lag *lag, uint32_
 void lag_on_record_stored(struct consumer_lag *lag, uint32_t number, uint64_t offset)
 {
     lag->highest_stored = (uint32_t)max_u64(lag->highest_stored, number);
-    /* Add the record back if the consumer has already received it. A broker may store it again, and
-     * lag_on_records_received must find it if it is the last record of a fetched batch. */
+    /* Put the record back on the unread list if the consumer has already received it. A broker may
+     * store the record a second time. lag_on_records_received must then find the record if it is
+     * the last of a fetched batch. */
     if (!find_record(lag, number)) {
         lag_on_record_produced(lag, UINT32_MAX, NS_MAX);
         size_t at = first_position_after_record(lag, number);
@@ -82,7 +83,8 @@ uint64_t lag_on_records_received(struct consumer_lag *lag, const struct cluster_
     for (size_t i = kept; i-- > lag->first;) {
         const struct unread_record *record = &lag->items[i];
         bool stored = is_stored(lag, cluster, record);
-        /* Without an offset, only the order of one producer's records is known. */
+        /* If the record's offset is unknown, compare record numbers. They give the order only among
+         * the records of one producer. */
         bool passed = stored && record->end
                           ? record->end <= last.end
                           : record->number <= number &&

@@ -2,8 +2,9 @@
 
 #include "sim/cluster/stream.h"
 
-/* Adds a wait, merging it with the previous one if they are less than a second apart. A coordinator
- * that cannot write still answers heartbeats between failed commits, but that is one outage. */
+/* Adds a wait, and merges it with the previous wait if they are less than a second apart. A
+ * coordinator that cannot write still answers heartbeats between failed commits, which would
+ * otherwise split one outage into many waits. */
 static void add_answered_wait(struct intervals *all, struct interval wait)
 {
     if (all->count && wait.from_ns - all->items[all->count - 1].to_ns < NS_PER_S)

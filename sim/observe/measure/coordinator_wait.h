@@ -1,5 +1,5 @@
-/* Measures how long a consumer gets no reply from its group's coordinator. Meanwhile it may still
- * read but cannot commit offsets, so this wait is separate from the waits for records. */
+/* Measures how long a consumer gets no reply from its group's coordinator. Meanwhile the consumer
+ * cannot commit offsets but may still read, so this wait is separate from the waits for records. */
 #ifndef SIM_OBSERVE_MEASURE_COORDINATOR_WAIT_H
 #define SIM_OBSERVE_MEASURE_COORDINATOR_WAIT_H
 

@@ -17,8 +17,9 @@ static bool has_downtime(const struct partition_episode *episode)
            episode->stopped_ns < episode->end_ns;
 }
 
-/* Returns true if this partition failover is part of the outage: it lost the same broker at the
- * same instant, for the same cause. Leader moves without downtime form a separate outage. */
+/* Returns true if this partition failover is part of the outage: the partition lost the same broker
+ * at the same instant, for the same cause. Failovers with and without downtime are never part of
+ * the same outage. */
 bool partition_outage_includes(const struct partition_outage *outage,
                                const struct partition_episode *episode)
 {
@@ -105,9 +106,9 @@ static bool is_outage(const struct partition_episode *episode)
            (episode->cause != PARTITION_LOST_START || episode->outcome == PARTITION_OPEN);
 }
 
-/* Moves each leader loss ahead of the waits that it mostly overlaps, because it caused them. The
- * waits may be on other partitions: a producer that waits for a lost broker sends nothing to those
- * either. */
+/* Moves each leader loss ahead of the producer waits that it mostly overlaps, because the loss
+ * caused those waits. The waits may be on other partitions: a producer that waits for a lost broker
+ * sends nothing to any partition. */
 static void move_leader_losses_first(struct partition_outage *outages, uint32_t count)
 {
     for (uint32_t i = 1; i < count; i++)

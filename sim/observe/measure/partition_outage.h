@@ -7,8 +7,8 @@
 
 struct partition_outage {
     uint64_t from_ns, to_ns; /* to_ns is the end of the run if the outage is open */
-    /* The time without a working leader (0 if the old one worked until the new one took over), or
-     * the time without an acknowledgement. */
+    /* The time without a working leader, or the time without an acknowledgement. It is 0 if the old
+     * leader worked until the new leader took over. */
     uint64_t length_ns;
     uint32_t partition; /* the partition that was affected longest */
     uint32_t alike;     /* the number of other partitions that shared the outage */

@@ -9,8 +9,9 @@
 /* A period of failures lasts while more than 1 in this many requests fails. */
 enum { FAILING_ONE_IN = 20 };
 /* A period of slow requests lasts while most recent successes are slow. SLOW_CREDIT_MAX fast
- * successes in a row always end it, however many slow ones a failover caused before. The period
- * counts as a backlog only if it has at least BACKLOG_LEAST slow requests; fewer may be chance. */
+ * successes in a row always end the period, even if a failover caused many slow successes before.
+ * The period counts as a backlog only if it has at least BACKLOG_LEAST slow requests; fewer may be
+ * chance. */
 enum { SLOW_CREDIT_MAX = 4, BACKLOG_LEAST = 3 };
 
 /* The time that a healthy consumer group may need to join. A new group waits 3 s for more members
@@ -136,9 +137,9 @@ static bool is_longer_period(const struct stretch *a, const struct stretch *b)
     return a->to_ns - a->from_ns > b->to_ns - b->from_ns;
 }
 
-/* Updates the current period of slow requests with one success, and keeps the longest such period
- * as the backlog. Periods are timed by when the successes arrive: after a failover slow ones arrive
- * all at once, but with a backlog they keep coming. */
+/* Adds one successful request to the current period of slow requests, and keeps the longest such
+ * period as the backlog. A period is measured by the arrival times of the replies. After a failover
+ * the slow replies arrive all at once, but during a backlog they keep coming. */
 static void update_backlog(struct service *service, struct slow_stretch *slow, struct flow_id id,
                            uint64_t took_ns)
 {
@@ -209,10 +210,10 @@ static void on_client_reply(struct service *service, struct flow_id id, uint32_t
     record_client_latency(service, id, sent_ns);
 }
 
-/* Counts a failed request, and extends the client's period of intermittent failures. A run of
- * consecutive failures extends the period only once. A new run is recognized by a gap in the
+/* Counts a failed request, and extends the client's period of intermittent failures. A burst of
+ * consecutive failures extends the period only once. A new burst is recognized by a gap in the
  * sequence numbers of the successful requests. Arrival order would not work, because refusals
- * arrive at once and timeouts late. */
+ * arrive at once and timeouts arrive late. */
 static void on_client_failure(struct service *service, struct flow_id id, uint64_t sent_ns)
 {
     struct client_flow *client = mutable_client_flow(service, id);
@@ -275,7 +276,8 @@ static void end_partition_wait(struct service *service, uint32_t number, bool ac
         partition->longest = wait;
 }
 
-/* Remembers, per producer, the least safe way in which any of its records counted as written. */
+/* Remembers, per producer, the highest risk of loss that any record had when the producer
+ * considered it written. */
 static void raise_ack_risk(struct service *service, const struct produced *produced,
                            enum ack_risk risk)
 {
@@ -445,9 +447,9 @@ static void open_consumers(struct service *service)
                       (struct subscription){.observe = observe_consumers, .state = service});
 }
 
-/* Stores the wait of a consumer that is still missing records at the end of the run. This includes
- * records that the producer is still trying to send. Without those, an outage that never ends would
- * look shorter than one that does. */
+/* Stores the wait of a consumer that is still missing records at the end of the run. Records that
+ * the producer is still trying to send count as missing too. Otherwise an outage that never ends
+ * would look shorter than an outage that ends. */
 static void store_final_consumer_wait(struct service *service, uint32_t number)
 {
     const struct cluster_state *cluster = service->cluster;
@@ -560,8 +562,8 @@ void service_observe(void *state, const struct cluster_state *cluster, const str
 }
 
 /* Measures the age of the oldest unacknowledged record. The waits of clients and partitions can
- * miss a stuck record: its partition may be serving other producers while its producer is served by
- * other partitions. */
+ * miss such a stuck record. Its partition may still serve other producers, and its producer may
+ * still get replies from other partitions. */
 static void measure_oldest_pending_record(struct service *service, uint64_t pending)
 {
     const struct cluster_state *cluster = service->cluster;

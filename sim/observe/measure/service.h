@@ -13,8 +13,8 @@
  * Kafka's followers fetch at least every half second. */
 #define LONG_WAIT_NS NS_PER_S
 
-/* Report the harm requests-failed only after this many separate runs of consecutive failures. Fewer
- * may come from a rolling restart, in which each failover causes one or two. */
+/* Report the harm requests-failed only after this many separate bursts of consecutive failures.
+ * Fewer bursts may come from a rolling restart, in which each failover causes one or two bursts. */
 enum { FAILURE_BURSTS_MIN = 15 };
 
 /* A flow is a stream of requests whose waits are measured together, such as one client's reads. */
@@ -136,8 +136,8 @@ struct service {
     uint64_t pending_ns;  /* the age of the oldest record without an answer at the end */
     bool any[FLOW_KINDS]; /* whether any request of that kind was sent */
     struct backlog backlog, consumer_backlog;
-    /* The next two fields are used if clients get no replies. A command then counts as successful
-     * when it is committed. */
+    /* `owners` and `committed` are used if clients get no replies. A command then counts as
+     * successful when it is committed. */
     struct packed owners; /* the client of each command, indexed by command - 1 */
     uint64_t committed;   /* the highest index that any node has committed */
 };

@@ -22,8 +22,8 @@ enum required_action {
 };
 
 #define BIT RAFT_MSG_BIT
-/* The bit for a message that a library sends as RAFTSIM_OTHER_MESSAGE, which shares its number with
- * PROPOSE. Such a message could be of any kind, so it satisfies every rule below. */
+/* The bit for a message that a library sends as RAFTSIM_OTHER_MESSAGE. That constant has the same
+ * number as PROPOSE. Such a message could be of any kind, so it satisfies every rule below. */
 #define UNLABELLED BIT(PROPOSE)
 
 static const struct rule {
@@ -33,7 +33,7 @@ static const struct rule {
     uint64_t least;   /* the minimum number of occasions before a node is reported */
 } rules[REQUIRED_ACTIONS] = {
     [PREVOTE] = {"began", "pre-vote", "pre-vote request", BIT(PREVOTE) | BIT(VOTE), 1},
-    /* Sending no reply is reported only after 3 requests: a library may refuse a pre-vote by not
+    /* Report a missing reply only after 3 requests, because a library may refuse a pre-vote by not
      * answering. */
     [PREVOTE_REPLY] = {"was asked for", "pre-vote", "reply", BIT(PREVOTE_REPLY), 3},
     [VOTE] = {"campaigned", "time", "vote request", BIT(VOTE), 1},
@@ -48,7 +48,8 @@ static const struct rule {
 enum { TIMEOUTS_MISSED = 3 };
 
 /* The state of one watched node. Waits are measured in idle time, which advances only while the
- * node is running and has no write pending, so disks, pauses and crashes cannot cause them. */
+ * node is running and has no write pending. Slow disks, pauses and crashes therefore add nothing to
+ * a wait. */
 struct watched_node {
     bool runs, paused, campaigned;
     bool hindered;            /* its steps were slow or its host had a fault at some point */

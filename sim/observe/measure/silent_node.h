@@ -15,8 +15,8 @@ struct silent_node {
     bool early; /* the text is about an early campaign, and no node was silent */
 };
 
-/* Starts watching a run. `*watch` is NULL or the previous run's watch, which is reused. It is
- * allocated only when a run uses a library. */
+/* Starts watching a run. `*watch` is NULL or the previous run's watch, which is reused. A watch is
+ * allocated only when a run uses a user's library. */
 void silent_node_open(struct silence_watch **watch, const struct cluster_state *cluster);
 void silent_node_free(struct silence_watch *watch);
 static inline bool node_was_silent(struct silent_node found)

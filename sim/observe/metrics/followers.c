@@ -1,6 +1,6 @@
-/* Measures whether followers catch up after faults. It works in rounds: a round ends when every
- * member that is connected to the leader has applied what any node had applied at the round's
- * start. */
+/* Measures whether followers catch up after faults. The lag is timed in rounds. A round's target is
+ * the highest index that any node had applied when the round began. The round ends when every
+ * member that is connected to the leader has applied that index. */
 #include "sim/observe/judge/health.h"
 #include "sim/observe/measure/metric.h"
 #include "sim/observe/metrics/waits.h"
@@ -113,8 +113,8 @@ static void on_applied(struct followers *followers, const struct cluster_state *
         begin_lag_round(followers, cluster);
 }
 
-/* Tracks the nodes that discarded entries. A crash clears a node, as it will apply its log
- * again. */
+/* Tracks the nodes that discarded entries. A node that crashes is removed from the set, because it
+ * will apply its log again. */
 static void track_discarding_nodes(struct followers *followers, const struct record *record)
 {
     if (record->kind == RECORD_CRASHED) {

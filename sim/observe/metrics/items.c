@@ -22,8 +22,8 @@ static void reset_action_outcomes(void *state, const struct cluster_state *clust
     all->campaign_ns = 0;
 }
 
-/* Returns true if there is a leader and no temporary or random fault. A target that is missing then
- * is not missing by chance or bad timing. */
+/* Returns true if there is a leader and no temporary or random fault. If an action finds no target
+ * in such a cluster, the cause is not chance or bad timing. */
 static bool is_cluster_stable(const struct cluster_state *cluster)
 {
     for (uint32_t i = cluster->deed_count; i-- > 0;) {
@@ -93,8 +93,9 @@ static uint64_t write_counter(const struct cluster_state *cluster, uint32_t id)
 }
 
 /* Returns a counter that changes if the action has something to act on, such as a disk write for a
- * disk fault. For a membership change, the counter adds the time, the retries and the node's
- * starts. A change with nothing to do ends at once and affects none of these. */
+ * disk fault. For a membership change, the counter includes the current time, the number of retries
+ * and the number of node starts. A membership change with nothing to do ends at once, so its
+ * counter stays the same. */
 static uint64_t activity_counter(const struct cluster_state *cluster, const struct deed *deed)
 {
     if (action_does(deed->action, EFFECT(DAMAGES_PENDING)))

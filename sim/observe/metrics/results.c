@@ -73,8 +73,8 @@ static struct longest longest_raft_election(const struct measures *measures, enu
     return later;
 }
 
-/* Returns the longest partition election or failover. If there was none, returns the longest of the
- * Raft leader. */
+/* Returns the longest partition election or failover. If there was none, returns the longest Raft
+ * election or failover. */
 static struct longest longest_partition_or_raft_election(const struct measures *measures,
                                                          enum row row, const struct period *period)
 {

@@ -81,9 +81,9 @@ static bool matches_key_and_value_prefix(const char *word, const struct expectat
     return strncmp(value, expectation->word, strlen(value)) == 0;
 }
 
-/* Returns true if an expectation's lower bound is so high that a healthy cluster would miss it.
- * "leaders.count": ">= 1", for example, is not. Returns false if the expectation also sets an upper
- * bound on the harm's duration, because it then expects the condition to end. */
+/* Returns true if an expectation's lower bound is so high that a healthy cluster would miss it. A
+ * healthy cluster meets "leaders.count": ">= 1", for example. Returns false if the expectation also
+ * sets an upper bound on the harm's duration, because the scenario then expects the harm to end. */
 static bool bound_exceeds_normal(enum harm_id id, const struct harm_sign *sign,
                                  const struct expectation_result *finding)
 {
@@ -126,9 +126,10 @@ static bool expectation_requires_harm(const struct run *run, enum harm_id id,
            bound_exceeds_normal(id, &run->account.signs[id], finding);
 }
 
-/* Returns true if a met expectation allows the harm, because it sets an upper bound on a metric
- * that measured the whole harm. Metrics time the same outage slightly differently. So measuring
- * half of the harm is enough, provided that the whole harm would also fit within the bound. */
+/* Returns true if a met expectation allows the harm, by setting an upper bound on a metric that
+ * includes the harm. Normally the metric must have measured the whole harm. But metrics time the
+ * same outage slightly differently, so half of the harm is enough if the whole harm would also fit
+ * within the bound. */
 static bool expectation_tolerates_harm(const struct run *run, enum harm_id id,
                                        const struct expectation_result *finding)
 {
@@ -213,9 +214,9 @@ static bool is_ongoing_condition_a_harm(const struct run *run, enum harm_id id)
 }
 
 /* Returns true if the user's objective, instead of raftsim's built-in time limit, decides whether
- * this outage was too long. The objective must set an upper bound on a time that includes at least
- * half of the outage. An objective on client waits also qualifies if the whole outage is within its
- * bound. */
+ * this outage was too long. The objective must set an upper bound on a time metric, and that metric
+ * must have measured at least half of the outage. An objective on client waits also qualifies if
+ * the whole outage fits within the objective's bound. */
 static bool objective_replaces_harm_limit(const struct run *run, enum harm_id id,
                                           const struct expectation *objective)
 {
@@ -288,8 +289,8 @@ uint32_t run_partition_outages(const struct run *run,
 /* ---- text ---- */
 
 /* Describes a client wait that became too long only in the extra time after the run, and returns
- * true. This applies if it is not the wait that was longest when the run ended. In any other case,
- * appends nothing and returns false. */
+ * true. Appends nothing and returns false if there is no such wait, or if that wait was already the
+ * longest when the run ended. */
 static bool describe_wait_in_extra_time(const struct run *run, struct text *text)
 {
     const enum harm_id id = HARM_clients_unserved;

@@ -43,9 +43,9 @@ uint32_t account_ongoing_conditions(const struct account *account);
 uint32_t run_partition_outages(const struct run *run,
                                struct partition_outage outages[PARTITION_OUTAGES_MAX]);
 
-/* Appends a sentence that quotes the scenario's time limit which allowed this harm, since the
- * author may not have meant to allow it. Appends nothing if the scenario expects the harm by name,
- * or does not have exactly one such limit. */
+/* Appends a sentence that quotes the scenario's time limit which allowed this harm, because the
+ * scenario's author may not have meant to allow the harm. Appends nothing if the scenario expects
+ * the harm by name, or does not have exactly one such limit. */
 void account_limit_text(const struct scenario *scenario, enum harm_id id, struct text *text);
 /* Appends the description of one harm, which the run must have. */
 void account_harm_text(const struct run *run, enum harm_id id, struct text *text);

@@ -5,7 +5,8 @@
 #include "sim/observe/run/sequel.h"
 #include "sim/observe/run/steps.h"
 
-/* How many Raft and partition elections, at startup or in failovers, began before the run ended. */
+/* The numbers of Raft elections (`episodes`) and partition elections that began before the run
+ * ended. Both include the elections at startup. */
 struct cut_off {
     uint32_t episodes, partitions;
     uint32_t converged; /* partition elections below this index have converged */
@@ -119,7 +120,8 @@ static bool finish_cut_off_failovers(struct run *run, bool in_place)
     return true;
 }
 
-/* Simulates past the run's end to finish any failover that was cut off. Returns true if one was. */
+/* Simulates past the run's end to finish the failovers that were cut off. Returns true if there
+ * were any. */
 bool run_complete(struct run *run)
 {
     return finish_cut_off_failovers(run, false);

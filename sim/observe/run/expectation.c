@@ -138,8 +138,8 @@ static bool validate_bound_units(const struct scenario *scenario,
     return true;
 }
 
-/* Returns true for an objective such as "availability.p99 >= 99%". It reads like "in 99 % of runs",
- * but would judge only the best runs. */
+/* Returns true for an objective such as "availability.p99 >= 99%". It seems to mean "in 99 % of
+ * runs". But higher availability is better, so p99 would judge only the best runs. */
 static bool judges_only_best_runs(const struct expectation *objective, const struct metric *metric,
                                   const char *statistic)
 {
@@ -206,8 +206,8 @@ static bool validate_metric_expectation(const struct scenario *scenario,
     if (!expectation_resolve(expectation, &ref, &statistic)) {
         if (!check_failover_cause_name(scenario, expectation, error))
             return false;
-        /* If the metric alone has no close match, try it with the statistic, which may be part of
-         * the name, as in "leaders.count". */
+        /* If no name is close to the metric's name, append the statistic and try again. The
+         * statistic may be part of a metric's name, as in "leaders.count". */
         char name[128];
         snprintf(name, sizeof name, "%s", expectation->metric);
         metric_resolve(name, &ref, &nearest);

@@ -8,7 +8,8 @@
 #define BROKEN "broken:"
 
 /* Checks that the expectations use known metrics, statistics and rules, with the right units. Call
- * it once after reading the scenario, even if that failed: it adds to the scenario's errors. */
+ * it once after reading the scenario. Call it even if reading failed, so that its errors are added
+ * to the scenario's other errors. */
 bool expectations_check(struct scenario *scenario, struct error *error);
 /* Returns false, with an error, if the scenario stops each run at its failover and so cannot
  * measure one of its objectives. */

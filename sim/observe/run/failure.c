@@ -44,8 +44,8 @@ static size_t source_location_length(const char *at)
 
 /* Appends the library's failure message, with every number except line numbers replaced by N. The
  * same assertion thus gives the same key at any log index, while different assertions differ. Only
- * the start of the message is used, because long messages were truncated at a point that depends on
- * their numbers. */
+ * the start of the message is used: a long message has been truncated, and the cut falls at a point
+ * that depends on the lengths of its numbers. */
 static void append_library_failure_key(const struct judge *judge, struct text *key)
 {
     enum { KEY_BYTES = 80 };

@@ -115,7 +115,8 @@ static struct value compute_statistic(double *items, size_t count, const char *s
     return value;
 }
 
-/* Returns the lowest and highest value of a statistic, given those of each sample. */
+/* Returns the lowest and highest possible value of a statistic, given a lower and an upper bound
+ * for each sample. */
 struct statistic_range statistic_range(double *least, double *most, size_t count,
                                        const char *statistic, const struct bound *limit)
 {
@@ -222,7 +223,8 @@ static void judge_objective_limit(struct objective_answer *answer,
     }
 }
 
-/* Makes a met objective undecided if a random fault fired in no run, so that it was not tested. */
+/* Changes a met objective to undecided if some random fault never fired in any run. The objective
+ * was then not tested against that fault. */
 static void mark_undecided_if_untested(struct objective_answer *answer,
                                        const struct objective_tally *tally)
 {

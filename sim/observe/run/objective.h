@@ -24,8 +24,8 @@ struct objective_answer {
     char reason[64];      /* why it is undecided, or "" */
 };
 
-/* Holds the answers in the scenario's order, or {0} without objectives. There is nothing to
- * free. */
+/* The results for all objectives, in the scenario's order; {0} if there are no objectives. There is
+ * nothing to free. */
 struct objective_answers {
     uint32_t count;
     uint64_t runs;
@@ -54,7 +54,8 @@ struct statistic_range {
 struct statistic_range statistic_range(double *least, double *most, size_t count,
                                        const char *statistic, const struct bound *limit);
 
-/* Adds a judged run. For a run from a worker or a store, see packed_objectives_add. */
+/* Adds a judged run. For a run from a worker process or a results file, see
+ * packed_objectives_add. */
 void objectives_add_run(struct objective_tally *tally, const struct run *run);
 /* Adds one sample. The caller must increment tally->runs once per run. */
 void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
@@ -67,8 +68,8 @@ void objectives_close(struct objective_tally *tally);
 /* Judges the objectives on a single run. An objective counts as missed only if no additional runs
  * could make it pass. */
 struct objective_answers run_objectives(const struct run *run);
-/* Returns the verdict of a single run, including its objectives. run->verdict ignores them, because
- * a batch judges them over all its runs. */
+/* Returns the verdict of a single run, including its objectives. run->verdict ignores the
+ * objectives, because a batch judges them over all its runs. */
 enum verdict run_verdict_with_objectives(const struct run *run);
 
 /* Returns how many unnecessary elections per month the objective needless_per_month allows, or 0 if

@@ -19,8 +19,8 @@ static bool has_producer(const struct scenario *scenario)
     return false;
 }
 
-/* Returns why the scenario cannot measure the objective, or NULL. Missing clients are checked
- * explicitly, because some client metrics are then 0, which would meet any upper limit. */
+/* Returns why the scenario cannot measure the objective, or NULL. A scenario without clients needs
+ * an explicit check: some client metrics are then 0, which would meet any upper limit. */
 const char *why_objective_is_unmeasurable(const struct scenario *scenario,
                                           const struct expectation *objective,
                                           const struct metric_ref *ref)
@@ -100,9 +100,8 @@ static bool is_needed_failover_missing(const struct run *run, const struct metri
            episodes[0].outcome == OUTCOME_OPEN;
 }
 
-/* Returns true if an objective on this metric counts a stuck partition leader as a failover. Only
- * metrics of a partition's whole failover time do, and only if they are not limited to one
- * cause. */
+/* Returns true if an objective on this metric counts a stuck partition leader as a failover. The
+ * metric must measure a partition's whole failover time, and must not be limited to one cause. */
 bool objective_counts_stuck_leaders(const struct metric_ref *ref)
 {
     if (ref->metric->kind == METRIC_PARTITION)

@@ -11,9 +11,9 @@
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
-/* Returns how long a partition may stay without a leader. In the worst case, the old leader's
- * session must expire, and then the old session of a restarted replica. That replica then
- * registers, catches up and is unfenced, which takes one heartbeat each. */
+/* Returns how long a partition may stay without a leader. In the worst case, two sessions must
+ * expire in turn: the old leader's, then the old session of a restarted replica. That replica then
+ * needs three heartbeats: to register, to catch up and to be unfenced. */
 uint64_t partition_election_limit_ns(const struct scenario *scenario)
 {
     enum { SESSIONS = 2, HEARTBEATS = 3, RAFT_TIMEOUTS = 2 };
@@ -120,8 +120,8 @@ static void append_why_leaderless(const struct cluster_state *cluster, uint32_t 
         text_add(text, "%s was not elected", name);
 }
 
-/* Returns true if the controller recently heard from a dead replica. Delayed heartbeats keep its
- * session alive, and a user's elector may wait for that session to expire. */
+/* Returns true if the controller recently heard from a dead replica. Delayed heartbeats keep the
+ * replica's session alive, and a user's elector may wait for that session to expire. */
 static bool dead_replica_has_session(const struct cluster_state *cluster, uint32_t partition)
 {
     const struct brokers *brokers = cluster->brokers;

@@ -72,15 +72,17 @@ static struct sequel_plan plan_extra_time(const struct run *run)
     return plan;
 }
 
-/* Returns true if this condition, should it end and soon return, counts as the same outage. */
+/* Returns true if this harmful condition still counts as the same outage when it ends and soon
+ * returns. */
 static bool may_recur(const struct account *account, enum harm_id id)
 {
     return harms_have(account->open_at_end, id) && account->signs[id].ordinary_ns == 0;
 }
 
 /* Raises limit_ns of the harm clients-unserved during the extra time. The harm covers several
- * client waits, each with its own deadline, and limit_ns reflects the earliest. If that wait has
- * ended in time, limit_ns moves to the next deadline. `later` is the harm as detected now. */
+ * client waits, each with its own deadline, and limit_ns reflects the earliest deadline. If the
+ * wait with that deadline has ended in time, limit_ns moves to the next deadline. `later` is the
+ * harm as detected now. */
 static void extend_unserved_limit(struct account *account, const struct harm_sign *later)
 {
     struct harm_sign *sign = &account->signs[HARM_clients_unserved];

@@ -10,9 +10,9 @@
 #define SEQUEL_MAX_NS (3600 * NS_PER_S)
 enum { SEQUEL_EVENTS_MAX = 5000000 };
 
-/* Returns the options for rerunning the seed past the run's end. `limit_ns` is when the rerun is
- * expected to end. It does not stop the rerun itself, only the trial run that precedes it when a
- * user's library is tested. */
+/* Returns the options for rerunning the seed past the run's end. `limit_ns` is the time at which
+ * the rerun is expected to end. With a user's library, a trial run precedes the rerun and stops at
+ * `limit_ns`. The rerun itself does not stop there. */
 struct run_options sequel_options(const struct run *run, uint64_t limit_ns);
 /* Reruns the seed with extra time if that can change the result. Stores in run->account how long
  * each ongoing harmful condition lasted, and which never ended. Call it after account_detect_harms.

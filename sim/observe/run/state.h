@@ -126,7 +126,7 @@ struct run {
     bool liveness_holds;             /* false if liveness was violated or not required */
     struct liveness_message absence; /* the explanation; set only if liveness_absent */
     /* The run is undecided only because the expectation "liveness": "holds" could not be judged. A
-     * sweep counts such a run as passed, unless that is true of all its runs. */
+     * sweep counts such a run as passed, unless every run of the sweep has this flag. */
     bool only_unjudged;
     const struct expectation_result *doubt; /* the first undecided expectation, or NULL */
     struct account account;

@@ -146,7 +146,7 @@ void run_prepare(struct run *run, const struct scenario *scenario, uint64_t seed
 }
 
 /* Calls the observers whose deadlines have passed, and sets the next deadline. An observer that
- * needs an earlier one calls cluster_wake_by. */
+ * needs an earlier deadline calls cluster_wake_by. */
 static void call_due_observers(struct run *run, const struct cluster_state *cluster)
 {
     const struct health *health = run->observers.health;

@@ -65,7 +65,7 @@ static uint32_t fault_of_link(const struct pass *pass, uint32_t from, uint32_t t
     return 0;
 }
 
-/* Returns the fault on the link in either direction, because a connection needs both. */
+/* Returns the fault on the link in either direction, because a connection needs both directions. */
 static uint32_t fault_of_connection(const struct pass *pass, const struct record *record)
 {
     uint32_t there = fault_of_link(pass, record->node, record->peer, record->at_ns);

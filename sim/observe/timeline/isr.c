@@ -239,8 +239,8 @@ static void add_outage_gauge_steps(struct steps *steps, const struct measures *m
 }
 
 /* Adds the increments and decrements of the "consumer waits" gauge. A partition counts once,
- * however many groups wait for it. To avoid overlaps, the waits are visited latest end first, and
- * each adds only the time that no visited wait covers. */
+ * however many groups wait for it. To avoid counting overlaps twice, the waits are visited in
+ * descending order of end time. Each wait adds only the time that is not yet covered. */
 static void add_consumer_gauge_steps(struct steps *steps, const struct service *service)
 {
     uint32_t partitions = service->cluster->scenario->layout.partition_count;

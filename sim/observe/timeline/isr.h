@@ -15,7 +15,8 @@ struct isr_change {
     /* bit mask of replicas that act as leader, including old leaders that have not learned of the
      * latest epoch */
     uint16_t leading;
-    /* the broker that took over in the latest epoch, if it is running and still leads; else 0 */
+    /* The broker that took over in the latest epoch. 0 if that broker is not running or no longer
+     * leads. */
     uint16_t leader;
     uint16_t agreed; /* the leader that the metadata names; 0: none */
     uint8_t factor;  /* the replication factor, which a reassignment may change */

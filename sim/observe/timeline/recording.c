@@ -159,9 +159,9 @@ static bool remove_dropped(struct recording *recording)
     return removed;
 }
 
-/* Drops routine traffic before index `until`, except around the `most` longest outages. A delivery
- * is dropped with its sending, so causes and arrows must be up to date. Returns true if anything
- * was dropped. */
+/* Drops routine traffic before index `until`, except around the `most` longest outages. Returns
+ * true if anything was dropped. The cause links and RECORDED_ARROW flags must be up to date: a
+ * message's delivery is dropped together with its send, and flagged messages are kept. */
 static bool drop_routine_traffic(struct recording *recording, uint32_t most, size_t until)
 {
     recording->excerpts = ranges_around_longest_outages(recording, most);

@@ -73,8 +73,8 @@ static void find_waiting_consumers(const struct harm_view *view, struct search *
 }
 
 /* Finds the clients and partitions that are still waiting for service, and returns the longest
- * wait. Each wait becomes a harm after a different time. The result's `limit_ns` is how long the
- * longest wait will have lasted when the first of them does. */
+ * wait. Each wait has its own deadline, at which it becomes a harm. The result's `limit_ns` is the
+ * length that the longest wait will have at the earliest of these deadlines. */
 static struct harm_sign detect_unserved_clients(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
@@ -129,9 +129,9 @@ static void describe_consumer_wait(const struct service *service, struct flow_id
         text_add(text, " (%u of %u groups were waiting)", stopped, scenario->consumer_count);
 }
 
-/* Describes what an unavailable group coordinator caused: a consumer that receives nothing, or else
- * a group that cannot commit. If no group in the scenario is affected, it names the offsets
- * partition that is down. */
+/* Describes the effect of an unavailable group coordinator: a consumer that receives nothing, or
+ * else a group that cannot commit. If no group in the scenario is affected, the text names the
+ * partition of the offsets topic that is down. */
 static void describe_coordinator_wait(const struct harm_view *view, const struct harm_sign *sign,
                                       struct text *text)
 {

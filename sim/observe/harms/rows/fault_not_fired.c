@@ -102,8 +102,8 @@ static const char *why_no_message_affected(const struct evidence *run, const str
     return "no messages of those kinds use those links";
 }
 
-/* Returns true if an earlier timeline entry had crashed this node by name, and the node stayed down
- * for as long as the fault `deed` could have affected it. */
+/* Returns true if an earlier timeline entry named this node and crashed it, and the node stayed
+ * down for as long as the fault `deed` could have affected it. */
 static bool was_already_down(const struct cluster_state *cluster, const struct deed *deed,
                              uint32_t node)
 {
@@ -217,9 +217,9 @@ static bool another_action_has_effect(const struct evidence *run, uint32_t index
     return false;
 }
 
-/* Returns why the action changed nothing, or NULL if there is nothing to report. Nothing is
- * reported if another action had an effect, because this one may be just a precaution, such as a
- * transfer before a restart. A reassignment is excused only by another reassignment, because faults
+/* Returns why the action changed nothing, or NULL if there is nothing to report. If another action
+ * had an effect, this action is not reported: it may be just a precaution, such as a transfer
+ * before a restart. For a reassignment, the other action must be a reassignment too, because faults
  * do not move replicas. */
 static const char *why_no_change(const struct evidence *run, const struct item *item,
                                  uint32_t index)

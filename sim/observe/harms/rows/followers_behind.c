@@ -33,9 +33,9 @@ static uint64_t count_lagging_followers(const struct harm_view *view,
 }
 
 /* Finds lagging followers. A follower that needs a snapshot counts as behind immediately. For other
- * followers, the lag is timed from the last start or end of a fault, since its cause may have gone
- * then. A lag of under an election timeout is normal, unless the follower was already further
- * behind than that when the timing began. */
+ * followers, the lag is timed from the last start or end of a fault, because that event may have
+ * removed the lag's cause. A lag shorter than an election timeout is normal, unless the follower
+ * had already lagged for over an election timeout when the timing began. */
 static struct harm_sign find_lagging_followers(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
@@ -61,8 +61,8 @@ static struct harm_sign find_lagging_followers(const struct harm_view *view)
 }
 
 /* Finds lagging followers, and sets cost_ns so that a longer leader outage ranks above this harm.
- * If a follower skipped entries, cost_ns stays 0: that damage is permanent, so it always ranks
- * first. */
+ * If a follower skipped entries, the damage is permanent. cost_ns then stays 0, so that this harm
+ * always ranks above the outage. */
 static struct harm_sign detect_followers_behind(const struct harm_view *view)
 {
     struct harm_sign sign = find_lagging_followers(view);

@@ -25,8 +25,9 @@ static void keep_longest_over_limit(struct harm_sign *sign, enum reason reason, 
                                    .limit_ns = limit_ns};
 }
 
-/* Returns the longest overlap of the outage with a fault that ended before the outage did. `item`
- * is 1 + the index of the only scenario action to consider, or 0 to consider all faults. */
+/* Returns the longest overlap of the outage with a fault that ended before the outage did. If
+ * `item` is 0, all faults count. Otherwise only the scenario's action at index `item` - 1
+ * counts. */
 static uint64_t ended_fault_overlap_ns(const struct cluster_state *cluster, struct interval outage,
                                        uint32_t item)
 {
@@ -41,8 +42,8 @@ static uint64_t ended_fault_overlap_ns(const struct cluster_state *cluster, stru
 }
 
 /* Returns true if a fault kept `peer` from working with node `id` at the start of `interval`. A
- * fault that keeps the peer down always counts. Any other fault on the peer or on their link counts
- * only if it ended within the interval. */
+ * fault that keeps the peer down always counts. Any other fault, on the peer or on the link between
+ * the two nodes, counts only if it ended within the interval. */
 static bool is_peer_impaired(const struct cluster_state *cluster, uint32_t id, uint32_t peer,
                              struct interval interval)
 {
@@ -97,8 +98,8 @@ static uint64_t quorum_impaired_ns(const struct cluster_state *cluster, struct i
         return 0;
     if (length_ns <= NO_FAILOVER_MAX_NS || has_unaffected_quorum(cluster, interval))
         return 0;
-    /* Ignore a short outage if a quorum was unaffected at its start: its faults overlapped only for
-     * part of the time. */
+    /* Ignore a short outage if a quorum was unaffected when the outage began. The faults then
+     * blocked every quorum for only part of the outage. */
     return length_ns <= STALL_MAX_NS && has_unaffected_quorum(cluster, outage) ? 0 : length_ns;
 }
 
@@ -136,9 +137,9 @@ static void find_leader_outages(const struct harm_view *view, struct harm_sign *
         if (i == 0)
             without_ns -=
                 has_fault ? min_u64(without_ns, quorum_start_ns(cluster->scenario)) : without_ns;
-        /* Ignore a lack of quorum that was brief, and look for unusable voters instead. Without a
-         * fault, up to STALL_MAX_NS is brief, because a slow disk write may look like a lost
-         * node. */
+        /* If the quorum was missing only briefly, look for unusable voters instead. In a run
+         * without a fault so far, allow up to STALL_MAX_NS, because a slow disk write may look like
+         * a lost node. */
         if (without_ns <= (has_fault ? NO_FAILOVER_MAX_NS : STALL_MAX_NS))
             without_ns = quorum_impaired_ns(cluster, outage, episode->item);
         if (without_ns > NO_FAILOVER_MAX_NS)

@@ -43,9 +43,9 @@ static bool is_action_unfinished(const struct harm_view *view, const struct deed
 }
 
 /* Returns how long the operator action may take, or 0 if it has already failed. A transfer or
- * election gets the time of an ordinary failover. An action that is still being retried may go on
- * for at least as long again as the run has lasted, because copying a log may take as long as
- * writing it did. */
+ * election gets the time of an ordinary failover. An action that is still being retried gets extra
+ * time of at least the run's length so far, because copying a log may take as long as writing the
+ * log did. */
 static uint64_t action_time_limit_ns(const struct harm_view *view, const struct deed *deed)
 {
     uint64_t now_ns = view->cluster->now_ns;
@@ -75,8 +75,9 @@ static struct harm_sign detect_unfinished_actions(const struct harm_view *view)
             sign = (struct harm_sign){
                 .count = sign.count, .length_ns = length_ns, .subject = i, .limit_ns = limit};
     }
-    /* A nonzero ordinary_ns marks this harm as one that does not recur. Otherwise, if the run gets
-     * extra time, a later unfinished action would be taken for this one. */
+    /* Set ordinary_ns to a nonzero value, which marks this harm as unable to recur. Otherwise, if
+     * the run gets extra time, a later unfinished action would count as a continuation of this
+     * action. */
     sign.ordinary_ns = 1;
     return sign;
 }

@@ -42,8 +42,8 @@ static struct harm_sign find_excess_terms(const struct harm_view *view)
 }
 
 /* Returns the number of unplanned elections in the run if UNPLANNED_LIMIT of them began within an
- * hour. Otherwise the count is 0. Sets `subject` to 1 so that the text says elections, not
- * terms. */
+ * hour. Otherwise the count is 0. Sets `subject` to 1, so that the harm's description says
+ * "elections" instead of "terms". */
 static struct harm_sign find_unplanned_elections(const struct harm_view *view)
 {
     const struct episode *episodes;
