@@ -12,12 +12,12 @@ struct call {
     uint32_t to;         /* the node that the call was sent to */
     uint32_t sequence;   /* position among the client's calls of this kind, from 0 */
     uint32_t node, incarnation; /* the process that accepted the call, or 0 if none has yet */
-    uint32_t prefix;            /* id of the command sequence applied when it answered */
-    uint32_t hint;              /* the leader that this node knew when it answered */
-    uint32_t key;               /* the register that is read or written */
-    uint8_t kind;               /* enum call_kind */
-    uint8_t outcome;            /* enum call_outcome, as seen by the client */
-    uint8_t answer; /* enum call_outcome, as answered by the node; CALL_OPEN until then */
+    uint32_t prefix; /* id of the command sequence that `node` had applied when it answered */
+    uint32_t hint;   /* the leader that `node` knew when it answered */
+    uint32_t key;    /* the register that is read or written */
+    uint8_t kind;    /* enum call_kind */
+    uint8_t outcome; /* enum call_outcome, as seen by the client */
+    uint8_t answer;  /* enum call_outcome, as answered by the node; CALL_OPEN until then */
 };
 
 /* The calls of one client. They time out in the order in which they were sent, so the unanswered
@@ -27,10 +27,11 @@ struct client_calls {
     uint32_t counts[2];
     uint64_t *open; /* call ids in [first, count); some may have ended already */
     size_t first, count, room;
-    bool watching; /* a timeout check for the first call is scheduled */
+    bool watching; /* a timeout check is scheduled for open[first] */
 };
 
-/* A node's state machine, reads that wait for it, and commands that wait for a leader. */
+/* A node's state machine, with two queues: reads that wait for entries to be applied, and commands
+ * that wait for a leader. */
 struct machine {
     uint32_t prefix; /* id of the command sequence that it has applied */
     uint64_t *waiting, *leaderless;
@@ -41,8 +42,8 @@ struct machine {
 struct calls {
     struct prefixes prefixes;
     struct packed items; /* all calls; access them with call_at */
-    /* For each log index, at [index - 1], the id of the command sequence that the first node to
-     * apply that index had then. A snapshot at that index restores this sequence. */
+    /* Element [index - 1] is the id of the command sequence applied up to that log index, as
+     * recorded by the first node to get there. A snapshot at that index restores this sequence. */
     struct packed applied;
     uint64_t arriving;            /* the command being delivered to its node now, or 0 */
     struct client_calls *callers; /* indexed by client */

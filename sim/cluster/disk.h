@@ -39,7 +39,7 @@ struct disk {
     uint64_t began_ns, due_ns; /* start and expected end of the current sync */
     bool watched;              /* an EVENT_HANGS is scheduled to check the sync */
     bool hung;                 /* the sync has outlasted the shortest election timeout */
-    bool full_down;            /* its node is down because a write failed */
+    bool full_down;            /* the node is down because a write failed */
     bool wiped;                /* the disk was erased since the node last started */
 };
 

@@ -1,5 +1,5 @@
-/* The interface of a driver that runs a cluster in place of the simulation, such as with real
- * processes. Call `open`, then `begin`, then `step` until the run is over. */
+/* The interface for running a cluster by other means than simulation, such as on real processes.
+ * Call `open`, then `begin`, then `step` until the run is over. */
 #ifndef SIM_CLUSTER_DRIVER_H
 #define SIM_CLUSTER_DRIVER_H
 

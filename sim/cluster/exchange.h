@@ -5,11 +5,11 @@
 #include "raft/electors/elector.h"
 #include "sim/cluster/state.h"
 
-/* The first partition change in an elector's answer that was ignored because its partition epoch
- * was stale. */
+/* Describes a partition change that an elector requested with a stale partition epoch, and that was
+ * therefore ignored. Only the first such change in an answer is kept. */
 struct void_change {
     bool exists;
-    uint32_t partition, epoch; /* the epoch that the partition had */
+    uint32_t partition, epoch; /* `epoch` is the partition's actual epoch at that time */
 };
 
 /* A call to the elector and its answer as text, escaped and truncated to fit. */
@@ -28,7 +28,9 @@ struct exchange_source {
     size_t answer_size;
     /* If it is not NULL, only this command of the answer is shown. */
     const struct metadata_command *command;
-    uint32_t partition; /* show only this partition's changes; ELECTOR_ALL shows the first ones */
+    /* Only this partition's changes are shown. With ELECTOR_ALL, the answer's first changes are
+     * shown, whatever their partition. */
+    uint32_t partition;
     struct void_change void_change;
 };
 

@@ -4,8 +4,8 @@
 
 #include "sim/cluster/sets.h"
 
-/* Returns when the fault had been healed for both nodes, or NS_MAX if it has not. Separate heals
- * count: the link between two nodes that were healed one after the other is healed too. */
+/* Returns the time by which the fault was healed for both nodes, or NS_MAX if it has not been. The
+ * two nodes may have been healed by separate actions. */
 static uint64_t pair_healed_ns(const struct cluster_state *cluster, const struct deed *deed,
                                uint32_t a, uint32_t b)
 {
@@ -55,7 +55,7 @@ static void add_node_to_reach(const struct cluster_state *cluster, const struct 
         add_link_to_reach(cluster, deed, peer, node, reach);
 }
 
-/* Returns whether the fault hit the query's node or link, and when that was healed. */
+/* Returns whether the fault hit the query's node or link, and when that node or link was healed. */
 static struct reach fault_reach(const struct cluster_state *cluster, const struct deed *deed,
                                 const struct fault_query *query)
 {
@@ -154,7 +154,8 @@ uint64_t fault_end_ns(const struct deed *deed)
     return deed->running ? min_u64(deed->planned_end_ns, NS_MAX) : deed->ended_ns;
 }
 
-/* Returns when the fault ended for the query's node or link, which may have been healed early. */
+/* Returns the time at which the fault ended for the query's node or link. A heal may have ended it
+ * early there. */
 uint64_t fault_end_for_ns(const struct cluster_state *cluster, const struct deed *deed,
                           const struct fault_query *query)
 {
@@ -163,7 +164,8 @@ uint64_t fault_end_for_ns(const struct cluster_state *cluster, const struct deed
     return min_u64(fault_end_ns(deed), reach.healed_ns);
 }
 
-/* Returns when some of the fault's nodes or links were first healed ahead of its end, or NS_MAX. */
+/* Returns the time of the first heal that freed only some of the fault's nodes or links, or
+ * NS_MAX. */
 uint64_t fault_partly_healed_ns(const struct cluster_state *cluster, const struct deed *deed)
 {
     const struct raft_set *healed = &deed->healed;

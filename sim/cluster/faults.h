@@ -1,6 +1,7 @@
-/* Finds the faults that were in effect at a time, on a node or on a link. All code that judges or
- * explains a run uses these queries, so that it agrees on when a fault ended: at its planned end,
- * or earlier through a heal, which may free only some of its nodes and links. */
+/* Finds the faults that were in effect at a time, on a node or on a link. A fault ends as planned,
+ * or earlier through a heal. A heal may free only some of the fault's nodes and links. All code
+ * that judges or explains a run uses these queries, so that all results agree on when a fault
+ * ended. */
 #ifndef SIM_CLUSTER_FAULTS_H
 #define SIM_CLUSTER_FAULTS_H
 
@@ -60,9 +61,9 @@ uint64_t raft_message_kinds(void);
 bool fault_applies_to_kinds(const struct deed *deed, uint64_t kinds);
 bool fault_matches(const struct cluster_state *cluster, const struct deed *deed,
                    const struct fault_query *query);
-/* Returns false if the fault is a network partition that does not cut the query's link, and true
- * otherwise. Call it on a fault that has matched the query: it may have matched only by its node,
- * such as an isolated node that was since reconnected to that peer. */
+/* Returns true unless the fault is a network partition that does not cut the query's link. Use it
+ * as a second check on a fault that matched the query, because a match on the node says nothing
+ * about the link. For example, an isolated node may since have been reconnected to one peer. */
 bool fault_affects_link(const struct cluster_state *cluster, const struct deed *deed,
                         struct fault_query query);
 /* Returns the matching fault that began last, or NULL. */
@@ -74,14 +75,15 @@ const struct deed *fault_next(const struct cluster_state *cluster, const struct 
 const struct deed *fault_previous(const struct cluster_state *cluster,
                                   const struct fault_query *query, const struct deed *before);
 
-/* Returns when the fault ended. For an active fault, returns its planned end, or NS_MAX. */
+/* Returns the time at which the fault ended. For an active fault, returns its planned end, or
+ * NS_MAX if it has none. */
 uint64_t fault_end_ns(const struct deed *deed);
-/* Returns when the fault ended for the query's node or link, which a heal may have freed early. The
- * fault must have affected that node or link. */
+/* Returns the time at which the fault ended for the query's node or link. A heal may have ended it
+ * early there. The fault must have affected that node or link. */
 uint64_t fault_end_for_ns(const struct cluster_state *cluster, const struct deed *deed,
                           const struct fault_query *query);
-/* Returns when a heal first lifted the fault from only some of its nodes or links, or NS_MAX if
- * that never happened. */
+/* Returns the time of the first heal that freed only some of the fault's nodes or links, or NS_MAX
+ * if there was no such heal. */
 uint64_t fault_partly_healed_ns(const struct cluster_state *cluster, const struct deed *deed);
 
 /* Returns true if the node's disk was erased and has stored no entry since. Needs KNOWS_DISKS. */

@@ -1,6 +1,6 @@
-/* The cluster state that observers may read. The driver, which is the simulated world or a set of
- * real processes, keeps it up to date. Observers get a const pointer, and report their findings
- * only through the stream (stream.h). */
+/* The cluster state that observers may read. It is kept up to date by the driver: either the
+ * simulator or the code that runs real processes. Observers get a const pointer, and report their
+ * findings only through the stream (stream.h). */
 #ifndef SIM_CLUSTER_STATE_H
 #define SIM_CLUSTER_STATE_H
 
@@ -30,7 +30,8 @@ struct clock {
     int64_t ppm;
     uint64_t highest_own_ns;  /* a clock that was set back stands still at this value */
     uint64_t stands_until_ns; /* when the clock catches up, or 0 if it was never set back */
-    uint64_t skipped_ns;      /* time lost to missed ticks; the machine's clock includes it */
+    /* Time that the node's clock has lost to missed ticks. Adding it gives the machine's clock. */
+    uint64_t skipped_ns;
 };
 
 /* The reason for a node's pending or most recent removal from the cluster. */
@@ -43,7 +44,7 @@ enum departure {
 struct node_state {
     uint32_t id;
     bool running;           /* started and not crashed, though possibly blocked */
-    bool held;              /* paused, or blocked for long; see node_runs */
+    bool held;              /* paused, or blocked beyond an election timeout; see node_runs */
     bool hands_over;        /* it has begun to transfer its leadership before it stops */
     bool leaves;            /* it waits for its removal from the cluster before it stops */
     uint8_t departure;      /* enum departure */
@@ -58,7 +59,7 @@ struct node_state {
     /* The next three fields need KNOWS_LOGS. Read the log with node_entry. */
     struct raft_backend backend; /* a copy, because a scenario's backends are freed with it */
     void *raft;
-    struct raft_ledger *ledger; /* shared by the whole cluster */
+    struct raft_ledger *ledger; /* the cluster-wide store of committed entries */
     /* The following fields tell what blocks or slows the node. A real process reports only
      * pauses. */
     uint32_t holds;        /* number of pauses and disk waits that block the node */
@@ -68,8 +69,10 @@ struct node_state {
     struct packet *queued; /* messages that the host is about to send, in order */
     uint64_t busy_since_ns, busy_until_ns; /* a slow node's latest unbroken busy period */
     uint64_t overloaded_until_ns;          /* when its backlog of slow steps clears, or 0 */
-    uint64_t step_from_ns;  /* start of a stall in steps longer than an election timeout */
-    uint64_t step_until_ns; /* end of that stall, or 0 if there was none */
+    /* The latest period in which slow steps blocked the node without a break. Such a period counts
+     * as a stall once it outlasts the shortest election timeout. */
+    uint64_t step_from_ns;
+    uint64_t step_until_ns; /* end of that period, or 0 if there was none */
     struct clock clock;
     struct disk disk; /* valid only with KNOWS_DISKS */
 };
@@ -123,7 +126,9 @@ struct cluster_state {
     const struct node_state **nodes; /* [1 .. node_count]; [0] never runs */
     struct raft_members members; /* as of the latest committed change; at first the scenario's */
     uint64_t members_from;       /* log index of that change, or 0 for the initial members */
-    struct raft_ledger *ledger;  /* applied entries, including all that any log has dropped */
+    /* The cluster-wide store of applied entries. It includes every entry that a node has compacted
+     * away. */
+    struct raft_ledger *ledger;
     /* Arrays of links are indexed by from * stride + to. */
     uint32_t stride;
     uint32_t *cuts; /* per link, the number of faults that drop all traffic; 0 means up */
@@ -134,7 +139,8 @@ struct cluster_state {
     uint32_t *senders, *writers, *steppers; /* active faults with on_send, on_write, on_step */
     uint32_t sender_count, writer_count, stepper_count;
     uint64_t snapshot_sync_ns; /* longest delay that a snapshot has added to a log sync */
-    uint32_t missed_item;      /* 1 + the timeline entry that found no required target, or 0 */
+    /* 1 + the position of the timeline entry that failed to find its required target, or 0. */
+    uint32_t missed_item;
     /* Clients. */
     uint64_t commands;       /* how many command ids have been assigned */
     struct calls *calls;     /* sim/cluster/calls.h; NULL: no client waits for answers */
@@ -163,8 +169,8 @@ static inline bool node_runs(const struct cluster_state *cluster, uint32_t id)
     return cluster->nodes[id]->running && !cluster->nodes[id]->held;
 }
 
-/* Returns the entry at `index`, from the node's log or, if compacted, from the ledger. Index 0 has
- * term 0. */
+/* Returns the entry at `index` from the node's log. A compacted entry comes from the cluster-wide
+ * store (`ledger`) instead. Index 0 has term 0. */
 static inline struct raft_entry node_entry(const struct node_state *node, uint64_t index)
 {
     if (index < node->view->first && index > 0)

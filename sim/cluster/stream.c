@@ -152,7 +152,8 @@ static bool accepts_violation_of(const struct scenario *scenario, const char *ru
     return false;
 }
 
-/* Returns a new slot for a broken rule that the scenario accepts, or NULL if it already has one. */
+/* Returns a new slot for a broken rule that the scenario accepts, or NULL if that rule already has
+ * a slot. */
 static struct judge *add_accepted_violation(struct stream *stream, const char *rule)
 {
     for (uint32_t i = 0; i < stream->accepted_count; i++)

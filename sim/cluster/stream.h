@@ -22,7 +22,8 @@ const char *rule_headline(const struct scenario *scenario, const char *rule);
  * data is lost or the user's code fails. */
 #define UNTIL_LOSS "until-loss"
 
-/* Describes a broken rule. The first one ends the run, unless the scenario continues after it. */
+/* Describes a broken rule. The first broken rule ends the run, unless the scenario's
+ * `continue_after` covers it. */
 struct judge {
     bool broken;
     const char *rule;
@@ -57,9 +58,9 @@ static inline size_t audience_of(uint8_t kind, uint8_t message)
                                   : (size_t)MESSAGE_RECORDS * (RAFT_MSG_KINDS - 1) + kind;
 }
 
-/* Up to 64 subscriptions, so that a set of them fits in one bit mask. If a run needs more, the last
- * subscription forwards trace events to the next group. A run with few observers pays nothing for
- * that. */
+/* A group holds up to 64 subscriptions, so that a set of them fits in one bit mask. If a run needs
+ * more, the last subscription forwards trace events to the next group. Runs with few observers pay
+ * nothing for this forwarding. */
 enum { GROUP_SIZE = 64 };
 struct subscription_group {
     uint64_t audience[AUDIENCES]; /* a mask of subscriptions for each audience_of() index */
@@ -69,8 +70,9 @@ struct subscription_group {
 };
 
 struct stream {
-    bool stopped; /* the run must end: a rule broke, `until` is met or a target was missed */
-    uint64_t deadline_ns; /* observers are rechecked at the first step from then on */
+    /* The run must end: a rule broke, `until` is met, or an action found no node to target. */
+    bool stopped;
+    uint64_t deadline_ns; /* observers run again at the first step at or after this time */
     struct trace_hash hash;
     /* Counts sent, delivered, lost and duplicated messages, at [message kind * MESSAGE_RECORDS +
      * record kind]. */

@@ -3,8 +3,8 @@
 /* How often the leader checks the members, and how long it waits before it repeats a proposal. */
 #define POLL_NS (100 * NS_PER_MS)
 #define RETRY_NS NS_PER_S
-/* hashicorp/raft-autopilot: DefaultReconcileInterval, counted from the leader's election, and the
- * default of server_stabilization_time. */
+/* These two times come from hashicorp/raft-autopilot. The first is DefaultReconcileInterval,
+ * counted from the leader's election. The second is the default of server_stabilization_time. */
 #define RECONCILE_NS (10 * NS_PER_S)
 #define STABILIZATION_NS (10 * NS_PER_S)
 
@@ -160,7 +160,7 @@ void autopilot_event(struct world *world)
 }
 
 /* Asks for the removal of a node that is shutting down. Returns true while the node must wait for
- * that. */
+ * its removal. */
 bool autopilot_leave(struct world *world, struct node *node)
 {
     const struct cluster_state *cluster = &world->state;

@@ -15,7 +15,8 @@ void autopilot_event(struct world *world);
  * for its removal. */
 bool autopilot_leave(struct world *world, struct node *node);
 
-/* Stops managing a node that an operator adds or removes, so that autopilot does not undo that. */
+/* Stops managing a node that an operator adds or removes, so that autopilot does not undo the
+ * operator's change. */
 void autopilot_forget(struct world *world, uint32_t id);
 
 #endif

@@ -6,8 +6,8 @@
 
 /* ---- messages ---- */
 
-/* Returns the size of the message's body. An append's entries count even if they are kept in the
- * ledger instead of the body. */
+/* Returns the size of the message's body. An append's entries count even if the body only refers to
+ * them in the cluster-wide store of committed entries. */
 static uint64_t body_bytes(const struct raft_message *label)
 {
     uint64_t entries = label->kind == RAFT_MSG_APPEND ? label->entry_count : 0;
@@ -115,7 +115,8 @@ static void mark_messages_stalled(struct connection_end *end, enum stall_reason 
         keep_worst_stall(message, end->stall);
 }
 
-/* Returns true if all that the end sent has arrived, but it still waits for an acknowledgement. */
+/* Returns true if all data sent by `end` has arrived, but `end` still waits for an
+ * acknowledgement. */
 static bool awaits_only_ack(const struct connection_end *end, const struct connection_end *peer)
 {
     return end->tcp.acked < peer->tcp.received && end->tcp.sent == peer->tcp.received;
@@ -227,7 +228,7 @@ static uint64_t send_due_packets(struct world *world, struct connection *connect
     return world->state.now_ns;
 }
 
-/* Sends the packets that are due at both ends. Returns when to call it again, or NS_MAX. */
+/* Sends the packets that are due at both ends. Returns the time for the next call, or NS_MAX. */
 uint64_t connection_flush(struct world *world, struct connection *connection)
 {
     uint64_t next_ns = NS_MAX;

@@ -39,7 +39,7 @@ struct connection {
     const struct raft_set *near; /* if one end is a client, the nodes that it is close to */
     struct connection_end ends[2];
     enum end_name dialer;
-    enum disconnect failure; /* the reason why the first end closed */
+    enum disconnect failure; /* why the connection failed, as seen by the end that closed first */
 };
 
 /* The TCP-level content of a simulated packet. */

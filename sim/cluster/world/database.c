@@ -73,12 +73,13 @@ static void begin_database_commit(struct world *world, struct node *node)
 }
 
 /* Returns true if the leader's main loop is busy with a slow log write, so that it cannot hand
- * committed entries to the state machine. If the write begins just now, the order is random, as in
- * Go's select. */
+ * committed entries to the state machine. If the write begins at this very instant, chance decides
+ * whether the write or the entries go first, as in Go's select. */
 static bool is_leader_loop_writing(const struct world *world, const struct node *node)
 {
     const struct disk *disk = &node->state.disk;
-    uint64_t fast_ns = FAST_COMMIT_NS / (disk->syncs_left + 1U); /* for the syncs begun so far */
+    /* The time that a fast write may take for the syncs that it has begun so far. */
+    uint64_t fast_ns = FAST_COMMIT_NS / (disk->syncs_left + 1U);
     if (!node->state.host.applies_between_writes || node->state.role != RAFT_LEADER ||
         disk->batch == 0 || (disk->stalls == 0 && disk->due_ns - disk->began_ns <= fast_ns))
         return false;

@@ -10,8 +10,8 @@
 /* The size of a write that is not a Raft message: a stream request, keep-alive or empty answer. */
 enum { CONTROL_BYTES = 40 };
 
-/* After a loss has left a small congestion window, the route stays off the fast path for this long
- * after the last retransmission. The window can grow only while packets are simulated. */
+/* If packet loss has shrunk the congestion window, the route stays off the fast path for this long
+ * after the last retransmission. The window can grow back only while packets are simulated. */
 #define REGROW_NS NS_PER_S
 #define SEGMENT_LIFETIME_NS (120 * NS_PER_S) /* maximum segment lifetime, RFC 9293 */
 
@@ -23,15 +23,17 @@ struct socket {
     bool opened;         /* the dial has succeeded */
     bool retired;        /* the dialer has abandoned the socket; the other end may not know */
     bool attached;       /* for a stream, the sender has received the request to open it */
-    bool pipelines;      /* used as a leader's pipeline; closed when it is deposed */
+    bool pipelines;      /* used as a leader's pipeline; closed when the leader is deposed */
     bool calling;        /* a call is in flight */
     uint64_t term;       /* the term in which the call was made */
-    bool followed;       /* a second call is pipelined; one answer ends both */
+    bool followed;       /* a second call is pipelined behind the first; one answer ends both */
     bool owes_answer;    /* the receiver has handled the call but not answered it */
     uint64_t answer_end; /* stream offset at which the answer ends, or 0 if unanswered */
-    uint64_t behind_ns;  /* a call made at this instant follows a fast-path call */
-    uint64_t since_ns;   /* earliest time from which the socket's timeout counts */
-    uint64_t extra_ns;   /* extra timeout for a call that carries a snapshot */
+    /* The time at which the route left the fast path with a call still unanswered. A new call made
+     * at that same time is pipelined behind the unanswered one. */
+    uint64_t behind_ns;
+    uint64_t since_ns; /* earliest time from which the socket's timeout counts */
+    uint64_t extra_ns; /* extra timeout for a call that carries a snapshot */
 };
 
 struct channel {
@@ -123,8 +125,8 @@ static struct socket *socket_new(struct world *world, struct route *route, uint3
 }
 
 /* Returns the delay for protocol negotiation on a new connection: one round trip, and one
- * processing step at each end. The delay is applied as the SYN's arrival time, so it also includes
- * the SYN's own half round trip. */
+ * processing step at each end. The caller uses the result as the SYN's travel time, so the result
+ * also includes the SYN's own half round trip. */
 static uint64_t negotiation_ns(const struct world *world, const struct route *route,
                                uint32_t channel)
 {
@@ -286,7 +288,8 @@ static void abandon_failed_socket(struct world *world, struct awake *awake, stru
         node_disconnected(world, awake->nodes[SENDER], awake->nodes[RECEIVER]);
 }
 
-/* Returns when the dialer times the socket out, or NS_MAX if it waits for nothing. */
+/* Returns the time at which the dialer gives up on the socket, or NS_MAX if the dialer is not
+ * waiting for anything. */
 __attribute__((always_inline)) static inline uint64_t
 socket_timeout_ns(const struct world *world, const struct awake *awake, const struct socket *socket)
 {
@@ -416,7 +419,8 @@ update_socket(struct world *world, struct awake *awake, struct socket *socket)
         channel->writing = NULL;
     bool closed = end_is_closed(connection, connection->dialer) ||
                   (rule->mode == CHANNEL_PLAIN && sender->state == TCP_CLOSED);
-    /* An idle pooled connection is not read, so only its next call notices a reset, and fails. */
+    /* Nobody reads an idle pooled connection. A reset therefore goes unnoticed until the next call,
+     * which then fails. */
     if (closed && !socket->retired && (socket->calling || !rule->pooled))
         abandon_failed_socket(world, awake, socket);
 }
@@ -486,8 +490,8 @@ static void begin_rpc_call(const struct world *world, struct awake *awake, struc
     socket->since_ns = world->state.now_ns;
 }
 
-/* Sends the waiting appends behind the call in flight. A leader pipelines only to a follower that
- * has answered in this term. */
+/* Pipelines the waiting appends, without waiting for the answer to the call in flight. A leader
+ * does so only for a follower that has answered in this term. */
 static void send_pipelined_appends(struct world *world, struct awake *awake, uint32_t index)
 {
     struct channel *channel = &awake->channels[index];
@@ -514,8 +518,8 @@ static uint64_t send_waiting_messages(struct world *world, struct route *route, 
         if (world->state.now_ns < channel->retry_ns)
             return channel->retry_ns;
         struct socket *socket = find_idle_socket(world, awake, index);
-        /* A deposed leader's last messages are still sent if they need not wait, because they may
-         * commit its own removal. */
+        /* Drop a deposed leader's waiting messages, unless the newest was queued at this very
+         * instant. Those last messages may commit the leader's own removal. */
         bool deposed = rule->of_leader && !sender_leads_in_term(world, awake, channel->term) &&
                        channel->waiting.last->sent_ns < world->state.now_ns;
         if (deposed || (!socket && !net_listens(world, awake->nodes[dialer_of(world, index)]))) {
@@ -541,9 +545,9 @@ static uint64_t next_heartbeat_ns(const struct world *world, const struct route 
                                     2 * beat_ns);
 }
 
-/* Sends a heartbeat if one is due. hashicorp/raft sends these separately from appends. They matter
- * only when appends go unanswered, so the fast path omits them; the Raft core still sends
- * heartbeats to a silent follower there. */
+/* Sends a heartbeat if one is due. hashicorp/raft sends heartbeats separately from appends. They
+ * matter only when appends go unanswered, so the fast path omits them. On the fast path, a silent
+ * follower still gets the Raft core's own heartbeats. */
 static uint64_t send_due_heartbeat(struct world *world, struct route *route, uint32_t index)
 {
     struct awake *awake = route->awake;
@@ -783,8 +787,8 @@ void route_clear(struct world *world, struct route *route)
     route->awake = route->asleep = NULL;
 }
 
-/* Returns true if all that this end wrote has arrived, and its window has recovered from any
- * loss. */
+/* Returns true if all data written by this end has arrived, and its congestion window has recovered
+ * from any loss. */
 static bool is_end_idle(const struct world *world, struct socket *socket, enum end_name name)
 {
     const struct tcp *tcp = tcp_of(socket, name);
@@ -794,8 +798,9 @@ static bool is_end_idle(const struct world *world, struct socket *socket, enum e
            tcp->written == tcp_of(socket, !name)->received;
 }
 
-/* Returns true if the channel can use the fast path. It needs an idle connection. Unless it is a
- * stream, its failure count must be 0. If it pipelines, the pipeline must already be set up. */
+/* Returns true if the channel can use the fast path. Every channel needs an idle connection for
+ * that. A channel that is not a stream must also have a failure count of 0. A pipelined channel
+ * must already have its pipeline set up. */
 static bool can_channel_use_fast_path(const struct world *world, const struct awake *awake,
                                       uint32_t index)
 {

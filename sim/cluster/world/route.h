@@ -13,7 +13,7 @@
 /* What one end of a channel has sent on the fast path, where no packets are simulated. */
 struct calm_traffic {
     uint64_t count, last_ns;
-    uint64_t gap_ns; /* time from the other end's previous message to this end's last one */
+    uint64_t gap_ns; /* how long after the other end's message this end sent its latest one */
 };
 
 /* Carries the requests of one node or client to one node, and their replies. A zeroed route is
@@ -33,7 +33,8 @@ struct route {
     struct calm_traffic traffic[CHANNELS_MAX][2];
 };
 
-/* Returns the route from `row` to the node `to`. Rows are the node ids, followed by the clients. */
+/* Returns the route from the sender `row` to the node `to`. For a node, `row` is its id. The
+ * clients are numbered after the nodes. */
 static inline struct route *route_of(const struct world *world, uint32_t row, uint32_t to)
 {
     return &world->routes[(size_t)row * world->state.stride + to];

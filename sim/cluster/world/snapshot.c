@@ -63,8 +63,8 @@ static void on_snapshot_message(void *state, const struct cluster_state *cluster
     }
 }
 
-/* Subscribes to snapshot messages. It is called only once a snapshot is stored: none can be sent
- * earlier, and runs without snapshots avoid the cost. */
+/* Subscribes to snapshot messages. This is put off until a snapshot has been stored: no snapshot
+ * can be sent earlier, and runs without snapshots avoid the cost. */
 static void watch_snapshot_transfers(struct world *world)
 {
     if (world->any_snapshots)
@@ -85,9 +85,9 @@ static uint64_t next_snapshot_index(const struct node *node)
 }
 
 /* Sets the applied index at which snapshots_applied must next run. Once the node has a snapshot,
- * that function must run after every entry, to keep the cluster's shared log (the ledger) up to
- * date. The node may then send its state at any time, and the receiver restores that state from the
- * ledger. */
+ * snapshots_applied must run after every entry. Such a node may send its state at any time, and the
+ * receiver restores that state from the cluster's shared log, so the shared log must be up to
+ * date. */
 static void update_due_index(struct node *node)
 {
     struct snapshots *snapshots = &node->snapshots;

@@ -1,4 +1,5 @@
-/* Computes how long a node's step takes by the scenario's `cluster.step`, before faults slow it. */
+/* Computes how long a node takes to process one event, from the scenario's `cluster.step`.
+ * Slowdowns caused by faults are not included. */
 #ifndef SIM_CLUSTER_WORLD_STEPS_H
 #define SIM_CLUSTER_WORLD_STEPS_H
 

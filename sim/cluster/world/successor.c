@@ -2,12 +2,12 @@
 
 #include "sim/cluster/faults.h"
 
-/* etcd's rafthttp redials an unreachable peer every 100 ms, counted from its own start. It closes a
- * stream after reading nothing for 5 s (ConnReadTimeout). */
+/* etcd's rafthttp redials an unreachable peer every 100 ms, counted from the dialing node's start.
+ * rafthttp closes a stream after reading nothing for 5 s (ConnReadTimeout). */
 #define DIAL_NS (100 * NS_PER_MS)
 #define READ_TIMEOUT_NS (5 * NS_PER_S)
 
-/* Returns when node `id` first dials the peer after both have started. */
+/* Returns the time at which node `id` first dials the peer after both have started. */
 static uint64_t first_dial_ns(const struct world *world, uint32_t id, uint32_t peer)
 {
     uint64_t from_ns = world->nodes[id].started_ns, to_ns = world->nodes[peer].started_ns;
@@ -29,8 +29,9 @@ static bool makes_peer_unreachable(const struct deed *deed, uint32_t peer)
     return deed->action->effects & (EFFECT(CUTS_LINKS) | EFFECT(PARTITIONS));
 }
 
-/* Returns since when the node considers the peer connected (etcd's ActiveSince), or NS_MAX if it
- * does not. The node notices a process exit at once, but silence only after the read timeout. */
+/* Returns the time since which the node has considered the peer connected (etcd's ActiveSince), or
+ * NS_MAX if the peer is disconnected. The node notices a process exit at once, but silence only
+ * after the read timeout. */
 static uint64_t active_since_ns(const struct world *world, uint32_t id, uint32_t peer)
 {
     const struct cluster_state *cluster = &world->state;

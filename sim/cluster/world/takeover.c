@@ -20,8 +20,9 @@ static bool forwarded_commands_hang(const struct world *world, const struct node
            (world->nodes[id].state.running || world->nodes[id].unpowered > 0);
 }
 
-/* Returns true if member `id` has restarted since the node last used its connection to it. A member
- * that started within a second of the node does not count: they had no connection yet. */
+/* Returns true if member `id` has restarted since the node last used the connection between them. A
+ * start within a second of the node's own start does not count, because the two had no connection
+ * yet. */
 static bool has_stale_connection(const struct world *world, const struct node *node, uint32_t id)
 {
     const struct node *member = &world->nodes[id];
@@ -52,9 +53,9 @@ static uint64_t member_polling_duration_ns(const struct world *world, const stru
     return min_u64(longest_ns, limit_ns);
 }
 
-/* Sets the time from which a new leader accepts commands. On election, that is HOLD_NS from now: if
- * the leader commits nothing by then, the commands cannot succeed anyway. Its first commit replaces
- * this with the time at which its takeover ends. */
+/* Sets the time from which a new leader accepts commands. At the election, the time is set to
+ * HOLD_NS from now: if the leader commits nothing by then, the commands cannot succeed anyway. At
+ * the leader's first commit, the time is reset to the end of its takeover. */
 static void update_leader_ready_time(void *state, const struct cluster_state *cluster,
                                      const struct record *record)
 {

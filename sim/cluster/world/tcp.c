@@ -80,10 +80,10 @@ static uint64_t round_up_to_jiffies(uint64_t ns)
     return (ns + JIFFY_NS - 1) / JIFFY_NS * JIFFY_NS;
 }
 
-/* Returns when a timer that is set now for `wait_ns` really fires. Each level of Linux's timer
- * wheel has 64 slots, eight times as wide as those of the level below, and a timer fires when its
- * slot has passed (calc_wheel_index in kernel/time/timer.c). So it is up to 4 ms late, up to 32 ms
- * for waits from 252 ms, and up to 256 ms for waits from 2 s. */
+/* Returns the time at which a timer set now for `wait_ns` really fires. Each level of Linux's timer
+ * wheel has 64 slots, eight times as wide as those of the level below. A timer fires when its slot
+ * has passed (calc_wheel_index in kernel/time/timer.c). So short timers are up to 4 ms late, timers
+ * of 252 ms or more up to 32 ms, and timers of 2 s or more up to 256 ms. */
 static uint64_t timer_expiry_ns(const struct tcp *tcp, uint64_t now_ns, uint64_t wait_ns)
 {
     uint64_t slot_ns = JIFFY_NS;
@@ -113,9 +113,9 @@ static uint64_t rto_left_ns(const struct tcp *tcp, uint64_t now_ns)
     return max_u64(tcp->segments[tcp->first].sent_ns + rto_ns(tcp), now_ns) - now_ns;
 }
 
-/* Schedules a tail loss probe (RFC 8985, section 7.2; tcp_schedule_loss_probe). A single packet
- * waits longer, because its acknowledgement may be delayed. The probe replaces the retransmission
- * timeout, because they share one timer. */
+/* Schedules a tail loss probe (RFC 8985, section 7.2; tcp_schedule_loss_probe). With only one
+ * packet in flight the probe comes later, because that packet's acknowledgement may be delayed. The
+ * probe replaces the retransmission timeout, because the two share one timer. */
 static void schedule_probe(struct tcp *tcp, uint64_t now_ns, bool advanced)
 {
     size_t out = tcp->end - tcp->first;
@@ -341,7 +341,9 @@ void tcp_receive(struct tcp *tcp, uint64_t now_ns, const struct tcp_packet *pack
         tcp->state = TCP_ACCEPTING;
         tcp->echo_ns = packet->sent_ns;
         tcp->timeout_ns = now_ns;
-        tcp->timeouts -= tcp->timeouts > 0; /* the answer to a repeated SYN is no timeout */
+        /* Do not count the reply to a repeated SYN as a timeout. output_handshake adds one for
+         * every SYN-ACK that it sends. */
+        tcp->timeouts -= tcp->timeouts > 0;
         break;
     case TCP_SYN_ACK:
         if (tcp->state == TCP_DIALING)

@@ -31,7 +31,7 @@ struct tcp_packet {
 
 enum tcp_state { TCP_CLOSED, TCP_LISTENING, TCP_DIALING, TCP_ACCEPTING, TCP_OPEN };
 
-/* Bytes that left in one packet and are not acknowledged in order yet. */
+/* Bytes that were sent in one packet and that no cumulative acknowledgement covers yet. */
 struct tcp_segment {
     struct tcp_range data;
     uint64_t sent_ns, number; /* time and number of the last transmission */

@@ -121,7 +121,8 @@ void transport_send_client(struct world *world, const struct client_message *mes
     if (!route->calm)
         route_choose_mode(world, route);
     if (route->calm) {
-        /* The first request waits for the handshake, which a node that is down refuses. */
+        /* Delay the first request by one round trip for the handshake, unless the node is down and
+         * refuses the connection. */
         if (from == SENDER && !(route->open >> channel & 1) && net_listens(world, node)) {
             takes_ns += round_trip_ns(world->state.scenario, label->from, label->to);
             route->open = route->assumed = (uint8_t)(1U << channel);
@@ -237,8 +238,8 @@ void transport_change_address(struct world *world, uint32_t id)
     }
 }
 
-/* Closes the sender's idle connection if a request's wait of `ns` at the receiver reaches the
- * timeout. Applies only to channels that negotiate their protocol. */
+/* Handles a request that has waited `ns` at its receiver. If `ns` reaches the channel's timeout,
+ * closes the sender's idle connection. Applies only to channels that negotiate their protocol. */
 void transport_unanswered(struct world *world, const struct raft_message *label, uint64_t ns)
 {
     const struct connections *connections = &world->state.scenario->connections;

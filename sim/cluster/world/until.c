@@ -21,8 +21,8 @@ static bool has_whole_timeline_begun(const struct world *world, uint64_t except)
     return true;
 }
 
-/* Ends the run when a working leader returns after the timeline's last fault has begun. An earlier
- * outage is not the failover that the scenario is about. */
+/* Ends the run when the cluster regains a working leader, but only once the timeline's last fault
+ * has begun. An earlier outage is not the failover that the scenario is about. */
 static void end_run_after_failover(void *state, const struct cluster_state *cluster,
                                    const struct record *record)
 {

@@ -160,9 +160,11 @@ struct evidence {
     struct shape_fact members, expected, join, doubt, roles, zones;
     struct map joined;
     struct map voting; /* the containers that have the controller role */
-    /* Server counts by zone, and by ALL_SERVERS or ONLY_VOTERS. */
+    /* The number of servers in each zone. The key is (zone, ALL_SERVERS) or (zone, ONLY_VOTERS). */
     struct map zone_sizes;
-    uint32_t zoned, largest_zone, most_voters; /* numbers of servers */
+    /* `zoned` counts the servers that have a zone. `largest_zone` is the most servers in any one
+     * zone, and `most_voters` is the most voters in any one zone. */
+    uint32_t zoned, largest_zone, most_voters;
     const struct clue *cluster;
     bool has_server, lists_differ;
 };

@@ -1,6 +1,6 @@
 /* Derives a cluster's shape (its numbers of voters, brokers, zones and replicas) from a settings
- * file. A clue is a key that reveals part of it, such as a list of members. walk.c finds the clues,
- * servers.c counts the servers that the file deploys, and clues.c combines both. */
+ * file. A clue is a key that reveals part of the shape, such as a list of members. walk.c finds the
+ * clues, servers.c counts the servers that the file deploys, and clues.c combines both. */
 #ifndef SIM_CONFIG_LOOKUP_CLUES_H
 #define SIM_CONFIG_LOOKUP_CLUES_H
 

@@ -23,7 +23,8 @@ struct judge {
     struct error *error;
 };
 
-/* The reason why a mention is ignored. `text` may be empty even if `given` is true. */
+/* The reason why an occurrence of a setting is ignored. `text` may be empty even if `given` is
+ * true. */
 struct reason {
     bool given;
     char text[160];
@@ -63,7 +64,9 @@ static enum kinship kinship_of_prefix(const struct outline_walk *walk,
     const char *word = mention->word;
     if (!size)
         return KIN_NEUTRAL;
-    if (!program) /* accept a group or a variable's prefix, but not "min" in min_election_tick */
+    /* For a library, accept any prefix of a dotted name or of an environment variable. Reject other
+     * prefixes, such as "min" in min_election_tick. */
+    if (!program)
         return strchr(word, '.') || is_upper_case(word, strlen(word)) ? KIN_NEUTRAL : KIN_NONE;
     size_t last = size - 1;
     while (last && word[last - 1] != '.')
@@ -87,9 +90,9 @@ static struct reason why_belongs_to_other_program(const struct judge *judge,
     return (struct reason){.given = bare || (prefix != KIN_OURS && prefix != KIN_NEUTRAL)};
 }
 
-/* Marks the sections that directly contain the system's settings. Within such a section, an unknown
- * subsection is taken to belong to another program. So is an unprefixed key among keys that have
- * the system's prefix. */
+/* Marks the sections that directly contain the system's settings. Within such a section, two things
+ * are taken to belong to another program: an unknown subsection, and an unprefixed key whose
+ * siblings have the system's prefix. */
 static void mark_sections_with_settings(const struct judge *judge)
 {
     const struct outline_walk *walk = judge->walk;
@@ -104,8 +107,8 @@ static void mark_sections_with_settings(const struct judge *judge)
     }
 }
 
-/* If no program is named after the system, assumes that the containers with its settings run it.
- * With `prefixed`, only settings prefixed with the system's name count. */
+/* If no program is named after the system, assumes that the system runs in the containers that have
+ * its settings. With `prefixed`, only settings prefixed with the system's name count. */
 static void guess_system_containers(const struct judge *judge, bool prefixed)
 {
     struct outline_walk *walk = judge->walk;
@@ -256,7 +259,7 @@ static bool accept_setting(struct judge *judge, const struct mention *mention)
     return true;
 }
 
-/* Records a node's role, or the flag that makes it read only its configuration file. */
+/* Records a node's role, or the flag that makes the node read only its configuration file. */
 static void record_role_or_config_flag(struct judge *judge, const struct mention *mention)
 {
     const struct program *program = judge->lookup->program;

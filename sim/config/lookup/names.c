@@ -59,7 +59,9 @@ enum kinship kinship_of(struct program_table programs, const struct program *pro
         if (!isalpha((unsigned char)name[at]))
             continue;
         end = word_end(name, at, size);
-        size_t whole = end; /* "k3s" and "rke2" are one word, "etcd2" is not */
+        /* Keep digits in the word only if that gives a known program's name, as in "k3s" and
+         * "rke2". "etcd2" is read as "etcd". */
+        size_t whole = end;
         while (whole < size && whole < at + NAME_MAX_SIZE && isalnum((unsigned char)name[whole]))
             whole++;
         if (is_name_of_any_program(programs, name + at, whole - at))
@@ -111,7 +113,7 @@ bool is_companion_tool_name(const struct program *program, const char *name)
             companion = true;
         else if (is_among(program->words, name + at, end - at) ||
                  is_among("broker brokers controller controllers", name + at, end - at))
-            companion = false; /* "streams-kafka" is the Kafka of that tool */
+            companion = false; /* "streams-kafka" names a Kafka server, not the tool */
     }
     return companion;
 }

@@ -23,8 +23,8 @@ struct program {
     const char *marks; /* keys that identify a node's own configuration file */
 };
 
-/* The programs of all supported systems. The other systems' names are used to recognise settings
- * that belong to them. */
+/* The programs of all supported systems. Systems other than the simulated one are included so that
+ * their settings can be recognised as foreign. */
 struct program_table {
     const struct program *rows;
     size_t count;

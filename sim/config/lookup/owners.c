@@ -37,8 +37,8 @@ struct owner *owners_nearest(const struct owners *owners, uint32_t index, enum o
     return owner;
 }
 
-/* Treats a ConfigMap or Secret as belonging to the system, whatever its name, if one of the
- * system's Kubernetes objects refers to it. */
+/* Treats a ConfigMap or Secret of any name as the system's if one of the system's Kubernetes
+ * objects refers to it. */
 static void claim_referenced_config_maps(struct owners *owners)
 {
     struct map used = {0};

@@ -25,18 +25,19 @@ struct owner {
     enum kinship kinship;
     uint32_t parent, line;
     const char *name;          /* NULL if unnamed */
-    const struct entry *entry; /* its map, or NULL */
+    const struct entry *entry; /* the owner's map in the parsed file, or NULL */
     const char *uses;          /* the ConfigMap or Secret that it refers to, or NULL */
     uint64_t image;            /* a hash of the container's image name, or 0 */
-    /* Two nodes must have the same settings only if their `peers` and their roles are equal. */
+    /* Identifies a group of comparable nodes. Nodes with equal `peers` and equal `role` must have
+     * the same settings. */
     uint64_t peers;
     uint64_t role;
     uint64_t settings; /* one bit for each setting that takes effect here */
     bool assumed;      /* assumed to run the system, although it has another name */
     bool has_prefixed; /* a direct child is a setting prefixed with the system's name */
     /* Set by owners_finish: */
-    bool holds_ours;       /* it, or something within, is named after the system */
-    bool has_our_program;  /* it contains one of the system's programs */
+    bool holds_ours;       /* this owner, or one inside it, is named after the system */
+    bool has_our_program;  /* this owner contains one of the system's programs */
     bool has_our_children; /* a direct child is a section or setting of the system */
 };
 

@@ -33,8 +33,8 @@ static struct mention mention_from_entry(const struct entry *member)
 
 /* ---- paths ---- */
 
-/* Returns true if these Helm values are for another application. If they name a top-level image,
- * that image decides. Otherwise they are for another application if the simulated system appears as
+/* Returns true if these Helm values are for another application. If the values name a top-level
+ * image, that image decides. Without such an image, returns true if the simulated system appears as
  * a subchart. */
 static bool is_other_chart(const struct outline_walk *walk, const struct entry *values)
 {
@@ -314,7 +314,8 @@ static struct shape_fact replica_count_of(const struct outline_walk *walk,
     if (is_one_of("global", entry_text(spec, "mode")) || entry_member(workload->entry, "profiles"))
         return mark_value_unreadable(value_from_mention(&mention, 0),
                                      "depends on how the file is started");
-    /* A workload without a selector is a patch, which keeps the replicas of another file. */
+    /* Report no count for a workload that has neither replicas nor a selector. Such a workload is a
+     * patch, and another file gives its replicas. */
     if (!replicas && !is_service && !entry_member(spec, "selector"))
         return (struct shape_fact){0};
     return number_from_mention(walk, &mention);

@@ -138,8 +138,8 @@ static void report_size_difference(struct shape_pair *pair, size_t part)
 {
     const struct shape_fact *old = &pair->a->facts[part];
     const struct shape_fact *new = &pair->b->facts[part];
-    /* A removed value counts as a difference: raftsim assumes one instead, which may be equal by
-     * chance. */
+    /* Count a removed value as a difference. raftsim assumes a value in its place, and the assumed
+     * value may equal the old one only by chance. */
     bool is_removed = old->state == SHAPE_STATED && !new->state;
     /* A new lower bound counts as growth only if it exceeds both the old value and 2: a cluster of
      * just two servers is no safer than one. */
@@ -161,8 +161,8 @@ static uint64_t stated_server_count(const struct cluster_shape *shape, enum shap
 }
 
 /* Returns true if the setting differs between the two files. A file may repeat a setting once per
- * server. So the same value repeated more or less often counts as equal if the number of servers
- * changed in proportion. */
+ * server. So a change in the number of repeats is no difference if the number of servers changed in
+ * proportion. */
 static bool settings_differ(const struct shape_pair *pair, const struct unsimulated_setting *a,
                             const struct unsimulated_setting *b)
 {
@@ -220,7 +220,9 @@ uint32_t shape_add_differences(const struct cluster_shape *a, const struct clust
                                enum shape_comparison comparison, struct text *text)
 {
     struct shape_pair pair = {a, b, comparison, text, 0};
-    if (a->digest == b->digest) /* identical files, even if a flag overrides one */
+    /* Identical files have no differences, even if a command-line flag overrides a value in one of
+     * them. */
+    if (a->digest == b->digest)
         return 0;
     for (size_t part = 0; part < SHAPE_PARTS; part++)
         report_size_difference(&pair, part);

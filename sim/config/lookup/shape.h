@@ -29,11 +29,11 @@ struct shape_fact {
     uint32_t value; /* may be more than raftsim can simulate */
     uint32_t line;
     char key[64];
-    /* Why the value is unreadable, as a phrase that follows the key: "depends on a variable". For a
-     * readable value, it is a caveat or empty. */
+    /* Why the value is unreadable, such as "depends on a variable". Messages print this after the
+     * key. For a readable value, this holds a caveat or is empty. */
     char why[120];
     uint64_t hash;      /* a hash of the value's text */
-    bool is_overridden; /* the scenario has the value `simulated` instead */
+    bool is_overridden; /* the scenario uses `simulated` instead of `value` */
     uint32_t simulated;
 };
 
@@ -44,8 +44,8 @@ struct unsimulated_setting {
     uint32_t line;
     uint32_t count; /* how often the file sets the key */
     uint64_t hash;  /* the sum of the hashes of those values */
-    /* For a key that gives a number of replicas, `copies` is the sum of its values, and `shortfall`
-     * is the total by which they are below three. */
+    /* True if the key gives a number of replicas. `copies` is then the sum of its values.
+     * `shortfall` is the sum of the amounts by which each value falls short of three. */
     bool counts_copies;
     uint64_t copies, shortfall;
 };
@@ -73,7 +73,7 @@ void shape_add_unsimulated(struct cluster_shape *shape, const char *key, const c
 
 enum shape_comparison {
     SHAPE_ANY_DIFFERENCE,
-    SHAPE_RISKS_ONLY /* leaves out numbers of servers and replicas that only grow */
+    SHAPE_RISKS_ONLY /* ignores increases in the number of servers or replicas */
 };
 /* Appends the differences between two files that the simulation does not reflect, as in
  * "replica.fetch.wait.max.ms (500 to 900) on line 7". Returns their number. */

@@ -70,8 +70,8 @@ static struct context context_under(const struct context *outer, const char *key
 
 /* ---- names ---- */
 
-/* Sets the mention's `setting` and `prefix` from the longest name that the word ends in. Returns
- * true if that is a wanted setting. */
+/* Finds the longest setting name that `word` ends in, and sets the mention's `setting` and `prefix`
+ * from it. Returns true if that name is a wanted setting. */
 static bool identify_setting(const struct outline_walk *walk, const char *word, size_t size,
                              struct mention *mention)
 {
@@ -93,8 +93,8 @@ static bool identify_setting(const struct outline_walk *walk, const char *word, 
     return false;
 }
 
-/* Returns true if an unknown setting may affect elections: it includes another file, or has a
- * suggestive name and a number, duration or boolean as its value. */
+/* Returns true if an unknown setting may affect elections. That is so if the setting includes
+ * another file, or if it has a suggestive name and its value is a number, duration or boolean. */
 static bool may_affect_elections(const struct mention *mention)
 {
     static const char *const stems[] = {
@@ -285,7 +285,8 @@ static const struct entry *visit_flag(struct outline_walk *walk, const struct en
     mention.word += negated ? 2 : 0;
     bool wanted = identify_setting(walk, mention.word, strlen(mention.word), &mention);
     if (wanted && walk->wanted[mention.setting].is_switch) {
-        /* A switch takes no next word: "--pre-vote false" does not turn it off. */
+        /* A boolean flag does not consume the next word: "--pre-vote false" does not turn pre-vote
+         * off. So leave the value unknown if such a word follows. */
         mention.value = is_one_of("true false 0 1 yes no on off", next) ? NULL
                         : negated                                       ? "false"
                                                                         : "true";
@@ -350,8 +351,9 @@ struct script {
     bool after_program;
 };
 
-/* Returns true if the command's words may never reach a program. That applies to flags after a line
- * that lacks its trailing backslash, and to assignments in a branch. */
+/* Returns true if the command's words may never reach a program. There are two cases: flags that
+ * are cut off by a missing backslash on the previous line, and assignments inside an `if` or
+ * `case`. */
 static bool may_not_reach_program(const struct outline_walk *walk, const struct entry *command,
                                   struct script *script, const struct context *context)
 {
@@ -409,8 +411,8 @@ static void visit_list(struct outline_walk *walk, const struct entry *list,
 
 /* ---- maps ---- */
 
-/* Returns the wanted dotted name that nested keys spell, as in "controller: {quorum: ..}". If they
- * spell none, returns the innermost key. */
+/* Joins nested keys, as in "controller: {quorum: ..}", into a dotted name. Returns that name if it
+ * is a wanted setting, and otherwise the innermost key. */
 static const char *join_nested_keys(const struct outline_walk *walk, const struct context *context)
 {
     const char *key = context->key;
@@ -629,10 +631,10 @@ static void visit_entry(struct outline_walk *walk, const struct entry *entry,
 
 /* ---- documents ---- */
 
-/* Returns true if this document is the system's own configuration file, not a deployment file. A
- * YAML document can be either. It counts as the system's own if it has a key from program->marks or
- * an exactly spelled setting. A flat document also counts, unless it looks like variables or Helm
- * values. */
+/* Returns true if this document is the system's own configuration file, not a deployment file. YAML
+ * is used for both. A YAML document counts as the system's own if it has a key from program->marks
+ * or an exactly spelled setting. A flat document also counts, unless it looks like variables or
+ * Helm values. */
 static bool is_native_config_file(const struct outline_walk *walk, const struct entry *document,
                                   enum syntax syntax)
 {

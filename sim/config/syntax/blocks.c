@@ -244,7 +244,7 @@ static void scan_members(struct scanner *scanner, struct entry *map, unsigned de
             scanner->at++;
             if (depth)
                 return;
-        } else if (looking_at(scanner, ";")) { /* a comment in INI files, which pass as TOML */
+        } else if (looking_at(scanner, ";")) { /* an INI comment; INI is parsed as TOML */
             scanner->at += strcspn(scanner->text + scanner->at, "\n");
         } else if (scanner->toml && !depth && looking_at(scanner, "[")) {
             section = scan_header(scanner, map);

@@ -122,7 +122,9 @@ static bool parse_as(struct parse *parse, enum syntax syntax)
 /* Returns the syntax to try after parsing as JSON or YAML failed, or SYNTAX_UNKNOWN. */
 static enum syntax fallback_syntax(enum syntax syntax, const char *text)
 {
-    if (syntax == SYNTAX_JSON) /* YAML would read a JavaScript comment as a key */
+    /* Retry JSON as YAML, unless it has JavaScript comments. YAML would read those as keys, so use
+     * the HCL parser then. */
+    if (syntax == SYNTAX_JSON)
         return strstr(text, " //") || strstr(text, "\n//") || strstr(text, "/*") ? SYNTAX_HCL
                                                                                  : SYNTAX_YAML;
     while (*(text += strspn(text, " \t\n")) == '#')
@@ -144,8 +146,8 @@ enum syntax syntax_parse(struct parse *parse, enum syntax syntax)
     return SYNTAX_UNKNOWN;
 }
 
-/* Replaces the error if the file is a program in a language such as Nix or Jsonnet. An error about
- * the syntax that it resembles would mislead. */
+/* Replaces the parse error if the file is a program in a language such as Nix or Jsonnet. The
+ * original error would mislead, because it is about a syntax that the file only resembles. */
 static void explain_unsupported_language(const struct parse *parse)
 {
     static const struct {
@@ -172,8 +174,8 @@ enum syntax syntax_parse_file(struct parse *parse)
     parse->documents = actions;
     bool template = strip_template(parse);
     enum syntax syntax = syntax_parse(parse, syntax_of(parse->outline->file, parse->source.text));
-    /* With all its branches kept, a template may not be valid in its syntax. Fall back to the shell
-     * parser, which just splits the lines into words. */
+    /* Fall back to the shell parser, which just splits the lines into words. Stripping a template
+     * keeps all its branches, so the result may not be valid in the file's own syntax. */
     if (!syntax && template)
         syntax = syntax_parse(parse, SYNTAX_SHELL);
     if (!syntax)

@@ -388,8 +388,8 @@ static const char **list_overrides(const struct settings *own, const struct text
 enum trial { TRIAL_ACCEPTED, TRIAL_FITTED, TRIAL_REFUSED, TRIAL_INVALID };
 
 /* Checks whether the scenario can run live with the user's overrides (`own`) and those suggested so
- * far (`fit`). If it cannot, appends to `fit` any overrides that fix the first problem, and then
- * returns TRIAL_FITTED. */
+ * far (`fit`). If the scenario cannot run but overrides would fix its first problem, appends them
+ * to `fit` and returns TRIAL_FITTED. */
 static enum trial check_and_suggest_overrides(const struct live_plan *plan, const char *file,
                                               const struct settings *own, struct text *fit,
                                               struct error *error)

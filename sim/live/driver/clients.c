@@ -25,8 +25,8 @@ static bool write_to_server(struct live *live, uint32_t id, uint32_t client, uin
     const struct cluster_state *cluster = &live->world->state;
     uint32_t leader = latest_leader(live);
     struct raft_view *view = &live->mirrors[leader].view;
-    /* Advance the leader's estimated last index if this write should reach the leader. A write
-     * sent to a follower may never get there, so it counts only if the leader already has
+    /* Advance the leader's estimated last index if this write should reach the leader. A follower
+     * may fail to forward the write, so count a write to a follower only if the leader already has
      * uncommitted writes. */
     bool joins = view->last > view->commit && node_runs(cluster, id) &&
                  link_up(cluster, id, leader) && link_up(cluster, leader, id);
@@ -99,8 +99,8 @@ static void update_client_lingering(struct live *live)
             lab_send(live->lab, cluster->node_count + i + 1, order, strlen(order));
 }
 
-/* Sends a test write to a new leader to find out whether it commits. Returns the run time at which
- * to call this again, or NS_MAX. */
+/* Sends a test write to a new leader to find out whether the leader can commit. Returns when to
+ * call this again, by the run's clock, or NS_MAX. */
 uint64_t clients_probe_new_leader(struct live *live)
 {
     const struct cluster_state *cluster = &live->world->state;

@@ -1,4 +1,4 @@
-/* Configures the lab's links according to the scenario and its active actions. */
+/* Configures the private network's links according to the scenario and its active actions. */
 #include "sim/live/driver/parts.h"
 
 /* Combines two independent loss rates. All rates are fractions of 2^64. */

@@ -15,7 +15,8 @@ struct live;
  * process into new namespaces. The scenario must have passed live_can_run_scenario and include the
  * changes from live_add_required_overrides. */
 struct live *live_new(const struct live_plan *plan);
-/* Returns the driver. It ends the run at once after an error or Ctrl-C. */
+/* Returns the open, begin and step callbacks that run the scenario on real processes. They end the
+ * run at once after an error or Ctrl-C. */
 struct driver live_driver(struct live *live);
 /* Kills all processes and returns the run's results, which stay valid until live_free. */
 const struct live_facts *live_finish(struct live *live);

@@ -6,8 +6,8 @@
 #include "sim/cluster/world/net.h"
 #include "sim/live/driver/parts.h"
 
-/* The time of a Raft step is measured only on links with at most this much jitter; more would hide
- * it. */
+/* The time of a Raft step is measured only on links with at most this much jitter. More jitter
+ * would hide the step's time. */
 #define JITTER_MAX_NS (2 * NS_PER_MS)
 
 /* ---- steps ---- */

@@ -7,8 +7,8 @@
 #include "sim/cluster/world/node.h"
 #include "sim/live/driver/parts.h"
 
-/* A new member exits if it reaches no peer that knows of it. Restart it after this time, as an init
- * system would. */
+/* A new member exits unless it reaches a peer that already knows it was added. Restart the member
+ * after this time, as an init system would. */
 #define JOIN_AGAIN_NS NS_PER_S
 
 bool is_non_member(const struct live *live, uint32_t id)
@@ -24,7 +24,7 @@ bool must_be_added_first(const struct live *live, uint32_t id)
            (is_non_member(live, id) && (node->incarnation == 0 || node->disk.wiped));
 }
 
-/* Updates a node's mirror with the membership change that its log reported. */
+/* Applies a membership change from a node's log to raftsim's copy of that node's Raft state. */
 void members_apply_record(struct mirror *mirror, const struct record *record)
 {
     struct live *live = mirror->live;

@@ -13,7 +13,7 @@ uint64_t processes_update(struct live *live);
 /* Returns the first host in start order that has not started yet, or 0 if all have. */
 uint32_t processes_next_to_start(const struct live *live);
 void process_kill(void *live, uint32_t id);
-/* Handles an event of the lab: a process's output, sync or exit, or Ctrl-C. */
+/* Handles a process's output, intercepted fsync or exit, or the user's Ctrl-C. */
 void processes_handle_event(struct live *live, const struct lab_event *event);
 /* Returns a name for messages, such as "n1" or "client 2". */
 struct short_text process_name(const struct live *live, uint32_t host);
@@ -26,7 +26,7 @@ void start_measuring_process_times(struct live *live);
 
 /* ---- links.c ---- */
 
-/* Applies the world's current delays and faults to all links of the lab. */
+/* Applies the scenario's current delays and faults to all links of the private network. */
 void links_update(struct live *live);
 
 /* ---- disks.c ---- */
@@ -47,17 +47,17 @@ void clients_disconnect(struct live *live, uint32_t id);
 /* Tracks whether there is a working leader, from RECORD_SERVING and RECORD_EFFECTIVE. */
 void clients_observe_leader(void *self, const struct cluster_state *cluster,
                             const struct record *record);
-/* Sends a test write to a new leader to find out whether it commits. Returns the run time at which
- * to call this again, or NS_MAX. */
+/* Sends a test write to a new leader to find out whether the leader can commit. Returns when to
+ * call this again, by the run's clock, or NS_MAX. */
 uint64_t clients_probe_new_leader(struct live *live);
 
 /* ---- server.c ---- */
 
-/* Updates a node's mirror from a trace event that was parsed from a server's log. Implements
- * deployment.emit. */
+/* Updates raftsim's copy of a node's Raft state from an event parsed from the server's log.
+ * Implements deployment.emit. */
 void server_apply_record(void *live, struct record record);
-/* Ends the leadership transfers that have lasted an election timeout: a leader gives up then, but
- * etcd does not log it. Returns when to call it again, in run time. */
+/* Ends the leadership transfers that have lasted an election timeout. An etcd leader gives up at
+ * that point without logging it. Returns when to call this again, by the run's clock. */
 uint64_t servers_end_transfers(struct live *live);
 /* Records that the leader has committed in its term, at least up to `index`. */
 void server_record_commit(struct mirror *leader, uint64_t index);
@@ -69,7 +69,7 @@ bool is_non_member(const struct live *live, uint32_t id);
 /* Returns true if the node's process must not start until the node has been added to the
  * cluster. */
 bool must_be_added_first(const struct live *live, uint32_t id);
-/* Applies a RECORD_MEMBERS from a server's log to its mirror. */
+/* Applies a RECORD_MEMBERS from a server's log to raftsim's copy of that server's Raft state. */
 void members_apply_record(struct mirror *mirror, const struct record *record);
 /* Starts the nodes that were added. Returns when to call it again, in run time. */
 uint64_t members_start_added(struct live *live);
@@ -79,14 +79,15 @@ void members_record_denial(struct live *live, uint32_t id, const char *why);
 /* ---- mirror.c ---- */
 
 struct raft_backend mirror_backend(struct live *live);
-/* Makes the simulator emit trace events for the changes in the mirror's view, and for `notes`. */
+/* Makes the simulator emit trace events for `notes`, and for changes in the node's reported state
+ * (mirror->view). */
 void mirror_publish(struct mirror *mirror, const struct raft_note *notes, uint32_t count);
 void mirror_send_order(struct live *live, uint32_t id, struct member_order order);
 /* Applies a built-in node's report. Returns false if its Raft has panicked; the caller must then
  * kill the process. */
 bool mirror_apply_report(struct mirror *mirror, const struct member_report *report);
-/* Drops the pending writes of a process that has ended. At the next start, its file will show which
- * of them became durable. */
+/* Drops the pending writes of a process that has ended. At the next start, the node's log file will
+ * show which writes became durable. */
 void mirror_drop_pending_writes(struct mirror *mirror);
 
 /* ---- partitions.c ---- */

@@ -12,8 +12,8 @@ static void enter_term(struct raft_view *view, uint64_t term)
     view->transferee = RAFT_NONE;
 }
 
-/* Resets the mirror when the server has started. If the server does not log its term, it keeps the
- * term of its last process, unless its disk was wiped. */
+/* Resets the mirror when the server has started. If the server does not log its term, the mirror
+ * keeps the term from before the restart, unless the disk was wiped. */
 static void reset_mirror_after_start(struct mirror *mirror, uint64_t term)
 {
     struct live *live = mirror->live;

@@ -24,8 +24,8 @@ struct node_process {
     uint64_t line_count;
 };
 
-/* The progress of a node that was added to a running cluster. It is restarted until its Raft
- * runs. */
+/* The progress of a node that was added to a running cluster. The node's process is restarted until
+ * its Raft runs. */
 enum joining { JOIN_NONE, JOIN_ADDED, JOIN_STARTS };
 
 /* A copy of a node's Raft state, as far as its process has reported it. The simulator reads it in
@@ -39,22 +39,22 @@ struct mirror {
     /* The next fields are for built-in nodes, which report their steps. */
     struct raft_entry *log;
     size_t log_room;
-    uint64_t rewritten_from; /* the lowest index that differs from the log of `view`, or 0 */
+    uint64_t rewritten_from; /* the lowest index overwritten since `view` was updated, or 0 */
     uint64_t untouched; /* the node's file must still hold the durable entries up to this index */
     /* The next fields are for external servers. Their log entries are not visible, so the log
      * indexes in `view` are estimated by counting the writes sent to them. */
-    uint64_t committed_term; /* the last term in which it committed as the leader */
-    uint64_t probe_ns;       /* when to send a write to see whether it commits; 0 for never */
+    uint64_t committed_term; /* the last term in which the node committed as the leader */
+    uint64_t probe_ns;       /* when to test with a write whether the node commits; 0 for never */
     uint64_t transfer_ns;    /* when its latest transfer began */
-    bool sets_up;    /* it leads and has committed, but has acknowledged no write yet (Vault) */
-    bool takes_over; /* a leader has asked it to take over the leadership */
+    bool sets_up;    /* the node leads and has committed, but has acknowledged no write (Vault) */
+    bool takes_over; /* a leader has asked the node to take over the leadership */
     struct raft_members members; /* what `view.members` points to after a membership change */
     enum joining joining;
     uint64_t join_again_ns;
 };
 
 struct held_sync {
-    uint64_t sync; /* the lab's id for the sync */
+    uint64_t sync; /* the id to pass to lab_release_sync */
     uint64_t began_ns, due_ns;
 };
 

@@ -38,8 +38,9 @@ struct firewall {
  * conditions. */
 struct rule {
     uint32_t from, to;
-    uint8_t flag_mask, flags; /* with a mask, match only TCP segments that have these flags */
-    uint32_t share;           /* if not 0, match packets at random with probability share / 2^32 */
+    /* If flag_mask is not 0, match only TCP segments whose flags under that mask equal `flags`. */
+    uint8_t flag_mask, flags;
+    uint32_t share; /* if not 0, match packets at random with probability share / 2^32 */
     enum link_block verdict;
 };
 
@@ -173,7 +174,8 @@ static void add_link_rules(struct netlink *batch, uint32_t from, uint32_t to,
                            const struct lab_link *link, const struct lab_link *back)
 {
     uint32_t loss = (uint32_t)(link->loss >> 32);
-    /* Let the resets that reject the opposite direction pass, even if this link is cut. */
+    /* If the opposite direction answers packets with TCP resets, let those resets pass, even if
+     * this link is cut. */
     if (back->packets == LINK_RESETS || back->dials == LINK_RESETS)
         add_rule(batch, (struct rule){from, to, TH_RST, TH_RST, 0, LINK_PASSES});
     if (link->packets != LINK_PASSES) {

@@ -18,8 +18,8 @@
  * hide the user's files. */
 #define MOUNT_POINT "/proc/fs"
 
-/* Mounts a ramfs. On a tmpfs, fallocate would use up memory, and etcd allocates 128 MB per
- * member. */
+/* Mounts a ramfs rather than a tmpfs. etcd reserves 128 MB per member with fallocate, which on a
+ * tmpfs would really use that memory. */
 static char *mount_ramfs(struct error *error)
 {
     /* Without MS_PRIVATE the mount would spread to the machine's namespace. */

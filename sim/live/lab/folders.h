@@ -1,4 +1,4 @@
-/* Creates and removes the root folder of a lab, which contains one folder per host. */
+/* Creates and removes the root folder of a live run, which contains one folder per host. */
 #ifndef SIM_LIVE_LAB_FOLDERS_H
 #define SIM_LIVE_LAB_FOLDERS_H
 
