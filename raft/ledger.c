@@ -1,6 +1,7 @@
-/* A full block is run-length encoded. A run is a series of entries of one term whose ids differ by
- * a constant step. It is stored as varints: 2 * length (+ 1 if the term changes), the term (only if
- * it changes), and the step. */
+/* Implements the ledger, the cluster-wide store of applied entries. Entries are kept in blocks,
+ * and each full block is run-length encoded. A run is a series of entries of one term whose ids
+ * differ by a constant step. A run is stored as up to three varints: 2 * length (+ 1 if the term
+ * changes), the term (only if it changes), and the step. */
 #include "raft/ledger.h"
 
 #include "raft/must.h"

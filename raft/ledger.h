@@ -24,7 +24,8 @@ struct ledger_page {
     uint64_t chains[LEDGER_BLOCK];
 };
 
-/* A zeroed ledger is empty. Reading unpacks a block, so no function takes a const ledger. */
+/* A zeroed struct is an empty ledger. Even reads modify the ledger, by unpacking a block into
+ * `pages`, so no function takes a const ledger. */
 struct raft_ledger {
     uint64_t last;  /* the ledger holds the entries 1 .. last */
     uint64_t chain; /* chain hash of the entry at `last` */

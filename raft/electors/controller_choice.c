@@ -19,7 +19,7 @@ uint16_t controller_live(const struct controller *controller, uint32_t partition
 /* The replicas of a partition after a change. */
 struct assignment {
     uint16_t replicas, adding;
-    uint32_t reassignment; /* its replica order ranks leader candidates */
+    uint32_t reassignment; /* the reassignment whose replica order ranks the leader candidates */
     bool complete;         /* this change completes the reassignment */
 };
 

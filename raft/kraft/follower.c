@@ -78,8 +78,9 @@ static void append_fetched_records(struct kraft *kraft, const struct raft_messag
         kraft->view.commit = commit;
 }
 
-/* Handles a fetch reply. The fetch is first marked as failed, and cleared again if the reply is
- * usable. So a refused fetch backs off; Kafka retries at once, which would be a busy loop here. */
+/* Handles a fetch reply. The fetch is first marked as failed, and the mark is cleared if the
+ * reply is usable. So the node backs off after a refused fetch. Kafka retries at once, which
+ * would be a busy loop here. */
 void kraft_on_fetch_reply(struct kraft *kraft, const struct raft_message *reply,
                           const struct kraft_body *body)
 {

@@ -84,7 +84,8 @@ static void refuse_input(struct kraft *kraft)
                     (struct raft_note){.kind = RAFT_NOTE_INPUT_REFUSED, .term = kraft->view.term});
 }
 
-/* Kafka has no leadership transfer, so the leader resigns and ranks `to` as its first successor. */
+/* Handles a request to transfer the leadership. Kafka has no such transfer, so the leader
+ * resigns and ranks `to` as its first successor. */
 static void on_transfer(struct kraft *kraft, uint32_t to)
 {
     if (kraft->state != KRAFT_LEADER || to == kraft->id || (to && !kraft_voter(kraft, to))) {
@@ -172,8 +173,8 @@ static void fire_expired_timers(struct kraft *kraft)
 }
 
 /* Runs one step of the node: handles the input, then outputs messages, a disk write and the next
- * deadline. Expired timers fire first, even if the input is the reply that they were waiting
- * for. */
+ * deadline. Expired timers fire before the input is handled, so a reply that arrives at its
+ * timeout is too late. */
 static void step_backend(void *self, const struct raft_input *input, struct raft_output *output)
 {
     struct kraft *kraft = self;

@@ -20,7 +20,7 @@
 #define KRAFT_MS UINT64_C(1000000)
 #define KRAFT_NEVER UINT64_MAX
 
-/* Kafka's defaults, where struct raft_options has no member. */
+/* Kafka's defaults for the settings that struct raft_options does not have. */
 #define KRAFT_FETCH_WAIT_NS (500 * KRAFT_MS) /* the longest time that a fetch stays parked */
 #define KRAFT_LINGER_NS (25 * KRAFT_MS)      /* controller.quorum.append.linger.ms */
 #define KRAFT_RETRY_NS (20 * KRAFT_MS)       /* controller.quorum.retry.backoff.ms */
@@ -107,17 +107,17 @@ struct kraft {
     bool backs_off;           /* lost the election; the timer is now the back-off */
     uint64_t election_end_ns; /* when the election timeout ends, saved during a back-off */
     bool has_fetched;         /* a fetch has succeeded since this node became a follower */
-    bool succeeds;            /* a follower's timer was set by EndQuorumEpoch */
+    bool succeeds; /* this follower's timer was set by a resigning leader's EndQuorumEpoch */
 
     uint64_t request_number; /* number of the latest request */
     uint64_t requests_ns;    /* earliest time at which a request to a voter is due */
     struct kraft_request fetch;
     uint32_t fetch_to;     /* where the last fetch went */
-    uint32_t fetch_failed; /* voter whose fetch just failed; the next avoids it */
+    uint32_t fetch_failed; /* the voter whose fetch just failed; the next fetch avoids this voter */
 
     uint64_t snapshot_bytes, snapshot_keep; /* see struct raft_config */
     uint64_t latest_snapshot;               /* index of the latest snapshot, or 0 */
-    uint64_t base_from;                     /* log index from which `base` was the membership */
+    uint64_t base_from; /* the log index at which the membership in `base` took effect */
     struct kraft_download download;
     bool restores; /* this step writes the snapshot `restored` to disk */
 
@@ -213,7 +213,7 @@ void kraft_on_end_epoch(struct kraft *kraft, const struct raft_message *request,
 /* ---- leader.c ---- */
 void kraft_begin_epoch(struct kraft *kraft);
 void kraft_end_epoch(struct kraft *kraft);
-/* Runs the leader's periodic work, and returns when it is next due. */
+/* Runs the leader's periodic work. Returns the time at which that work is next due. */
 uint64_t kraft_poll_leader(struct kraft *kraft);
 void kraft_on_propose(struct kraft *kraft, uint64_t id);
 void kraft_on_fetch(struct kraft *kraft, const struct raft_message *request,

@@ -1,4 +1,5 @@
-/* The leader appends records, answers fetches, and advances the high watermark from them. */
+/* The leader appends records, answers fetches, and advances the high watermark as fetches
+ * acknowledge records. */
 #include <string.h>
 
 #include "raft/kraft/kraft.h"
@@ -76,7 +77,7 @@ static void park_fetch(struct kraft *kraft, const struct kraft_parked *fetch)
     kraft->parked[kraft->parked_count++] = *fetch;
 }
 
-/* Answers the parked fetches that have expired, and returns when the next one expires. */
+/* Answers the parked fetches that have expired. Returns the time of the next expiry. */
 static uint64_t expire_parked_fetches(struct kraft *kraft)
 {
     for (; kraft->parked_first < kraft->parked_count; kraft->parked_first++) {
@@ -92,7 +93,8 @@ static uint64_t expire_parked_fetches(struct kraft *kraft)
 
 /* Advances the high watermark to the index that a majority holds, but only to a record of this
  * epoch (Raft paper, figure 8). From Kafka 4.3 on, parked fetches are answered at once, so that
- * followers learn of the commit. Before, they wait for the next record or for their timeout. */
+ * followers learn of the commit. In older versions, parked fetches wait for the next record or
+ * for their timeout. */
 void kraft_update_high_watermark(struct kraft *kraft)
 {
     uint64_t matches[RAFT_VOTERS_MAX];
@@ -135,7 +137,8 @@ void kraft_on_fetch(struct kraft *kraft, const struct raft_message *request,
         kraft_count_fetch(kraft, voter);
         kraft_update_high_watermark(kraft);
     }
-    if (!leads || kraft->state != KRAFT_LEADER) { /* it may have just committed its own removal */
+    /* The leader may have just committed its own removal. */
+    if (!leads || kraft->state != KRAFT_LEADER) {
         reply_to_fetch(kraft, &fetch, 0)->reject = true;
         return;
     }
@@ -229,8 +232,9 @@ static void announce_epoch(struct kraft *kraft)
     kraft->begin_ns = kraft->now_ns + (kraft->options.election_min + 1) / 2;
 }
 
-/* Runs the leader's periodic work, and returns when it is next due. Like Kafka's controller, the
- * leader appends a no-op record every heartbeat interval, which answers all parked fetches. */
+/* Runs the leader's periodic work, and returns the time at which that work is next due. Like
+ * Kafka's controller, the leader appends a no-op record every heartbeat interval. All parked
+ * fetches are then answered with that record. */
 uint64_t kraft_poll_leader(struct kraft *kraft)
 {
     if (kraft->now_ns >= kraft->idle_ns) {

@@ -4,9 +4,9 @@
 
 enum { WIRE_HEADER = 40 };
 
-/* Adds a message to the step's output. It is sent only once pending disk writes are durable. A
- * leader waits only for its epoch and vote, so that it can replicate records while it writes
- * them. */
+/* Adds a message to the step's output. The message is sent only once pending disk writes are
+ * durable. A leader's messages wait only for the write of its epoch and vote, so the leader can
+ * replicate records while it is still writing them. */
 struct raft_message *kraft_new_message(struct kraft *kraft, enum raft_message_kind kind,
                                        uint32_t to, uint64_t request, size_t payload)
 {

@@ -77,8 +77,9 @@ static void become_follower(struct kraft *kraft, uint32_t leader)
     kraft_set_timer(kraft, kraft->options.election_min);
 }
 
-/* Enters the state in which the node follows no leader. A running election timer is not restarted,
- * or a candidate that cannot win could delay this node for ever by raising the epoch. */
+/* Enters the state in which the node follows no leader. A running election timer is not
+ * restarted. Otherwise a candidate that cannot win could keep raising the epoch, and so keep
+ * this node from ever campaigning. */
 static void become_unattached(struct kraft *kraft)
 {
     bool kept = kraft->state != KRAFT_FOLLOWER && kraft->state != KRAFT_LEADER &&
@@ -153,9 +154,9 @@ void kraft_observe_epoch(struct kraft *kraft, uint64_t epoch, uint32_t leader)
         become_unattached(kraft);
 }
 
-/* Enters the first state after a start. A former leader resigns: it may have lost records that its
- * followers hold, and would write others in their place. It ranks no successors, so all voters
- * campaign at once. */
+/* Enters the first state after a start. A former leader resigns, because it may have lost
+ * records that its followers hold, and would write different records at those offsets. The
+ * resigning leader ranks no successors, so all voters campaign at once. */
 void kraft_start(struct kraft *kraft)
 {
     if (kraft->leader && kraft->leader != kraft->id) {

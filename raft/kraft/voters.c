@@ -48,9 +48,9 @@ void kraft_reload_voters(struct kraft *kraft)
     sync_voter_table(kraft);
 }
 
-/* Allows a voter change only once the previous change and the epoch's first record are committed,
- * or two leaders could get disjoint majorities. A new voter must first have caught up as an
- * observer. */
+/* Allows a voter change only once the previous change and the epoch's first record are
+ * committed. Without this rule, two leaders could get disjoint majorities. A new voter must
+ * first have caught up as an observer. */
 bool kraft_allows_change(const struct kraft *kraft, uint64_t id)
 {
     struct raft_change change = raft_change_of(id);

@@ -179,8 +179,9 @@ bool baseline_check_open(struct baseline_check *check, struct error *error)
                       short_count(baseline->last - baseline->first + 1).text);
     check->given = check->now;
     ignore_cosmetic_edits(check);
-    /* Do not rerun the saved scenario just because the digest differs. If the text is the same,
-     * then the user's program was rebuilt, and the old build is gone. */
+    /* A different digest alone is no reason to rerun the saved scenario. If the scenario's text
+     * is the same, the digest changed because the user's program was rebuilt, and the old build
+     * can no longer be run. */
     bool same_text = baseline->text && strcmp(baseline->text, check->now->text) == 0;
     bool runs_saved = check->is_fresh || (baseline->plan != check->now->digest && !same_text);
     if (runs_saved && !read_saved_scenario(check, error))
@@ -253,9 +254,10 @@ static bool matches_saved_harms(const struct runs *runs, uint32_t side)
     return true;
 }
 
-/* Returns true if the runs of scenario `side` reproduce the baseline. Either the trace hashes or
- * the metric values must match; another version of raftsim may compute one of them differently. The
- * harms must always match, because a run can lose Kafka records without changing its hash. */
+/* Returns true if the runs of scenario `side` reproduce the baseline. A match of either the
+ * trace hashes or the metric values is enough, because another version of raftsim may compute
+ * hashes or metrics differently. The harms must always match, because a run can lose Kafka
+ * records without changing its hash. */
 static bool reproduces_baseline(const struct baseline_check *check, uint32_t side)
 {
     return matches_saved_harms(check->runs, side) &&
@@ -300,8 +302,9 @@ static const char *why_undecided(const struct baseline_check *check)
                : "cannot tell: a metric has no values to compare";
 }
 
-/* Makes the verdict WORSE if the new runs have more harm than the saved values. Rerunning the
- * saved scenario would miss that, because a changed simulator may give both scenarios the harm. */
+/* Makes the verdict WORSE if the new runs have more harm than the baseline's saved values show.
+ * A comparison with a rerun of the saved scenario could miss the increase, because a changed
+ * simulator may cause the harm in both scenarios. */
 static void fail_if_more_harm_than_saved(struct baseline_check *check)
 {
     struct harm_comparison harms = harms_compare(check->runs, SAVED_VALUES, NOW, check->tolerance);
@@ -316,8 +319,8 @@ static enum verdict gate_verdict(const struct baseline_check *check, uint32_t be
 {
     enum verdict verdict = change_gate(&check->change);
     if (check->model_changed) {
-        /* After a model change, times that differ from the saved values do not show that the
-         * scenario got worse. */
+        /* The simulator's model has changed since the baseline was saved. Times that differ from
+         * the saved values therefore do not show that the scenario got worse. */
         bool worse = before == SAVED_AGAIN ? verdict == VERDICT_EXPECTATION
                                            : check->change.harms.verdict == RATING_WORSE;
         return worse ? VERDICT_EXPECTATION : VERDICT_UNDECIDED;
@@ -450,8 +453,9 @@ static void judge_on_more_seeds(struct baseline_check *check, uint64_t seeds)
         check->why = why_undecided(check);
 }
 
-/* Judges again if another scenario has exercised a changed setting. Then adds seeds if the verdict
- * is undecided and more seeds could help. */
+/* Retries a baseline check in two steps. First, judges the runs again if another scenario has
+ * since exercised a changed setting that these runs did not. Then adds seeds if the verdict is
+ * undecided and more seeds could help. */
 void baseline_check_retry_undecided(struct baseline_check *check)
 {
     if (exercised_elsewhere(check->runs, NOW, &check->change.unexercised)) {
@@ -473,7 +477,7 @@ void baseline_check_objectives(struct baseline_check *check)
         check->objectives = evaluate_objectives(check->runs, NOW, check->given);
 }
 
-/* Appends the warning about a too short timeout, if the verdict has one. */
+/* Appends the warning that a timeout is too short, if the verdict has such a warning. */
 void baseline_veto_text(const struct baseline_check *check, struct text *text)
 {
     if (check->change.veto.count)

@@ -40,8 +40,8 @@ static void write_metric_change(const struct change_verdict *verdict, const stru
         }
 }
 
-/* Prints the harms, and then the metrics, whose change has this rating. A harm is omitted if a more
- * serious one implies it. For RATING_SAME, prints only the harms that still occur. */
+/* Prints the harms and then the metrics whose change is rated `rating`. A harm is omitted if a
+ * more serious harm implies it. For RATING_SAME, prints only the harms that still occur. */
 static void write_changes(const struct baseline_check *check, enum rating rating, struct doc *doc)
 {
     const struct change_verdict *verdict = &check->change;
@@ -60,8 +60,8 @@ static void write_changes(const struct baseline_check *check, enum rating rating
         if (change->runs[1] || change->against[1])
             text_add(text, "; see seed %" PRIu64, change->seed);
     }
-    /* Do not print inconclusive metrics unless they left the check undecided. A check can pass
-     * despite them if the scenario is unchanged or a harm is fixed. */
+    /* Print inconclusive metrics only if they left the check undecided. A check can pass despite
+     * such metrics if the scenario is unchanged or a harm is fixed. */
     if (rating == RATING_SAME || (rating == RATING_UNSURE && check->verdict != VERDICT_UNDECIDED))
         return;
     /* Do not report shorter waits as a gain if more Kafka records were dropped: a producer that

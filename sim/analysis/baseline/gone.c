@@ -43,7 +43,8 @@ static void excuse_improved_checks(struct expectation_result *findings, uint32_t
             findings[i].held = did_expectation_pass(findings[i].expectation, saved, saved_count);
 }
 
-/* Passes the run's checks that fail only because a result is now better than they expect. */
+/* Marks a run's failed checks as passed if they fail only because a result is now better than
+ * expected. */
 void baseline_excuse_run(const struct baseline_check *check, struct run *run, uint64_t seed)
 {
     if (!check || !check->saved.expect.count || run->verdict != VERDICT_EXPECTATION ||
@@ -62,7 +63,8 @@ static void add_run_to_totals(void *totals, const struct bytes *packed)
     totals_add(totals, packed);
 }
 
-/* Passes the sweep's checks that fail only because a result is now better than they expect. */
+/* Marks a sweep's failed checks as passed if they fail only because a result is now better than
+ * expected. */
 void baseline_excuse_sweep(const struct baseline_check *check, const struct seed_range *range,
                            struct expectation_result *findings, uint32_t count)
 {

@@ -21,14 +21,14 @@ struct job_batch {
     uint64_t count;   /* number of jobs; they are numbered from 0 */
     uint32_t workers; /* 0 means one per processor */
     void *context;
-    /* Runs one job in a worker and appends its result. `worlds` has SIDES_MAX reusable runs that
-     * persist between jobs. The first is allocated; the others are NULL until a job allocates
-     * them. */
+    /* Runs one job in a worker and appends the job's output to `result`. `worlds` has SIDES_MAX
+     * slots for `struct run` objects, which later jobs reuse. The first slot is already
+     * allocated; the others are NULL until a job allocates them. */
     void (*work)(void *context, struct run **worlds, uint64_t job, struct bytes *result);
     /* Receives a job's result, whose bytes may be unaligned. Returns false to stop the batch. */
     bool (*take)(void *context, uint64_t job, const struct bytes *result);
-    /* `lost` is called when a job kills its worker, and only by batch_run. `tick` is called
-     * periodically and may stop the batch; it may be NULL. See struct workers. */
+    /* Called when a job kills its worker. Only batch_run calls it. The next member, `tick`, is
+     * called periodically and may stop the batch; `tick` may be NULL. See struct workers. */
     void (*lost)(void *context, uint64_t job, const char *why);
     enum workers_stop (*tick)(void *context);
 };

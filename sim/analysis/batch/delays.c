@@ -7,7 +7,7 @@
 #include "sim/analysis/batch/loss.h"
 #include "sim/analysis/batch/quiet.h"
 
-/* Ranges with a probability below 10^-15 are not oversampled. */
+/* A range of delay lengths is not oversampled if its probability is below 10^-15. */
 #define MIN_RANGE_WIDTH (UINT64_MAX / 1000000000000000)
 /* TCP's first retransmission takes about this long. Later ones back off exponentially. */
 #define RESEND_NS (250 * NS_PER_MS)
@@ -74,10 +74,10 @@ static uint64_t overlapping_delay_ns(const struct scenario *quiet, uint64_t slac
     return (uint64_t)fmin(sum, (double)NS_MAX);
 }
 
-/* Subtracts a delay of `ns` from the slack, the extra delay that the timeout can absorb. This is
- * for delays too rare to occur in short runs, which are treated as always present. If `ns` is over
- * 3/4 of the slack, nothing is subtracted: `what` is stored as a cause of elections that sampling
- * misses. */
+/* Subtracts `ns` from the slack, the extra delay that the timeout can absorb. This accounts for
+ * a delay that is too rare to occur in short runs, by treating the delay as always present. If
+ * `ns` is over 3/4 of the slack, nothing is subtracted. Instead, `what` is stored as a cause of
+ * elections that sampling misses. */
 static void subtract_from_slack(struct delays *delays, uint64_t ns, const char *what)
 {
     delays->assumes |= ns > delays->margins.slack_ns / 4;
@@ -150,8 +150,8 @@ static uint64_t first_draw_with_delay(const struct distribution *distribution,
 }
 
 /* Adds up the probability and the lengths of the delays that are too long to simulate in full.
- * They all give the same run, so only their mean length matters. Each length is capped at a
- * month. */
+ * All these delays are cut off at the same length and so give the same run. Only their mean
+ * length matters. Each length is capped at a month. */
 static void add_truncated_lengths(struct delay_source *source, struct delay_range cut)
 {
     for (uint64_t left = cut.width; left > 0;) {
@@ -337,9 +337,9 @@ void delays_find(struct delays *delays, struct scenario *quiet, bool of_elector)
     find_unsampled_causes(delays, quiet, of_elector);
     uint64_t slack_ns = delays->margins.slack_ns;
     for (uint32_t i = 0; i < quiet->class_count; i++) {
-        /* On an unordered link the next heartbeat overtakes a late one, which limits the
-         * silence. That does not apply to KRaft, whose followers wait for the reply to their
-         * fetch. */
+        /* On an unordered link, the next heartbeat overtakes a late heartbeat, so the follower's
+         * wait is limited. KRaft has no such limit, because its followers wait for the reply to
+         * their fetch. */
         bool overtaken = !quiet->classes[i].fifo && !quiet->tcp && !scenario_is_kraft(quiet);
         add_source_if_long(delays,
                            (struct delay_source){

@@ -52,15 +52,15 @@ struct delays {
     uint32_t source_count, range_count;
     size_t source_room, range_room;
     const char *obstacle; /* why the delays cannot be sampled, or NULL */
-    /* True if a rare delay, which is calculated rather than simulated, used up over a quarter of
-     * margins.slack_ns. */
+    /* True if a rare delay used up over a quarter of margins.slack_ns. Such a delay is not
+     * simulated, but assumed to be always present. */
     bool assumes;
     bool long_steps;    /* a fault makes steps take over half of the slack */
     const char *unseen; /* a cause of elections that sampling cannot find, or NULL */
 };
 
-/* Finds the sources of long delays in the crash-free scenario `quiet`. With `of_elector`, the
- * timeout that deposes partition leaders counts too. */
+/* Finds the sources of long delays in the crash-free scenario `quiet`. If `of_elector` is true,
+ * the timeout that deposes partition leaders is considered as well as Raft's timeouts. */
 void delays_find(struct delays *delays, struct scenario *quiet, bool of_elector);
 void delays_close(struct delays *delays);
 /* Returns how long a fault that lasts `length_ns` can stop messages from reaching a node. */

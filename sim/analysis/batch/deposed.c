@@ -4,8 +4,8 @@
 
 #include "sim/observe/measure/partition_episode.h"
 
-/* Returns true if the leader was still running when it lost leadership, except by a successful
- * transfer. */
+/* Returns true if the leader was still running when it lost leadership. A successful leadership
+ * transfer does not count. */
 bool is_deposed(enum cause cause, enum outcome outcome)
 {
     return cause != CAUSE_CRASH && cause != CAUSE_REMOVAL &&

@@ -14,9 +14,13 @@ enum { ARRIVALS = 4, TIMEOUTS = 32 };
  * formula predicts; at higher loss they show fewer. */
 enum { TCP_MARGIN = 4 };
 #define HEAVY_LOSS 0.25
-#define LOSS_MAX 0.75 /* the formula counts from heartbeats that arrive, so it fails if few do */
+/* The highest packet loss that the formula handles. The formula measures gaps from heartbeats
+ * that arrive, so it fails if few arrive. */
+#define LOSS_MAX 0.75
 #define NEGLIGIBLE 1e-40
-#define RESEND_MARGIN_NS 244e6 /* Linux: tcp_rto_min_us, a delayed acknowledgement and a jiffy */
+/* What Linux adds to the round trip before it retransmits: tcp_rto_min_us, a delayed
+ * acknowledgement and a jiffy. */
+#define RESEND_MARGIN_NS 244e6
 
 /* Returns the probability of a latency above `ns`. */
 static double latency_tail_probability(const struct heartbeat_path *path, double ns)
@@ -42,9 +46,10 @@ static double silence_probability(const struct heartbeat_path *path, double hear
     return path->ordered ? none + late : none;
 }
 
-/* Returns the probability that no heartbeat arrives over TCP within `left_ns`. All heartbeats wait
- * for the next one, which is resent with exponential backoff. To be conservative, a lost
- * acknowledgement counts as a lost packet, and only one fast retransmission is counted. */
+/* Returns the probability that no heartbeat arrives over TCP within `left_ns`. TCP delivers in
+ * order, so later heartbeats wait behind a lost heartbeat, which is resent with exponential
+ * backoff. To be conservative, a lost acknowledgement counts as a lost packet, and only one fast
+ * retransmission is counted. */
 static double tcp_stall_probability(const struct heartbeat_path *path, double left_ns)
 {
     double none = 1, late = 0, wait_ns = path->repair_ns;
@@ -84,9 +89,9 @@ double timeouts_per_day(const struct heartbeat_path *path, const struct raft_opt
     double heartbeat_ns = (double)timers->heartbeat * unit_ns;
     double from_ns = (double)timer_least_ns(timers, timers->election_min);
     double step_ns = ((double)timers->election_max * unit_ns - from_ns) / TIMEOUTS;
-    /* Average over the range of election timeouts. The shortest timeouts may need one lost
-     * heartbeat fewer to expire, and so cause most elections. The first step of the range is
-     * therefore subdivided, and each part is evaluated at its lower end. */
+    /* Average over the range of election timeouts. The shortest timeouts cause most elections,
+     * because they may expire after one lost heartbeat fewer than the others. So the first of
+     * the range's TIMEOUTS slices is subdivided, and each part is evaluated at its lower end. */
     for (int i = 0; i < TIMEOUTS; i++)
         sum +=
             long_gap_probability(path, heartbeat_ns, from_ns + i * step_ns / TIMEOUTS) / TIMEOUTS;
@@ -126,7 +131,7 @@ static double binomial_tail(uint32_t least, uint32_t count, double share)
 struct link_rates {
     const struct link_class *back; /* class of the return link; NULL until calculated */
     double timeouts;
-    double willing; /* share of time in which the follower would vote for another */
+    double willing; /* share of time in which the follower would vote for a candidate */
     double missed;  /* probability that the leader gets no reply within a timeout */
 };
 
@@ -147,9 +152,9 @@ static uint64_t p99_latency_ns(const struct link_class *link)
     return distribution_sample(&link->latency, UINT64_MAX / 100 * 99);
 }
 
-/* Sets how soon TCP resends a lost heartbeat. The retransmission timeout is a slow round trip
- * plus a margin. The acknowledgement of the next heartbeat reveals a loss sooner, unless each
- * heartbeat is a call that waits for the previous one. */
+/* Sets how soon TCP resends a lost heartbeat. The retransmission timeout is a p99 round trip
+ * plus a margin. The acknowledgement of the next heartbeat can reveal the loss sooner. That is
+ * impossible if heartbeats are calls, because each call waits for the previous call's reply. */
 static void set_retransmission_times(const struct calculation *calc, const struct link_class *link,
                                      const struct link_class *back, struct heartbeat_path *path)
 {
@@ -226,8 +231,8 @@ static double loss_elections_per_day(const struct calculation *calc, uint32_t le
         willing = fmax(willing, one->willing);
         missed = fmax(missed, one->missed);
     }
-    /* The leader refuses the pre-vote, so besides the candidate, half of all voters must be willing
-     * to grant it. */
+    /* A candidate needs pre-votes from half of all voters (rounded down), besides its own. Only
+     * followers that have also lost the leader grant them; the leader refuses. */
     if (refuses_pre_votes(timers) && count > 2)
         timeouts *= binomial_tail(count / 2, count - 2, willing);
     /* Count how often the leader checks its quorum: normally once per election timeout. Over TCP

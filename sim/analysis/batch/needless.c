@@ -80,10 +80,10 @@ static void add_unbiased_runs(const struct needless_request *request, struct til
     needless->lost += plain.lost;
 }
 
-/* Counts elections in up to PLAIN_RUNS ordinary runs, whose delays are not oversampled. If packet
- * loss alone may exceed request->limit, more runs only narrow the confidence interval. Then it does
- * one run, and only as many more as the event budget allows, because runs with a long timeout are
- * expensive. */
+/* Counts elections in up to PLAIN_RUNS ordinary runs, whose delays are not oversampled. If
+ * packet loss alone may exceed request->limit, only the first run is certain, and the others are
+ * done as far as the event budget allows. In that case more runs only narrow the confidence
+ * interval, and runs with a long timeout are expensive. */
 static void count_in_unbiased_runs(const struct needless_request *request, struct tilt *tilt,
                                    struct needless *needless)
 {
@@ -143,8 +143,9 @@ static struct sampled_rate sample_until_settled(const struct needless_request *r
                                                 struct sampler *sampler,
                                                 const struct needless *needless)
 {
-    /* Subtract the elections that packet loss may cause from the allowed rate. If they alone reach
-     * it, subtract nothing, so that sampling still measures the effect of delays. */
+    /* Subtract the rate of elections that packet loss may cause from the allowed rate. If packet
+     * loss alone reaches the allowed rate, subtract nothing, so that sampling still measures the
+     * effect of delays. */
     double limit =
         request->limit - (needless->loss_bound < request->limit ? needless->loss_bound : 0);
     const struct tilt_sums *all = &sampler->all;

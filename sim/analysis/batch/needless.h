@@ -17,9 +17,9 @@ enum { NEEDLESS_EVENTS = 10000000 };
 
 /* The methods by which a rate can be obtained, as X(id, name). */
 #define NEEDLESS_METHODS(X)                                                                        \
-    X(UNKNOWN, "unknown")       /* only `high` holds, and it is above the limit */                 \
-    X(BOUND, "bound")           /* too few elections for a rate, but `high` is within the limit */ \
-    X(LOSS_BOUND, "loss_bound") /* most of `high` is the bound for packet loss */                  \
+    X(UNKNOWN, "unknown")       /* only bounds.high is valid, and above the limit */               \
+    X(BOUND, "bound")           /* too few elections; bounds.high is within the limit */           \
+    X(LOSS_BOUND, "loss_bound") /* bounds.high comes mostly from packet loss */                    \
     X(COUNTED, "counted")                                                                          \
     X(SAMPLED, "sampled")
 
@@ -56,7 +56,7 @@ struct needless_request {
     uint32_t hits;   /* required precision, as an equivalent count of elections (at least 10) */
     uint64_t events; /* budget: sampling stops after about this many events */
     uint64_t seed;
-    /* Workers, 0 for one per processor; never affects the result. */
+    /* The number of workers, or 0 for one per processor. It never affects the result. */
     uint32_t jobs;
     const struct needless_replay *replay; /* NULL for no replay */
     bool counts_longer; /* add ordinary runs to count the elections that packet loss causes */

@@ -20,8 +20,9 @@ static void set_member(cJSON *object, const char *name, cJSON *value)
     cJSON_AddItemToObject(object, name, value);
 }
 
-/* Removes the "from" and "until" times of a recurring item or client. The "from" of a link names a
- * node, and stays even if the name looks like a duration, such as "1d". */
+/* Removes the "from" and "until" times of a recurring item or client. In a link fault, "from"
+ * names a node instead of a time. Such a "from" is kept, even if the node's name looks like a
+ * duration, such as "1d". */
 static void remove_start_and_end_times(const struct scenario *scenario, cJSON *object)
 {
     static const char *const names[] = {"from", "until"};
@@ -85,9 +86,9 @@ const struct item *fault_omitted_from_estimate(const struct scenario *scenario)
     return NULL;
 }
 
-/* Returns how many instances of a recurring fault can be active at once. Overlaps follow a Poisson
- * distribution; those rarer than once in a thousand months are ignored. A minimum gap between
- * instances also caps the number. */
+/* Returns how many instances of a recurring fault can be active at once. The number of active
+ * instances follows a Poisson distribution. Overlaps rarer than once in a thousand months are
+ * ignored. A minimum gap between instances also caps the number. */
 uint32_t item_max_overlaps(const struct item *item)
 {
     enum { MOST = 1000 };
@@ -158,8 +159,9 @@ static void keep_slowdowns(const struct scenario *scenario, bool standing, cJSON
 
 /* ---- clients and topics ---- */
 
-/* Returns true if a fault slows writes, or if a sync can take 20 ms once in a million times or 100
- * ms at all. */
+/* Returns true if the disk counts as slow. It does if a recurring or permanent fault slows
+ * writes, if more than one sync in a million takes over 20 ms, or if a sync can take over 100
+ * ms. */
 static bool disk_is_slow(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++) {

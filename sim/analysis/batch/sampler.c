@@ -9,13 +9,14 @@
 /* The number of jobs per round is fixed, so that the result does not depend on the number of
  * workers. */
 enum { ROUND_JOBS = 8 };
-/* The number of long delays that the first biased round aims to inject. [0] applies before an
- * incident (a series of long delays) has begun, per time window. [1] and [2] apply to the second
- * and to later delays of an incident, per election timeout. */
+/* How many long delays the first biased round aims to inject at each stage of an incident (a
+ * series of long delays). Element 0 is for the first delay, and counts per time window in which
+ * an incident may begin. Element 1 is for the second delay and element 2 for later delays; both
+ * count per election timeout. */
 static const double first_delays[TILT_STAGES] = {1.5, 0.7, 0.5};
-/* CHANCE_MAX caps the probability that a draw is biased. The learning rates cap how far earlier
- * rounds can move the sampling probabilities. All three keep any one run from getting an extreme
- * weight. */
+/* These three limits keep any one run from getting an extreme weight. CHANCE_MAX caps the
+ * probability that a draw is biased. The two learning rates cap how far earlier rounds can move
+ * the sampling probabilities. */
 #define CHANCE_MAX 0.8
 #define ELECTION_LEARNING_RATE 0.6
 #define NEAR_MISS_LEARNING_RATE 0.25
@@ -302,9 +303,10 @@ static struct confidence gamma_interval(double sum, double squares)
                                count_interval((uint64_t)hits - 1).high * sum / hits};
 }
 
-/* Estimates the election rate from the last two rounds. The upper bound assumes one more election
- * than was seen (Fay and Feuer 1997), weighted like a run that nearly had one. Otherwise the bound
- * would be too low whenever a heavily weighted run narrowly avoided an election. */
+/* Estimates the election rate from the last two rounds. The upper bound assumes one more
+ * election than was seen (Fay and Feuer 1997). That extra election gets the weight of a run that
+ * nearly had an election. Otherwise the bound would be too low whenever a heavily weighted run
+ * narrowly avoided an election. */
 struct sampled_rate sampler_rate(const struct sampler *sampler)
 {
     struct tilt_sums sums = sampler->last[0];
@@ -324,8 +326,8 @@ struct sampled_rate sampler_rate(const struct sampler *sampler)
     found.hits = effective_sample_size(sums.sum, sums.squares);
     found.bounds.low = gamma_interval(sums.least, sums.least_squares).low / windows;
     found.bounds.high = gamma_interval(sums.sum + more, sums.squares + more * more).high / windows;
-    /* Part of the delay was calculated rather than simulated, and could turn near misses into
-     * elections. Add them to the upper bound. */
+    /* Add the near misses to the upper bound. Part of the delay was calculated rather than
+     * simulated, and that part could turn near misses into elections. */
     if (tilt_delays(sampler->tilt)->assumes)
         found.bounds.high += sums.danger / windows;
     found.unseen = count_interval(0).high * more / windows;

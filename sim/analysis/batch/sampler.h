@@ -1,6 +1,6 @@
-/* Estimates an election rate from rounds of importance-sampled runs (tilt.h). Each round draws more
- * often the delays that caused elections in earlier rounds (the cross-entropy method, Rubinstein
- * 1997). */
+/* Estimates an election rate from rounds of importance-sampled runs (tilt.h). Delays that caused
+ * elections in earlier rounds are drawn more often in the next round (the cross-entropy method,
+ * Rubinstein 1997). */
 #ifndef SIM_ANALYSIS_BATCH_SAMPLER_H
 #define SIM_ANALYSIS_BATCH_SAMPLER_H
 
@@ -54,8 +54,8 @@ void sampler_close(struct sampler *sampler);
 /* Updates the sampling probabilities and executes a round of about `runs` runs. */
 void sampler_run_round(struct sampler *sampler, uint64_t runs);
 struct sampled_rate sampler_rate(const struct sampler *sampler);
-/* Returns the source of the longest delay before most elections, or NULL if there was no
- * election. */
+/* Returns the delay source that caused the most elections, or NULL if there was no election.
+ * Each election is blamed on the longest delay before it. */
 const struct delay_source *sampler_main_election_cause(const struct sampler *sampler);
 
 #endif

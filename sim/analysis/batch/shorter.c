@@ -73,7 +73,8 @@ static uint64_t tolerated_delay_ns(const struct reduced_timeout *reduced)
     return reduced->timeout_ns - min_u64(reduced->heartbeat_ns, reduced->timeout_ns / 2);
 }
 
-/* Stores `reduced` in `shortest` if its timeout got shorter and tolerates less heartbeat delay. */
+/* Replaces `*shortest` with `reduced` if `reduced` describes a timeout that got shorter, and
+ * tolerates less heartbeat delay than `*shortest`. */
 static void keep_tighter_reduction(struct reduced_timeout *shortest, struct reduced_timeout reduced)
 {
     uint64_t ns = tolerated_delay_ns(&reduced), least_ns = tolerated_delay_ns(shortest);
@@ -382,8 +383,8 @@ bool needless_exceeds_limit(const struct scenario *scenario, struct text *why)
 
 /* ---- a long run ---- */
 
-/* A pilot run of PILOT_EVENTS events measures how much time they simulate. The two compared runs
- * simulate PILOTS times as much, but stop at LONG_EVENTS events. */
+/* A pilot run measures how much simulated time PILOT_EVENTS events cover. The two compared runs
+ * then cover PILOTS times that time, but stop at LONG_EVENTS events. */
 enum { PILOT_EVENTS = 30000, PILOTS = 10, LONG_EVENTS = 400000, LONG_SEED = 1 };
 
 struct day {

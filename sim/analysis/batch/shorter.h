@@ -26,9 +26,9 @@ bool shorter_is_vetoed(const struct scenario *before, const struct scenario *aft
  * harms. */
 bool shorter_is_ruled_out(const struct scenario *before, const struct scenario *after,
                           struct text *why);
-/* Returns true if `after` shortens a timeout and a cheap check objects. There are three objections:
- * the scenario's delays were not measured; the timeout is below the system's recommended minimum;
- * or a fault delays heartbeats for longer than the timeout tolerates. */
+/* Returns true if `after` shortens a timeout and fails any of three cheap checks. It fails if
+ * the scenario's delays were not measured, if the timeout is below the system's recommended
+ * minimum, or if a fault delays heartbeats for longer than the timeout tolerates. */
 bool shorter_fails_quick_checks(const struct scenario *before, const struct scenario *after,
                                 struct text *why);
 
@@ -37,8 +37,8 @@ bool shorter_fails_quick_checks(const struct scenario *before, const struct scen
 /* Returns how long a leader can pause before a follower times out, assuming that its next message
  * is slow. Returns 0 if there is no margin. */
 uint64_t tolerated_pause_ns(const struct scenario *scenario, const struct raft_options *timers);
-/* Returns true if `after` tolerates a shorter leader pause than `before`, through a shorter timeout
- * or less frequent heartbeats. */
+/* Returns true if the longest leader pause that `after` tolerates is shorter than for `before`.
+ * The cause may be a shorter timeout or less frequent heartbeats. */
 bool tightens_timers(const struct scenario *before, const struct scenario *after);
 /* Returns true if the scenario's timeouts are too short by the default rules of `tune`, and appends
  * the reason to `why`. `relaxed` is a scenario with longer timers. Losing the leader to a pause of
@@ -63,7 +63,8 @@ enum needless_trend {
 };
 enum needless_trend needless_compare(const struct scenario *before, const struct scenario *after,
                                      bool seeks_fall, struct needless rates[2]);
-/* Gives a scenario the Raft timers of `source`. The caller closes `variant` even if this fails. */
+/* Builds `variant`, a copy of `scenario` with the Raft timers of `source`. The caller closes
+ * `variant` even if this fails. */
 bool variant_with_timers_of(struct scenario *variant, const struct scenario *scenario,
                             const struct scenario *source);
 /* Are the election timeouts known to be long enough for the scenario's own delays? */

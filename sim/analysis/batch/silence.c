@@ -17,9 +17,10 @@ struct last_message {
 
 struct search {
     struct silence_query query;
-    bool *watched;             /* per scenario fault: whether it counts */
+    bool *watched;             /* for each fault of the scenario, whether the search considers it */
     struct last_message *last; /* last message on each link, at [from * stride + to] */
-    uint64_t usual_ns;         /* usual gap; up to two heartbeat intervals in some systems */
+    /* Usual gap between messages; up to two heartbeat intervals in some systems. */
+    uint64_t usual_ns;
     uint64_t longest_ns;
     const struct item *item;
 };

@@ -30,10 +30,12 @@ struct tilted_run {
     const struct cluster_state *cluster;
     const double *chances; /* sampling probabilities; NULL in an ordinary run */
     uint64_t key, rolls;   /* random key and counter for the extra draws that biasing needs */
-    uint32_t starter;      /* gap source of the fault that begins the incident, or source_count */
-    uint64_t served_ns;    /* when the first leader began to serve; NS_MAX until then */
-    uint64_t from_ns;      /* start of the window in which the incident may begin */
-    uint64_t delayed_ns;   /* when the last long delay began */
+    /* Index of the DELAY_GAP source whose fault begins the incident, or source_count if there is
+     * none. */
+    uint32_t starter;
+    uint64_t served_ns;            /* when the first leader began to serve; NS_MAX until then */
+    uint64_t from_ns;              /* start of the window in which the incident may begin */
+    uint64_t delayed_ns;           /* when the last long delay began */
     uint64_t busy_ns, electing_ns; /* when the current delays and elections end */
     /* Total silence from the incident's delays, excluding faults. */
     uint64_t silence_ns;
@@ -75,8 +77,8 @@ static uint64_t calm_from_ns(const struct tilted_run *now)
     return max_u64(now->busy_ns, now->electing_ns);
 }
 
-/* Returns true from the first long delay until all delays and elections have ended. Once they have,
- * it sets now->over. */
+/* Returns true while the incident is under way: from its first long delay until all delays and
+ * elections have ended. Sets now->over when the incident has ended. */
 static bool is_in_incident(struct tilted_run *now)
 {
     now->over |= now->began_ns && now->cluster->now_ns >= calm_from_ns(now);
@@ -115,8 +117,9 @@ static double bias_probability_scale(const struct tilt *tilt)
     return fmin(1, scale * (steady ? 2.5 : 0.25));
 }
 
-/* Replaces the random value `bits`, with the sampling probability of each range, by a value in
- * that range. Corrects the run's weight for this bias, and returns the value to use. */
+/* Biases a random draw: may replace `bits` with a value from one of the `ranges`, each chosen
+ * with its sampling probability. Corrects the run's weight for this bias, and returns the value
+ * to use. */
 static uint64_t bias_draw(struct tilt *tilt, uint32_t id, const struct delay_range *ranges,
                           uint64_t bits)
 {
@@ -200,14 +203,15 @@ static uint64_t draw_delay(struct tilt *tilt, uint32_t id, uint64_t bits)
     return ns >= source->long_ns || source->role == DELAY_LENGTH ? begin_delay(tilt, id, ns) : ns;
 }
 
-/* Draws the time until the next chaos fault. The simulator asks for it at time 0 and whenever a
- * fault begins, before it asks for that fault's length. The length is therefore drawn here too, so
- * that the gap can be biased towards an overlap. */
+/* Draws the time until the next chaos fault. The simulator asks for this gap at time 0 and
+ * whenever a fault begins. Whether the next fault overlaps the new fault depends on the new
+ * fault's length, which the simulator asks for only afterwards. So the length is drawn here in
+ * advance, and the gap can be biased towards an overlap. */
 static uint64_t draw_fault_interval(struct tilt *tilt, uint32_t id, uint64_t bits)
 {
     struct tilted_run *now = &tilt->now;
     const struct distribution *every = distribution_unhooked(tilt->delays.sources[id].distribution);
-    if (now->cluster->now_ns == 0) /* the run begins anywhere between two faults */
+    if (now->cluster->now_ns == 0) /* the run starts at a random point between two faults */
         return id == now->starter
                    ? now->from_ns
                    : (uint64_t)(draw_uniform(now) * (double)distribution_sample(every, bits));
@@ -278,7 +282,7 @@ static void track_elections_and_faults(void *state, const struct cluster_state *
         count_election(tilt);
         now->electing_ns = cluster->now_ns + margins->heartbeat_ns;
     } else if (record->kind == RECORD_PARTITION_LEFT) {
-        /* The partitions of a broker move together, and count once. */
+        /* A broker loses all its partitions together, so count them as one election. */
         if (tilt->of_elector && cluster->now_ns >= now->counted_ns + margins->slack_ns)
             count_election(tilt);
     } else if (record->kind != RECORD_SERVING) {
@@ -318,9 +322,9 @@ static double distribution_mean_ns(const struct distribution *distribution)
     return sum / POINTS + 1;
 }
 
-/* Resets the state and sets the run's initial weight, which converts its elections to a daily
- * rate. A run that begins with a chaos fault represents the mean interval between such faults. Any
- * other run represents one window. */
+/* Resets the state and sets the run's initial weight, which converts the run's elections to a
+ * daily rate. A run that begins with a chaos fault stands for the mean interval between such
+ * faults. Any other run stands for one window, the period in which an incident may begin. */
 static void begin_run(struct tilt *tilt, const double *chances, uint64_t seed)
 {
     const struct delays *delays = &tilt->delays;

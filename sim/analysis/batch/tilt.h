@@ -22,13 +22,16 @@ struct long_delay {
 
 /* The result of one tilted run. Rates are per day. */
 struct tilted_result {
-    /* Upper and lower estimates of the weighted number of elections. They differ if a stall was
-     * too long to simulate in full. The lower estimate omits the rest of the stall. The upper one
-     * extrapolates, although a new leader may not use the stalled link. */
+    /* `elections` is an upper estimate of the weighted number of elections, and
+     * `least_elections` a lower estimate. They differ if a stall was too long to simulate in
+     * full. The lower estimate omits the rest of the stall. The upper estimate assumes that
+     * elections continue, although a new leader may not use the stalled link. */
     double elections, least_elections;
-    double danger;   /* the run's weight if its delays use up most of the slack, else 0 */
-    bool found_busy; /* the cluster was not calm when the incident could first begin */
-    bool cut_short;  /* the run found no leader, broke a rule or reached its limit of events */
+    double danger; /* the run's weight if its delays use up most of the slack, else 0 */
+    /* When an incident could first begin, delays or elections were already under way, or no leader
+     * had served yet. */
+    bool found_busy;
+    bool cut_short; /* the run found no leader, broke a rule or reached its limit of events */
     /* A correction to the simulated time that this run stands for, in windows. A run normally
      * stands for one window, the period in which an incident may begin. If an incident begins, the
      * run stands for the time until the incident ends instead. The value is multiplied by the run's
@@ -44,9 +47,9 @@ struct tilted_result {
 
 struct tilt;
 
-/* Creates an importance sampler and installs hooks in the delay distributions of `quiet`, so do
- * not run that scenario after tilt_free. Only tilt_run and tilt_replay bias the draws. With
- * `of_elector`, elections of partition leaders count too. */
+/* Creates an importance sampler. It installs hooks in the delay distributions of `quiet`, so do
+ * not run that scenario after tilt_free. Only tilt_run and tilt_replay bias the draws. If
+ * `of_elector` is true, elections of partition leaders count too. */
 struct tilt *tilt_new(struct scenario *quiet, bool of_elector);
 void tilt_free(struct tilt *tilt);
 const struct delays *tilt_delays(const struct tilt *tilt);

@@ -44,8 +44,8 @@ static void compare_all_metrics(struct change_verdict *verdict, const struct cri
     verdict->against = ranked.against == NO_MOVE ? NULL : &verdict->comparisons[ranked.against];
 }
 
-/* Returns the bit set of the harms that B has significantly less of. Passing more checks, or
- * firing more faults, is not counted, because it cannot make up for a regression. */
+/* Returns the bit set of the harms that B has significantly less of. The set ignores that B may
+ * pass more checks or trigger more of its faults, because neither can make up for a regression. */
 static uint32_t reduced_harms(const struct harm_comparison *harms)
 {
     uint32_t lessened = 0;
@@ -78,9 +78,10 @@ static uint32_t vanished_harms(const struct harm_comparison *harms)
     return vanished;
 }
 
-/* Sets the overall rating from the ratings of harms and of times. A slower B is rated BETTER if it
- * fixes a harm, and MIXED if it only reduces one. B gets no such credit if it breaks safety or ends
- * more runs without a leader. Nor does it if a metric given with --metric decided the rating. */
+/* Sets the overall rating from the ratings of harms and of times. A slower B is rated BETTER if
+ * it fixes a harm, and MIXED if it only reduces a harm. These two upgrades do not apply if B
+ * breaks safety, if B ends more runs without a leader, or if a metric given with --metric
+ * decided the rating. */
 static void adjust_for_harms(struct change_verdict *verdict)
 {
     const struct comparison *deciding = verdict->deciding;
@@ -157,7 +158,8 @@ static struct change_verdict judge_harms_and_metrics(const struct runs *runs,
 }
 
 /* Decides whether scenario `after` is better or worse than `before` under one of several faults.
- * The caller looks for changed settings that no run exercised. */
+ * Unlike change_judge, it does not look for changed settings that no run exercised; the caller
+ * must do that. */
 struct change_verdict change_judge_one_fault(const struct runs *runs,
                                              const struct criteria *criteria, uint32_t before,
                                              uint32_t after, double tolerance)
@@ -251,8 +253,8 @@ enum verdict change_gate(const struct change_verdict *verdict)
 }
 
 /* Returns the number of seeds with which to retry an undecided comparison, or 0 if a retry would
- * not help. It doubles the estimated need, because the estimate suffices only about half of the
- * time. */
+ * not help. The result is twice the estimated number of seeds needed, because the estimate
+ * itself suffices only about half of the time. */
 uint64_t change_seeds_for_retry(const struct change_verdict *verdict)
 {
     enum { TIMES_MAX = 10, SEEDS_MAX = 10000 };

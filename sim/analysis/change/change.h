@@ -11,9 +11,9 @@
 enum change_reason {
     REASON_NONE,
     REASON_TRADED_HARMS, /* B avoids a harm, but has a less serious one or fails a check */
-    REASON_OBJECTIVE,    /* only one side meets an objective */
-    REASON_NEEDLESS,     /* only one side has too many needless elections */
-    REASON_COPIES        /* one side acknowledges writes with fewer replicas */
+    REASON_OBJECTIVE,    /* only one of A and B meets an objective */
+    REASON_NEEDLESS,     /* only one of A and B has too many needless elections */
+    REASON_COPIES        /* A or B acknowledges writes with fewer replicas */
 };
 
 struct change_verdict {
@@ -21,12 +21,13 @@ struct change_verdict {
     enum change_reason reason;
     struct text reason_words; /* the reason as text, such as "the objective ... is now met" */
     struct harm_comparison harms;
-    struct needless needless[2];    /* rates of A and B, for REASON_NEEDLESS without `too_short` */
+    /* needless-election rates of A and B; set for REASON_NEEDLESS if `too_short` is empty. */
+    struct needless needless[2];
     enum rating of_criteria;        /* the verdict of the criteria alone, ignoring harms */
     struct comparison *comparisons; /* one for each criterion */
     uint32_t count;
-    /* The metric that decided `of_criteria`. If no metric changed, it is the first one
-     * printed. */
+    /* The comparison of the metric that decided `of_criteria`. If no metric changed, it is the
+     * comparison of the first printed metric. */
     const struct comparison *deciding;
     const struct comparison *against; /* a criterion that moved the other way, or NULL */
     /* Two reasons why a slower scenario is rated MIXED rather than WORSE. `avoided` is the bit set
@@ -70,9 +71,9 @@ bool change_has_caveat(const struct change_verdict *verdict);
 void change_close(struct change_verdict *verdict);
 
 /* A trial of a suggested change: compares the changed scenario, plans[1], with the original,
- * plans[0], as `compare` would. It ignores the veto on shorter timeouts and settings that no run
- * exercised. It also ignores the scenario's checks, which may expect the very failure being fixed.
- * The scenarios must outlive the trial. */
+ * plans[0], as `compare` would. The trial ignores three things: the veto on shorter timeouts,
+ * settings that no run exercised, and the scenario's checks. The checks may expect the very
+ * failure that is being fixed. The scenarios must outlive the trial. */
 struct change_trial {
     struct runs runs;
     struct change_verdict verdict;
@@ -89,7 +90,7 @@ struct change_verdict change_judge_combinations(const struct runs *runs,
 
 /* ---- veto.c: what needless elections mean for the verdict ---- */
 
-/* Makes the verdict MIXED if the faster side's timeouts are too short. */
+/* Makes the verdict MIXED if the faster scenario's timeouts are too short. */
 void veto_check_faster_side(struct change_verdict *verdict, const struct scenario *const plans[2]);
 /* Stores any objection to B's shorter timeout in `verdict->veto`. Also makes the verdict WORSE
  * if needless elections rise above the limit, or BETTER if they fall from above it. */
@@ -97,17 +98,18 @@ void veto_judge(struct change_verdict *verdict, const struct scenario *before,
                 const struct scenario *after);
 /* Returns the headline for a faster B whose shorter timeout is vetoed. */
 const char *veto_headline(const struct change_verdict *verdict);
-/* Returns VERDICT_PASS if the only objection to a change concerns a too short timeout, and
- * `otherwise` if not. There are two such cases: B is faster because its timeout is too short, which
- * only gets a warning; or B is slower because it raises A's too short timeout. */
+/* Returns VERDICT_PASS if the only objection to a change concerns a timeout that is too short.
+ * In all other cases, returns `otherwise`. So B passes, with a warning, if it is faster because
+ * its timeout is too short. B also passes if it is slower because it raises a timeout that was
+ * too short in A. */
 enum verdict veto_adjust_gate_verdict(const struct change_verdict *verdict, enum verdict otherwise);
 
 /* ---- words.c ---- */
 
 /* The headline that replaces "B IS BETTER" if B's shorter timeout is vetoed. */
 #define VETOED_HEADLINE "NOT ADVISED"
-/* Appends why a change is WORSE, without a full stop. `before` names the old side, as in "under
- * A". */
+/* Appends why a change is WORSE, without a full stop. `before` is the phrase for the old
+ * scenario, such as "under A". */
 void change_loss_text(const struct change_verdict *verdict, const char *before, struct text *text);
 /* Appends the verdict's `reason` and any result that points the other way, without a full stop. */
 void change_reason_text(const struct change_verdict *verdict, const char *before,

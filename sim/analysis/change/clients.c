@@ -21,8 +21,8 @@ static int client_similarity(const struct scenario *one, const struct client_pla
         return -1;
     bool same_topic = !client_uses_topic(first) || strcmp(one->topic_names[first->topic],
                                                           other->topic_names[second->topic]) == 0;
-    /* Count equal acks only together with an equal load, because the change may have swapped the
-     * acks of two producers. */
+    /* Equal acks add to the similarity only if the load is equal too. Otherwise a change that
+     * swaps the acks of two producers would pair the wrong clients. */
     return SAME_TOPIC * same_topic + (has_same_load(first, second)
                                           ? SAME_LOAD + SAME_ACKS * (first->acks == second->acks)
                                           : 0);

@@ -106,8 +106,9 @@ bool sums_are_comparable(const char *metric, const struct scenario *before,
             before->node_count >= after->node_count);
 }
 
-/* Returns true if the clients of both scenarios are alike enough to compare this metric. One
- * client that waits for acknowledgements in both is enough, even if others switch to acks=0. */
+/* Returns true if the clients of both scenarios are alike enough to compare this metric. It is
+ * enough that one client waits for acknowledgements in both scenarios, even if other clients
+ * switch to acks=0. */
 static bool clients_are_comparable(const struct criterion *row, const struct scenario *one,
                                    const struct scenario *other)
 {

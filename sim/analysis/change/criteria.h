@@ -20,10 +20,11 @@ struct criterion {
     bool counts_consumers;
     bool needs_acks;            /* a producer with acks=0 does not wait, so it cannot be compared */
     bool needs_same_partitions; /* the metric depends on each partition's write rate */
-    enum episode_set episodes;  /* only outages with the most common cause count */
+    enum episode_set episodes;  /* restricts the metric to the outages with the most common cause */
     bool with_churn;            /* its comparison also judges term churn */
-    /* Where `compare` prints this metric's table, counting from 1. It is printed if the metric
-     * exceeds usual_ms in any run. With 0, it is printed only if the metric affects the verdict. */
+    /* The position of this metric's table in the output of `compare`, counting from 1. The table
+     * is printed if the metric exceeds usual_ms in any run. If `listed` is 0, the table is
+     * printed only if the metric affects the verdict. */
     uint32_t listed;
     double usual_ms;
 };
@@ -67,8 +68,8 @@ struct tolerance criteria_tolerance(const struct criteria *criteria,
 double criteria_sampling_error_ms(const struct criteria *criteria, const struct runs *runs,
                                   const uint32_t sides[2]);
 /* Returns true if a metric can be compared between two scenarios. A metric that sums over
- * partitions cannot if the number of partitions differs. Nor can it if nodes were added: that
- * changes the placement, so a fault may happen to hit more partitions. */
+ * partitions is not comparable if the number of partitions differs or if nodes were added. Added
+ * nodes change the placement of replicas, so a fault may happen to hit more partitions. */
 bool sums_are_comparable(const char *metric, const struct scenario *before,
                          const struct scenario *after);
 /* Returns the smallest change that matters in a metric of criteria.def whose usual value is

@@ -139,10 +139,11 @@ static struct key_effect test_changed_key(const struct runs *runs, uint32_t befo
     return effect;
 }
 
-/* Returns true if a changed key needs no "not exercised" warning. One etcd or Kafka setting may set
- * several keys, and exercising any of them covers the rest. But a key is never covered that way if
- * the event it applies to did not happen. For example, testing an election timeout takes a
- * failover, although the timeout also affects startup. */
+/* Returns true if a changed scenario key needs no "not exercised" warning. One etcd or Kafka
+ * setting may set several keys, and exercising one of these keys normally counts for all of
+ * them. The exception is a key that applies to an event that never happened. For example, an
+ * election timeout counts as tested only after a failover, although the timeout also affects
+ * startup. */
 static bool is_key_covered(const struct key_effect *effects, size_t count,
                            const struct key_effect *key)
 {
@@ -178,9 +179,9 @@ static struct differences find_unexercised_keys(const struct runs *runs, uint32_
 
 /* ---- producers that give up sooner ---- */
 
-/* Returns true if a producer's give_up became so short that it may drop records during a broker
- * failover. Twice the time to detect the failure counts as safe, because it leaves room for the
- * election and a retry. */
+/* Returns true if a producer's `give_up` time became so short that the producer may drop records
+ * during a broker failover. A `give_up` of twice the failure detection time counts as safe,
+ * because it leaves room for the election and a retry. */
 static bool gives_up_too_soon(const struct scenario *first, const struct scenario *second,
                               uint32_t client)
 {

@@ -10,9 +10,10 @@
 #include "sim/show/json/tree.h"
 #include "sim/show/light.h"
 
-/* Significance levels of the sign test. With the same seeds for A and B, B is WORSE if it loses
- * on 10 seeds and wins on none, and UNSURE if it loses on 7. With different seeds, the level gives
- * at most 1 false positive in 100,000 comparisons, over all harms together. */
+/* Significance levels of the sign test. If A and B use the same seeds, B is rated WORSE when it
+ * is worse on 10 seeds and better on none, and UNSURE when it is worse on 7. If they use
+ * different seeds, the level allows at most 1 false positive in 100,000 comparisons, over all
+ * harms together. */
 #define TAIL_SAME_SEEDS 1e-3
 #define TAIL_DOUBT 1e-2
 #define TAIL_OTHER_SEEDS (1e-5 / (HARM_ROWS + 1))
@@ -41,10 +42,10 @@ static bool exceeds_by_fraction(float amount, float other, double tolerance)
     return (double)amount > (double)other + tolerance * fabs((double)other);
 }
 
-/* Returns which run is worse (0 for A, 1 for B, or NEITHER) when only run `has` reports the harm.
- * For a HARM_EVENT, that run is worse. Other harms are reported above a threshold that depends on
- * the timeouts, so their measured amounts decide. A HARM_EXCESS can even count against the other
- * run, if its longer timeout hides a larger amount. */
+/* Returns which run is worse (0 for A, 1 for B, or NEITHER) when only run `has` reports the
+ * harm. For a HARM_EVENT, run `has` is worse. Other harms are reported only above a threshold
+ * that depends on the timeouts, so the measured amounts decide. For a HARM_EXCESS, the run that
+ * reports nothing can even be the worse run: its longer timeout may hide a larger amount. */
 static int worse_side_if_one_harmed(const struct pair *pair, enum harm_id id, int has)
 {
     enum harm_kind kind = harm_at(id)->kind;
@@ -167,7 +168,8 @@ static void count_harms_of_seed(struct harm_comparison *comparison, const struct
             (id != HARM_records_dropped || harms_have(first->harms | second->harms, HARM_safety)))
             worse = NEITHER;
         if (worse != NEITHER && undecided == !worse && pair->stopped_early[undecided]) {
-            comparison->rows[id].unseen += worse == 1; /* that run might have had the harm too */
+            /* A stopped early, and might have had the harm too. */
+            comparison->rows[id].unseen += worse == 1;
             worse = NEITHER;
         }
         if (worse != NEITHER && has[worse] &&

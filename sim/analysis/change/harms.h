@@ -1,5 +1,5 @@
-/* Compares two sides seed by seed, for each kind of harm and for failed checks. All commands use
- * this comparison to judge harm. */
+/* Compares scenarios A and B seed by seed, for each kind of harm and for failed checks. All
+ * commands use this comparison to judge harm. */
 #ifndef SIM_ANALYSIS_CHANGE_HARMS_H
 #define SIM_ANALYSIS_CHANGE_HARMS_H
 
@@ -11,8 +11,9 @@ _Static_assert(HARM_ROWS < 32, "a set of rows is one word");
 
 struct harm_change {
     uint64_t runs[2];    /* runs of A and of B with this harm */
-    uint64_t against[2]; /* seeds in which A, or B, is the worse one */
-    uint64_t unseen;     /* seeds in which B is worse, but A stopped too early to compare with */
+    uint64_t against[2]; /* number of seeds on which A is worse, and on which B is worse */
+    /* Seeds on which B looks worse, but A's run stopped too early for a comparison. */
+    uint64_t unseen;
     uint64_t unexpected; /* runs of B with this harm that its scenario does not expect */
     /* An example seed: the first in which B is worse, or else the first in which B has the harm. */
     uint64_t seed;
@@ -28,14 +29,17 @@ struct harm_comparison {
      * UNSURE if B has significantly more of them, and otherwise SAME. They do not affect
      * `verdict`. */
     struct harm_change undecided;
-    /* Runs with weaker acknowledgements than on the other side. They do not affect `verdict`. */
+    /* Runs with weaker acknowledgements than the other scenario's run. They do not affect
+     * `verdict`. */
     struct harm_change acks;
-    uint32_t ack_risk[2]; /* the highest enum ack_risk of each side */
+    uint32_t ack_risk[2]; /* the highest enum ack_risk of A and of B */
     uint32_t harms[2];    /* bit sets of the harms in any run of A and of B */
-    uint32_t outweighed;  /* bit set of harms that a long outage outranks in some run */
-    /* The checks that only B fails because their symptom is gone, and the number of such runs. */
+    /* Bit set of the harms that, in some run, rank as less serious than a long outage. */
+    uint32_t outweighed;
+    /* `gone` is the bit set of the checks that only B fails, because the problem that they
+     * expect no longer occurs. `gone_runs` counts the runs with such a failure. */
     uint64_t gone, gone_runs;
-    enum rating verdict; /* the worst of the rows; BETTER only if none is worse or unsure */
+    enum rating verdict; /* the worst rating in `rows`; BETTER only if none is WORSE or UNSURE */
 };
 
 /* Compares the harms of two scenarios seed by seed. `tolerance` is the fraction by which the amount
@@ -69,7 +73,7 @@ uint32_t harms_headline_row(const struct harm_comparison *comparison);
  * this example, `before` is "under A". */
 void harm_change_text(const struct harm_comparison *comparison, uint32_t row, const char *before,
                       struct text *text);
-/* Adds a sentence if B misses a check only because its symptom is gone. */
+/* Appends a sentence if B fails a check only because the problem that the check expects is gone. */
 void harms_symptom_gone_text(const struct harm_comparison *comparison, struct text *text);
 /* Returns the comparison of one harm as JSON. The caller owns the result. */
 struct cJSON *harm_change_to_json(const struct harm_comparison *comparison, uint32_t row);

@@ -1,4 +1,4 @@
-/* Revises the verdict on a change according to both sides' objectives. */
+/* Revises the verdict on a change according to both scenarios' objectives. */
 #include <stdlib.h>
 #include <string.h>
 

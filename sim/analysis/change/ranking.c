@@ -8,10 +8,12 @@ static bool has_changed(const struct criterion_change *move)
            move->rating == RATING_MIXED;
 }
 
-/* Returns the index of the metric that decides the verdict, or NO_MOVE. In order of priority, it
- * is: one that shows broken safety or a regression in a metric named by the user; the first that
- * changed; or the one with the worst rating. An improvement in a user's metric comes after other
- * changes, because its size cannot be compared with theirs. */
+/* Returns the index of the metric that decides the verdict, or NO_MOVE. The first rule that
+ * matches picks the metric:
+ * 1. The first metric that shows broken safety, or that the user named and that got worse.
+ * 2. The first metric that changed. Improved metrics that the user named are considered last,
+ *    because the size of their change cannot be compared with that of other metrics.
+ * 3. The metric with the worst rating. */
 static int find_deciding_criterion(const struct criterion_change *moves, int count)
 {
     int found = NO_MOVE;

@@ -1,4 +1,5 @@
-/* Revises the verdict on a change for needless elections and too short timeouts. */
+/* Revises the verdict on a change to account for needless elections and for timeouts that are
+ * too short. */
 #include <math.h>
 
 #include "sim/analysis/batch/shorter.h"
@@ -128,7 +129,8 @@ const char *veto_headline(const struct change_verdict *verdict)
     return only_untested ? "FASTER ON ASSUMED DELAYS" : VETOED_HEADLINE;
 }
 
-/* Returns VERDICT_PASS if the only objection concerns a too short timeout, else `otherwise`. */
+/* Returns VERDICT_PASS if the only objection concerns a timeout that is too short. In all other
+ * cases, returns `otherwise`. */
 enum verdict veto_adjust_gate_verdict(const struct change_verdict *verdict, enum verdict otherwise)
 {
     bool accepted = verdict->reason ? verdict->reason == REASON_NEEDLESS

@@ -24,7 +24,7 @@ static bool build_scenario_pair(struct compare_report *report, const struct comp
     for (int side = 0; ok && side < 2; side++) {
         struct variant *variant = &report->variants[side];
         struct text text = {0};
-        variant->file = "-"; /* Printed commands read the scenario from `raftsim new` by a pipe. */
+        variant->file = "-"; /* printed commands pipe the scenario in from `raftsim new` */
         variant->settings.items = variant->items;
         ok = starter_write(&text, clusters[side], &fault->row, STARTER_TO_TEST, error) &&
              variant_read(&variant->scenario, fault->row.name, text_of(&text), NULL, error);
@@ -168,9 +168,10 @@ static bool seems_slower(const struct change_verdict *change)
     return false;
 }
 
-/* Repeats a comparison that did not pass, on more seeds: among a dozen faults, one often looks
- * significant by chance. The new seeds normally replace the old ones. The old seeds are kept if
- * they showed a rare harm or a missed objective or check, which might not recur on others. */
+/* Repeats a comparison that did not pass, on more seeds. Among a dozen faults, one often looks
+ * significantly worse by chance. The new seeds normally replace the old seeds. The old seeds are
+ * kept if they showed a rare harm or a missed objective or check, because that finding might not
+ * recur on the new seeds. */
 static void confirm_with_more_seeds(const struct fault_comparison *all,
                                     struct compare_report *report,
                                     struct comparison_request request)

@@ -27,13 +27,14 @@ struct fault_comparison {
     /* The caller sets this first group of fields. */
     const char *program, *files[2];
     const struct starter *clusters[2];
-    const struct cluster_shape *shapes[2]; /* the cluster shapes that the two files describe */
+    /* The cluster size and replicas that each file describes. */
+    const struct cluster_shape *shapes[2];
     struct comparison_request request;
     bool seeds_given, tolerance_given, verbose;
 
     struct compared_fault faults[STARTER_ROWS_MAX];
     size_t count;
-    struct text edits;              /* a line for each changed setting, apart from the shape */
+    struct text edits; /* a line for each changed setting other than cluster size and replicas */
     struct differences unexercised; /* changes that no fault tested */
     struct text lost_reserve;       /* a warning if B tolerates fewer failures than A, else empty */
     /* The fault that the headline is about, or NULL if there is none. */
@@ -43,8 +44,8 @@ struct fault_comparison {
     bool complete, crashed;
 };
 
-/* Generates and parses both sides' scenarios for every fault. Call fault_comparison_close even on
- * failure. */
+/* Generates and parses the scenarios of A and B for every fault. Call fault_comparison_close
+ * even on failure. */
 bool fault_comparison_read(struct fault_comparison *all, struct error *error);
 void fault_comparison_run(struct fault_comparison *all);
 void fault_comparison_close(struct fault_comparison *all);

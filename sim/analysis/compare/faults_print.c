@@ -34,8 +34,8 @@ static enum light traffic_light_of_fault(const struct compared_fault *fault)
                         change_has_caveat(&fault->report.variants[1].change));
 }
 
-/* Returns the values of A and B to show for a fault. If nothing changed, they are the clients'
- * wait, which every fault has. */
+/* Returns the values of A and B to show for a fault. If nothing changed, returns the client wait
+ * times, because these are measured under every fault. */
 static struct pair_figure value_pair_of_fault(const struct compared_fault *fault)
 {
     const struct change_verdict *change = &fault->report.variants[1].change;

@@ -155,8 +155,8 @@ const char *chart_metric_name(const struct comparison *c)
     return is_key && c->tolerance.title ? c->tolerance.title : plain_name(c);
 }
 
-/* Returns true if the headline should begin with an objective or check that B misses. It should
- * unless the comparison with A has a more serious verdict. */
+/* Returns true if the headline should begin with an objective or check that B misses. Returns
+ * false if the comparison with A has a more serious verdict, which then comes first. */
 bool compare_missed_limit_comes_first(const struct compare_report *report)
 {
     const struct variant *variant = &report->variants[1];

@@ -1,4 +1,4 @@
-/* Prints the convergence, term churn and failover of both sides in one table. */
+/* Prints the convergence, term churn and failover of A and B in one table. */
 #include <string.h>
 
 #include "sim/analysis/compare/figures.h"

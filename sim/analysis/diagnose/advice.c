@@ -51,9 +51,9 @@ static void run_before_and_after(const struct scenario *logged, struct trial_var
     variant_close(&without);
 }
 
-/* Simulates the logged faults with and without the setting that should prevent this cause. For a
- * stalled leader, that setting is a longer election timeout: about twice the old timeout, plus the
- * length of the stall. */
+/* Simulates the logged faults with and without the setting that should prevent outages with this
+ * cause. For a stalled leader, that setting is a longer election timeout: about twice the old
+ * timeout, plus the length of the stall. */
 static struct simulation simulate_fix(const struct incident *incident, enum lost_cause cause,
                                       uint32_t seeds)
 {

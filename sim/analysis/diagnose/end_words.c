@@ -252,9 +252,8 @@ static void member_state_text(const struct incident *incident, const struct memb
     }
 }
 
-/* Returns true if the broken link should be listed even in non-verbose output. It should not if the
- * summary already reports the failure, or if the failure merely follows from the peer being
- * down. */
+/* Returns true if the broken link should be listed even in non-verbose output. Returns false if
+ * the summary already reports the failure, or if the link fails only because the peer is down. */
 static bool is_link_worth_listing(const struct incident *incident, const struct broken_link *link)
 {
     const struct obstacle obstacle = obstacle_of(incident);

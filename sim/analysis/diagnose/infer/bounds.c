@@ -72,8 +72,9 @@ static uint64_t leader_last_heard_ns(const struct incident *incident,
     return heard_ns;
 }
 
-/* Returns true if the leader may still have led after the first campaign. That campaign may come
- * from a member that was cut off, or may itself have ended the leader's term. */
+/* Returns true if the leader may have kept leading after the first campaign began. The candidate
+ * may have been a member that was cut off. Or the leader may have been healthy until the
+ * campaign itself deposed it. */
 static bool may_have_kept_leading(const struct incident *incident,
                                   const struct logged_outage *outage, uint32_t possible)
 {
@@ -110,8 +111,9 @@ static void set_bounds_on_loss_time(const struct incident *incident, struct logg
     if (!outage->before || !outage->before->leader || (outage->is_dated && has_cause))
         return;
     uint64_t heard_ns = leader_last_heard_ns(incident, outage);
-    /* If the leader may have lost its quorum, the loss may be two election timeouts before it was
-     * last heard: it keeps sending heartbeats until it notices. */
+    /* If the leader may have lost its quorum, move the bound two election timeouts earlier. Such
+     * a leader keeps sending heartbeats until it notices the loss, so it is still heard after
+     * the outage has begun. */
     if (possible & (BIT(QUORUM) | BIT(LATE)))
         heard_ns -= min_u64(heard_ns, 2 * incident->election_ns);
     heard_ns = max_u64(heard_ns, facts[outage->before->at].low_ns);
@@ -148,8 +150,8 @@ static uint64_t earliest_election_ns(const struct incident *incident,
         return 0;
     if (known->kind == FACT_LEADER)
         return known->low_ns;
-    /* Do not date the campaign by the old leader's log: if it was paused, it logged the vote
-     * request only when it woke up. */
+    /* Do not take the campaign's time from the old leader's log. A paused leader logs the vote
+     * request only when it wakes up. */
     bool is_timely = won && (won->seen || facts[won->at].node != outage->before->leader);
     return is_timely ? min_u64(facts[won->at].low_ns, known->low_ns) : 0;
 }

@@ -6,15 +6,18 @@
 
 #include "sim/base/quantity.h"
 
-/* How far apart the lines of two nodes about one change may be, in either order. */
+/* The longest time between two nodes' log lines about the same change. Either line may come
+ * first. */
 #define NEAR_NS (3 * NS_PER_S)
 
 /* What is known of a broker up to the line that is being read. */
 struct broker {
-    size_t latest;      /* 1 + index of its latest fencing, or 0; the next three likewise */
+    /* This field and the next three hold 1 + the index of a handover (a loss of the broker's
+     * partitions), or 0. `latest` is the broker's latest fencing. */
+    size_t latest;
     size_t current;     /* the fencing that the pass over partition lines has reached */
     size_t moves;       /* its latest handover without a fencing */
-    size_t unexplained; /* `moves` while the broker has logged nothing since, or 0 */
+    size_t unexplained; /* equals `moves` until the broker logs another line, then 0 */
     bool out;
     /* Its latest line of each kind since it was last unfenced or became a leader, or NULL. */
     const struct fact *started, *stopped, *disk_failed, *heartbeat_failed;
@@ -86,8 +89,8 @@ static void set_cause(struct handover *handover, enum handover_cause cause, cons
     handover->sign = sign;
 }
 
-/* A broker's log line can explain its fencing only if it is at most this many seconds older. A
- * broker session lasts 9 s by default. */
+/* A broker's log line can explain the broker's fencing only if the line is at most this many
+ * seconds older than the fencing. A broker session lasts 9 s by default. */
 enum { SESSION_MOST_S = 60 };
 
 static bool is_shortly_before(const struct fact *sign, const struct fact *fact)
@@ -159,9 +162,10 @@ static void apply_broker_unfencing(struct reading *reading, const struct fact *f
         handover->cause = HANDOVER_SURVIVED;
 }
 
-/* Returns true if the last active controller made this decision after losing its quorum, so that it
- * was never committed. A controller resigns when no majority has fetched for 1.5 fetch timeouts.
- * Its decisions from that period can be committed only by a later leader. */
+/* Returns true if the last active controller made this decision after losing its quorum, so that
+ * the decision was never committed. A controller resigns when no majority has fetched for 1.5
+ * fetch timeouts. Only a later leader could commit the decisions from that period, and there is
+ * none. */
 static bool is_never_committed(const struct reading *reading, const struct fact *decision)
 {
     const struct fact *resigns = reading->last_resignation;
@@ -528,8 +532,8 @@ static enum logged_health resolve_partition_health(struct reading *reading,
     const struct kafka_brokers leader = {{partition->leader}, partition->leader >= 0};
     const struct kafka_brokers in_sync = filter_unfenced_brokers(reading, &partition->isr);
     bool no_leader = partition->leader == KAFKA_NOBODY;
-    /* The logged state also counts as outdated once the last controller has resigned: no broker is
-     * fenced then, so a dead one stays in every ISR. */
+    /* The logged state also counts as outdated once the last active controller has resigned.
+     * Without an active controller, nobody fences brokers, so a dead broker stays in every ISR. */
     bool outdated = !partition->is_followed || reading->last_resignation ||
                     fencing_changed_later(reading, partition, &in_sync, false) ||
                     fencing_changed_later(reading, partition, &leader, false) ||

@@ -1,7 +1,9 @@
-/* Reconstructs from the logs the history of Kafka's brokers and the last state of its partitions.
+/* Reconstructs from the logs the history of Kafka's brokers and the last state of its
+ * partitions.
  *
- * At level INFO the active controller logs which broker it fences, but only the replicas log who
- * leads instead. So either half may be missing. */
+ * At level INFO, the active controller logs which broker it fences, but only the replicas log
+ * the new partition leaders. The given logs may therefore lack either the fencings or the new
+ * leaders. */
 #ifndef SIM_ANALYSIS_DIAGNOSE_INFER_BROKERS_H
 #define SIM_ANALYSIS_DIAGNOSE_INFER_BROKERS_H
 
@@ -41,13 +43,16 @@ struct handover {
     int32_t broker;          /* KAFKA_NOBODY if the partitions had no leader */
     const struct fact *at;   /* the controller's line, or else that of the first new leader */
     const struct fact *sign; /* the line that shows the cause, or NULL */
-    const struct fact *exit; /* the line that fenced it after a controlled shutdown, or NULL */
-    const struct fact *back; /* the line that unfenced it, or NULL */
+    /* The line that fenced the broker after a controlled shutdown, or NULL. */
+    const struct fact *exit;
+    const struct fact *back; /* the line that unfenced the broker, or NULL */
     const struct fact *last; /* the latest line of a new leader, or NULL */
     enum handover_cause cause;
     bool fenced, timed_out, registered;
-    int32_t changed;     /* number of partitions whose leader or ISR changed, or KAFKA_NOT_LOGGED */
-    size_t led, unclean; /* partitions logged as lost; how many of them in unclean elections */
+    int32_t changed; /* number of partitions whose leader or ISR changed, or KAFKA_NOT_LOGGED */
+    /* `led` counts the partitions that the logs show the broker losing. `unclean` counts those
+     * of them that were lost in unclean elections. */
+    size_t led, unclean;
     const char *example; /* the name of one of the lost partitions */
     struct successor *successors;
     size_t successor_count, successor_room;
@@ -76,7 +81,8 @@ struct logged_partition {
      * read. It is reset to 0 after an unclean election, so that the election is counted only
      * once. */
     size_t moved;
-    bool has_replicas; /* if false, `replicas` holds only those that lines happen to name */
+    /* If false, `replicas` holds only the replicas that log lines happen to name. */
+    bool has_replicas;
     bool under_min_isr;
     bool is_followed;          /* some log would show changes of this partition's ISR */
     enum logged_health health; /* HEALTH_COUNT if it does not exist at the end */

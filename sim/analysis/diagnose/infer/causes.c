@@ -159,7 +159,7 @@ static bool diagnose_as_leader_removal(const struct context *context)
  * running, its own log would show that it followed or lost that leader. */
 static bool was_down_during_loss(const struct context *context, const struct fact *start)
 {
-    enum { TIMEOUTS = 8 }; /* Vault waits up to 6 after its start */
+    enum { TIMEOUTS = 8 }; /* Vault waits up to 6 election timeouts after its start */
     const struct search signs = {.kinds = KIND(FOLLOWS) | KIND(LEADER_LOST),
                                  .node = start->node,
                                  .from = line_index(context, start),
@@ -179,7 +179,8 @@ static bool was_down_during_loss(const struct context *context, const struct fac
     return start->high_ns + TIMEOUTS * context->incident->election_ns > context->first->low_ns;
 }
 
-/* Counts the members that restarted, plus the other members whose logs had begun by then. */
+/* Counts the members that restarted, plus the other members whose logs had begun by
+ * context->early_ns. */
 static uint32_t count_restarted_or_logging(const struct context *context, const uint64_t *restarted,
                                            uint32_t count)
 {
@@ -205,7 +206,7 @@ static bool diagnose_as_cluster_restart(const struct context *context)
     const struct fact *last = NULL;
     bool own = false;
     if (context->no_quorum)
-        return false; /* the leader outlived the others and saw its quorum go */
+        return false; /* the leader was still running, and logged the loss of its quorum */
     for (const struct fact *fact = search_first(context->logs, &starts); fact;
          fact = search_next(context->logs, &starts, fact)) {
         bool again = !fact->count || count == VOTES_MAX || !was_down_during_loss(context, fact);
@@ -522,7 +523,8 @@ static bool diagnose_as_leader_exit(const struct context *context)
         .kinds = KIND(BOOT), .node = context->leader, .from = again.from, .to = again.to};
     const struct fact *started = search_first(context->logs, &again);
     started = started ? started : search_first(context->logs, &boots);
-    /* The process ended as the leader if it restarted before it learned of a later term. */
+    /* The process was still the leader when it ended, if its restart comes before any line in
+     * which it learns of a later term. */
     bool ended_leading = started && (!context->learns || started < context->learns);
     /* A crash is inferred from the absence of a shutdown line. It stays unproven if raftsim might
      * not recognize this program's shutdown line. */
@@ -600,9 +602,9 @@ static bool diagnose_as_paused_leader(const struct context *context)
         return false;
     add_evidence(context, notice);
     add_evidence(context, &context->logs->facts[context->end]);
-    /* Blame a pause, not the disk: etcd would have logged a slow write, and hashicorp/raft sends
-     * heartbeats during one. If a connection closed, the process may also have exited, because a
-     * paused process keeps its connections open. */
+    /* Blame a pause, not the disk. etcd would have logged a slow write, and hashicorp/raft keeps
+     * sending heartbeats during a slow write. If a connection closed, an exit is possible too,
+     * because a paused process keeps its connections open. */
     bool closed = context->logs->format->dials_to_vote ? find_closed_port(context)
                                                        : find_closed_connection(context);
     return conclude_possible(context, closed ? BIT(PAUSE) | BIT(EXIT) | BIT(STOP) : BIT(PAUSE));
@@ -694,8 +696,8 @@ static bool diagnose_as_disruptive_candidate(const struct context *context)
     const struct fact *skipped = search_first(context->logs, &skips);
     bool own = higher_term->node == context->leader;
     context->outage->rival = rival;
-    /* With CheckQuorum a leader ignores vote requests. So if a request raised its term, it had
-     * already stepped down, and the request is not the cause. */
+    /* With CheckQuorum, a leader ignores vote requests. So if a vote request raised the leader's
+     * term, the leader had already stepped down, and the request is not the cause. */
     if (own && context->logs->format->checks_quorum && !higher_term->by_reply &&
         !higher_term->term_at_least)
         own = false;
@@ -854,8 +856,8 @@ static const struct fact *first_line_of_election(const struct context *context)
 }
 
 /* Returns the earliest time at which the leader can have gone silent. A follower that polls for
- * heartbeats notices a loss within three timeouts, so the last one to notice gives the best
- * bound. */
+ * heartbeats notices a lost leader within three timeouts. So the follower that noticed last
+ * gives the tightest bound. */
 static uint64_t earliest_silence_ns(const struct context *context)
 {
     const uint64_t election_ns = context->incident->election_ns;
@@ -918,7 +920,7 @@ void find_outage_cause(const struct incident *incident, struct logged_outage *ou
     if (!context.first && incident->end.leader_is_lost)
         context.first = &logs->facts[logs->count - 1];
     if (!context.first)
-        return; /* it leads to the end */
+        return; /* this leader is never lost in the logs */
     uint64_t reach_ns = 3 * incident->election_ns + 2 * incident->heartbeat_ns;
     const struct fact *last = outage->after ? &logs->facts[outage->after->at] : context.first;
     context.early_ns = context.first->low_ns > reach_ns ? context.first->low_ns - reach_ns : 0;

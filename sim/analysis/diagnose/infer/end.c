@@ -140,8 +140,9 @@ static void update_links(struct end *end, struct map *places, const struct logs 
         if (end->links[i].peer == fact->node && end->links[i].first &&
             reason_specificity(end->links[i].shown->reason) < SPECIFICITY_CONFIG_ERROR)
             record_link_contact(&end->links[i], fact);
-    /* A winner has heard from a majority. If votes are not logged, it is unknown from whom, so
-     * forget its link failures until they are logged again. */
+    /* Forget the link failures of an election's winner if the system does not log votes. The
+     * winner has heard from a majority, but the logs do not show from which members. Failures
+     * that remain are logged again. */
     for (size_t i = 0;
          fact->kind == FACT_LEADER && logs->format->hides_votes && i < end->link_count; i++)
         if (end->links[i].node == fact->node && end->links[i].first &&
@@ -263,9 +264,10 @@ static bool is_during_shutdown(const struct member_state *state, const struct fa
     return fact->low_ns < state->since->high_ns + longest_ns;
 }
 
-/* Returns true if a "no leader" error should be ignored. It is ignored for some seconds after an
- * election, because earlier requests may still fail then. It is also ignored if the leader itself
- * logs it: that request was meant for another cluster. */
+/* Returns true if a "no leader" error should be ignored. Such an error is ignored for some
+ * seconds after an election, because earlier requests may still fail then. The error is also
+ * ignored if the leader itself logs it, because the failed request was then meant for another
+ * cluster. */
 static bool is_stale_no_leader_error(const struct end *end, const struct member_state *state,
                                      const struct fact *fact)
 {
@@ -351,7 +353,7 @@ static void update_voter_list(const struct end *end, const struct logs *logs,
         (fact->kind == FACT_VOTERS && (fact->count || logs->format->lists_voters_apart))) {
         uint32_t count = begins_list ? 0 : log_parse_voters(logs->format, fact, state->voters);
         if (!count && fact->count == state->voter_count && !logs->format->lists_voters_apart)
-            return; /* the line was cut off before its list */
+            return; /* the line was cut off before its list of voters */
         state->configuration = fact;
         state->voter_count = count;
         for (uint32_t i = 0; i < state->voter_count; i++)
@@ -418,9 +420,9 @@ static void infer_followers(struct end *end, const struct logs *logs, const stru
     }
 }
 
-/* Forgets that a member had lost its leader (`doubt`) if its log ends before the last leader's
- * election. Having no leader before that election is no evidence that the winner was lost. Does
- * nothing unless `fact` is the line of that election. */
+/* At the line of the last election, clears each member's record of a lost leader (`doubt`) if
+ * that member's log ends before this line. Having no leader before the election is no evidence
+ * that the winner was lost. Does nothing for any other `fact`. */
 static void clear_outdated_leader_losses(struct end *end, const struct logs *logs,
                                          const struct fact *fact)
 {
@@ -483,8 +485,8 @@ static void mark_killed_members(struct end *end, const struct incident *incident
     }
 }
 
-/* Finds members that stopped campaigning and kept running. In systems whose members do not log that
- * they follow, this means that they have a leader. */
+/* Finds members that stopped campaigning and kept running. In systems that do not log when a
+ * member follows a leader, such members are assumed to have found a leader. */
 static void mark_silent_followers(struct end *end, const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
@@ -531,7 +533,8 @@ static void infer_presence(const struct end *end, const struct logs *logs,
     }
     if (state->activity == ACTIVITY_DOWN) {
         state->presence = PRESENCE_DOWN;
-        /* A process may keep leading while it shuts down, so count from its last line. */
+        /* Count the downtime from the member's last line, because a process may keep leading
+         * while it shuts down. */
         if (own_ns)
             state->missing_ns = end->at_ns - own_ns;
     } else if (fails && !runs) {
