@@ -28,8 +28,8 @@ static uint64_t min_nonzero(uint64_t a, uint64_t b)
     return a && b ? min_u64(a, b) : a + b;
 }
 
-/* Returns the lowest bandwidth, in bits per second, that the snapshot shares with the leader's
- * messages to `node`, or 0 if they share no limit. */
+/* Returns the tightest bandwidth limit, in bits per second, that applies both to the snapshot and
+ * to the leader's messages to `node`. Returns 0 if no limit applies to both. */
 static uint64_t shared_bandwidth(const struct scenario *scenario,
                                  const struct snapshot_transfer *snapshot_transfer, uint32_t node)
 {
@@ -67,8 +67,8 @@ blocking_snapshot(const struct explain *explain, uint32_t leader, uint32_t node,
 }
 
 /* Returns the snapshot transfer that delayed the leader's heartbeats and caused outage `at`, or
- * NULL. Checks the path to the node that deposed the leader (episode->by). If no node did, checks
- * only the leader's own network interface. */
+ * NULL. Checks the path to the node that deposed the leader (episode->by). If there is no such
+ * node, checks only the leader's own network interface. */
 const struct snapshot_transfer *snapshot_blocking_heartbeats(const struct explain *explain,
                                                              uint32_t at)
 {

@@ -9,8 +9,8 @@
 /* Returns the run's worst case of a follower catching up from snapshots, if it never finished or
  * needed a second snapshot. Returns NULL otherwise. */
 const struct catch_up *worst_failing_catch_up(const struct run *run);
-/* Looks at the snapshots of catch-up `one` that were out of date on arrival, and returns the
- * transfer during which the most entries were written. Returns NULL if none was out of date. */
+/* Returns the most outdated snapshot of the catch-up `one`: the snapshot during whose transfer the
+ * most entries were written. Returns NULL if no snapshot was out of date on arrival. */
 const struct snapshot_transfer *most_outdated_snapshot(const struct catch_ups *all,
                                                        const struct catch_up *one);
 /* Returns the snapshot that the leader's heartbeats were queued behind when the outage began, or

@@ -18,10 +18,10 @@ bool partitions_are_worst(const struct explain *explain);
 /* Returns true if a follower's slow catch-up is the run's worst problem: it needed snapshots for
  * longer than the cluster was leaderless, and the snapshots caused no leader loss. */
 bool catch_up_is_worst(const struct explain *explain);
-/* Returns the outage that the summary describes. A quorum loss that persists even in the extended
- * rerun comes first. Otherwise the longest outage is chosen, including its time in that rerun. The
- * startup election is chosen only if there is no other outage, or if it is part of a long
- * outage. */
+/* Returns the index of the outage that the summary describes. A run that ends in an outage may be
+ * rerun for longer. A quorum loss that outlasts this rerun is chosen first. Otherwise the longest
+ * outage is chosen, counting its time in the rerun too. The startup election is chosen only if
+ * there is no other outage, or if it is part of a long outage. */
 uint32_t worst_outage_index(const struct explain *explain);
 
 /* Adds a sentence if a limit stopped the run early. */

@@ -21,9 +21,9 @@ static const struct no_quorum *lasting_quorum_loss(const struct explain *explain
     bool open = page->episodes[last].outcome == OUTCOME_OPEN;
     uint32_t at = open ? last : worst_outage_index(explain);
     const struct no_quorum *missing = quorum_loss_explaining(explain, at);
-    /* An outage that lasts to the end of the run needs recovery steps however short it is, unless
-     * its voters are back by then. Slow disks block voters only intermittently, so they go through
-     * the duration test below. */
+    /* An outage that lasts to the end of the run needs recovery steps, however short it is, unless
+     * the missing voters are back by then. Outages caused by slow disks must pass the duration test
+     * below instead, because a slow disk blocks a voter only intermittently. */
     if (open && !(missing && quorum_slowest_write_ns(explain, missing)))
         return quorum_missing_now(explain);
     uint64_t least_ns = TIMEOUTS * longest_timeout_ns(page->scenario);
@@ -69,7 +69,7 @@ static bool are_all_running(const struct explain *explain, const struct raft_set
     return true;
 }
 
-/* Returns those of `nodes` that had lost their disks at `at_ns`, and removes them from `nodes`. */
+/* Removes from `nodes` the nodes that had lost their disks at `at_ns`, and returns them. */
 static struct raft_set extract_erased_nodes(const struct explain *explain, uint64_t at_ns,
                                             struct raft_set *nodes)
 {

@@ -19,8 +19,8 @@ static bool are_both_endpoints_running(const struct cluster_state *cluster,
 }
 
 /* Converts a stall event into a message delay, and adds why the message's connection was down.
- * While a streaming channel is down, messages fall back to the next channel. So the failure of the
- * last channel that failed is used. */
+ * While a streaming channel is down, messages fall back to the next channel, so several channels
+ * may have failed. The reason is taken from the last of these. */
 static struct message_wait delay_from_stall_event(const struct waits *waits,
                                                   const struct cluster_state *cluster,
                                                   struct record stall)
@@ -186,8 +186,9 @@ static uint64_t overlap_ns(const struct message_wait *wait, const struct exchang
            max_u64(wait_sent_ns(wait), exchange->from_ns);
 }
 
-/* Returns true if the delay `wait` explains the exchange's period better than `best` does. A
- * message that arrived is ignored if its delay covers less than a fifth of the period. */
+/* Returns true if `wait` is a better explanation than `best` for a delay in the period that
+ * `exchange` selects. A message that arrived is ignored if its delay covers less than a fifth of
+ * that period. */
 static bool is_better_explanation(const struct message_wait *wait, const struct message_wait *best,
                                   const struct exchange *exchange)
 {
@@ -202,8 +203,8 @@ static bool is_better_explanation(const struct message_wait *wait, const struct 
     return wait->stall.value > best->stall.value;
 }
 
-/* Returns the delay in `list` that best explains the exchange's period, or `best` if none is
- * better. */
+/* Returns the delay in `list` that best explains the period that `exchange` selects. Returns `best`
+ * if no delay in `list` is a better explanation. */
 static const struct message_wait *delay_best_explaining(const struct wait_list *list,
                                                         const struct exchange *exchange,
                                                         const struct message_wait *best)

@@ -65,8 +65,8 @@ struct exchange {
     uint64_t from_ns, to_ns;
 };
 
-/* Returns the message delay that overlaps the exchange's period most. If there is none, returns a
- * message lost in that period, or NULL. */
+/* Among the messages that `exchange` selects, returns the delay that covers most of the period. If
+ * no message was delayed, returns a message that was lost in the period, or NULL. */
 const struct message_wait *find_delay_in_exchange(const struct waits *waits,
                                                   struct exchange exchange);
 

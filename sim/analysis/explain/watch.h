@@ -38,9 +38,12 @@ struct watched_vote {
     bool refused, granted, held; /* held: the voter was blocked when it was asked */
     bool writing, written;       /* the voter began to store the vote; the vote is durable */
     uint64_t sent_ns, arrived_ns, answered_ns, heard_ns;
-    /* Details of a refusal, depending on its reason. Already voted: the node voted for. Newer log:
-     * the voter's last term and index. Lease or known leader: the voter's leader, and when it last
-     * heard from it. Stale request: the voter's term. Priority: the voter's priority. */
+    /* `a` and `b` give the details of a refusal, depending on its reason:
+     * - already voted: the node voted for;
+     * - newer log: the voter's last term and index;
+     * - lease or known leader: the voter's leader, and when the voter last heard from it;
+     * - stale request: the voter's term;
+     * - priority: the voter's priority. */
     uint64_t a, b;
 };
 
@@ -56,7 +59,7 @@ struct campaign_start {
     uint32_t heard; /* the leader that it last heard from; 0: none */
     uint64_t heard_ns;
     uint32_t leader;    /* the leader whose heartbeats it missed; 0: none */
-    bool after_prevote; /* it began because a pre-vote was won, not by a timeout */
+    bool after_prevote; /* a won pre-vote started the campaign, not a timeout */
     bool fetch_timeout; /* KRaft: the fetch timeout expired */
     bool backed_off;    /* KRaft: the back-off after a lost election expired */
     /* the campaign directly followed another in the same step, because the node was catching up on
@@ -66,8 +69,8 @@ struct campaign_start {
     uint64_t skipped;    /* ticks that the host skipped since the timer restarted */
     uint64_t started_ns; /* when the node's process started */
     uint64_t blocked_from_ns,
-        /* the node's last blocked period: 0 if it was never blocked; the end is NONE_NS while it
-         * still is */
+        /* Start and end of the node's last blocked period, or 0 if it was never blocked. The end is
+         * NONE_NS while the node is still blocked. */
         blocked_to_ns;
     enum stop stop;
     uint64_t log_term, log_last;
@@ -84,7 +87,7 @@ struct no_quorum {
     /* `running`: voters that were up and not blocked. `most`: the largest group of them that a
      * single voter could reach. */
     struct raft_set running, most;
-    /* the best connected voter, which reached `most`; 0 if none was running */
+    /* the voter that could reach the group `most`; 0 if no voter was running */
     uint32_t hub;
     /* nodes that were up and linked to `hub`, including non-voters */
     struct raft_set near;
@@ -110,8 +113,8 @@ struct lost_leader {
     bool silent;               /* a slow disk write or processing step has kept it from sending */
     uint64_t led_ns, led_term; /* when it began to work as leader, and in which term */
     uint64_t deposing_term;    /* the higher term that deposed it, or 0 */
-    /* its disk write in progress; the start is NONE_NS if there is none, and the end if it never
-     * finished */
+    /* Start and end of the leader's disk write in progress. The start is NONE_NS if there is no
+     * such write. The end is NONE_NS if the write never finished. */
     uint64_t write_from_ns, write_to_ns;
     bool write_lost;      /* a crash interrupted that write */
     uint64_t step;        /* the simulation step in which it was lost */
@@ -121,7 +124,7 @@ struct lost_leader {
     struct raft_set hung; /* voters whose disk writes hang */
     enum raft_role role;
     uint64_t term;
-    uint32_t rival; /* the node that cause_rival returns */
+    uint32_t rival; /* a linked node with a higher term, or 0; see cause_rival */
     uint64_t rival_term;
 };
 
@@ -146,7 +149,7 @@ struct decision {
 struct promised {
     uint64_t last; /* the last entry that it acknowledged */
     uint64_t term; /* the last term in which it voted */
-    bool released; /* at some time since it stored its last entry, the node was not a voter */
+    bool released; /* the node has been a non-voter at some time since storing `last` */
 };
 
 /* A restart in which a node lost entries that it had acknowledged, or a vote that it had

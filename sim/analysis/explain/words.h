@@ -35,7 +35,8 @@ void reload_outages_and_campaigns(struct explain *explain);
 void names_text(const struct explain *explain, const struct raft_set *set, struct text *text);
 const char *name_of(const struct explain *explain, uint32_t node);
 /* leader_heartbeat_noun returns the name of the messages that show a leader is alive, such as
- * "heartbeats". timeout_name returns the name of the timeout that expires without them. */
+ * "heartbeats". timeout_name returns the name of the timeout that expires when those messages
+ * stop. */
 const char *leader_heartbeat_noun(const struct explain *explain);
 const char *timeout_name(const struct campaign_start *start);
 /* Adds where a timeline entry is in the scenario file, such as " (line 24)". `item` is 1 + the

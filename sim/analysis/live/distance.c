@@ -11,8 +11,8 @@
  * fraction of the simulated median. */
 #define NOISY_SHARE 0.2
 
-/* Returns how far the cumulative distribution of `a` rises above that of `b`, after `b` is moved
- * left by the slack. */
+/* Returns how far the cumulative distribution of `a` rises above that of `b`, after `slack` is
+ * subtracted from each value of `b`. */
 static double cdf_excess(const struct figure_samples *a, const struct figure_samples *b,
                          double slack)
 {
@@ -52,8 +52,9 @@ struct tail {
     double chance, from;
 };
 
-/* Finds the threshold above which `a` has significantly more outliers than `b`, and returns it with
- * its p-value. A value of `b` counts as an outlier too, unless it is far below the threshold. */
+/* Tries each value of `a` as a threshold for outliers. Returns the threshold at which `a` most
+ * significantly has more outliers than `b`, with the p-value. A value of `b` below the threshold
+ * still counts as an outlier, unless it is far below (see FAR). */
 static struct tail most_significant_tail(const struct figure_samples *a,
                                          const struct figure_samples *b, double slack)
 {
@@ -167,9 +168,10 @@ static void account_for_noise(struct distance *distance, const struct figure_sam
     figure_samples_close(&noise);
 }
 
-/* Returns the smallest shift that KS would detect. The KS distance between a distribution and a
- * copy shifted by d is the largest fraction of samples within a width of d. So the result is the
- * width of the narrowest range that holds more than the critical fraction. */
+/* Returns the smallest shift that the Kolmogorov-Smirnov (KS) test would detect. If a distribution
+ * is shifted by d, its KS distance from the original is the largest fraction of samples in any
+ * range of width d. So the result is the width of the narrowest range that holds more than the
+ * fraction `critical` of the samples. */
 static double min_detectable_shift(const struct figure_samples *samples, double critical)
 {
     size_t span = (size_t)(critical * (double)samples->count);

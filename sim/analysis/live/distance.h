@@ -10,9 +10,9 @@
 /* The tolerances for comparing the real and simulated samples of a metric. */
 struct figure_tolerance {
     double slack; /* values that are closer count as equal */
-    /* For a phase of a failover, the simulated median of the whole failover. Relative differences
-     * are then fractions of this value. If it is 0, they are fractions of the metric's own
-     * simulated value. */
+    /* The base for relative differences. If the metric is one phase of a failover, this is the
+     * simulated median of the whole failover. If 0, the base is the metric's own simulated
+     * value. */
     double whole;
     bool counts;          /* the samples are counts, so sizes are compared by the mean */
     double calm_noise_ms; /* each real time may be off by this much, even without a stall */
@@ -22,9 +22,9 @@ struct figure_tolerance {
 struct distance {
     double ks, critical; /* the Kolmogorov-Smirnov (KS) statistic, and its limit at 1 % */
     bool shifted;        /* KS exceeds its limit even after allowing for `slack` */
-    /* Outliers, which KS misses if only a few runs have them. `found` is set if either the real or
-     * the simulated runs have far larger values, more often than chance explains. `real` and
-     * `simulated` count the samples that are at least `from`. */
+    /* The result of the test for outliers, which KS misses if only a few runs have them. `found` is
+     * set if one kind of run, real or simulated, has far larger values more often than chance
+     * explains. `real` and `simulated` count the samples that are at least `from`. */
     struct {
         bool found;
         double from;

@@ -238,8 +238,8 @@ size_t figure_index_by_name(const char *name)
     return at;
 }
 
-/* Turns the unknown length of an unfinished outage into infinity, so that it is longer than all
- * others. Its phases and counts stay unknown. */
+/* Returns infinity as the length of an unfinished outage, so that it ranks above all finished
+ * outages. The outage's phases and counts stay unknown. */
 static struct value infinite_if_unfinished(const struct figure_source *source, struct value value,
                                            bool unended)
 {
@@ -261,8 +261,8 @@ static void pack_sample_per_outage(const struct figure_source *source, const str
 }
 
 /* Adds one sample per lost broker: the value of its slowest partition. Partitions that lose the
- * same broker are not independent samples. They are grouped if they lose it within a second,
- * because a controlled shutdown moves them one by one. */
+ * same broker are not independent samples. Their losses count as one if they happen within a
+ * second, because a controlled shutdown moves the partitions one by one. */
 static void pack_partition_failovers(const struct figure_source *source,
                                      const struct metric_ref *ref)
 {

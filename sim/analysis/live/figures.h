@@ -29,7 +29,7 @@ enum figure_use {
 struct figure_source;
 
 struct figure {
-    const char *name;  /* the name of a metric, unless the figure has `pack` */
+    const char *name;  /* the metric to read, unless `pack` computes the samples */
     const char *words; /* the label on the page */
     /* The row of criteria.def that defines which differences matter. If NULL, the metric is only
      * informative, and never decides the verdict. */

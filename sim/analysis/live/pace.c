@@ -11,8 +11,8 @@ struct live_pace live_pace_open(uint32_t jobs, uint32_t processors)
 }
 
 /* Returns true if another real run may start. Fewer than pace->limit runs must be running, memory
- * must be free, and more than half of the CPU time must be spare. Idle time is reduced by the
- * fraction that the hypervisor currently steals from busy time. */
+ * must be free, and more than half of the CPU time must be spare. Not all idle time counts as
+ * spare: the hypervisor is assumed to steal the same fraction of it as it steals of busy time. */
 bool live_pace_allows_run(const struct live_pace *pace, uint32_t running, struct system_load before,
                           struct system_load now)
 {

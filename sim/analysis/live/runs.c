@@ -28,9 +28,9 @@
  * their periodic tasks. */
 #define GATHER_NS (120 * NS_PER_S)
 
-/* The header of the result that a child process sends to the parent. Before it, the child sends one
- * byte to announce that its cluster has started up. After it come a message, the run's packed
- * metrics, and its samples. */
+/* The header of a child process's result. The child sends the parent, in this order: one byte to
+ * announce that its cluster has started up, this header, a text, the run's packed metrics, and the
+ * run's samples. */
 struct run_summary {
     enum live_end end;
     enum verdict verdict;
@@ -217,9 +217,9 @@ static void advance_batch(struct pool *pool)
     }
 }
 
-/* Returns true if the machine delayed this run enough for a client to notice. The result only
- * lowers the number of concurrent runs. It must never exclude a run, because client waits are among
- * the results being measured. */
+/* Returns true if the machine delayed this run enough for a client to notice. Use the answer only
+ * to lower the number of concurrent runs. Never use it to exclude a run, because client waits are
+ * among the results being measured. */
 static bool was_run_disturbed_by_load(const struct live_study *study,
                                       const struct run_summary *outcome, size_t calm_before)
 {

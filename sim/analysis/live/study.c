@@ -68,7 +68,7 @@ enum live_end live_study_run(struct live_study *study)
     return live_study_run_real(study);
 }
 
-/* Returns true if the real servers log enough to compare a metric with this requirement. */
+/* Returns true if the real servers log what `use` requires for comparing a metric. */
 static bool can_compare_metric(const struct live_study *study, enum figure_use use)
 {
     if (use == (study->results.followers_unseen ? USE_WITHOUT_FOLLOWERS : USE_WITH_FOLLOWERS))
@@ -124,8 +124,8 @@ static double share_of_unlogged_stalls(const struct live_study *study)
     return share >= UNSEEN_STALLS_MIN ? share : 0;
 }
 
-/* Returns the phase of a failover whose real and simulated means are farthest apart, among the
- * phases that differ. Returns FIGURES if no phase differs. */
+/* Looks at the failover phases whose real and simulated samples differ, and returns the phase whose
+ * means are farthest apart. Returns FIGURES if no phase differs. */
 static size_t most_different_phase(const struct live_study *study, size_t whole)
 {
     size_t culprit = FIGURES;

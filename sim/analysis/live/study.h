@@ -60,10 +60,11 @@ struct live_study {
     double slack_ms;      /* times that differ by less count as equal */
     double calm_noise_ms; /* how much longer real clients wait, without faults */
     /* The fraction of simulated runs in which an outage begins with a stalled leader that the real
-     * server would not log. It is set to 0 if it is too small to prevent comparing outages. */
+     * server would not log. Such stalls prevent comparing outages. A fraction too small to matter
+     * is stored as 0. */
     double unseen_stalls;
     enum agreement agreement;
-    bool slight;    /* with DIFFERS: no difference is large, and there are enough samples */
+    bool slight;    /* with DIFFERS: all differences are small, and there are enough samples */
     size_t culprit; /* with DIFFERS or NOISY: the metric behind the verdict */
     size_t phase;   /* with DIFFERS: the phase that explains the difference, or FIGURES */
 };
@@ -78,8 +79,8 @@ static inline uint64_t live_study_max_repeats(const struct live_study *study)
  * real run. After LIVE_INTERRUPTED, the finished runs can still be judged. */
 enum live_end live_study_run(struct live_study *study);
 void live_study_judge(struct live_study *study);
-/* Returns true if the metric has real and simulated samples that can be compared. Returns false if
- * all samples are 0, except for a count that has its own `pack` function. */
+/* Returns true if the metric has real and simulated samples that can be compared. A metric whose
+ * samples are all 0 is not compared, unless it is a count with its own `pack` function. */
 bool live_study_has_figure(const struct live_study *study, size_t figure);
 /* Returns true if the metric has comparable samples and counts towards the verdict. */
 bool live_study_judges_figure(const struct live_study *study, size_t figure);

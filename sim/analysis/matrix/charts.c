@@ -513,9 +513,9 @@ static void add_heat_map_cells(struct canvas *canvas, const struct result_series
     }
 }
 
-/* Draws a heat map over two parameters. The parameter with fewer values goes on the x axis, because
- * columns are narrow. As an exception, if only one parameter is numeric, it goes on the x axis
- * provided that it has at most LINES_MAX values. */
+/* Draws a heat map over two parameters. If exactly one parameter is numeric and has at most
+ * LINES_MAX values, it goes on the x axis. Otherwise the parameter with fewer values goes there,
+ * because columns are narrow. */
 static void draw_heat_map(struct canvas *canvas, const struct result_series *result)
 {
     enum { ROW_PIXELS = 30, TICK_ROOM = 16 };

@@ -11,8 +11,9 @@ static bool is_better_row(const struct matrix *matrix, uint32_t row, uint32_t ot
     return there == RATING_BETTER;
 }
 
-/* Returns why a parameter combination cannot be recommended, or OBSTACLE_NONE. A run that fails a
- * check is no obstacle, because the check may expect a problem that this combination fixes. */
+/* Returns why a parameter combination cannot be recommended, or OBSTACLE_NONE. A failed check does
+ * not prevent a recommendation, because the check may expect a problem that this combination
+ * fixes. */
 enum row_obstacle matrix_why_not_recommended(const struct matrix *matrix, uint32_t row)
 {
     const struct row_outcome *outcome = &matrix->outcomes[row];
@@ -29,9 +30,9 @@ static bool is_more_extreme_row(const struct matrix *matrix, uint32_t row, uint3
     return as_worst ? is_better_row(matrix, other, row) : is_better_row(matrix, row, other);
 }
 
-/* Returns the best of the parameter combinations in the bit set `rows`: those that no other beats.
- * With `as_worst`, returns those that beat no other. To avoid comparing all pairs, it first finds a
- * likely winner and drops all that lose to it. */
+/* Returns the best parameter combinations in the bit set `rows`: those that no other combination
+ * beats. With `as_worst`, returns the combinations that beat no other. To avoid comparing all
+ * pairs, first finds a likely winner and drops every combination that loses to this winner. */
 static uint64_t unbeaten_rows(const struct matrix *matrix, uint64_t rows, bool as_worst)
 {
     enum { ALL_PAIRS_MAX = 8 };
@@ -57,7 +58,8 @@ bool matrix_is_trade_off(const struct matrix *matrix, uint32_t row, uint32_t oth
     return rating == RATING_MIXED || rating == RATING_WORSE;
 }
 
-/* Narrows equally good rows to those without any harm or failure, if there are any. */
+/* Returns the parameter combinations in `rows` that have no harm or failure. If there are none,
+ * returns all of `rows`. */
 static uint64_t prefer_harmless_rows(const struct matrix *matrix, uint64_t rows)
 {
     uint64_t clean = 0;
@@ -67,8 +69,9 @@ static uint64_t prefer_harmless_rows(const struct matrix *matrix, uint64_t rows)
     return clean ? clean : rows;
 }
 
-/* Removes the rows that have this rating when compared with A. The best row must not be worse
- * than A, and the worst row must not be better. */
+/* Returns `rows` without the parameter combinations that got `rating` when compared with the
+ * reference scenario A. A combination named best must not be worse than A, and one named worst must
+ * not be better. */
 static uint64_t without_rows_rated(const struct matrix *matrix, uint64_t rows, enum rating rating)
 {
     for (uint32_t row = 0; row < matrix->table.count; row++)

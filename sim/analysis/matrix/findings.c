@@ -35,8 +35,8 @@ static bool needs_parameter_name(const struct matrix *matrix, uint32_t axis,
            (matrix->report->axis_count > 1 || !strstr(text_of(text), text_of(&parameter->title)));
 }
 
-/* Appends a set of values, such as "3 or 5", "up to 800ms" or "1s to 4s". `at` is the preposition
- * to put before them where one is needed. */
+/* Appends a set of values, such as "3 or 5", "up to 800ms" or "1s to 4s". The preposition `at` is
+ * put before the values if the phrase needs a preposition. */
 static void add_value_set(const struct matrix *matrix, uint32_t axis, uint64_t places,
                           const char *at, struct text *text)
 {
@@ -61,9 +61,9 @@ static void add_value_set(const struct matrix *matrix, uint32_t axis, uint64_t p
     add_value_by_rank(matrix, axis, last, text);
 }
 
-/* Appends `opening` and the parameter values that identify a set of combinations, `rows`. A
- * parameter is left out if the set has all its values. Returns false and appends nothing if the set
- * is empty, complete, or too irregular to describe. */
+/* Appends `opening`, then the parameter values that identify the combinations in `rows`. A
+ * parameter is left out if all its values occur in `rows`. Returns false and appends nothing if
+ * `rows` is empty, holds every combination, or is too irregular to describe. */
 static bool describe_rows(const struct matrix *matrix, uint64_t rows, const char *opening,
                           const char *at, struct text *text)
 {
@@ -297,8 +297,9 @@ static void describe_result_range(const struct matrix *matrix, struct text *text
              has_gaps ? " where it was measured" : "");
 }
 
-/* Appends a sentence that names the parameter combinations with weaker acknowledgements than the
- * best one. They rank lower even without harm, and the table does not show why. */
+/* Appends a sentence that names the parameter combinations whose write acknowledgements are weaker
+ * than in the best combination. These combinations rank lower even without harm, and the table does
+ * not show why. */
 static void describe_weaker_acks(const struct matrix *matrix, struct text *text)
 {
     uint64_t weaker = 0;

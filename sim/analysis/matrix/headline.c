@@ -17,8 +17,8 @@ static bool has_lower_values(const struct matrix *matrix, uint32_t first, uint32
     return first < second;
 }
 
-/* Returns the first parameter combination with a harm, preferring a harm that others avoid. Returns
- * the number of combinations if none has a harm. */
+/* Returns the first parameter combination with a harm, preferring a harm that some other
+ * combination avoids. Returns the number of combinations if none has a harm. */
 uint32_t matrix_first_harmed_row(const struct matrix *matrix, enum harm_id *harm)
 {
     uint32_t common = HARMS_ALL;

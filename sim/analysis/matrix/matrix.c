@@ -140,9 +140,9 @@ static struct chosen_cause choose_failover_cause(const struct runs *runs)
     return (struct chosen_cause){NULL, false};
 }
 
-/* Returns one parameter combination's failovers with the `wanted` cause. With `of_files`, the study
- * compares scenario files with different faults, so it returns the file's own main cause
- * instead. */
+/* Returns one parameter combination's failovers with the `wanted` cause. If `of_files` is set, uses
+ * the combination's own main cause instead, because the study then compares scenario files with
+ * different faults. */
 static struct chosen_cause failover_cause_for_row(const struct results *results,
                                                   struct chosen_cause wanted, bool of_files)
 {
@@ -237,9 +237,10 @@ void matrix_add_criteria(struct compare_report *report, const char *const *metri
     }
 }
 
-/* Marks the best parameter combinations as not advised if their timeout is too short, even if it is
- * the scenario's own. Returns true if it marked any. The test needs extra runs, so it skips
- * combinations in `checked`, and is done only if the study varies the timeout. */
+/* Marks each best parameter combination as not advised if its timeout is too short, even if the
+ * original scenario has that timeout. Returns true if any combination was marked. Testing a timeout
+ * needs extra runs, so the test is skipped for the combinations in `checked`, and if the study does
+ * not vary the timeout. */
 static bool veto_best_rows(struct matrix *matrix, uint64_t *checked)
 {
     bool vetoed = false;
@@ -340,9 +341,9 @@ enum verdict matrix_verdict(const struct matrix *matrix)
     return worst;
 }
 
-/* Returns the traffic light for the whole study. A parameter combination that is worse than A makes
- * it red only if the study is a CI gate. Otherwise it is amber, because finding such combinations
- * is the study's purpose. */
+/* Returns the traffic light for the whole study. If a parameter combination is worse than the
+ * reference scenario A, the light is red for a CI gate. For any other study it is amber, because
+ * finding such combinations is the study's purpose. */
 enum light matrix_light(const struct matrix *matrix)
 {
     const struct compare_report *report = matrix->report;

@@ -12,10 +12,12 @@ struct row_outcome {
     struct side_failure failure;
     uint64_t missed;            /* the checks failed by the first run with that verdict */
     struct side_failure broken; /* runs that broke safety, even if that is expected */
-    uint32_t harms, outweighed; /* bit sets; `harms` omits those that other harms imply */
+    /* Bit sets of harms. `harms` omits the harms that other harms imply. `outweighed` holds the
+     * harms that are less serious than long-outage in these runs. */
+    uint32_t harms, outweighed;
     struct side_failure with_harm[HARM_COUNT];
     uint64_t harmed;      /* runs with any harm */
-    bool beyond_symptoms; /* a check failed for a reason other than a symptom being gone */
+    bool beyond_symptoms; /* a check failed, and not just because an expected problem is gone */
     bool misses;          /* the row misses an objective or a check of sweep.expect */
     bool vetoed;          /* its timeout is too short to be advised */
 };
@@ -97,7 +99,7 @@ static inline uint32_t rows_count(uint64_t rows)
 struct extremes {
     uint64_t best, worst;
     uint64_t measured; /* rows better than `best`, but with too short a timeout */
-    uint64_t traded;   /* top rows, if each has a drawback; `best` is then empty */
+    uint64_t traded;   /* the top rows if none is best in all respects; `best` is then empty */
 };
 
 struct matrix {
@@ -122,10 +124,10 @@ struct matrix {
 };
 
 /* Asks the runs to measure the given metrics, or the default metrics if there are none. Call it
- * before the runs, unless the study compares its rows with a scenario A. */
+ * before the runs, unless the study compares its rows with a reference scenario (A). */
 void matrix_add_criteria(struct compare_report *report, const char *const *metrics, uint32_t count);
 /* Builds the study from finished runs. `base` is the original scenario without the varied
- * parameters, or NULL if that scenario was run as A. */
+ * parameters. Pass NULL if the original was itself run, as the reference scenario A. */
 struct matrix *matrix_new(const struct compare_report *report, const struct scenario *base);
 void matrix_free(struct matrix *matrix);
 /* Returns the name of the first check that a row failed. The row's verdict must be

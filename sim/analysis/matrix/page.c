@@ -25,9 +25,9 @@ matching_objective_result(const struct matrix *matrix, uint32_t row,
     return own && own->state == wanted->state ? own : NULL;
 }
 
-/* Prints one line that names all parameter combinations in which an objective has the same state as
- * in `answer`, such as "missed". Prints nothing if a combination before `first` has already
- * produced that line. */
+/* Prints one line for the objective and state (such as "missed") in `answer`. The line names all
+ * parameter combinations in which the objective has that state. Prints nothing if a combination
+ * before `first` has already produced the line. */
 static void print_objective(const struct matrix *matrix, uint32_t first,
                             const struct objective_answer *answer, struct doc *doc)
 {
@@ -93,7 +93,8 @@ static void print_comparison_with_original(const struct compare_report *report, 
         text_add(text, "No row was shown to be worse than A.");
 }
 
-/* Prints how the rows compare with A, and why the gate fails if it does. */
+/* Prints how the parameter combinations compare with the reference scenario A. If the CI gate
+ * fails, also prints why. */
 static void print_gate_result(const struct compare_report *report, struct doc *doc)
 {
     if (!report->judged)

@@ -246,8 +246,8 @@ static void add_membership_steps(struct ladder *ladder, const struct advice_cont
 
 /* ---- a new cluster ---- */
 
-/* Adds the steps to restore a snapshot, for when no voter has usable data. With a single voter,
- * they are ranked as a membership change, not as forcing a new cluster. */
+/* Adds the steps to restore a snapshot, for when no voter has usable data. In a cluster with a
+ * single voter, the steps get the risk level RUNG_MEMBERS instead of RUNG_FORCE. */
 static void add_restore_steps(struct ladder *ladder, const struct advice_context *advice)
 {
     bool is_alone = advice->trouble->voters == 1;

@@ -30,7 +30,7 @@ struct ladder {
 
 enum majority {
     MAJORITY_UNKNOWN, /* nothing shows that a majority is missing */
-    MAJORITY_MISSING, /* a member cannot reach a majority, which may run elsewhere or return */
+    MAJORITY_MISSING, /* a member cannot reach a majority; one may exist elsewhere or return */
     MAJORITY_LOST,    /* the voters are known, and too many of them cannot return */
 };
 
@@ -44,7 +44,8 @@ struct trouble {
     enum majority majority;
     uint32_t voters;  /* the number of voters, or 0 if unknown */
     uint32_t damaged; /* voters that exited because of their data */
-    /* too few voters are up to elect a leader, which a replaced member needs to get the data */
+    /* Too few voters are up to elect a leader. Without a leader, a replacement member cannot get
+     * the data. */
     bool too_few_left;
     /* The names and number of the voters that must come back. */
     const char *absent;

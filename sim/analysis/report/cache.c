@@ -22,8 +22,8 @@ static bool is_store_named_in_page(const char *folder, const char *path)
 enum store_owner { OWNED_BY_USER, PROBABLY_BY_REPORT, OWNED_BY_REPORT };
 
 /* Determines from the folder's manifest whether a report wrote the store. A finished report lists
- * the file's hash there. A running or killed report lists the scenario's digest instead.
- * store_plan_read waits for a running report to finish, so call it before reading the manifest. */
+ * the store file's hash in the manifest. A running or killed report lists the scenario's digest
+ * instead. store_plan_read is called first, because it waits for a running report to finish. */
 static enum store_owner find_store_owner(const char *folder, const char *path)
 {
     struct store_plan plan;
@@ -52,8 +52,8 @@ static bool is_missing_or_empty(const char *path)
     return stat(path, &file) != 0 || (S_ISREG(file.st_mode) && file.st_size == 0);
 }
 
-/* Returns true if a file has the name of SQLite's journal but is not one; SQLite would delete
- * it. A real journal begins with a magic number or has been zeroed. */
+/* Returns true if the file is named like an SQLite journal but is not a journal. SQLite would
+ * delete such a file. A real journal begins with a magic number or has been zeroed. */
 static bool is_foreign_journal(const char *path)
 {
     char *bytes = S_ISREG(file_mode(path)) ? file_text(path) : NULL;

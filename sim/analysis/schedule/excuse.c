@@ -14,8 +14,9 @@ bool schedule_clients_send_to_end(const struct scenario *scenario)
     return false;
 }
 
-/* Returns true if active faults can explain the lagging followers. The follower that `sign` names
- * must have such a fault, and no more followers may lag than have one. */
+/* Returns true if active faults can explain the lagging followers. The follower in sign->subject
+ * must be affected by a fault. Also, the lagging followers must not outnumber the nodes that faults
+ * affect. */
 static bool do_faults_explain_lag(const struct cluster_state *cluster, const struct harm_sign *sign)
 {
     uint32_t leader = health_of(cluster)->serving;
@@ -94,8 +95,8 @@ void schedule_expect_harms(cJSON *storm, uint32_t harms)
     put_value(storm, "expected_harms", names);
 }
 
-/* Returns true if the harm lasts only as long as its fault. Without topics this includes data loss,
- * because data counts as lost only while its nodes are down. */
+/* Returns true if the harm lasts only as long as its fault. In a scenario without topics, this
+ * includes data loss: data counts as lost only while the nodes that hold it are down. */
 static bool harm_ends_with_its_fault(const struct cluster_state *cluster, enum harm_id id)
 {
     return harm_at(id)->kind == HARM_STATE ||

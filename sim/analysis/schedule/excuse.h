@@ -12,9 +12,10 @@ bool schedule_excuses_harm(const struct cluster_state *cluster, enum harm_id id,
                            const struct harm_sign *sign);
 /* Returns the set of the run's harms that its schedule does not excuse. */
 uint32_t schedule_unexcused_harms(const struct run *run);
-/* Sets "expected_harms" in a generated fault scenario, so that it can be replayed like any other.
- * Besides `harms`, it lists the harms that are always excused. It lists unserved clients, because
- * the clients stop early. It lists lagging followers, because "expect" checks those instead. */
+/* Sets "expected_harms" in a generated fault scenario, so that it can be replayed like any other
+ * scenario. The list holds `harms` and the harms that are always excused. It also holds unserved
+ * clients, because the clients stop early, and lagging followers, because "expect" checks the
+ * followers instead. */
 void schedule_expect_harms(cJSON *storm, uint32_t harms);
 
 /* Returns true if some client keeps sending until the run ends. */

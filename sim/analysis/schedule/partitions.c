@@ -163,10 +163,11 @@ static bool has_spare_replicas(const struct metadata_layout *layout)
     return true;
 }
 
-/* Adds the scenario's "expect" and expected harms. Partitions must be available at the end, unless
- * the permanently crashed broker may have been their last in-sync replica. The liveness check
- * covers that case. Data loss is tolerated in that case too, and with varied topics, which may
- * allow unclean elections. The safety rules report any other loss. */
+/* Adds the scenario's "expect" and expected harms. Partitions must normally be available at the
+ * end. If the permanently crashed broker may have been a partition's last in-sync replica,
+ * availability is left to the liveness check, and data loss is tolerated. Data loss is also
+ * tolerated with `is_varied`, because the random topic settings may allow unclean elections. The
+ * safety rules report any other loss. */
 static void add_expectations(struct draft *draft, cJSON *plan, enum loss loss, bool is_varied)
 {
     bool may_stay_leaderless =

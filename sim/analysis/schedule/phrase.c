@@ -64,9 +64,10 @@ bool cluster_compacts_logs(const struct scenario *cluster)
     return false;
 }
 
-/* Returns true if the backend supports this timeline entry. Demotions count as unsupported if
- * nodes compact their logs: adapters older than `replace-node`'s "demote" option cannot handle a
- * demoted voter in a snapshot's joint configuration. */
+/* Returns true if the backend supports this timeline entry. Demotions count as unsupported if nodes
+ * compact their logs, because a snapshot could then hold a joint configuration with a demoted
+ * voter. Adapters written before `replace-node` had its "demote" option cannot handle such a
+ * snapshot. */
 static bool backend_supports_action(const struct scenario *cluster, const cJSON *item)
 {
     const cJSON *what = json_member(item, "do");

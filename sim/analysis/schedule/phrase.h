@@ -1,6 +1,9 @@
-/* Expands phrases: the JSON templates from which random fault scenarios are built. In a phrase,
- * ' stands for ", @N is N % of the draft's unit of time, +N is that long after `from_ns`, ?N is a
- * random number from 1 to N, and $ is the name of `node`. */
+/* Expands phrases: the JSON templates from which random fault scenarios are built. In a phrase:
+ *   '   stands for a double quote;
+ *   @N  is a duration: N % of the draft's unit of time;
+ *   +N  is a time: `from_ns` plus the duration @N;
+ *   ?N  is a random number from 1 to N;
+ *   $   is the name of `node`. */
 #ifndef SIM_ANALYSIS_SCHEDULE_PHRASE_H
 #define SIM_ANALYSIS_SCHEDULE_PHRASE_H
 

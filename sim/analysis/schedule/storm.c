@@ -47,7 +47,8 @@ struct schedule {
     bool small;         /* the cluster comes from storm_cluster_begin */
     uint64_t faults_ns; /* when the faults end */
     bool storms;
-    /* The first `anchors` nodes stay voters, and are a quorum of any membership. It may be 0. */
+    /* The number of nodes, counted from the first, that always stay voters. These nodes are a
+     * quorum of any membership. May be 0. */
     uint32_t anchors;
     bool stopped;     /* nodes that may have been removed are shut down after the faults */
     bool loses_nodes; /* some nodes go down for good after the faults */
@@ -101,10 +102,10 @@ static uint32_t count_permanent_voters(const struct scenario *cluster)
     return count;
 }
 
-/* Makes sure that the initial timeline is over before the recurring faults begin. Its heal is
- * extended to all nodes. Entries with a "when" trigger are removed, because they could fire at any
- * later time. Membership changes get a time limit, or are removed if some nodes must stay
- * voters. */
+/* Makes sure that the initial timeline is over before the recurring faults begin. The timeline's
+ * "heal" entry is extended to all nodes. Entries with a "when" trigger are removed, because they
+ * could fire at any later time. Membership changes get a time limit, or are removed if some nodes
+ * must stay voters. */
 static void end_timeline_before_chaos(const struct schedule *schedule)
 {
     cJSON *timeline = json_member(schedule->plan, "timeline");
@@ -132,8 +133,8 @@ static void stop_removed_nodes(struct schedule *schedule)
                                  "{'at': +0, 'do': 'crash', 'node': $, 'optional': true}", id);
 }
 
-/* May take some nodes down permanently. Each remaining voter may then be needed for a quorum, which
- * exposes one that is stuck. */
+/* May take some nodes down permanently. Each remaining voter may then be needed for a quorum, so a
+ * stuck voter cannot go unnoticed. */
 static void maybe_add_node_loss(struct schedule *schedule, uint64_t at_ns)
 {
     struct draft *draft = schedule->draft;
@@ -170,7 +171,7 @@ static void add_heal_and_aftermath(struct schedule *schedule)
 }
 
 /* Adds the recurring faults, and sometimes membership changes. The period with faults is often
- * short, because a stuck node can be detected only after it. */
+ * short, because a stuck node can be detected only after the faults end. */
 static void add_recurring_faults(struct schedule *schedule)
 {
     static const uint64_t lengths[] = {2, 4, 6, STORM_TIMEOUTS};
@@ -244,8 +245,8 @@ static void add_proposals_for_learners(const struct schedule *schedule)
 /* ---- clusters ---- */
 
 /* Gives each node its own snapshot settings, to cover more cases. If all nodes compacted at the
- * same indexes, none would receive an append or snapshot older than its own snapshot. A node that
- * keeps its whole log never sends a snapshot. */
+ * same indexes, no node would receive an append or snapshot older than its own snapshot. A node
+ * that keeps its whole log never sends a snapshot. */
 static void vary_snapshots(struct draft *draft)
 {
     static const uint64_t intervals[] = {1, 1, 3, 10, STORM_RARE_SNAPSHOT_INTERVAL},
@@ -312,8 +313,9 @@ static bool has_non_member_node(const struct scenario *cluster)
     return false;
 }
 
-/* Returns true if a non-member may disrupt the cluster. If it logged its own addition and that
- * entry is never committed, it campaigns for ever, as a removed node does. */
+/* Returns true if a non-member may disrupt the cluster. A node may log the entry that adds it to
+ * the cluster. If that entry is never committed, the node campaigns for ever, as a removed node
+ * does. */
 static bool can_non_member_disrupt(const struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
@@ -349,10 +351,10 @@ static bool must_recover(const struct schedule *schedule)
             (has_pre_vote(cluster) && !cluster->nodes[1].host.exits));
 }
 
-/* Returns true if the run must end with a leader. It need not if membership changes could hit any
- * node, because even a correct cluster may then be stuck. For example, if changes take effect when
- * applied, the last of two voters may never learn that it is alone (as etcd/raft documents). The
- * liveness check covers such runs. */
+/* Returns true if the run must end with a leader. No leader is required if membership changes could
+ * hit any node, because even a correct cluster may then be stuck. For example, suppose that changes
+ * take effect when applied, and one of two voters is removed. The other voter may never learn that
+ * it is alone (as etcd/raft documents). The liveness check covers such runs. */
 static bool must_have_leader(const struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
@@ -377,8 +379,9 @@ static void add_window(cJSON *windows, const char *name, uint64_t from_ns, uint6
 }
 
 /* Returns true if a crash can leave a node in a joint configuration. Simulated snapshots are
- * durable at once, so a snapshot of that configuration can survive while the entry that ends it is
- * lost. The library's own server would have stored the entry first. */
+ * durable at once. So a crash can keep a snapshot of the joint configuration, yet lose the log
+ * entry that ends that configuration. The library's own server would have stored the entry
+ * first. */
 static bool may_stay_joint(const struct scenario *cluster)
 {
     return has_ability(cluster, ABILITY_JOINT_CHANGES) && cluster_compacts_logs(cluster);
@@ -434,9 +437,9 @@ static void add_expectations(const struct schedule *schedule, uint64_t end_ns)
         cJSON_AddStringToObject(expected, "availability@calm", ">= 99%");
     put_value(schedule->plan, "windows", windows);
     put_value(schedule->plan, "expect", expected);
-    /* Decide whether to extend a run that ends without a leader, so that liveness can be checked.
-     * Listing "no-leader" as an expected harm turns that extension off. Under --strict, list it
-     * whenever the run may end without a leader: otherwise the harm would fail the run. */
+    /* A run that ends without a leader is normally extended, so that liveness can be checked.
+     * Listing "no-leader" as an expected harm turns that extension off. Under --strict, "no-leader"
+     * must be listed whenever the run may end without a leader, or the harm would fail the run. */
     bool runs_sequel =
         recovers && !schedule->brief && (must_have_leader(schedule) || !schedule->strict);
     uint32_t harms = runs_sequel ? 0 : HARM_BIT(no_leader);

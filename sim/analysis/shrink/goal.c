@@ -57,9 +57,9 @@ bool reproduces_original_failure(const struct shrink *shrink, const struct shrin
                outcome->missed == first->missed &&
                (first->end != RUN_DURATION ||
                 harms_first_in_table(outcome->harms) == harms_first_in_table(first->harms));
-    /* Accept a candidate that passes: its expectations are inverted, so a pass means that it shows
-     * the failure. A candidate can also meet them but be undecided, because it never elects a
-     * leader, no fault fires, or max_events stops it. Accept such a candidate only while the
+    /* Accept a candidate that passes: its expectations are inverted, so a pass shows the failure. A
+     * candidate can meet the inverted expectations and still be undecided, because it never elects
+     * a leader, no fault fires, or max_events stops it. Accept such a candidate only while the
      * smallest scenario so far is undecided too. */
     return outcome->verdict == VERDICT_PASS ||
            (outcome->all_held && outcome->verdict == VERDICT_UNDECIDED &&

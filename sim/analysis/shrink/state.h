@@ -26,9 +26,11 @@ struct shrink_trial {
     char wanted[SHRINK_WORD]; /* the bound of that expectation */
     char turned[SHRINK_WORD]; /* the inverted bound, which the actual value meets */
     char got[48];
-    char why[240]; /* why it is undecided, liveness failed, or the user's code failed */
+    char why[240]; /* why the run is undecided, or why liveness or the user's code failed */
     struct last_output last_output;
-    uint32_t harms, expected, outweighed; /* copied from the run's account */
+    /* Bit sets of the run's harms: all harms, the expected harms, and the harms that are less
+     * serious than long-outage in this run. */
+    uint32_t harms, expected, outweighed;
     uint32_t late_harms; /* harms that count only because of events after the duration */
     char harm_text[240]; /* a description of the trial's main harm */
     uint64_t ran_on_ns;

@@ -17,15 +17,16 @@ static bool fails_unconditionally(const struct suite_case *one)
            objectives_find(&one->objectives, OBJECTIVE_MISSED);
 }
 
-/* Returns true if the case's harms would be excused if a default cluster had them too. */
+/* Returns true if the case's harms may be a weakness of the system itself. Such harms are excused
+ * if a cluster with default settings has them too. */
 bool standard_may_be_weakness(const struct suite_case *one)
 {
     return one->over && one->seeds && standard_harms(one) && !fails_unconditionally(one);
 }
 
-/* Returns how many runs had this harm. For an outage harm, returns the number of "not survived"
- * runs instead if that is higher. Both report a long outage, and only the timeouts decide which of
- * them is used. */
+/* Returns how many runs had this harm. For a long outage or client outage, returns the number of
+ * runs with HARM_not_survived instead if that is higher. All three harms report a long outage; only
+ * the timeouts decide which harm a run gets. */
 static uint64_t count_runs_with_harm(const struct suite_case *one, enum harm_id id)
 {
     bool is_outage = id == HARM_long_outage || id == HARM_client_outage;

@@ -77,7 +77,8 @@ static bool write_all_animations(const struct faults_page *page, const char *fol
     bool ok = directories_make(text_of(&runs), error);
     for (uint32_t i = 0; ok && i < page->standard->count && !interrupt_signal(); i++) {
         const struct suite_case *one = page->standard->rows[i].one;
-        if (one && one->kind > SUITE_FAULT) /* a seed that crashed raftsim would do so again */
+        /* Skip a fault that crashed raftsim, because rerunning its seed would crash again. */
+        if (one && one->kind > SUITE_FAULT)
             ok = write_scenario_and_animation(page, i, text_of(&runs), error);
     }
     text_close(&runs);

@@ -127,8 +127,8 @@ static void print_objectives(const struct suite *suite, struct doc *doc)
     }
 }
 
-/* Warns about properties that the settings file lacks, because the user may believe that all of
- * them came from it. */
+/* Warns about cluster properties that the settings file lacks, because the user may believe that
+ * every property came from that file. */
 static void print_assumed_properties(const struct starter *cluster, struct doc *doc)
 {
     const struct {

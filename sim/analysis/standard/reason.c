@@ -74,7 +74,7 @@ static void explain_run_failure(struct standard_row *row, enum suite_kind first)
         row->seed = failure->seed;
         text_add(&row->reason, "The result of %s is \"%s\".",
                  short_counted(max_u64(failure->runs, 1), "run").text, row->cause);
-        /* Rerunning a seed that crashed raftsim would crash here. */
+        /* Do not rerun a seed that crashed raftsim: it would crash this process too. */
         if (failure->kind != SUITE_FAULT)
             rerun_seed_and_describe(row, HARM_COUNT);
     }

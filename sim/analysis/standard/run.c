@@ -181,7 +181,8 @@ static void build_explain_command(struct standard *standard, uint32_t number)
     text_add(&row->command, " | ");
     text_shell(&row->command, program);
     text_add(&row->command, " explain - --seed %" PRIu64, row->seed);
-    if (!standard->cluster->objectives) /* the limits that `new` suggests could excuse the harm */
+    /* Drop the objectives that `new` suggests, because they could excuse the harm. */
+    if (!standard->cluster->objectives)
         text_add(&row->command, " --set objectives=null");
     text_add(&row->command, "%s", text_of(&standard->change_flags));
 }

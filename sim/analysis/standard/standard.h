@@ -9,7 +9,7 @@
 /* Verdicts are ordered from the most serious to the least. */
 enum standard_verdict {
     STANDARD_FAILED,
-    STANDARD_UNDECIDED, /* also after an interrupt */
+    STANDARD_UNDECIDED, /* also if an interrupt stopped the runs */
     STANDARD_WEAKNESS,  /* a sound cluster with default settings has the same harms */
     STANDARD_SURVIVED,
     STANDARD_NOT_TESTED,

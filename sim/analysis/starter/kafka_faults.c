@@ -28,7 +28,9 @@ static void append_json_members(struct text *text, const cJSON *member)
 struct kafka_times {
     uint64_t up_ns, begin_ns; /* when the producer and the fault begin */
     uint64_t failover_ns, with_controller_ns;
-    uint64_t silent_ns, calm_ns; /* the producer's wait with and without a silent broker */
+    /* The producer's longest acceptable wait: silent_ns if a broker goes silent, and calm_ns if no
+     * broker does. */
+    uint64_t silent_ns, calm_ns;
     uint64_t rejoin_ns;
 };
 
@@ -154,8 +156,9 @@ static struct kafka_times begin_fault(struct starter_plan *plan, const char *con
 }
 
 /* Completes the fault's timeline entry, and sets the suggested objectives and the run's duration.
- * The fault lasts longer than `wait_ns`, the longest acceptable client wait, so that clients are
- * not rescued by its end. The run then leaves time for brokers to rejoin the ISR. */
+ * The fault lasts longer than `wait_ns`, the longest acceptable client wait, so that the end of the
+ * fault does not cut a client's wait short. The run then leaves time for brokers to rejoin the
+ * ISR. */
 static void end_fault(struct starter_plan *plan, uint64_t failover_ns, uint64_t wait_ns)
 {
     struct kafka_times at = compute_scenario_times(plan);

@@ -15,8 +15,8 @@ enum { SEEDS_WITH_FAILOVER = 400, SEEDS_WITHOUT_FAILOVER = 200 };
 struct starter_timing {
     uint64_t heartbeat_ns;
     /* The fault begins at a random instant within this period, because that instant affects the
-     * election. It is the heartbeat interval, or the election timeout if heartbeats do not restart
-     * it. */
+     * election. The period is the heartbeat interval. If heartbeats do not restart the election
+     * timer, the period is the election timeout. */
     uint64_t phase_ns;
     uint64_t slowest_ns; /* the longest timeout of followers and candidates */
     uint64_t first_ns;   /* the longest first timeout after a restart */

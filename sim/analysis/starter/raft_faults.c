@@ -41,10 +41,10 @@ static void end_timeline(struct starter_plan *plan, uint64_t recovered_ns)
 }
 
 /* Plans a leader crash, in the shortest run that measures a failover. The leader crashes soon after
- * it starts serving. It restarts at the third "serving" trace event, which is when its successor
- * serves (the second reports that nobody does). The run continues for the old leader's first
- * election timeout, to see whether it disturbs the new leader. A run that does not recover lasts
- * its full duration, so that liveness can be checked. */
+ * it starts serving, and restarts when its successor serves. That is the third "serving" trace
+ * event; the second reports that no node serves. The run then continues for the old leader's first
+ * election timeout, to see whether the old leader disturbs the new one. A run that does not recover
+ * lasts its full duration, so that liveness can be checked. */
 static void plan_crash(struct starter_plan *plan)
 {
     const struct starter_timing *at = &plan->timing;
@@ -266,9 +266,9 @@ struct long_run {
 };
 
 /* Chooses the write interval, duration and seeds of the run without faults. The client writes as
- * often as the real log was synced, because each sync can be a slow one. The run should be long
- * enough for 30 leader changes at the measured rate. It is cut to 3 million events (about one CPU
- * second), and then gets more seeds to make up for that. */
+ * often as the real cluster synced its log, because any sync may be slow. The run should be long
+ * enough for 30 leader changes at the measured rate. A run is limited to 3 million events (about
+ * one CPU second); if that shortens it, more seeds are used. */
 static struct long_run choose_long_run_size(const struct starter *given,
                                             const struct starter_timing *timing)
 {

@@ -44,7 +44,7 @@ struct starter {
     bool combined;           /* the first brokers are also the controllers */
     uint64_t replicas, min_isr, offsets_replicas;
     struct zones zones;
-    const char *rtt, *fsync;      /* the buckets from --metrics, or NULL */
+    const char *rtt, *fsync;      /* histogram buckets from --metrics, or NULL */
     struct system_setup setup;    /* the preset's options, with the user's settings */
     const cJSON *topic, *elector; /* Kafka: the keys that --settings gives them, or NULL */
     const cJSON *objectives;      /* from --objective, or NULL */
@@ -79,8 +79,8 @@ size_t starter_list_properties(const struct starter *given,
 void starter_add_origin(struct text *text, const struct starter_origin *origin);
 
 /* Returns a cluster of the same system with default settings, the default network, and enough
- * voters, brokers and replicas. Every fault that applies to `given` applies to it too. It has no
- * objectives and no flags. */
+ * voters, brokers and replicas. Every fault that applies to `given` applies to the result too. The
+ * result has no objectives and no flags. */
 struct starter starter_reference_cluster(const struct starter *given);
 /* Returns true if the cluster has fewer than three voters, brokers or replicas, or too few
  * voters to survive the loss of one of three or more zones. */

@@ -21,8 +21,8 @@ static bool is_controller_also_broker(const struct starter *given, uint64_t cont
     return given->combined && controller <= given->brokers;
 }
 
-/* Adds a JSON list of Kafka node names: the brokers, then the separate controllers. Of each kind
- * it takes the ids first, first + step, and so on. */
+/* Adds a JSON list of Kafka node names: the brokers, then the separate controllers. From each of
+ * the two groups, takes the ids `first`, `first + step`, and so on. */
 static void append_kafka_node_list(struct text *text, const struct starter *given, uint64_t first,
                                    uint64_t step)
 {

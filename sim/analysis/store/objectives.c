@@ -133,8 +133,8 @@ static bool accepts_times_up_to(const struct expectation *objective, double ms)
 }
 
 /* Returns true if a partition leader may have been stuck in this run. Results files do not record
- * that, so two signs are used. One is a partition that ends down with no failover under way. The
- * other is more unavailable time than the failovers explain. */
+ * stuck leaders, so this looks for two clues: a partition is down at the end with no failover under
+ * way, or partitions were unavailable for longer than their failovers explain. */
 static bool may_have_stuck_leader(const struct sampling *at, double longest_ms,
                                   double unavailable_ms)
 {
@@ -195,7 +195,8 @@ static void add_run_metric_sample(const struct sampling *at, double value)
 static void sample_from_columns(struct sampling *at)
 {
     bool of_run = at->from_column && at->ref.metric->kind == METRIC_RUN;
-    double value = of_run ? at->run.values[at->column] : 0; /* save it before unpacking more */
+    /* Copy the value now, before the run's outages are unpacked. */
+    double value = of_run ? at->run.values[at->column] : 0;
     const struct columns *all = at->unpacking.columns;
     double longest_ms = column_value_by_name(all->run, all->run_count, at->run.values,
                                              "partition.longest_outage_ms");

@@ -93,8 +93,8 @@ static bool backfill_end_state(struct store *store)
                       of_open);
 }
 
-/* Fills in won_in_first_term and convergence_ms. Older runs stopped right at `until`, so an
- * election that was cut off there counts as converged at its first commit. */
+/* Fills in won_in_first_term and convergence_ms. Older raftsim versions stopped a run right at
+ * `until`, so an election that was cut off there counts as converged at its first commit. */
 static bool backfill_election_metrics(struct store *store)
 {
     const struct scenario *scenario = store->columns->scenario;
@@ -189,9 +189,9 @@ static bool metric_proves_harm(const struct harm *harm, const char *metric)
 }
 
 /* Infers the harms of a run that an older version stored without them. Older versions did not
- * extend runs to wait for recovery, so every bad state at the end counts as a harm. The exception
- * is a run that `until` or a safety violation stopped early. If the run passed despite a safety or
- * liveness failure, its harms count as expected. */
+ * extend runs to wait for recovery, so every bad state at the end counts as a harm, unless `until`
+ * or a safety violation stopped the run early. If the run passed despite a safety or liveness
+ * failure, its harms count as expected. */
 void store_derive_harms(const struct columns *columns, struct result *run)
 {
     bool has_end = !run->broken && !result_met_until(run, columns->scenario);

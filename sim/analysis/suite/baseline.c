@@ -129,8 +129,9 @@ static void add_failure_key(const struct baseline_check *check, struct text *key
         baseline_name_worst_regression(check, key);
 }
 
-/* Compares the case's runs with its baseline. Returns false if a changed setting never came into
- * play: the case must then wait for the other cases, which may exercise that setting. */
+/* Compares the case's runs with its baseline. Returns false if a setting differs from the baseline
+ * but was never exercised in these runs. The case's result must then wait for the other cases,
+ * which may exercise that setting. */
 bool suite_baseline_judge(const struct suite *suite, struct suite_case *one)
 {
     struct baseline_check *check = one->baseline;

@@ -92,7 +92,7 @@ struct suite_case {
     bool left_out;            /* a file that is reported but not run, such as an unused baseline */
     struct text qualified;    /* "NAME (FILE)" if another case has the same name; else empty */
     bool has_baseline, over;
-    bool sweep_dropped; /* no sweep, because the own seed failed and never had a leader */
+    bool sweep_dropped; /* set if the scenario's own seed failed and never had a leader */
     enum suite_kind kind;
     char *refusal; /* why it was refused or skipped, or NULL */
     char *errors;  /* one line per error in the file, or NULL */
@@ -102,21 +102,22 @@ struct suite_case {
     uint64_t first_shared, shared; /* the sweep's seeds that the baseline check also uses */
     uint64_t added_seeds;          /* seeds that the baseline check added because it had too few */
     struct baseline_check *baseline; /* NULL without a baseline, or after its check */
-    struct scenario *gated;          /* the scenario that `baseline` checks: without --strict */
+    struct scenario *gated;          /* the scenario without --strict, which `baseline` checks */
     struct text veto; /* A warning about a timeout that is shorter than the baseline's, or empty. */
     struct columns columns;         /* the sweep's columns, while it runs */
     struct store *store;            /* receives the results while the case runs */
     struct suite_failure *failures; /* sorted most serious first when the case ends */
     uint32_t failure_count;
     size_t failure_room;
-    /* Bit sets of harms. A harm is left out if it is only a consequence of a more serious
+    /* Bit sets of harms: all harms, the unexpected harms, and the harms that are less serious than
+     * long-outage in these runs. A harm is left out if it is only a consequence of a more serious
      * harm. */
     uint32_t harms, unexpected, outweighed;
     struct suite_harm harm[HARM_COUNT];
     /* The number of the sweep's runs with each harm, even if a more serious harm implies it. */
     uint64_t harm_runs[HARM_COUNT];
     struct silent_node silence;          /* found in the run of the scenario's own seed */
-    struct results results;              /* from the sweep, or else from the own seed */
+    struct results results;              /* from the sweep, or else from the scenario's own seed */
     struct objective_answers objectives; /* from the same runs as `results` */
     const char *change;                  /* one word for the change from the baseline, or NULL */
     struct text change_words;            /* what changed; or empty */

@@ -42,7 +42,7 @@ static uint64_t longest_wait_ns(const struct run *run, const struct harm_view *v
         start->outcome != OUTCOME_OPEN && start->end_ns <= harm_failover_ns(view, false);
     const struct interval wait = clients_longest_wait(run->measures, ordinary ? start->end_ns : 0);
     uint64_t wait_ns = wait.to_ns - wait.from_ns, pause_ns = 0;
-    /* cap the wait by this metric, which also excludes the retry that ends the cold start */
+    /* cap the wait at client.wait_ms, which also excludes the retry that ends the cold start */
     if (ordinary)
         wait_ns = min_u64(wait_ns, metric_ns(run, "client.wait_ms"));
     for (uint32_t i = 0; i < run->scenario->client_count; i++)
@@ -91,8 +91,8 @@ static bool began_with_network_split(const struct run *run, const struct episode
 
 /* Counts the leader losses, and clears score->ordinary unless all were normal failovers. Losing a
  * crashed or removed leader is normal, even if a split vote adds a term. Losing an isolated or
- * stalled leader is normal once. Losing the quorum is not normal, nor is a healthy leader being
- * deposed. */
+ * stalled leader is normal, but only once. Losing the quorum or a healthy leader is never
+ * normal. */
 static void count_leader_losses(const struct run *run, const struct goal *goal, struct score *score)
 {
     const uint32_t gone = CAUSE_BIT(CRASH) | CAUSE_BIT(REMOVAL);

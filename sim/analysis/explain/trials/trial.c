@@ -190,8 +190,8 @@ static void disable_timeline_entries(struct scenario *scenario, const struct tri
     const struct scenario *original = trials->scenario;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         struct item *item = &scenario->items[i];
-        /* Keep entries required when an unfinished operator step is the harm: an optional step
-         * never counts as unfinished. */
+        /* Make the entry optional, unless the harm under study is an unfinished operator step. An
+         * optional step never counts as unfinished, so that harm would vanish. */
         item->optional |= trials->goal.harm != HARM_step_unfinished;
         if (without == WITHOUT_ANY_FAULT
                 ? is_setup_entry(item)
@@ -257,8 +257,8 @@ static void attach_trial_observer(void *context, const struct cluster_state *clu
 }
 
 /* Repeats the run, detecting outages with the original scenario's timeouts. A fix then cannot hide
- * an outage by lengthening the timeouts. Leaves score->harms unchanged, because it must match
- * `raftsim run`. */
+ * an outage by lengthening the timeouts. Leaves score->harms unchanged, because the harms must
+ * match those of `raftsim run`. */
 static void measure_with_original_timeouts(const struct trials *trials, struct run *run,
                                            struct score *score)
 {
@@ -321,8 +321,9 @@ static void run_variant_in_worker(void *context, struct run **worlds, uint64_t j
          number++) {
         struct score score = run_and_score_variant(round->trials, worlds[0], variant, number);
         bytes_add(result, &score, sizeof score);
-        /* Stop if the variant changed nothing. Compare the harm's size as well as the hash, because
-         * the hash does not cover partition logs and so misses lost records. */
+        /* Skip the other seeds if the variant's first run equals the baseline's. Compare the harm's
+         * size as well as the run's hash: the hash does not cover partition logs, and so misses
+         * lost records. */
         if (round->same && number == 0 && score.hash == round->same->scores[0].hash &&
             score.amount == round->same->scores[0].amount)
             return;

@@ -46,8 +46,9 @@ struct score {
     uint32_t skipped;       /* timeline entries that had no target */
     uint32_t fewest_voters; /* the lowest number of voters at any time */
     bool ordinary;          /* no fault cost more than an ordinary failover */
-    bool decided, missed;   /* decided: the run gave a result; missed: it failed an expectation */
-    bool library_failed;    /* HARM_safety is due to a failed library, not a broken rule */
+    /* `decided`: the run gave a result. `missed`: the run failed an expectation. */
+    bool decided, missed;
+    bool library_failed; /* HARM_safety is due to a failed library, not a broken rule */
     uint64_t hash, events;
 };
 
@@ -124,8 +125,8 @@ struct trials {
     uint64_t spent;       /* events of all runs so far */
 };
 
-/* Adds a client that proposes commands or, if there are topics, a producer for each of the first
- * four topics. Returns false if the scenario already has such a client. */
+/* Adds a client that proposes commands. If there are topics, adds a producer for each of the first
+ * four topics instead. Returns false if the scenario already has such a client. */
 bool add_writing_client(const struct scenario *scenario, struct trial_variant *variant);
 /* Ensures that a writing client exists and waits for replies. Returns false if no change is
  * needed. */
