@@ -1,5 +1,5 @@
-/* Optional features of a Raft backend. Each is a bit number in the mask raft_backend.lacks, whose
- * lower bits stand for unsupported input kinds. */
+/* Optional features of a Raft backend. Each value is a bit number in the mask raft_backend.lacks.
+ * The lower bits of that mask mark the input kinds that the backend does not support. */
 #ifndef SIM_BACKENDS_ABILITY_H
 #define SIM_BACKENDS_ABILITY_H
 
@@ -11,9 +11,9 @@ enum ability {
     ABILITY_STEP_DOWN_ON_REMOVAL,
     ABILITY_APPEND_LIMITS,       /* supports "max_entries" and "max_inflight" */
     ABILITY_INPUT_WHILE_WRITING, /* accepts inputs before its last write is durable */
-    ABILITY_SNAPSHOTS, /* compacts its log by the options snapshot.every and snapshot.keep */
-    ABILITY_DISORDER,  /* tolerates reordered and duplicated messages */
-    ABILITY_LATE_APPLY /* the simulator can delay applying committed entries */
+    ABILITY_SNAPSHOTS,           /* compacts its log as snapshot.every and snapshot.keep say */
+    ABILITY_DISORDER,            /* tolerates reordered and duplicated messages */
+    ABILITY_LATE_APPLY           /* the simulator can delay applying committed entries */
 };
 
 #endif

@@ -234,7 +234,8 @@ static bool read_raw_value(struct cursor *cursor, struct piece *piece)
 
 /* ---- typed values ---- */
 
-/* Reports that the next value has the wrong type for `key`, and quotes it. Always returns false. */
+/* Reports that the next value has the wrong type for `key`, and quotes the value. Always returns
+ * false. */
 static bool type_error(struct cursor *cursor, const char *key, const char *expected)
 {
     struct piece got;
@@ -482,8 +483,8 @@ static bool read_change(struct cursor *cursor, void *context)
            (skip_char(cursor, ']') || syntax_error(cursor, "expected ]"));
 }
 
-/* Appends the membership changes of entry `number` to answer->changes. It stores their start
- * position in commands[number], not a pointer, because the array may still be reallocated. */
+/* Appends the membership changes of entry `number` to answer->changes, and stores their start index
+ * in commands[number]. A pointer would not do, because answer->changes may still be reallocated. */
 static bool read_members(struct cursor *cursor, struct program_answer *answer, uint32_t number)
 {
     uint32_t before = answer->change_count;

@@ -11,7 +11,7 @@
 struct program_answer {
     bool saves, saves_commit, appends;
     uint32_t restores;
-    uint64_t term; /* valid if `saves` is set, as is `vote` */
+    uint64_t term; /* `term` and `vote` are valid only if `saves` is set */
     uint32_t vote;
     uint64_t commit; /* valid if `saves_commit` is set */
     uint64_t from;   /* the first index to write, if `appends` is set */
@@ -49,7 +49,7 @@ void answer_close(struct program_answer *answer);
 struct program_greeting {
     uint64_t version;
     uint32_t takes, needs; /* as in raftsim_library */
-    uint32_t one_node;     /* 1: each node needs a process of its own, which its crash kills */
+    uint32_t one_node;     /* 1: each node needs its own process, which a crash kills */
     char name[64];
 };
 bool greeting_read(struct program_greeting *greeting, const char *line, size_t size,

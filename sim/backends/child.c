@@ -25,8 +25,8 @@ enum request { KILL, SEND_TAIL, SEND_TAIL_AFTER_EXIT };
 /* State of the keeper, the process that supervises the program. It forwards the program's standard
  * error to raftsim's, and keeps the last bytes for failure reports. */
 struct keeper {
-    pid_t program; /* 0: it has exited */
-    int errors;    /* -1: closed */
+    pid_t program; /* 0 once the program has exited */
+    int errors;    /* pipe from the program's standard error; -1 once closed */
     size_t size;
     char tail[TAIL_SIZE]; /* the end of standard error, terminated by NUL */
 };
@@ -72,8 +72,8 @@ static void await_exit(struct keeper *keeper)
     }
 }
 
-/* The supervisor's main loop: forwards the program's standard error and serves raftsim's requests
- * on the `life` socket. It kills the program when raftsim closes that socket or exits. */
+/* The keeper's main loop. Forwards the program's standard error, and serves raftsim's requests on
+ * the `life` socket. Kills the program when raftsim closes that socket or exits. */
 _Noreturn static void run_keeper(int life, struct keeper *keeper)
 {
     for (;;) {
@@ -172,7 +172,7 @@ void child_kill(struct child *child)
     child_end(child);
 }
 
-/* Closes the pipes to the child. In the process that started the child, also waits until it is
+/* Closes the pipes to the child. If this process started the child, also waits until the child is
  * gone. */
 void child_end(struct child *child)
 {

@@ -10,9 +10,9 @@
 
 /* A child process. {0} means that no process is running. */
 struct child {
-    pid_t owner;  /* the process that started it */
+    pid_t owner;  /* the process that started the child */
     pid_t keeper; /* supervisor that kills the child and its descendants */
-    int life;     /* socket to the keeper; the child is killed once it is closed */
+    int life;     /* socket to the keeper; closing it kills the child */
     int to, from;
 };
 

@@ -9,8 +9,8 @@
 #include "sim/base/quantity.h"
 
 /* Limits for detecting an endless loop, which would stop the simulated clock. An elector's timers
- * and proposals cause further calls to it. It may cause about OWN_CALLS_MAX such calls within
- * OWN_CALLS_NS. */
+ * and proposals cause further calls to the elector. About OWN_CALLS_MAX such calls are allowed
+ * within OWN_CALLS_NS. */
 enum { OWN_CALLS_MAX = 1000 };
 #define OWN_CALLS_NS (10 * NS_PER_MS)
 enum { RESTARTS_MAX = 30 };
@@ -19,7 +19,7 @@ enum { RESTARTS_MAX = 30 };
 #define CALL_ID UINT64_C(0xe1ec)
 
 struct program {
-    /* must be first: a pointer to its rules is cast to the program */
+    /* must be first: a pointer to greeting.rules is cast to `struct program *` */
     struct elector_greeting greeting;
     char *file;
     struct program_link link;
@@ -31,7 +31,7 @@ struct program {
     bool answered;
     bool hung, skips_after_hang;
     uint32_t restarts; /* process restarts, one per failed run */
-    pid_t suite;       /* the test suite's main process, which never skips for restarts */
+    pid_t suite;       /* the suite's main process; only workers give up after many restarts */
 };
 
 struct node {
@@ -194,8 +194,8 @@ static void send_and_receive(void *context)
         link_ask(&program->link, &program->question, &program->line, &program->error);
 }
 
-/* Sends the pending question to the program and reads its answer. Returns false if the program
- * hangs or fails to answer. */
+/* Sends the request in program->question to the program, and reads the answer. Returns false if the
+ * program hangs or fails to answer. */
 static bool ask_guarded(struct program *program)
 {
     const char *ended = guard_call(guard_of_process(), CALL_ID, send_and_receive, program);
@@ -203,8 +203,8 @@ static bool ask_guarded(struct program *program)
     return ended ? refuse(&program->error, "%s", ended) : program->answered;
 }
 
-/* Returns `read`, which is true if the answer was parsed. If parsing failed because of a stray
- * debug print, changes the error message to quote that print. */
+/* If the answer could not be parsed (`read` is false) because of a stray debug print, changes the
+ * error message to quote that print. Returns `read` unchanged. */
 static bool explain_if_unparsed(struct program *program, bool read)
 {
     if (!read)

@@ -12,8 +12,8 @@
 const struct elector_rules *elector_program_open(const char *file, uint64_t build,
                                                  struct error *error);
 /* Makes later runs fail immediately once the program has hung, or has failed many times in a
- * worker. Without this, a test suite could take hours. Do not use it when searching for failing
- * runs: each skipped run would look like the same hang. */
+ * worker. Otherwise a test suite could take hours. Do not call this function in a search for
+ * failing runs: each skipped run would look like the same hang. */
 void elector_program_skip_after_hang(const struct elector_rules *rules);
 /* Returns the buffer for the program's standard error. A failure fills the buffer only if it is
  * empty. */

@@ -24,9 +24,9 @@
  * limit is safe even on a busy machine. */
 enum { STACK_SIZE = 65536, WATCHDOG_TICKS_MAX = 30 };
 
-/* A worker process first tries each of its first FIRST_RUNS runs in a forked copy, so that user
- * code cannot kill it during its first job. A job has at most four runs: two compared runs, an
- * extended rerun, and a run that collects evidence for the report. */
+/* A worker process rehearses its first FIRST_RUNS runs in a forked copy, so that user code cannot
+ * kill the worker during its first job. A job has at most four runs: two compared runs, an extended
+ * rerun, and a run that collects evidence for the report. */
 enum { FIRST_RUNS = 4 };
 
 enum { EXITED = -1, FORKED = -2 };
@@ -51,17 +51,19 @@ struct guard {
     volatile sig_atomic_t calling;
     int why; /* the signal, EXITED or FORKED */
     volatile uint32_t calls;
-    uint32_t seen, ticks;        /* the last call the watchdog saw, and how many times */
-    pid_t process;               /* the process whose watchdog timer is running */
-    pid_t root;                  /* the main process, which rehearses all its runs */
-    uint32_t rehearsals;         /* how many runs this worker has rehearsed; 0 in the root */
-    atomic_bool *any_ended;      /* user code killed a process, so rehearse every run */
-    bool unrehearsed;            /* the latest run was not rehearsed */
-    bool copy, checks_each_call; /* is a forked copy; checks `around` after each call */
-    struct report *shared;       /* shared with the copy while one is running */
-    struct report report;        /* the report of the last copy */
-    struct surroundings around;  /* process-wide state before the run */
-    uint64_t fatal_call;         /* id of the call that ended the copy, or 0 */
+    uint32_t seen, ticks;   /* the last call the watchdog saw, and for how many ticks */
+    pid_t process;          /* the process whose watchdog timer is running */
+    pid_t root;             /* the main process, which rehearses all its runs */
+    uint32_t rehearsals;    /* how many runs this worker has rehearsed; 0 in the root */
+    atomic_bool *any_ended; /* user code killed a process, so rehearse every run */
+    bool unrehearsed;       /* the latest run was not rehearsed */
+    /* `copy` is true in a forked copy. If `checks_each_call` is set, the process-wide state is
+     * compared with `around` after each call. */
+    bool copy, checks_each_call;
+    struct report *shared;      /* shared with the copy while one is running */
+    struct report report;       /* the report of the last copy */
+    struct surroundings around; /* process-wide state before the run */
+    uint64_t fatal_call;        /* id of the call that ended the copy, or 0 */
     struct process_resource *kept;
     struct sigaction before[countof(fatal_signals)];
     char words[80];
@@ -118,8 +120,8 @@ static void on_watchdog_tick(int number)
     }
 }
 
-/* Aborts a guarded call that forks, because the new process would continue the run too. raftsim's
- * own forks are not affected. */
+/* Aborts a guarded call that forks, because both processes would otherwise continue the run.
+ * raftsim's own forks are not affected. */
 static void on_fork(void)
 {
     struct guard *guard = current_guard();
@@ -222,9 +224,9 @@ static const char *describe_failure(struct guard *guard)
 
 /* ---- in a copy of the process ---- */
 
-/* Discards the forked copy's standard output, because the real run prints it again. Standard error
- * is saved in `stderr_file`: the real run skips a call that killed the copy, so this is the only
- * chance to see its message. */
+/* Discards the forked copy's standard output, because the real run prints the same output. Saves
+ * standard error in `stderr_file`. The real run skips a call that killed the copy, so only the copy
+ * can show that call's error message. */
 static void redirect_output(FILE *stderr_file)
 {
     int silent = open("/dev/null", O_WRONLY);
@@ -347,8 +349,8 @@ const char *guard_call_in_fork(struct guard *guard, void (*act)(void *context), 
 }
 
 /* Tries the run in a forked copy first, to find a call into user code that would kill or damage
- * this process. A worker skips this after FIRST_RUNS runs, unless some process has been killed or
- * damaged. */
+ * this process. A worker rehearses only its first FIRST_RUNS runs, unless user code has already
+ * killed or damaged some process. */
 void guard_rehearse(void (*run)(void *context), void *context)
 {
     struct guard *guard = current_guard();
@@ -409,7 +411,8 @@ const char *guard_last_output(const struct guard *guard, uint64_t id)
 
 /* ---- a call ---- */
 
-/* Calls user code. Returns NULL if it returned, or else a message about its crash, exit or hang. */
+/* Calls user code. Returns NULL if the call returned normally, or else a message about the crash,
+ * exit or hang. */
 const char *guard_call(struct guard *guard, uint64_t id, void (*call)(void *context), void *context)
 {
     if (id == guard->fatal_call)

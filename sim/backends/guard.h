@@ -8,15 +8,15 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-/* Each process has one guard. It survives a fork, but its watchdog timer does not, so a child must
- * call guard_of_process again. */
+/* Each process has one guard. The guard survives a fork, but its watchdog timer does not, so a
+ * child must call guard_of_process again. */
 struct guard;
 struct guard *guard_of_process(void);
 
-/* Calls `call(context)`. Returns NULL if the call returned, or else a message such as "crashed
- * (Segmentation fault)". In that case the code was interrupted, so its memory must not be used
- * again. Calls do not nest. `id` must be nonzero, and the same whenever the same run reaches the
- * same call. */
+/* Calls `call(context)`. Returns NULL if the call returned normally, or else a message such as
+ * "crashed (Segmentation fault)". After such a failure, do not use the interrupted code's memory
+ * again. Calls do not nest. `id` must be nonzero, and must be the same whenever the same run
+ * reaches the same call. */
 const char *guard_call(struct guard *guard, uint64_t id, void (*call)(void *context),
                        void *context);
 

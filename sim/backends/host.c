@@ -40,8 +40,8 @@ struct unstored {
 struct instant {
     uint64_t at_ns;
     uint32_t steps, timeouts, writes, messages;
-    /* The most common kind and sender among these messages, found by the Boyer-Moore majority vote
-     * algorithm. `lead` is its counter. */
+    /* The most common kind and sender among the counted messages, found by the Boyer-Moore majority
+     * vote algorithm. `lead` is that algorithm's counter. */
     uint32_t kind, from, lead;
 };
 
@@ -80,7 +80,7 @@ struct hosted {
     uint64_t saved_term, saved_commit;
     uint32_t saved_vote;
     uint64_t deadline_ns, draws;
-    uint64_t wait_ns;    /* time left until the deadline when it was set */
+    uint64_t wait_ns;    /* how far away the deadline was when it was set */
     uint64_t timeout_ns; /* the election timeout last stored in `view` */
     uint64_t stream;     /* seed for this term's random numbers */
     struct instant instant;
@@ -187,8 +187,8 @@ static size_t packed_log_offset(uint32_t size)
     return ((size_t)size + 7) / 8 * 8;
 }
 
-/* Returns the packed size of the log entries that a snapshot message replaces, or 0 for any other
- * message. */
+/* If the message is a snapshot, returns the packed size of the log entries that the snapshot
+ * covers. Otherwise returns 0. */
 static size_t snapshot_log_size(const struct hosted *hosted, const struct raftsim_message *message)
 {
     bool stands_for_log = message->kind == RAFTSIM_SNAPSHOT && message->index <= hosted->log.last;
@@ -464,8 +464,8 @@ static void pass_message_to_library(struct hosted *hosted, struct raftsim_input 
     hosted->library->step(hosted->node, input);
 }
 
-/* Removes the write with this ticket and all earlier ones from the pending list: they are
- * durable. */
+/* Removes the write with this ticket, and all earlier writes, from the pending list, because they
+ * are now durable. */
 static void remove_durable_writes(struct hosted *hosted, uint64_t ticket)
 {
     size_t kept = 0;
@@ -611,8 +611,8 @@ static void check_reported_state(struct hosted *hosted)
     check_index_in_log(hosted, "saved the commit", hosted->saved_commit);
     check_index_in_log(hosted, "applied", state->applied);
     check_index_in_log(hosted, "uses the members as of", state->members_index);
-    /* A snapshot received from a leader may be ahead of `applied`: a library may apply it only once
-     * it is durable. */
+    /* The snapshot index may exceed `applied` if the snapshot came from a leader, because a library
+     * may wait until the snapshot is durable before applying it. */
     if (hosted->snapshot_index > max_u64(state->applied, hosted->restored_index))
         fail_node(hosted, "has a snapshot up to index %" PRIu64 ", but applied only %" PRIu64,
                   hosted->snapshot_index, state->applied);
@@ -673,9 +673,9 @@ static enum raft_note_kind campaign_request_of(const struct raft_input *input)
     return input->kind == RAFT_CAMPAIGN ? RAFT_NOTE_CAMPAIGN_FORCED : RAFT_NOTE_KINDS;
 }
 
-/* Remembers a request to campaign, because a library may act on it later: at its next tick, or once
- * it has the leader's log. The request expires after the shortest election timeout, because a later
- * campaign is more likely caused by the election timer. */
+/* Remembers a request to campaign, because a library may act on the request later: at its next
+ * tick, or once it has the leader's log. The request expires after the shortest election timeout,
+ * because a campaign after that time is more likely caused by the election timer. */
 static void remember_campaign_request(struct hosted *hosted)
 {
     const struct raft_options *options = &hosted->config.options;
@@ -763,7 +763,8 @@ static enum raft_note_kind reason_to_refuse(const struct hosted *hosted,
         return RAFT_NOTE_REFUSED_STALE;
     if (same_term && state->vote)
         return state->vote == request->from ? RAFT_NOTE_KINDS : RAFT_NOTE_REFUSED_VOTED;
-    /* Blame a shorter log before the known leader, because that leader's lease may have expired. */
+    /* Check for a shorter log before checking for a known leader. That leader's lease may have
+     * expired, so the log is the more certain reason. */
     if (rejected && request->index < hosted->log.last)
         return RAFT_NOTE_REFUSED_LOG;
     if (state->leader)
@@ -817,7 +818,8 @@ static void update_members(struct hosted *hosted)
             hosted_log_members(log, &hosted->first_members, index, &hosted->view.configured);
 }
 
-/* Reports each node on which the library's voter list and the membership in its log disagree. */
+/* Compares the library's voter list with the membership in its log, and reports each node that is a
+ * voter in only one of them. */
 static void report_wrong_voters(struct hosted *hosted)
 {
     for (uint32_t id = 1; id <= hosted->config.nodes; id++) {
@@ -925,8 +927,8 @@ static void add_last_output(const struct hosted *hosted, struct raft_output *out
     text_close(&text);
 }
 
-/* After a failed step, drops all its reports except logged lines. The node's view is then out of
- * date, so the safety rules must not check reports such as applied entries. */
+/* Drops all reports of a failed step, except logged lines. After a failure the node's view is out
+ * of date, so the safety rules must not check reports such as applied entries. */
 static void keep_only_log_lines(struct hosted *hosted)
 {
     uint32_t kept = 0;
@@ -1026,8 +1028,8 @@ static const struct raft_view *get_view(const void *self)
     return &((const struct hosted *)self)->view;
 }
 
-/* Returns the entry at `index`, or an empty one: an acknowledgement may name an index beyond the
- * log. */
+/* Returns the entry at `index`, or an empty entry if `index` is beyond the log. An acknowledgement
+ * may name such an index. */
 static struct raft_entry get_entry(const void *self, uint64_t index)
 {
     const struct hosted *hosted = self;

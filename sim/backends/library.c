@@ -115,8 +115,8 @@ bool library_load(const char *name, const char *file, struct error *error)
     return true;
 }
 
-/* Returns true if the backend is a user's and a shared library is loaded, so that user code may run
- * inside raftsim's own process. */
+/* Returns true if user code may run inside raftsim's own process: the backend is user-supplied, and
+ * some shared library is loaded. */
 bool library_shares_process(const struct raft_backend *backend)
 {
     for (struct process_resource *kept = backend->context ? guard_resources() : NULL; kept;

@@ -13,14 +13,16 @@
 enum { ANSWER_MAX = 64 << 20, READ_SIZE = 65536, QUOTE_SIZE = 64 };
 
 /* Records which raftsim process may talk to the running program. A program can be slow to start, so
- * the first worker that needs it reuses the one that its parent started. */
+ * the first worker that needs the program takes over the instance that the parent process
+ * started. */
 struct lease {
     atomic_int user;
-    atomic_bool asked; /* a question got no valid answer, so no more may be sent */
+    atomic_bool asked; /* a request got no valid answer, so no more may be sent */
     atomic_bool ended; /* the program has closed its output */
 };
 
-/* Writes the whole question. Returns false if the program has closed its input. */
+/* Writes the whole request line to the program. Returns false if the program has closed its
+ * input. */
 static bool write_question(const struct program_link *link, const struct text *question)
 {
     const char *at = text_of(question);
@@ -38,7 +40,7 @@ static bool write_question(const struct program_link *link, const struct text *q
 }
 
 /* Returns true if the line looks like accidental output: plain text, a printed Python or JavaScript
- * object, or an echo of raftsim's question. */
+ * object, or an echo of raftsim's request. */
 static bool is_stray_line(const char *line)
 {
     line += strspn(line, " \t");
@@ -48,7 +50,8 @@ static bool is_stray_line(const char *line)
     return (*line != '"' && *line != '}') || starts_with(line, "\"call\"");
 }
 
-/* If the answer contains accidental output, such as a debug print, makes `error` quote it. */
+/* If the answer contains accidental output, such as a debug print, quotes that output in
+ * `error`. */
 void link_report_stray_line(const struct answer_line *answer, struct error *error)
 {
     for (size_t at = 0; at <= answer->size;) {
@@ -106,8 +109,8 @@ bool link_ask(const struct program_link *link, struct text *question, struct ans
         return refuse(error, "was not called, because it had failed in an earlier call");
     link->lease->asked = true;
     text_bytes(question, "\n", 1);
-    /* Read even if the write fails: an exiting program may close its input before or after it,
-     * and the message must not depend on that. */
+    /* Read even if the write fails. An exiting program races with our write, and the reported error
+     * must be the same either way. */
     bool sent = write_question(link, question);
     if (!read_answer_line(link, answer, error))
         return false;
@@ -130,8 +133,9 @@ void link_capture_stderr(const struct program_link *link, struct last_output *ou
         child_last_output(&link->child, link->lease->ended, output);
 }
 
-/* Claims the running program for this process, and returns true on success. It can be taken from a
- * process that has exited, or from the parent, which is idle while its workers run. */
+/* Claims the running program for this process, and returns true on success. The program can be
+ * taken over from a process that has exited, or from the parent process, which is idle while its
+ * workers run. */
 static bool acquire_lease(const struct program_link *link)
 {
     int user = link->lease->user;
@@ -148,7 +152,7 @@ void link_end(struct program_link *link)
     link->lease = NULL;
 }
 
-/* Returns true if the program can take a question, and if so claims it for this process. */
+/* Returns true if the program can take a request, and if so claims the program for this process. */
 bool link_is_ready(const struct program_link *link)
 {
     return link->lease && !link->lease->asked && acquire_lease(link);

@@ -20,13 +20,13 @@ struct answer_line {
     size_t size, room;
 };
 
-/* Returns true if the program is running, has answered every question, and is not in use by another
- * worker. In that case it also claims the program for the calling process. */
+/* Returns true if the program is running, has answered every request, and is not in use by another
+ * worker. In that case, also claims the program for the calling process. */
 bool link_is_ready(const struct program_link *link);
 /* Ends the link's current process, if any, and starts a new one. */
 bool link_start(struct program_link *link, const char *file, struct error *error);
-/* Appends a newline to the question, sends it and reads the answer. Returns false and sets `error`
- * if the program does not answer with exactly one line. */
+/* Appends a newline to the request in `question`, sends the request and reads the answer. Returns
+ * false and sets `error` if the program does not answer with exactly one line. */
 bool link_ask(const struct program_link *link, struct text *question, struct answer_line *answer,
               struct error *error);
 /* Call this for a rejected answer. If it contains stray output, such as a debug print, replaces

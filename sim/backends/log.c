@@ -155,7 +155,7 @@ struct raftsim_entry hosted_log_entry(const struct hosted_log *log, uint64_t ind
 }
 
 /* Returns the membership as of entry `index`. Sets `from` to the index of the last membership
- * change up to there, or 0. */
+ * change at or before `index`, or to 0 if there is none. */
 struct raft_members hosted_log_members(const struct hosted_log *log,
                                        const struct raft_members *first, uint64_t index,
                                        uint64_t *from)

@@ -41,8 +41,9 @@ struct raft_members hosted_log_members(const struct hosted_log *log,
                                        const struct raft_members *first, uint64_t index,
                                        uint64_t *from);
 
-/* Measure and serialise the log entries up to `index`, to attach them to a snapshot message. The
- * library never sees these entries. The safety rules need them to compare logs after a restore. */
+/* The next two functions measure and serialise the log entries up to `index`, which are attached to
+ * a snapshot message. The library never sees these entries. The safety rules need them to compare
+ * logs after a restore. */
 size_t hosted_log_packed_size(const struct hosted_log *log, uint64_t index);
 void hosted_log_pack(const struct hosted_log *log, uint64_t index, unsigned char *to);
 /* Replaces the log with the packed entries. Returns the index of the first entry that changed, or

@@ -20,7 +20,7 @@ struct program {
     char *file;
     struct program_greeting greeting;
     struct program_link
-        shared; /* runs all nodes, one run after another, unless each has its own process */
+        shared; /* the process that runs all nodes in all runs, unless each node has its own */
     struct node_numbers numbers;
     struct text question;
     struct answer_line line;
@@ -39,7 +39,7 @@ struct node {
     struct raftsim_progress *progress; /* the array that state.progress points to */
     size_t progress_room;
     /* `shown_applied` is the last "applied" value in an answer. `highest_applied` is the highest
-     * applied index so far, including those assumed from "commit". */
+     * applied index so far; for an answer without "applied", it uses the commit index. */
     uint64_t shown_applied, highest_applied;
 };
 
@@ -48,7 +48,7 @@ static struct program_link *link_of(struct node *node)
     return node->program->greeting.one_node ? &node->own : &node->program->shared;
 }
 
-/* Sends `question`. The answer stays in `line` until the next call. */
+/* Sends the request in program->question. The answer stays in program->line until the next call. */
 static bool ask_program(struct program *program, const struct program_link *link)
 {
     return link_ask(link, &program->question, &program->line, &program->error);
@@ -107,9 +107,10 @@ static void copy_progress(struct node *node, const struct program_answer *answer
     }
 }
 
-/* Updates the node's applied index. If the answer has no "applied" key, all committed entries are
- * assumed to be applied. That guess may be too high, so the index decreases only if "applied" is
- * below the program's own previous "applied". */
+/* Updates the node's applied index. If the answer has no "applied" key, assumes that all committed
+ * entries are applied. That guess may be too high, so a later "applied" below the guess does not
+ * lower the index. The index decreases only if the program reports a lower "applied" than it did
+ * before. */
 static void update_applied(struct node *node, const struct program_answer *answer)
 {
     uint64_t applied = answer->shows_applied ? node->state.applied : node->state.commit;
@@ -151,7 +152,8 @@ static void carry_out_answer(struct node *node)
         node->host->wake(node->sim, answer->wake);
 }
 
-/* Completes and sends the question, then executes the answer or fails the node. */
+/* Finishes the request and sends it to the program. Then carries out the answer, or marks the node
+ * as failed. */
 static void send_question(struct node *node)
 {
     struct program *program = node->program;

@@ -1,5 +1,5 @@
 /* Tracks the next and match indexes that a library's leader reports for its followers, and finds
- * those that each step changed. */
+ * the followers whose indexes changed in each step. */
 #ifndef SIM_BACKENDS_PROGRESS_H
 #define SIM_BACKENDS_PROGRESS_H
 
@@ -14,7 +14,7 @@ struct hosted_progress {
     } * shown;         /* indexed by the follower's id */
     struct raft_progress *changed;
     size_t shown_room, changed_room;
-    uint64_t step; /* update counter; adding 2 makes all of `shown` stale */
+    uint64_t step; /* rises by 1 per update, or by 2 to mark all of `shown` as stale */
     uint64_t term, configured;
 };
 

@@ -7,13 +7,14 @@
 
 enum {
     ERRORS_SHOWN = 20,
-    /* Reading stops at either limit, so that a huge wrong file is refused quickly. */
+    /* Reading a file stops at ERRORS_MAX errors or FAILURES_MAX failed checks, so that a huge
+     * invalid file is refused quickly. */
     ERRORS_MAX = 100,
     FAILURES_MAX = 1000,
 };
 
 struct listed_error {
-    uint64_t order;       /* Errors sort by line and column, and those in flags come last. */
+    uint64_t order;       /* sort key: line, then column; errors in flags come last */
     char *text;           /* the whole error line */
     const char *sentence; /* the part of `text` after the position */
 };

@@ -17,7 +17,8 @@ size_t utf8_decode(const char *text, uint32_t *code);
 
 /* Returns the length in bytes of the longest prefix of `text` that needs no escaping. */
 size_t safe_prefix_length(const char *text);
-/* Writes the escape of the first character of `text`. Returns that character's length in bytes. */
+/* Writes the escape sequence for the first character of `text`. Returns that character's length in
+ * bytes. */
 size_t escape_first_char(const char *text, char escape[ESCAPE_SIZE]);
 /* Escapes `text` into `shown`. If `room` is too small, the result is cut, but never inside an
  * escape. */

@@ -49,8 +49,8 @@ static const char *string_end(const char *at, const char *end)
 static const char *blank_comments_and_commas(const char *at, const char *end, char *strict,
                                              size_t *size)
 {
-    /* `last` is the last byte outside comments and whitespace. `comma` is the same byte if it is a
-     * comma after a value, and otherwise NULL. */
+    /* `last` points to the last byte outside comments and whitespace. If that byte is a comma after
+     * a value, `comma` points to it too. Otherwise `comma` is NULL. */
     char *last = NULL, *comma = NULL;
     while (at < end) {
         const char *next = comment_end(at, end);

@@ -57,9 +57,9 @@ bool yaml_key_lacks_space(const char *text)
     return key > 0 && text[key] == ':' && text[key + 1] && !strchr(" \t\r\n", text[key + 1]);
 }
 
-/* Looks for a key without a space after its colon, such as "nodes:3", on the last line with content
- * before line `end`. Returns its position, or line 0 if there is no such key. YAML reads such a key
- * as a multi-line string, so libyaml reports the error on a later line. */
+/* Looks for a key without a space after its colon, such as "nodes:3". Checks only the last line
+ * with content before line `end`. Returns the key's position, or line 0 if there is no such key.
+ * YAML reads such a key as a multi-line string, so libyaml reports the error on a later line. */
 static struct spot find_key_lacking_space(const struct loader *loader, size_t end)
 {
     struct spot spot = {0, 0};
@@ -137,8 +137,8 @@ static bool next_event(struct loader *loader)
 static const char no_tags[] =
     "YAML tags are not supported; a string that begins with ! needs quotes, such as \"!= 0\"";
 
-/* Refuses %TAG directives before parsing, because libyaml takes quadratic time on many of them
- * before its first event. */
+/* Refuses %TAG directives before parsing starts. With many such directives, libyaml takes quadratic
+ * time before it returns its first event. */
 static bool check_no_tag_directives(const struct loader *loader)
 {
     static const char directive[] = "%TAG";
@@ -250,8 +250,8 @@ static cJSON *load_scalar(const struct loader *loader)
 
 /* ---- aliases and merge keys ---- */
 
-/* Adds a subtree that is about to be copied to the document's totals. Fails if the document then
- * has too many values or bytes, or is nested too deeply. */
+/* Counts a subtree towards the document's totals, before the subtree is copied. Fails if the
+ * document then has too many values or bytes, or is nested too deeply. */
 static bool count_subtree_within_limits(struct loader *loader, const cJSON *node, unsigned depth)
 {
     size_t bytes = (node->string ? strlen(node->string) : 0) +
@@ -299,8 +299,8 @@ static bool merge_members(struct loader *loader, cJSON *object, const cJSON *fro
     return true;
 }
 
-/* Applies a merge key, "<<: *a" or "<<: [*a, *b]". The object's own keys take precedence, then
- * those of earlier sources. */
+/* Applies a merge key, "<<: *a" or "<<: [*a, *b]". The object's own keys override merged keys, and
+ * keys from *a override keys from *b. */
 static bool apply_merge_key(struct loader *loader, cJSON *object, const cJSON *value)
 {
     struct map keys = {0};

@@ -5,8 +5,8 @@
 
 #include "sim/base/escape.h"
 
-/* Keep as many as 20 lines: Node.js and Go print the error above its stack trace, so a shorter tail
- * would miss the error. */
+/* Keep as many as 20 lines, because Node.js and Go print an error above its stack trace. A shorter
+ * tail would miss the error. */
 enum { LINES_MAX = 20, LINE_SIZE = 240 };
 
 /* Stores the last non-blank lines of a program's output, escaped for display. */

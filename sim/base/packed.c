@@ -151,8 +151,8 @@ static void repack_oldest_pages(struct packed_pages *pages, const struct row_typ
     pages->open_count = count;
 }
 
-/* Decompresses a page and caches it. If a reader keeps cycling through the same pages, as with a
- * long backlog, enlarges the cache (`open_max`), so that recompression does not dominate the run
+/* Decompresses a page and caches it. Enlarges the cache (`open_max`) if a reader keeps cycling
+ * through the same pages, as with a long backlog. Otherwise recompression would dominate the run
  * time. */
 static void open_page(struct packed_pages *pages, const struct row_type *type, size_t number)
 {
@@ -169,8 +169,8 @@ static void open_page(struct packed_pages *pages, const struct row_type *type, s
     pages->open[pages->open_count++] = number;
 }
 
-/* Moves a page that was just accessed to the back of the eviction queue, if it is among the next to
- * be repacked. */
+/* Moves a page that was just accessed to the back of the eviction queue, if the page is close to
+ * being evicted (repacked). */
 static void postpone_page_eviction(struct packed_pages *pages, size_t number)
 {
     for (size_t i = 0; i < OPEN_MIN && i + 1 < pages->open_count; i++) {

@@ -42,8 +42,8 @@ struct packed {
     bool lent;                  /* `recent` belongs to an arena */
 };
 
-/* Slow paths: packed_at calls the first to read a compressed row, and packed_add calls the second
- * when `recent` is full. */
+/* Slow paths: packed_at calls packed_access_old_row to read a compressed row, and packed_add calls
+ * packed_make_room when `recent` is full. */
 void *packed_access_old_row(const struct packed *array, const struct row_type *type,
                             uint64_t index);
 void packed_make_room(struct packed *array, const struct row_type *type);

@@ -31,7 +31,8 @@ static double variance_of_hits(const struct run_hits *sums)
     return fmax(squares, 0) * runs / (runs - 1) * wider * wider;
 }
 
-/* Returns the effective sample size if all cases within a run have the same outcome (Kish 1965). */
+/* Returns the effective sample size for the worst case, in which all cases within a run have the
+ * same outcome (Kish 1965). */
 static double min_effective_size(const struct run_hits *sums)
 {
     return (double)sums->count * ((double)sums->count / (double)sums->count_squares);
@@ -85,7 +86,7 @@ struct run_values {
 };
 
 /* Begins estimating how strongly the values within a run are correlated. Stores the sample's p50,
- * p90 and p99, with which dependence_add compares each value. */
+ * p90 and p99, so that dependence_add can compare each value with them. */
 struct dependence dependence_open(struct sorted_values values, size_t run_count)
 {
     static const uint64_t percents[LIMITS] = {50, 90, 99};
@@ -108,9 +109,9 @@ void dependence_add(struct dependence *dependence, size_t run, double value)
         values->above[i] += value > dependence->limits[i];
 }
 
-/* Frees the state and returns the effective sample size. Estimates that size at p50, p90 and p99
- * and takes the smallest, because the few values in the tail can hide a correlation that the median
- * shows. */
+/* Frees the state and returns the effective sample size. The size is estimated at p50, p90 and p99,
+ * and the smallest estimate is used. The tail alone is not enough: it has so few values that it can
+ * miss a correlation that shows at the median. */
 uint64_t dependence_finish(struct dependence *dependence)
 {
     struct run_hits sums[LIMITS] = {{0}};

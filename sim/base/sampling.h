@@ -28,7 +28,8 @@ struct confidence hit_total_interval(const struct run_hits *sums);
 
 /* ---- quantiles ---- */
 
-/* Holds the smallest `count` of `all` values, sorted. The others count as infinitely large. */
+/* Holds the smallest values of a sample, sorted. The sample has `all` values, and `count` of them
+ * are stored. The others count as infinitely large. */
 struct sorted_values {
     const double *items;
     uint64_t count, all;
@@ -48,9 +49,9 @@ void dependence_add(struct dependence *dependence, size_t run, double value);
  * all values within a run are equal, up to the number of values. */
 uint64_t dependence_finish(struct dependence *dependence);
 
-/* Finds the ranks, among `all` sorted values, that bound the 95 % confidence interval of the
- * quantile share / of (such as 99 / 100). `independent` is the effective sample size. Returns false
- * if that size is too small for an interval. */
+/* Finds the two ranks that bound a quantile's 95 % confidence interval. The quantile is the
+ * fraction `share` / `of`, such as 99 / 100. `all` is the number of values, and `independent` is
+ * the effective sample size. Returns false if that size is too small for an interval. */
 bool quantile_interval_ranks(uint64_t all, uint64_t independent, uint64_t share, uint64_t of,
                              struct ranks *ranks);
 

@@ -232,7 +232,8 @@ void system_start_session_as_reaper(void)
 void system_kill_session_and_exit(void)
 {
 #ifdef LINUX
-    /* Repeat until no child is left: this process adopts the children of each one that it kills. */
+    /* Repeat until no child is left, because this process adopts the children of each child that it
+     * kills. */
     for (FILE *list; (list = fopen("/proc/thread-self/children", "r"));) {
         for (int child; fscanf(list, "%d", &child) == 1;)
             kill(child, SIGKILL);

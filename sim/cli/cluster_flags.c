@@ -107,8 +107,9 @@ static bool is_kafka(const struct starter *starter)
 }
 
 /* Reads the user's settings file, and copies its settings to the entries of `values` that are still
- * unset. The reader needs a scenario, so this builds a minimal one. For Kafka it has one topic
- * named "*", which matches no per-topic setting and so receives only the broker-wide ones. */
+ * unset. The settings reader needs a scenario, so this function builds a minimal one. For Kafka,
+ * that scenario has one topic named "*". No per-topic setting matches that name, so the topic gets
+ * only the broker-wide settings. */
 static bool read_settings_file(struct described_cluster *cluster, const char *file,
                                bool may_be_empty, struct system_value *values, struct error *error)
 {
@@ -117,8 +118,8 @@ static bool read_settings_file(struct described_cluster *cluster, const char *fi
     cJSON *raft = cJSON_AddObjectToObject(cJSON_AddObjectToObject(root, "cluster"), "raft");
     cJSON_AddStringToObject(raft, "preset", starter->preset->name);
     cJSON_AddStringToObject(raft, "settings", file);
-    /* If `may_be_empty` is set, pretend that the file was named on the command line. Only such a
-     * file is accepted when it contains no known setting. */
+    /* If `may_be_empty` is set, pretend that the file was named on the command line. The reader
+     * refuses any other file that contains no known setting. */
     static const char *const flag[] = {DEPLOYED_KEY};
     cluster->deployed = (struct json){.file = "new", .root = root, .settings = flag};
     json_adopt(&cluster->deployed, root, &(struct json_mark){.setting = may_be_empty});

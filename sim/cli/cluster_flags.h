@@ -47,8 +47,9 @@ bool take_preset(void *field, const char *argument, struct error *error);
                 "take round trips and disk times from etcd's /metrics, saved as FILE", take_text,  \
                 at)
 
-/* Takes the system's own flags, such as --election-timeout, out of argv. Call it before flags_read.
- * Without --preset in argv or a default in flags->preset, it does nothing. */
+/* Removes the flags that are specific to the preset's system, such as --election-timeout, from
+ * argv. Call this before flags_read. Does nothing if neither --preset nor flags->preset names a
+ * preset. */
 bool cluster_flags_extract_system_flags(struct cluster_flags *flags, int *argc, char **argv,
                                         struct error *error);
 /* Refuses flags that describe a cluster if --preset is missing. */

@@ -102,8 +102,8 @@ const char *protected_file_kind(const char *path)
     return is_scenario ? "a scenario" : NULL;
 }
 
-/* Refuses to write a scenario over a results file, a baseline or a scenario that `is_own`
- * rejects. */
+/* Refuses to write a scenario over a results file, a baseline or another scenario. A scenario may
+ * be overwritten if `is_own` says that the same command wrote it. */
 bool check_scenario_output(const char *path, bool (*is_own)(const cJSON *scenario),
                            struct error *error)
 {

@@ -1,5 +1,4 @@
-/* Prevents commands from overwriting their own inputs, or scenarios, baselines and results
- * files. */
+/* Prevents a command from overwriting its own inputs, or any scenario, baseline or results file. */
 #ifndef SIM_CLI_OUTPUTS_H
 #define SIM_CLI_OUTPUTS_H
 
@@ -13,8 +12,8 @@ bool argument_refers_to(const char *argument, const char *path);
  * or a folder of scenarios. */
 bool operand_refers_to(const char *operand, const char *path);
 
-/* Returns "a scenario", "a baseline" or "a results file" if `path` is one of these, which no report
- * may overwrite. Otherwise returns NULL. */
+/* Returns "a scenario", "a baseline" or "a results file" if `path` is such a file, or else NULL. No
+ * report may overwrite these files. */
 const char *protected_file_kind(const char *path);
 
 /* Checks that a scenario may be written to `path`. Refuses to overwrite a baseline, a results file
@@ -22,16 +21,17 @@ const char *protected_file_kind(const char *path);
 bool check_scenario_output(const char *path, bool (*is_own)(const cJSON *scenario),
                            struct error *error);
 
-/* Holds a flag that names an output folder, plus the whole command line, so that files named there
- * are not overwritten. flags_read stores the command line even if the flag is absent. */
+/* Holds a flag that names an output folder. Also holds the whole command line, so that files named
+ * on the command line are not overwritten. flags_read stores the command line even if the flag is
+ * absent. */
 struct folder_flag {
     const char *path; /* NULL if the flag was not given */
     const char *command;
     char **flags, **operands; /* point into one NULL-terminated array */
 };
-/* Checks, before the first run, that the command can write to the folder without overwriting a file
- * named on its command line. Returns 0 if so, or if the folder has no path. Otherwise prints the
- * reason and returns the exit status. */
+/* Checks that the command can write to the folder without overwriting a file named on its command
+ * line. Call this before the first run. Returns 0 if writing is safe, or if the folder has no path.
+ * Otherwise prints the reason and returns the exit status. */
 int check_output_folder(struct out_folder *folder, const struct folder_flag *flag);
 
 #endif

@@ -174,7 +174,7 @@ static bool take_assignment(void *field, const char *argument, const char *form,
 }
 
 /* Warns that a later flag overrides an earlier one, when both --settings and --set name the
- * settings file. The general check in flags_read misses this, because they are different flags. */
+ * settings file. flags_read warns only about repeats of the same flag, so it misses this case. */
 static void warn_of_override(const char *later, const char *earlier)
 {
     struct error note;
@@ -280,8 +280,8 @@ bool take_until_failover(void *field, const char *argument, struct error *error)
     return add_scenario_override(field, "until=failover", error);
 }
 
-/* Checks the path of the user's Raft backend or elector, and adds `prefix` + `argument` as the
- * scenario override that selects it. */
+/* Checks the path of the user's Raft backend or elector. Then selects that code by adding a
+ * scenario override, which is `prefix` followed by `argument`. */
 static bool add_user_code_setting(struct settings_flag *flag, const char *prefix,
                                   const char *argument, const char *file, struct error *error)
 {

@@ -128,8 +128,8 @@ struct settings_flag {
 #define FLAGS_SCENARIO(at)                                                                         \
     FLAG_SET(at), FLAG_SETTINGS(at), FLAG_OBJECTIVE(at), FLAG_BACKEND(at), FLAG_ELECTOR(at),       \
         FLAG_MAX_EVENTS(at)
-/* These flags decide what fails a run. Only commands that list the violations of accepted safety
- * rules have them. */
+/* These flags decide what makes a run fail. A command has them only if its output lists the
+ * violations that --accept allows. */
 #define FLAGS_VERDICT(at) FLAG_STRICT(at), FLAG_ACCEPT(at)
 
 /* These exit statuses mean the same in several commands. */
@@ -155,7 +155,8 @@ struct scenario_command {
 /* Reads the flags and the scenario, validates them, and calls command->work. Prints errors to
  * stderr, and returns the exit status. */
 int scenario_command(const struct scenario_command *command, int argc, char **argv);
-/* Prints all errors in the scenario to stderr; if it has none, prints `error`. */
+/* Prints all of the scenario's errors to stderr. If the scenario has no errors, prints `error`
+ * instead. */
 void print_errors(const struct scenario *scenario, const struct error *error);
 
 /* Sets a bool to true, for a flag without an argument. */

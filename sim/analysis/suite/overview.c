@@ -34,8 +34,8 @@ static bool needs_more_runs(const struct suite_case *one)
     return one->failure_count > 0;
 }
 
-/* Adds how many runs each check needs. A check with two bounds has two failures, but is listed
- * once. */
+/* Adds how many runs each check needs. A check with two bounds appears twice in one->failures, but
+ * is listed only once. */
 static void add_runs_needed(const struct suite_case *one, struct text *text)
 {
     for (uint32_t i = 0; i < one->failure_count; i++)
@@ -98,8 +98,8 @@ static enum light light_of_suite(const struct suite *suite)
                     suite_count(suite, SUITE_PASSED) < suite->count);
 }
 
-/* Adds how many scenarios passed or failed. Undecided scenarios are counted separately: they
- * fail the test, but nothing may be wrong with them. */
+/* Adds how many scenarios passed or failed. Undecided scenarios are counted separately: they fail
+ * the test, but do not prove that anything is wrong. */
 static void add_outcome_counts(const struct suite *suite, struct text *text)
 {
     uint32_t undecided = suite_count(suite, SUITE_UNDECIDED), short_of_runs = 0;
@@ -206,8 +206,8 @@ cJSON *overview_to_json(const struct overview *overview)
 
 /* ---- the page ---- */
 
-/* Finds the seed to draw a picture of. Returns false if no single run shows the problem, or if that
- * run would crash this process too. */
+/* Finds the seed of the run to draw. Returns false if no single run shows the problem, or if
+ * repeating the run would crash this process. */
 static bool find_worst_seed(const struct suite_case *one, uint64_t *seed)
 {
     if (one->swarm || one->kind <= SUITE_FAULT || one->kind > SUITE_AMBER)

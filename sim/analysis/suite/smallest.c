@@ -12,8 +12,8 @@
 #include "sim/scenario/settings.h"
 #include "sim/show/document.h"
 
-/* Shrinking stops after RUNS_MAX runs, which gives the same result on any machine. SECONDS_MAX
- * is a fallback for slow libraries. */
+/* Shrinking stops after RUNS_MAX runs, so that the result is the same on any machine. With a slow
+ * Raft library it stops earlier, after SECONDS_MAX seconds. */
 enum { RUNS_MAX = 600, SECONDS_MAX = 3 };
 
 struct chosen {
@@ -50,7 +50,8 @@ static bool may_keep_shrinking(const struct shrink *shrink)
     return shrink->runs < RUNS_MAX && wall_ns() < *end_ns && !interrupt_signal();
 }
 
-/* Prints the replay command with the scenario inline, so that a test writes no unrequested file. */
+/* Prints the replay command. The command contains the scenario itself, so that `raftsim test`
+ * writes no file that the user did not ask for. */
 static void print_shrunk_scenario(const struct suite *suite, const struct suite_case *one,
                                   const struct shrink *shrink, FILE *out)
 {

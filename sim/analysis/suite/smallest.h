@@ -6,8 +6,8 @@
 
 #include "sim/analysis/suite/cases.h"
 
-/* Shrinks the most serious failure of a run for a few seconds, and prints a command that replays
- * the result. Prints nothing if there is no such failure. */
+/* Spends a few seconds shrinking the suite's most serious failed run, and prints a command that
+ * replays the result. Prints nothing if no failure can be shrunk. */
 void suite_print_shrunk_failure(const struct suite *suite, FILE *out);
 
 #endif

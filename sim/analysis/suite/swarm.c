@@ -14,7 +14,7 @@
 enum {
     LIBRARY_SCHEDULES = 6000,
     PROGRAM_SCHEDULES = 2000, /* a call to an external program is about 50 times slower */
-    ELECTOR_SCHEDULES = 100   /* elector scenarios have no shortened run */
+    ELECTOR_SCHEDULES = 100   /* few, because an elector's runs cannot be shortened */
 };
 
 /* Gives the scenario a description such as "Schedule 17: nodes: 3, raft: {preset: paper}". */
@@ -55,7 +55,8 @@ const struct raft_backend *suite_swarm_library(const struct settings *settings)
     return name ? library_find(name) : NULL;
 }
 
-/* Returns part of the path of the folder whose test also runs random scenarios, or NULL. */
+/* Returns part of the path of the scenario folder that suits the user's library or elector, or
+ * NULL. Testing that folder also runs the random scenarios. */
 const char *suite_swarm_folder(const struct settings *settings)
 {
     if (swarm_of_settings(SUITE_SWARM, settings).elector)
@@ -72,7 +73,8 @@ uint64_t suite_swarm_size(const struct settings *settings)
     return !library || library_shares_process(library) ? LIBRARY_SCHEDULES : PROGRAM_SCHEDULES;
 }
 
-/* Returns true if passing a shortened run is enough for this seed's random scenario. */
+/* Returns true if this seed may first run in shortened form. If the short run passes, the full run
+ * is skipped. */
 bool suite_swarm_allows_brief_run(const struct settings *settings, uint64_t seed)
 {
     const struct swarm swarm = swarm_of_settings(SUITE_SWARM, settings);

@@ -10,8 +10,8 @@
 
 /* Returns the library that --backend FILE gives to all nodes, or NULL. */
 const struct raft_backend *suite_swarm_library(const struct settings *settings);
-/* Returns part of a folder's path, such as "/scenarios/library/", or NULL. Testing that folder
- * also runs the random scenarios. */
+/* Returns part of the path of the scenario folder that suits the user's library or elector, such as
+ * "/scenarios/library/", or NULL. Testing that folder also runs the random scenarios. */
 const char *suite_swarm_folder(const struct settings *settings);
 /* Returns how many random scenarios to run if --runs is not given. */
 uint64_t suite_swarm_size(const struct settings *settings);
@@ -21,8 +21,8 @@ struct short_text suite_swarm_file(uint64_t seed);
  * no random cluster accepts the settings. The caller closes the scenario in either case. */
 bool suite_swarm_read(const struct settings *settings, uint64_t seed, bool brief,
                       struct scenario *scenario, struct error *error);
-/* Returns true if this seed may first run in shortened form, and skip the full run if that
- * passes. */
+/* Returns true if this seed may first run in shortened form. If the short run passes, the full run
+ * is skipped. */
 bool suite_swarm_allows_brief_run(const struct settings *settings, uint64_t seed);
 /* Writes the seed's random scenario to a file in the current directory. Running that file with
  * the same settings repeats the run. */

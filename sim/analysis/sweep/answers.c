@@ -44,8 +44,8 @@ static bool has_sample_corrections(const struct asked_pools *asked)
     return false;
 }
 
-/* Computes the statistic for one check in sweep.expect. `asked` holds the samples that the check
- * adds to `samples` or replaces in them. */
+/* Computes the statistic for one check in sweep.expect. `asked` holds this check's corrections to
+ * `samples`: values to add, and values to leave out. */
 static struct answer compute_checked_statistic(const struct totals *totals,
                                                const struct asked_pools *asked,
                                                const struct samples *samples, const char *statistic)
@@ -77,8 +77,8 @@ static struct answer compute_checked_statistic(const struct totals *totals,
                            .samples = count};
 }
 
-/* Gives each check in sweep.expect a first value, from only the samples collected for that
- * check. */
+/* Sets a provisional value for each check in sweep.expect, using only the samples that were
+ * collected for that check. */
 void sweep_init_check_values(struct sweep *sweep, const struct totals *totals)
 {
     const struct expectations *expect = &sweep->scenario->sweep_expect;

@@ -41,8 +41,8 @@ static void write_header_row(struct csv *csv, const struct columns *columns)
     csv_end_row(csv);
 }
 
-/* Writes the harms' names as one cell. Appends "unknown" unless `complete`, because an older
- * results file may not show all harms. */
+/* Writes the harms' names as one cell. If `complete` is false, also appends "unknown": a results
+ * file from an older raftsim version may not record all harms. */
 static void write_harms_cell(struct csv *csv, uint32_t harms, uint32_t outweighed, bool complete)
 {
     struct text names = {0};
@@ -53,7 +53,8 @@ static void write_harms_cell(struct csv *csv, uint32_t harms, uint32_t outweighe
     text_close(&names);
 }
 
-/* Reads the next `episodes` outages, and writes each metric's maximum to the CSV row. */
+/* Reads the run's outages, of which there are `episodes`, and writes each metric's maximum to the
+ * CSV row. */
 static void write_outage_maxima(struct writing *writing, enum metric_kind kind, uint32_t episodes)
 {
     bool raft = kind == METRIC_EPISODE;

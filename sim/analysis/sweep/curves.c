@@ -4,8 +4,8 @@
 #include "sim/show/json/tree.h"
 #include "sim/show/objectives.h"
 
-/* Adds the percentiles of one kind of time. A percentile becomes null if it falls on a time that
- * was still unfinished when its run ended. */
+/* Adds the percentiles of the failover times or of the startup times. A percentile is null if it
+ * falls on a failover or startup that was unfinished when the run ended. */
 static void add_curve(cJSON *list, const char *name, const struct result_times *times,
                       const double percentiles[CURVE_POINTS])
 {
@@ -32,7 +32,8 @@ static void add_failover_curves(cJSON *list, const char *group,
     }
 }
 
-/* Adds the seed unless it is listed already, and clears `why`. */
+/* Adds the seed and the reason `why` to the list, unless the seed is already listed. Clears
+ * `why`. */
 static void add_seed_with_reason(cJSON *list, uint64_t seed, struct text *why)
 {
     cJSON *item = cJSON_CreateObject();

@@ -94,8 +94,8 @@ const char *sweep_unsafe_headline(const struct sweep *sweep)
                                             : "SAFETY BROKEN";
 }
 
-/* Describes one harm, and how many runs had it. Says "as expected" only if some other harm is
- * unexpected; otherwise the headline already says so. */
+/* Describes one harm, and how many runs had it. An expected harm is marked "as expected", unless
+ * all harms are expected: then the headline already says so. */
 void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *text)
 {
     const struct harm_runs *harm = &sweep->news[id];
@@ -108,7 +108,8 @@ void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *te
                  short_count(harm->runs - harm->unexpected).text);
 }
 
-/* This extra bit in a set of harms means that an older store did not record all harms. */
+/* An extra bit in a set of harms. It means that the runs were stored by an older raftsim version,
+ * which did not record all harms. */
 #define UNKNOWN_HARMS (1U << HARM_COUNT)
 
 static uint32_t with_unknown_harms_bit(const struct sweep *sweep, uint32_t harms)

@@ -1,11 +1,12 @@
-/* Combines the stores of several shards into one sweep, without copying them. */
+/* Combines the results files of several shards into one sweep, without copying the files. */
 #include <inttypes.h>
 #include <stdlib.h>
 
 #include "sim/analysis/sweep/sweep.h"
 #include "sim/base/map.h"
 
-/* The state of a seed is one of these constants, or the hash of its run with the lowest bit set. */
+/* A seed's state is one of these constants, or else the trace hash of the seed's run. The hash has
+ * its lowest bit set, so that it never equals a constant. */
 enum { SEED_UNSEEN = 0, SEED_DIED = 2 };
 enum { PAGE_SEEDS = 512 };
 

@@ -4,9 +4,9 @@
 
 /* Summarises all outages. A run that never had a working leader counts as one unfinished outage. */
 struct outages {
-    bool known; /* false if an older store did not record outages */
+    bool known; /* false if the results file is too old to record outages */
     uint64_t count, open;
-    struct value median, p99, longest; /* in ms; unknown if it falls among the unfinished outages */
+    struct value median, p99, longest; /* in ms; unknown if that outage is unfinished */
     struct value share;                /* share of the simulated time */
 };
 

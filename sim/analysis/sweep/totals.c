@@ -63,8 +63,8 @@ void totals_leave_out_starts(struct totals *totals)
 
 /* ---- one run ---- */
 
-/* Returns the harm that failed this run under "strict", or HARM_COUNT. "strict" is checked last,
- * so a run names it as the failure only if all other expectations were met. */
+/* Returns the harm that failed this run under "strict", or HARM_COUNT. "strict" is checked last, so
+ * it is a run's reported failure only if all other expectations were met. */
 static enum harm_id harm_failing_strict(const struct result *run)
 {
     bool strict = run->verdict == VERDICT_EXPECTATION && strcmp(run->detail, STRICT_KEY) == 0;
@@ -99,7 +99,7 @@ static void add_to_failure_group(struct sweep *sweep, const struct result *run)
     group->seed = run->seed;
 }
 
-/* Counts a run that violated this safety rule after its first violation. */
+/* Counts a run that violated this safety rule after it had already violated another rule. */
 static void count_later_violation(struct sweep *sweep, const char *rule, uint64_t seed)
 {
     size_t at = 0;
@@ -358,7 +358,7 @@ static int compare_seeds(const void *a, const void *b)
     return (x->seed > y->seed) - (x->seed < y->seed);
 }
 
-/* Returns `raw` escaped for output, because a store is untrusted input. Frees `raw`. */
+/* Returns `raw` escaped for output, because a results file is untrusted input. Frees `raw`. */
 static char *escape_and_free(char *raw)
 {
     struct text words = {0};
@@ -367,9 +367,9 @@ static char *escape_and_free(char *raw)
     return words.data;
 }
 
-/* Decides the verdict of runs that passed without a liveness check, which are collected in a group
- * with VERDICT_PASS. If all runs are in that group, they become undecided. Otherwise they stay
- * passed, and the group is removed from the failures. */
+/* Decides the verdict of the runs that passed without a liveness check. These runs form a failure
+ * group with VERDICT_PASS. If the group holds every run of the sweep, the runs become undecided.
+ * Otherwise they still count as passed, and the group is removed. */
 static void resolve_unchecked_liveness(struct sweep *sweep)
 {
     size_t at = 0;
@@ -417,9 +417,9 @@ static void sort_later_violations(struct sweep *sweep)
         sweep->later[i].rule = escape_and_free(sweep->later[i].rule);
 }
 
-/* Returns the list of worst runs to show: by partition outages or by the controller's outages.
- * Partition outages are shown if the longest reaches LONG_WAIT_NS, or is at least as long as the
- * controller's longest outage. */
+/* Returns the list of worst runs to show, ranked either by partition outages or by controller
+ * outages. Partition outages are used if the longest one lasts at least LONG_WAIT_NS, or at least
+ * as long as the longest controller outage. */
 static const struct ranking *choose_worst_runs_ranking(const struct totals *totals)
 {
     const struct ranking *partitions = &totals->worst_partitions;

@@ -45,7 +45,7 @@ static void render_example_run(void *context, const char *delays)
     must(fclose(out) == 0);
 }
 
-/* Returns true if the rate of needless elections is provably within the allowed rate, which
+/* Returns true if the rate of needless elections is provably within the allowed rate. The proof
  * requires measured delays. */
 bool tune_rate_is_within_limit(const struct tune *tune, const struct needless *needless)
 {

@@ -77,7 +77,8 @@ static const struct usage usage = {
     .most = 1000,
 };
 
-/* Prints a summary of the scenario that was written, and the command that explains it. */
+/* Prints a summary of the scenario that was written, and the command that explains that
+ * scenario. */
 static void print_scenario_summary(const char *program, const char *path, const char *summary)
 {
     struct doc doc = doc_terminal();
@@ -215,8 +216,8 @@ static int explain_logs(const struct diagnose_flags *given, char **argv, struct 
     return status;
 }
 
-/* Refuses an output path that holds a log. This guards against `diagnose --out *.log`, where the
- * shell would make the first log the output file. */
+/* Refuses to overwrite a log file. This guards against `diagnose --out *.log`, where the shell
+ * would make the first log the output file. */
 static bool check_output_is_not_log(const char *path, struct error *error)
 {
     struct stat file;

@@ -28,8 +28,8 @@ static const struct metadata_partition *partition_seen_by_controller(const struc
 }
 
 /* Requests the reassignment of each partition that the controller has not accepted yet, as an
- * operator's tool would. Accepted partitions move to the front of the list, and deed->turns counts
- * them. */
+ * operator's tool would. Accepted partitions move to the front of deed->partitions, and deed->turns
+ * holds their count. */
 static void request_reassignments(struct world *world, struct deed *deed, uint8_t number)
 {
     for (size_t i = deed->turns; i < deed->partition_count; i++) {

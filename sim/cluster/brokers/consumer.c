@@ -50,8 +50,9 @@ static void group_partitions_by_leader(const struct world *world, struct consume
 
 /* ---- the poll loop ---- */
 
-/* Sends a request of kind `api` to a leader, unless one is in flight or backing off. API_FETCH
- * covers the partitions whose position is validated; API_VALIDATE covers the others. */
+/* Sends a request of kind `api` to a leader, unless such a request is in flight or backing off.
+ * API_FETCH covers the partitions whose read offset is validated; API_VALIDATE covers the
+ * others. */
 static void send_leader_request(struct world *world, struct consumer *consumer, uint32_t broker,
                                 enum consumer_api api)
 {

@@ -71,8 +71,8 @@ struct consumer_source {
 struct group_member {
     uint32_t coordinator;             /* the coordinator's broker, or 0 if unknown */
     uint32_t named;                   /* the coordinator named in the answer to `find` */
-    uint32_t lost, failures;          /* the last coordinator that failed, and how often in a row */
-    uint64_t redial_ns;               /* the end of the back-off for that broker */
+    uint32_t lost, failures;          /* the last failed coordinator, and its failures in a row */
+    uint64_t redial_ns;               /* when the back-off for the broker `lost` ends */
     enum consumer_api next_step;      /* API_JOIN, API_SYNC, or API_HEARTBEAT once it has joined */
     bool connected;                   /* the coordinator has read a request since it was found */
     uint64_t heartbeat_ns, commit_ns; /* when the next heartbeat and the next commit are due */
@@ -124,15 +124,15 @@ void consumer_event(struct world *world, struct event *event);
 
 /* ---- consumer_request.c ---- */
 
-/* Returns true if `at_ns` has been reached. Otherwise schedules a poll for then and returns
+/* Returns true if `at_ns` has been reached. Otherwise schedules a poll at `at_ns` and returns
  * false. */
 bool consumer_due_or_schedule(struct world *world, struct consumer *consumer, uint64_t at_ns);
 void request_send(struct world *world, struct consumer *consumer, struct consumer_request *request,
                   enum consumer_api api, uint32_t broker);
 /* Marks the request as no longer in flight. */
 void request_end(struct consumer *consumer, struct consumer_request *request);
-/* Sends one message of this request: the request itself (ANSWER_REQUEST), a connection reset
- * (ANSWER_NOTHING), or else the broker's answer. */
+/* Sends one message for this request: the request itself (ANSWER_REQUEST), a connection reset
+ * (ANSWER_NOTHING), or the broker's answer (any other value). */
 void request_transmit(struct world *world, struct consumer *consumer,
                       const struct consumer_request *request, enum produce_answer what);
 struct event request_event(const struct consumer *consumer, const struct consumer_request *request,

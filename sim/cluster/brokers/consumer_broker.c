@@ -46,7 +46,8 @@ static void wake_request(struct world *world, const struct consumer *consumer,
 }
 
 /* Returns true if the consumer's fetch is waiting for records at this broker. Other requests on
- * that connection must then wait too, because a broker handles one at a time. */
+ * that connection must then wait too, because a broker handles one request per connection at a
+ * time. */
 static bool has_parked_fetch(const struct consumer *consumer, uint32_t broker)
 {
     const struct consumer_request *fetch = &consumer->sources[broker].fetch;
@@ -82,7 +83,7 @@ static bool read_partition(const struct world *world, struct consumer_request *r
             request->bytes + records_bytes(world, replica, from, &count), UINT32_MAX);
         to += count;
     }
-    /* Find the last real record: Chronik fills gaps in its logs with empty ones. */
+    /* Find the last real record: Chronik fills gaps in its logs with empty records. */
     for (uint64_t end = to; end > from && !assigned->reply.record; end--)
         assigned->reply.record = replica_record_at(replica, end - 1)->record;
     if (to != from)
@@ -206,8 +207,9 @@ void consumer_serve(struct world *world, struct consumer *consumer,
     }
 }
 
-/* Wakes the requests that are parked on a changed partition. If that partition holds a group's
- * offsets, a new leader is a new coordinator, so the group's session timeout restarts. */
+/* Wakes the requests that are parked on a changed partition. If the partition holds a group's
+ * offsets, its leader is the group's coordinator. A change of leader then restarts the group's
+ * session timeout. */
 static void on_partition_change(void *state, const struct cluster_state *cluster,
                                 const struct record *record)
 {
@@ -236,8 +238,9 @@ void consumers_watch(struct world *world)
                       (struct subscription){.observe = on_partition_change, .state = world});
 }
 
-/* Resets the consumer's connections to a stopped broker. An idle connection to the coordinator has
- * no request to fail, so the consumer sends a heartbeat at once to notice the reset. */
+/* Resets the consumer's connections to a stopped broker. A reset is noticed only when a request
+ * fails. So if the connection to the coordinator is idle, the consumer sends a heartbeat at
+ * once. */
 static void reset_connections(struct world *world, struct consumer *consumer, uint32_t broker)
 {
     struct consumer_requests all = requests_to_broker(consumer, broker);

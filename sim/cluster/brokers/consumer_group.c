@@ -97,9 +97,10 @@ static void forget_coordinator_and_back_off(struct world *world, struct consumer
     emit_coordinator_change(world, consumer, COORDINATOR_LOST);
 }
 
-/* Handles the coordinator's answer, or the loss of its connection (ANSWER_NOTHING). A consumer that
- * must rejoin keeps its read offsets. A real one would rewind to its committed offsets, but one
- * fetch would then return both the old and the new records. */
+/* Handles the coordinator's answer, or the loss of the connection (ANSWER_NOTHING). A consumer that
+ * must rejoin keeps its read offsets. A real consumer would rewind to its committed offsets. The
+ * rewind is not simulated, because a single fetch would return both the old and the new records
+ * anyway. */
 void member_on_reply(struct world *world, struct consumer *consumer, enum produce_answer answer)
 {
     struct group_member *member = &consumer->member;

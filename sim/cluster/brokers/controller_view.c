@@ -91,8 +91,8 @@ static struct view_permit new_permit(const struct controller_view *view)
     return (struct view_permit){view->idle_ns + view_grace_ns(view) + 1};
 }
 
-/* Extends the elector's permission to fence or unfence each broker for which it has a reason
- * now. */
+/* Extends the elector's permission to fence or unfence a broker, wherever the elector currently has
+ * a reason to do so. */
 static void renew_fencing_permits(struct controller_view *view)
 {
     for (uint32_t id = 1; view->active && id <= view->applied->layout->broker_count; id++) {
@@ -114,7 +114,7 @@ static void receive_heartbeat(struct controller_view *view, const struct elector
         return;
     if (input->incarnation > session->incarnation)
         *session = (struct view_session){.incarnation = input->incarnation};
-    if (view->active && input->applied >= session->applied) /* otherwise it arrived out of order */
+    if (view->active && input->applied >= session->applied) /* else a reordered heartbeat */
         session->renewed_ns = view->now_ns;
     session->applied = max_u64(session->applied, input->applied);
     session->heard_ns = view->now_ns;
@@ -133,7 +133,8 @@ uint16_t view_unfenced_replicas(const struct controller_view *view, uint32_t par
     return set;
 }
 
-/* Returns a mask of the replicas whose brokers are unfenced and may not be fenced. */
+/* Returns a mask of the replicas whose brokers are unfenced, and which the elector has no
+ * permission to fence. */
 uint16_t view_healthy_replicas(const struct controller_view *view, uint32_t partition)
 {
     const struct metadata_layout *layout = view->applied->layout;
@@ -164,8 +165,8 @@ static void receive_isr_request(struct controller_view *view, const struct elect
     requests[0] = request;
 }
 
-/* Gives the elector more time for the elections that operators have requested. Called when its
- * commands were dropped, because it then cannot work through its queue. */
+/* Gives the elector more time for the elections that operators have requested. Called when the
+ * elector's commands were dropped, because the elector then cannot work through its queue. */
 static void renew_election_permits(struct controller_view *view)
 {
     for (uint32_t i = 0; i < view->applied->layout->partition_count; i++) {
@@ -206,7 +207,7 @@ static void sync_with_applied_metadata(struct controller_view *view)
     }
 }
 
-/* Updates the record of what the elector knows with one input that it was given. */
+/* Updates the view of what the elector knows, after the elector was given `input`. */
 void view_receive(struct controller_view *view, const struct elector_input *input)
 {
     advance_clock(view, input->now_ns);
@@ -250,8 +251,9 @@ static uint32_t apply_to_intended_metadata(struct controller_view *view,
     return metadata_apply(&view->intended, command, view->intended.applied + 1, NULL, NULL);
 }
 
-/* Applies a command's register, fence or unfence part to the intended metadata. Fencing revokes the
- * elector's permission to unfence that broker, and vice versa. Registering revokes both. */
+/* Applies a command's register, fence or unfence part to view->intended, the metadata that includes
+ * commands in flight. Fencing revokes the elector's permission to unfence that broker, and vice
+ * versa. Registering revokes both permissions. */
 void view_apply_broker(struct controller_view *view, const struct metadata_command *command)
 {
     if (command->kind == METADATA_CHANGE)
@@ -267,7 +269,7 @@ void view_apply_broker(struct controller_view *view, const struct metadata_comma
                                                           .incarnation = command->incarnation});
 }
 
-/* Applies one partition change to the intended metadata. Returns false if it has no effect. */
+/* Applies one partition change to view->intended. Returns false if the change has no effect. */
 bool view_apply_change(struct controller_view *view, const struct metadata_change *change)
 {
     struct metadata_change copy = *change;

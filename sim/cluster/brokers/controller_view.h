@@ -32,7 +32,7 @@ struct view_broker {
     struct view_session sessions[VIEW_INCARNATIONS]; /* indexed by incarnation modulo the size */
     uint64_t newest;                                 /* the highest incarnation seen */
     struct elector_input heartbeat;                  /* the latest heartbeat */
-    uint64_t unfenced_ns; /* since when the applied metadata shows it as unfenced, or NS_MAX */
+    uint64_t unfenced_ns; /* when the applied metadata unfenced the broker, or NS_MAX */
     struct view_permit fence, unfence;
 };
 
@@ -99,14 +99,15 @@ static inline bool view_is_unfenced(const struct controller_view *view, uint32_t
 
 /* Returns the heartbeats of the broker's registered incarnation; {0} if there were none. */
 struct view_session view_session_of(const struct controller_view *view, uint32_t broker);
-/* Upper and lower bounds on how long the broker has been silent, as a correct elector may measure
- * it. Electors differ in which heartbeats they count and in when they start sessions. */
+/* The next two functions return an upper and a lower bound on the time without a heartbeat that a
+ * correct elector may measure for the broker. Electors differ in which heartbeats they count and in
+ * when they start sessions. */
 uint64_t view_longest_silence_ns(const struct controller_view *view, uint32_t broker);
 uint64_t view_shortest_silence_ns(const struct controller_view *view, uint32_t broker);
 bool view_may_fence(const struct controller_view *view, uint32_t broker);
 bool view_may_unfence(const struct controller_view *view, uint32_t broker);
-/* Both return masks of replica positions. A replica is healthy if its broker is unfenced and the
- * elector has no reason to fence it. */
+/* The next two functions return masks of replica positions. A replica is healthy if its broker is
+ * unfenced and the elector has no reason to fence that broker. */
 uint16_t view_unfenced_replicas(const struct controller_view *view, uint32_t partition);
 uint16_t view_healthy_replicas(const struct controller_view *view, uint32_t partition);
 

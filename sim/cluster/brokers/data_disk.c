@@ -15,7 +15,8 @@
 
 /* ---- pending writes ---- */
 
-/* This offset separates the data disk's random draws from the Raft log's, which count up from 0. */
+/* Added to the numbers of the data disk's random draws, so that they differ from the draws of the
+ * Raft log's disk, which count up from 0. */
 #define DATA_DRAWS (UINT64_C(1) << 41)
 
 static uint64_t write_duration_ns(struct world *world, const struct node *node, uint64_t number)
@@ -96,7 +97,8 @@ __attribute__((noinline)) static bool queue_write(struct world *world, struct no
     return true;
 }
 
-/* Returns true if the record or fetch reply must wait for the disk, which then takes it over. */
+/* Returns true if the record or fetch reply must wait for the disk. The disk then stores the data
+ * later. */
 bool data_disk_defers_write(struct world *world, struct node *node, uint32_t record,
                             const struct packet *packet)
 {

@@ -1,5 +1,5 @@
-/* Simulates the disk and page cache that hold a broker's partition logs. Ask data_disk_defers_write
- * before storing records, because the disk may delay them. */
+/* Simulates the disk and page cache that hold a broker's partition logs. Call
+ * data_disk_defers_write before storing records, because the disk may delay the write. */
 #ifndef SIM_CLUSTER_BROKERS_DATA_DISK_H
 #define SIM_CLUSTER_BROKERS_DATA_DISK_H
 

@@ -15,8 +15,8 @@
 #define LOST_NS NS_PER_S              /* a fetch that is unanswered for this long is resent */
 enum { RECORDS_MAX = 65536 };         /* per partition and reply (replica.fetch.max.bytes) */
 
-/* The header of a fetch or its reply. In a fetch, `count` struct fetch_offset follow it. In a
- * reply, `count` struct fetched follow it, each with its records. */
+/* The header of a fetch or of its reply. It is followed by `count` items. In a fetch, each item is
+ * a `struct fetch_offset`. In a reply, each item is a `struct fetched` with its records. */
 struct fetch_head {
     uint64_t number, incarnation;
     uint32_t count, padding;
@@ -70,7 +70,8 @@ grow_packet(struct world *world, struct packet *packet, size_t written, size_t s
     return larger;
 }
 
-/* Adds `size` bytes, a multiple of 8, for one more partition, and returns a pointer to them. */
+/* Extends the message by `size` bytes for one more partition, and returns a pointer to the new
+ * bytes. `size` must be a multiple of 8. */
 static inline void *extend_message(struct world *world, struct draft *draft, size_t size)
 {
     size_t at = draft->size;
@@ -137,8 +138,9 @@ static void send_fetch(struct world *world, struct node *node, uint32_t leader,
     send_message(world, node, leader, RAFT_MSG_FETCH, draft);
 }
 
-/* Makes the replica fetch from its partition's current leader, or stop fetching if this broker
- * leads or no longer holds it. `anew` restarts fetching even if the leader is unchanged. */
+/* Makes the replica fetch from its partition's current leader. Stops fetching if this broker is the
+ * leader, or no longer holds the partition. `anew` restarts fetching even if the leader is
+ * unchanged. */
 void fetch_follow(struct world *world, struct node *node, struct replica *replica, bool anew)
 {
     const struct metadata_partition *known =
@@ -161,7 +163,8 @@ void fetch_follow(struct world *world, struct node *node, struct replica *replic
     broker_of(world, node->state.id)->fetches_more = true;
 }
 
-/* If the broker follows new partitions, sends a fetch to each leader that has none in flight. */
+/* If the broker follows new partitions, sends a fetch to each leader that has no fetch in
+ * flight. */
 void fetch_begin(struct world *world, struct node *node)
 {
     struct broker *broker = broker_of(world, node->state.id);
@@ -242,8 +245,8 @@ static void truncate_diverged_log(struct world *world, struct node *node,
         replica_truncate(world, node, fetched->partition, end);
 }
 
-/* Applies one partition's part of a reply. Returns true if the next fetch must report its
- * offset. */
+/* Applies one partition's part of a reply. Returns true if the next fetch must report that
+ * partition's offset. */
 static bool apply_partition_reply(struct world *world, struct node *node, struct replica *replica,
                                   const struct fetched *fetched)
 {
@@ -291,9 +294,9 @@ uint64_t fetch_incarnation(const struct world *world, const struct node *node, u
 }
 
 /* Updates the leader's state for a follower after a fetch, like Kafka's
- * Replica.updateFetchStateOrThrow. A follower at the leader's log end is caught up now. A follower
- * that has only reached the log end as of its previous fetch counts as caught up at that earlier
- * time. */
+ * Replica.updateFetchStateOrThrow. A follower at the leader's log end is caught up now. Otherwise,
+ * if the follower has everything that the leader had at the previous fetch, it counts as caught up
+ * at the time of that previous fetch. */
 static void update_fetch_state(struct follower *follower, uint64_t end, uint64_t at_ns,
                                uint64_t leader_end)
 {
@@ -432,8 +435,9 @@ void fetch_parked(struct world *world, struct node *node, uint32_t follower)
         send_fetch_reply(world, node, follower, session, NULL);
 }
 
-/* Queues the partition for the next fetch reply to each follower. If it has new `records`, also
- * lists the followers with a waiting fetch for fetch_wake. */
+/* Queues the partition for the next fetch reply to each follower. If `records` is set, the
+ * partition has new records. Followers with a waiting fetch are then listed, so that fetch_wake
+ * answers them. */
 void fetch_tell(struct world *world, struct node *node, const struct replica *replica, bool records)
 {
     const struct metadata_layout *layout = world->state.brokers->layout;
@@ -473,7 +477,8 @@ static inline bool log_ends_match(const struct replica *replica, const struct fe
 }
 
 /* Returns true if the replica leads in the requested epoch and has this follower in its replica
- * list. A follower added by a reassignment may learn of it before the leader does. */
+ * list. A follower that a reassignment adds may start fetching before the leader learns of the
+ * reassignment. */
 static inline bool is_leader_for_fetch(const struct world *world, const struct node *node,
                                        const struct replica *replica,
                                        const struct fetch_offset *asked)

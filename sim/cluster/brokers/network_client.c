@@ -181,9 +181,9 @@ bool broker_is_starting(const struct world *world, const struct network_client *
            !world->state.brokers->rules->local_fallback;
 }
 
-/* Copies the leaders that the broker knows into client->listed. This is skipped if the metadata is
- * the same as last time, unless the answer depends on the broker: with local_fallback, a broker
- * names itself when it knows no leader. */
+/* Copies the leaders that the broker knows into client->listed. Skips the copy if the metadata is
+ * the same as last time. With local_fallback it always copies: a broker that knows no leader then
+ * names itself, so the same metadata can give different answers. */
 static void copy_leaders_into_reply(const struct world *world, struct network_client *client,
                                     uint32_t broker)
 {
@@ -218,8 +218,8 @@ static void serve_metadata(struct world *world, struct network_client *client, s
     send_metadata_message(world, client, ANSWER_ACKED);
 }
 
-/* Counts an answered request, and lets the broker serve a metadata request that was queued behind
- * it. */
+/* Counts an answered request. If a metadata request was queued behind that request, the broker now
+ * serves the metadata request. */
 void link_count_answer(struct world *world, struct network_client *client, uint32_t broker)
 {
     struct refresh *refresh = &client->refresh;
@@ -229,7 +229,8 @@ void link_count_answer(struct world *world, struct network_client *client, uint3
                    metadata_request_event(client, ANSWER_REQUEST));
 }
 
-/* Sends the client a connection reset if its metadata request is at this stopped broker. */
+/* Sends the client a connection reset if the client's metadata request is at this stopped
+ * broker. */
 void reset_metadata_request(struct world *world, struct network_client *client, uint32_t broker)
 {
     if (client->refresh.to == broker)
@@ -314,8 +315,9 @@ static void send_metadata_request(struct world *world, struct network_client *cl
     send_metadata_message(world, client, ANSWER_REQUEST);
 }
 
-/* Sends a waiting metadata request if the least loaded connection is ready. This also applies to a
- * request that waits for another connection to open, as in Kafka's DefaultMetadataUpdater. */
+/* Sends a waiting metadata request if the least loaded connection is ready. A request that is
+ * waiting for another connection to open also moves to the ready one, as in Kafka's
+ * DefaultMetadataUpdater. */
 void send_waiting_metadata_request(struct world *world, struct network_client *client)
 {
     const struct refresh *refresh = &client->refresh;

@@ -33,18 +33,20 @@ struct broker_link {
 /* A client's requests for metadata: one is in flight at a time. */
 struct refresh {
     bool wanted;
-    bool crowded_out;           /* due, but every connection is full or backing off */
-    bool queued;                /* the request has arrived, and waits for earlier ones */
-    uint32_t turn;              /* it is served once broker_link.answered reaches this */
-    uint32_t number;            /* number of the latest request */
-    uint32_t to;                /* the broker asked, or 0 if no request is in flight */
-    uint32_t failures, repeats; /* consecutive failed requests, and answers without a change */
-    uint32_t losses;            /* how often the latest request or its answer was lost */
-    uint64_t listed;            /* digest of the metadata in client.listed, or 0 */
-    bool unread;                /* the client has not processed client.listed yet */
+    bool crowded_out; /* due, but every connection is full or backing off */
+    bool queued;      /* the request has arrived, and waits for earlier ones */
+    uint32_t turn;    /* the request is served once broker_link.answered reaches this */
+    uint32_t number;  /* number of the latest request */
+    uint32_t to;      /* the broker asked, or 0 if no request is in flight */
+    /* `failures` counts consecutive failed requests. `repeats` counts consecutive answers that
+     * changed no leader. */
+    uint32_t failures, repeats;
+    uint32_t losses; /* how often the latest request or its answer was lost */
+    uint64_t listed; /* digest of the metadata in client.listed, or 0 */
+    bool unread;     /* the client has not processed client.listed yet */
     uint64_t sent_ns;
     uint64_t retry_ns; /* end of the back-off */
-    uint64_t stale_ns; /* the metadata is refreshed then, even if nothing fails */
+    uint64_t stale_ns; /* when the metadata is refreshed even if nothing fails */
     uint64_t timer_ns; /* time of the next ANSWER_DUE event, or NS_MAX */
 };
 
@@ -77,16 +79,17 @@ static inline struct network_client *network_client_of(const struct world *world
 void network_client_open(struct world *world, struct network_client *client, uint32_t number,
                          const struct client_hooks *hooks);
 uint64_t client_draw(struct network_client *client);
-/* Returns true while the broker's client port is closed because it has not read the metadata
- * log. */
+/* Returns true while the broker's client port is closed because the broker has not yet read the
+ * metadata log. */
 bool broker_is_starting(const struct world *world, const struct network_client *client,
                         uint32_t broker);
 /* Returns the least loaded broker, for a request that any broker can answer, or 0 if none can be
  * asked now. Ties go to the next broker after `first`. */
 uint32_t least_loaded_broker_from(const struct world *world, const struct network_client *client,
                                   uint32_t first);
-/* Returns the back-off after this many failures: `first_ns` after one, then doubling, with 20 %
- * jitter, and at most 1 s (retry.backoff.max.ms, reconnect.backoff.max.ms). */
+/* Returns the back-off after this many failures. It starts at `first_ns` and doubles with each
+ * further failure. It has 20 % jitter, and is at most 1 s (retry.backoff.max.ms,
+ * reconnect.backoff.max.ms). */
 uint64_t client_backoff_ns(struct network_client *client, uint64_t first_ns, uint32_t failures);
 /* Schedules the event for `at_ns` and updates *timer_ns, unless the timer already fires by then. */
 void client_arm_timer(struct world *world, uint64_t *timer_ns, uint64_t at_ns, struct event event);

@@ -42,7 +42,8 @@ static void blame_if_newly_broken(const struct world *world, bool was_broken,
         world->state.stream->blamed = exchange_describe(&world->state, source);
 }
 
-/* Makes the failure report quote command `id`, if it has just caused the first violation. */
+/* If command `id` has just caused the first violation, makes the failure report quote that
+ * command. */
 void own_elector_blame(const struct world *world, bool was_broken, uint64_t id, uint32_t partition)
 {
     const struct brokers *brokers = world->state.brokers;
@@ -179,7 +180,8 @@ static void record_and_check_command(struct world *world, struct metadata_comman
         command->reason = own->reasons[reasons];
 }
 
-/* Records a user's elector's answer to `input`, and has the safety rules check its commands. */
+/* Records how a user's elector answered `input`, and has the safety rules check the commands in
+ * that answer. */
 void own_elector_answered(struct world *world, struct node *node, const struct elector_input *input,
                           struct elector_output *output)
 {

@@ -86,8 +86,8 @@ static void prefetch_waiter_and_fetch_lists(const struct brokers *brokers, uint3
     }
 }
 
-/* For each follower of `partition`, prefetches the first partition queued for that follower's next
- * fetch reply. The reply will read that partition's state to report its high watermark. */
+/* For each follower of `partition`, prefetches the state of the first partition that is queued for
+ * the follower's next fetch reply. The reply will read the queued partition's high watermark. */
 static void prefetch_pending_reply(const struct brokers *brokers, uint32_t partition)
 {
     for (uint32_t position = 0; position < brokers->layout->stride; position++) {

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #define BLOCK_MAX_NS (60 * NS_PER_S) /* max.block.ms */
-/* Used in place of a partition's index for the timer of the records that wait for buffer space. */
+/* A special partition index. It identifies the timer for the records that wait for buffer space. */
 #define BLOCKED_TIMER UINT32_MAX
 
 enum { REQUEST_BYTES_MAX = 1 << 20 }; /* max.request.size */
@@ -180,9 +180,9 @@ static bool is_retry_behind_older_batch(const struct world *world,
 }
 
 /* Returns true if the partition has unsent records, a known leader and no back-off. A retry that
- * waits for an older batch is not ready, except with acks=all (an idempotent producer). There it
- * stays in the ready list, and so blocks that broker's other partitions (Kafka's
- * shouldStopDrainBatchesForPartition). */
+ * waits for an older batch normally makes the partition not ready. With acks=all (an idempotent
+ * producer), the partition stays in the ready list instead, where it blocks the broker's other
+ * partitions (Kafka's shouldStopDrainBatchesForPartition). */
 static bool is_ready_to_send(const struct world *world, const struct producer *producer,
                              const struct record_queue *backlog)
 {
@@ -342,8 +342,8 @@ static void send_request(struct world *world, struct producer *producer, uint32_
     pipeline_transmit(world, &request, broker, ANSWER_REQUEST);
 }
 
-/* Returns true if another request may be sent. After a disconnect, one request simulates the dial,
- * and the others wait until it succeeds. */
+/* Returns true if another request may be sent. After a disconnect, the first request stands in for
+ * the connection attempt, and the other requests wait until that attempt succeeds. */
 static bool can_send_request(const struct network_client *client, uint32_t broker)
 {
     const struct broker_link *link = &client->links[broker];
@@ -551,7 +551,8 @@ void producer_tick(struct world *world, uint32_t number)
     run_sender(world, producer);
 }
 
-/* Clears the timer and returns true if it is due now. Returns false for an outdated timer event. */
+/* If the timer is due now, clears it and returns true. Returns false for an outdated timer
+ * event. */
 static bool clear_timer_if_due(const struct world *world, uint64_t *timer_ns)
 {
     if (*timer_ns != world->state.now_ns)

@@ -20,7 +20,7 @@ enum produce_stage {
 /* A produce request, with one batch from each of several partitions. Its records are linked by
  * produced.with. */
 struct request {
-    uint32_t first, tries; /* first record and its attempt count; identify the request */
+    uint32_t first, tries; /* first record and its attempt count, which identify the request */
     uint32_t awaited;      /* first record whose result the broker has not decided */
     uint32_t losses;       /* how often the request, or later its answer, was lost */
     enum produce_stage stage;
@@ -31,7 +31,7 @@ struct request {
 struct record_queue {
     uint32_t oldest, newest; /* record numbers; oldest is 0 if the queue is empty */
     uint32_t unsent;         /* the oldest record that is not in flight; 0: none */
-    uint32_t batch_room;     /* bytes left in the newest batch; 0 once that has been sent */
+    uint32_t batch_room;     /* bytes left in the newest batch; 0 once the batch is sent */
     uint32_t failures;       /* failures since the last acknowledgement */
     bool ready;              /* the queue is in the ready list of its leader's pipeline */
     struct record_queue *next_ready;
@@ -51,7 +51,7 @@ struct pipeline {
 };
 
 /* The records that wait for room in the buffer, linked by produced.next. The application has one
- * thread, which is blocked in send() with the oldest of them. */
+ * thread, which is blocked in the send() call for the oldest record. */
 struct blocked_records {
     uint32_t oldest, newest; /* record numbers; oldest is 0 if none waits */
     uint64_t since_ns;       /* when the blocked send() call began */

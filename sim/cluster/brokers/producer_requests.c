@@ -161,9 +161,9 @@ void pipeline_on_request_arrival(struct world *world, struct producer *producer,
     handle_produce_request(world, node, request->first);
 }
 
-/* When the oldest produce request times out, lets the broker handle the request queued behind it. A
- * real broker does the same: it gives up on the first request at about that time (DelayedProduce),
- * and notices the closed connection only when it answers. */
+/* When the oldest produce request times out, lets the broker handle the next queued request. A real
+ * broker does the same: it gives up on the oldest request at about that time (DelayedProduce), and
+ * notices the closed connection only when it answers. */
 void pipeline_time_out(struct world *world, const struct producer *producer, uint32_t broker)
 {
     const struct pipeline *pipeline = &producer->pipelines[broker];
@@ -194,9 +194,9 @@ static void answer_finished_requests(struct world *world, struct producer *produ
     }
 }
 
-/* Sets the broker's result for one record, and answers the request once all its records have one.
- * The result is traced now, because the safety rules must check the broker's state at this moment.
- * With acks=0 there is no answer, and a refusal closes the connection. */
+/* Sets the broker's result for one record, and answers the request once all its records have a
+ * result. The result is traced now, because the safety rules must check the broker's state at this
+ * moment. With acks=0 there is no answer, and a refusal closes the connection. */
 void producer_answer(struct world *world, uint32_t record, uint32_t broker,
                      enum produce_answer answer)
 {

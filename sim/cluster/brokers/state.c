@@ -1,6 +1,7 @@
 #include "sim/cluster/brokers/state.h"
 
-/* Erases a page's chain hashes before it is packed: they can be recomputed from the first one. */
+/* Erases a page's chain hashes before the page is packed. They can be recomputed from the page's
+ * first hash. */
 static void erase_chain_hashes(void *rows)
 {
     struct replica_record *records = rows;

@@ -72,19 +72,20 @@ struct parked_fetch {
 };
 
 /* The parked fetches of all brokers. All have the same maximum wait, so they expire in arrival
- * order and only the first needs a timer event. Do not cancel that event when the fetch is answered
- * early: it costs a slow broker one step, so cancelling would change the trace hash. */
+ * order, and only the first needs a timer event. Do not cancel that event when the fetch is
+ * answered early. A slow broker spends one step on the event, so cancelling it would change the
+ * trace hash. */
 struct parked_fetches {
     struct parked_fetch *items; /* a ring: [number % room], from `first` up to `end` */
     size_t first, end, room;    /* room is a power of two */
     bool planned;               /* an event is scheduled for the first fetch */
 };
 
-/* A produce that waits for its acknowledgement. */
+/* A produced record that waits for its acknowledgement. */
 struct waiting {
-    uint64_t end; /* acknowledged when the high watermark (Chronik: enough followers) reaches it */
+    uint64_t end; /* offset that the high watermark (Chronik: enough followers) must reach */
     uint32_t record;
-    uint64_t expires_ns; /* when Chronik acknowledges it regardless, or NS_MAX */
+    uint64_t expires_ns; /* when Chronik acknowledges the record anyway, or NS_MAX */
 };
 
 /* The state that only a leader has. */
@@ -93,7 +94,7 @@ struct leadership {
     struct waiting *waiting; /* ascending by `end`, from waiting_first on */
     size_t waiting_first, waiting_count, waiting_room;
     uint32_t partition_epoch; /* the partition epoch that `isr` belongs to */
-    uint16_t isr;             /* as the controller last answered, or as the metadata log has it */
+    uint16_t isr;             /* from the controller's last answer or from the metadata log */
     uint16_t asked_isr;       /* the ISR requested since the partition last changed, or 0 */
     uint64_t asked_ns;
     bool listed;                 /* the partition is in the broker's `busy` list */
@@ -103,7 +104,7 @@ struct leadership {
 /* Tracks how much of a log has been written from the page cache to the disk. */
 struct page_cache {
     uint64_t synced; /* the disk holds the log up to this offset */
-    uint64_t aged;   /* log end offset at aged_ns; synced 30 s after that time */
+    uint64_t aged;   /* log end offset at aged_ns; synced up to here 30 s later */
     uint64_t aged_ns;
     uint64_t stored_ns; /* when the latest record was appended */
 };
@@ -143,8 +144,8 @@ struct data_disk {
 };
 
 struct broker {
-    struct replica_list held; /* replicas of all partitions that it may ever hold, ascending */
-    uint8_t *positions;       /* per partition, 1 + its position in the replica list, or 0 */
+    struct replica_list held; /* every replica that the broker may ever hold, ascending */
+    uint8_t *positions;       /* per partition: 1 + the broker's replica position, or 0 */
     struct metadata metadata;
     void *elector;
     uint64_t deadline_own_ns;    /* the elector's deadline by the node's clock, or UINT64_MAX */
@@ -153,7 +154,7 @@ struct broker {
     bool sweeping;               /* a retry is scheduled */
     struct replica_list touched; /* replicas changed by the metadata being applied */
     bool knows_any;              /* has applied metadata for one of its own partitions */
-    uint32_t *busy;              /* partitions that it leads with unfinished work */
+    uint32_t *busy;              /* partitions that this broker leads and has work left for */
     size_t busy_count, busy_room;
     bool fetches_more;        /* the broker follows new partitions that no fetch has included yet */
     struct fetcher *fetchers; /* indexed by the broker fetched from */
@@ -168,7 +169,7 @@ struct broker {
     uint32_t silenced;    /* number of active faults that stop the broker's heartbeats */
     bool stops;           /* the broker is shutting down, so its heartbeats ask to be fenced */
     uint64_t leaves_ns;   /* earliest time at which a stopping broker may exit */
-    bool closes;          /* the controller has fenced it: it closes its logs and exits */
+    bool closes;          /* the broker was fenced, so it closes its logs and exits */
     bool clean;           /* the broker's previous process shut down cleanly */
     bool role_leads;      /* this field and the next two hold the role last given to the elector */
     uint32_t role_leader;
@@ -184,7 +185,7 @@ struct produced {
     uint32_t sequence;          /* position among the client's records, from 0 */
     uint32_t tries;
     uint32_t next;       /* its client's next record for this partition; 0: none yet */
-    uint32_t after;      /* its predecessor, if still pending at the last send; else 0 */
+    uint32_t after;      /* the previous record, if it was pending at the last send; else 0 */
     uint32_t with;       /* the next record of the same request; 0: none */
     uint32_t blocked_ms; /* how long it waited for room in the producer's buffer */
     uint16_t broker;     /* the broker that the record is in flight to, or 0 */
@@ -194,8 +195,8 @@ struct produced {
     uint64_t first_ns; /* when the producer got the record; valid until the outcome is recorded */
 };
 
-/* The position of a metadata command in the Raft log. Simulated snapshots have no content, so the
- * list of these positions takes its place. */
+/* The position of a metadata command in the Raft log. Simulated snapshots have no content, so a
+ * list of these positions stands in for that content. */
 struct logged_command {
     uint64_t index, id;
 };
@@ -291,9 +292,9 @@ static inline uint32_t broker_position(const struct cluster_state *cluster, uint
     return cluster->brokers->items[broker].positions[partition] - 1u;
 }
 
-/* Returns how many of the newest elements to leave uncompressed in an array that has one element
- * per produced record. It grows with the partition count, because a failover that stalls more
- * partitions keeps older records in use. */
+/* Returns how many of the newest elements to leave uncompressed, in an array with one element per
+ * produced record. The result grows with the partition count: the more partitions a failover
+ * stalls, the older the records that are still in use. */
 static inline uint32_t unpacked_record_count(const struct metadata_layout *layout)
 {
     return layout->partition_count;
