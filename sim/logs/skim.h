@@ -1,7 +1,7 @@
 /* Speeds up large files by deciding which lines to decode among those that cannot match a pattern.
- * Only errors and warnings are decoded, and other lines are just counted. The first few thousand
- * errors and warnings are all decoded. After that, one with the same letters as an earlier line is
- * just counted as a repeat. */
+ * Only errors, warnings and their continuation lines are decoded. Other lines are just counted. The
+ * first few thousand errors and warnings are all decoded. After that, each block decodes a limited
+ * number. One with the same letters as an earlier line of its block is just counted as a repeat. */
 #ifndef SIM_LOGS_SKIM_H
 #define SIM_LOGS_SKIM_H
 

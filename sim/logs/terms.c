@@ -177,9 +177,9 @@ static void infer_terms_from_leaders(struct logs *logs)
         if (fact->kind != FACT_FOLLOWS || !fact->term_at_least)
             continue;
         const struct win *won = first_win_from_term(wins, count, fact->peer, fact->term);
-        /* Adopt the term of the leader's win, unless that term is higher and was won after this
-         * line. Such a win may be a later election: with pre-vote, the member may be returning to a
-         * leader that first won before the leader's log begins. */
+        /* Adopt the term of the leader's win, unless that term is higher and was won over a second
+         * after this line. Such a win may be a later election: with pre-vote, the member may be
+         * returning to a leader that first won before the leader's log begins. */
         if (won && (won->term == fact->term || won->at_ns <= fact->at_ns + NS_PER_S)) {
             fact->term = won->term;
             fact->term_at_least = false;

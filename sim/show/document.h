@@ -1,8 +1,8 @@
 /* Lays out paragraphs, commands and tables for the terminal, Markdown or HTML.
  *
- * Functions that return a `struct text *` open a "piece": a paragraph, command or table cell. The
- * caller appends plain text to the piece. The next call on the document wraps, pads, colours and
- * escapes the piece, and invalidates the pointer. */
+ * doc_paragraph, doc_command, doc_row and doc_cell open a "piece": a paragraph, command or table
+ * cell. The caller appends plain text to the piece. The next call on the document wraps, pads,
+ * colours and escapes the piece, and invalidates the pointer. */
 #ifndef SIM_SHOW_DOCUMENT_H
 #define SIM_SHOW_DOCUMENT_H
 

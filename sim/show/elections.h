@@ -41,7 +41,7 @@ struct campaign_table {
     enum origin origin;
     size_t rows_max;
     size_t rows, added, repeats;
-    struct campaign_row printed, repeated; /* last row printed, and last row merged into it */
+    struct campaign_row printed, repeated; /* the last row printed, and its latest repeat */
     bool prevotes;
 };
 

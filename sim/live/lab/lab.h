@@ -13,8 +13,8 @@ struct lab;
 bool lab_is_supported(struct error *error);
 
 /* Opens a lab and moves the calling process into new namespaces, so a process can call this only
- * once. Returns NULL on failure; `error` then names the kernel setting that forbids the namespaces.
- * After this call, SIGINT and SIGTERM do not end the process, but make every lab_wait return
+ * once. Returns NULL on failure. If a known kernel setting forbids the namespaces, `error` names
+ * it. After this call, SIGINT and SIGTERM do not end the process, but make every lab_wait return
  * LAB_INTERRUPT. */
 struct lab *lab_open(const struct lab_plan *plan, struct error *error);
 void lab_close(struct lab *lab);

@@ -1,6 +1,6 @@
 /* Sets up the network namespaces of the private network (lab.h). Each host has its own namespace,
- * connected to the hub by a veth. The hub is the caller's namespace. It acts as a router, and has
- * no address and no devices besides loopback and those veths. */
+ * connected to the hub by a veth. The hub is the caller's namespace. It acts as a router, but has
+ * no address in the hosts' subnet. Its only devices are loopback and those veths. */
 #ifndef SIM_LIVE_LAB_NETWORK_H
 #define SIM_LIVE_LAB_NETWORK_H
 

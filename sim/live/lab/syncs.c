@@ -17,7 +17,7 @@
 
 #ifdef SECCOMP_USER_NOTIF_FLAG_CONTINUE
 /* This is SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV, which headers before Linux 5.19 lack. Without
- * this flag, each signal would restart the intercepted fsync. */
+ * this flag, each signal would restart the intercepted fsync or fdatasync. */
 enum { ONLY_KILLS_INTERRUPT = 1 << 5 };
 
 int syncs_intercept(void)

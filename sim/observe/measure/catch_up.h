@@ -13,9 +13,9 @@ struct snapshot_transfer {
     /* end_ns: when it was restored, lost or replaced; NS_MAX in transit. */
     uint64_t sent_ns, end_ns;
     bool restored;
-    /* 0, unless the leader had compacted its log past this snapshot by the time the follower
-     * restored it. The follower then needs another snapshot, and this is the leader's first log
-     * index. */
+    /* 0, unless the follower restored this snapshot but needed another, because the leader had
+     * compacted its log past this one. Then it is the leader's first log index when it sent the
+     * next snapshot. */
     uint64_t outdated_by;
     uint64_t written; /* entries that were committed between sent_ns and end_ns */
 };

@@ -108,7 +108,7 @@ static bool is_outage(const struct partition_episode *episode)
 
 /* Moves each leader loss ahead of the producer waits that it mostly overlaps, because the loss
  * caused those waits. The waits may be on other partitions: a producer that waits for a lost broker
- * sends nothing to any partition. */
+ * may send nothing to those partitions either. */
 static void move_leader_losses_first(struct partition_outage *outages, uint32_t count)
 {
     for (uint32_t i = 1; i < count; i++)

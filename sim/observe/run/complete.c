@@ -120,8 +120,8 @@ static bool finish_cut_off_failovers(struct run *run, bool in_place)
     return true;
 }
 
-/* Simulates past the run's end to finish the failovers that were cut off. Returns true if there
- * were any. */
+/* Simulates past the run's end to finish the failovers that were cut off. Returns false if there
+ * were none, if this run gets no extra time for them, or if it was already completed. */
 bool run_complete(struct run *run)
 {
     return finish_cut_off_failovers(run, false);

@@ -19,8 +19,9 @@ static bool has_producer(const struct scenario *scenario)
     return false;
 }
 
-/* Returns why the scenario cannot measure the objective, or NULL. A scenario without clients needs
- * an explicit check: some client metrics are then 0, which would meet any upper limit. */
+/* Returns why the scenario cannot measure the objective, or NULL. Checks explicitly that the
+ * scenario has the kind of client that the metric needs. Without one, some client metrics are 0,
+ * which would meet any upper limit. */
 const char *why_objective_is_unmeasurable(const struct scenario *scenario,
                                           const struct expectation *objective,
                                           const struct metric_ref *ref)

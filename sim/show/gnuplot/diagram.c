@@ -190,7 +190,8 @@ static void add_tick(const struct axis *axis, double at, struct text *ticks)
     text_add(ticks, "' %.10g", at);
 }
 
-/* Adds ticks at 1, 10, 100 and so on. If there is room, also adds 2, 5, 20, 50 and so on. */
+/* Adds ticks at powers of ten, such as 0.1, 1 and 10, and skips some if there are too many. If
+ * there is room, also adds ticks at 2 and 5 times each power. */
 static void add_log_ticks(const struct axis *axis, double most, struct text *ticks)
 {
     static const double digits[] = {1, 2, 5};
