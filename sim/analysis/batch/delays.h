@@ -52,8 +52,8 @@ struct delays {
     uint32_t source_count, range_count;
     size_t source_room, range_room;
     const char *obstacle; /* why the delays cannot be sampled, or NULL */
-    /* True if a rare delay used up over a quarter of margins.slack_ns. Such a delay is not
-     * simulated, but assumed to be always present. */
+    /* True if a rare delay is over a quarter of the slack. Such a delay is not simulated. It is
+     * subtracted from margins.slack_ns, or reported in `unseen` if it is over 3/4 of the slack. */
     bool assumes;
     bool long_steps;    /* a fault makes steps take over half of the slack */
     const char *unseen; /* a cause of elections that sampling cannot find, or NULL */

@@ -17,8 +17,8 @@ struct deposals {
 };
 void deposals_add(struct deposals *deposals, uint32_t before, uint32_t after);
 /* Returns true if the change deposes more leaders than chance explains. `tune` uses this test
- * because it compares many settings. `explain` is stricter: it rejects a change that deposes
- * more leaders on even one seed. */
+ * because it compares many settings. `explain` is stricter: it rejects a shorter timeout that
+ * deposes more leaders on even one seed. */
 bool deposals_have_increased(const struct deposals *deposals);
 
 #endif

@@ -18,7 +18,7 @@ enum { NEEDLESS_EVENTS = 10000000 };
 /* The methods by which a rate can be obtained, as X(id, name). */
 #define NEEDLESS_METHODS(X)                                                                        \
     X(UNKNOWN, "unknown")       /* only bounds.high is valid, and above the limit */               \
-    X(BOUND, "bound")           /* too few elections; bounds.high is within the limit */           \
+    X(BOUND, "bound")           /* too few elections for a rate; bounds.high meets the limit */    \
     X(LOSS_BOUND, "loss_bound") /* bounds.high comes mostly from packet loss */                    \
     X(COUNTED, "counted")                                                                          \
     X(SAMPLED, "sampled")

@@ -74,7 +74,8 @@ static uint64_t tolerated_delay_ns(const struct reduced_timeout *reduced)
 }
 
 /* Replaces `*shortest` with `reduced` if `reduced` describes a timeout that got shorter, and
- * tolerates less heartbeat delay than `*shortest`. */
+ * `*shortest` is unset or tolerates more heartbeat delay. On a tie, the larger `old_longest_ns`
+ * wins. */
 static void keep_tighter_reduction(struct reduced_timeout *shortest, struct reduced_timeout reduced)
 {
     uint64_t ns = tolerated_delay_ns(&reduced), least_ns = tolerated_delay_ns(shortest);

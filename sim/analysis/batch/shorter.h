@@ -37,8 +37,8 @@ bool shorter_fails_quick_checks(const struct scenario *before, const struct scen
 /* Returns how long a leader can pause before a follower times out, assuming that its next message
  * is slow. Returns 0 if there is no margin. */
 uint64_t tolerated_pause_ns(const struct scenario *scenario, const struct raft_options *timers);
-/* Returns true if the longest leader pause that `after` tolerates is shorter than for `before`.
- * The cause may be a shorter timeout or less frequent heartbeats. */
+/* Returns true if `after` shortens a timeout, or if its timers tolerate a shorter leader pause than
+ * those of `before`, as with less frequent heartbeats. Both pauses use the delays of `after`. */
 bool tightens_timers(const struct scenario *before, const struct scenario *after);
 /* Returns true if the scenario's timeouts are too short by the default rules of `tune`, and appends
  * the reason to `why`. `relaxed` is a scenario with longer timers. Losing the leader to a pause of

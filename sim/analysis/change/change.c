@@ -78,9 +78,9 @@ static uint32_t vanished_harms(const struct harm_comparison *harms)
     return vanished;
 }
 
-/* Sets the overall rating from the ratings of harms and of times. A slower B is rated BETTER if
- * it fixes a harm, and MIXED if it only reduces a harm. These two upgrades do not apply if B
- * breaks safety, if B ends more runs without a leader, or if a metric given with --metric
+/* Sets the overall rating from the ratings of harms and of times. A slower B is rated BETTER if it
+ * fixes a harm, and MIXED if it only reduces a harm. These two upgrades do not apply if B worsens a
+ * harm or breaks safety, if B ends more runs without a leader, or if a metric given with --metric
  * decided the rating. */
 static void adjust_for_harms(struct change_verdict *verdict)
 {
@@ -253,8 +253,9 @@ enum verdict change_gate(const struct change_verdict *verdict)
 }
 
 /* Returns the number of seeds with which to retry an undecided comparison, or 0 if a retry would
- * not help. The result is twice the estimated number of seeds needed, because the estimate
- * itself suffices only about half of the time. */
+ * not help. The result is twice the estimated number of seeds needed, because the estimate itself
+ * suffices only about half of the time. The result is capped at TIMES_MAX times the seeds already
+ * run, and at SEEDS_MAX. */
 uint64_t change_seeds_for_retry(const struct change_verdict *verdict)
 {
     enum { TIMES_MAX = 10, SEEDS_MAX = 10000 };

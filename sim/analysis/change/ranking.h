@@ -7,8 +7,8 @@
 /* The verdict of one criterion. */
 struct criterion_change {
     enum rating rating;
-    /* The largest significant gain and loss. If the rating is UNSURE, these are the estimated
-     * gain and loss instead. */
+    /* The largest significant gain and loss, in ms. If the rating is UNSURE, these are the
+     * estimated gain and loss instead. */
     double gain_ms, loss_ms;
     bool named; /* named by the user: it may have any unit, and no gain offsets its loss */
 };

@@ -51,10 +51,10 @@ static bool mentions_network_error(const char *text)
     return false;
 }
 
-/* Returns true if these errors contradict the finding that the link's peer is unreachable.
- * Certificate, authorisation and disk errors do, because an unreachable peer cannot cause them. Any
- * other non-network error does only if it names the peer and comes after the last failed
- * connection. */
+/* Returns true if these errors contradict the finding that the link's peer is unreachable. Only
+ * recurring errors count. Certificate, authorisation and disk errors do if they last until the link
+ * first failed, because an unreachable peer cannot cause them. Any other non-network error does
+ * only if it names the peer and comes after the last failed connection. */
 static bool contradicts_unreachable_peer(const struct logs *logs, const struct unread *group,
                                          const struct broken_link *link)
 {

@@ -65,8 +65,9 @@ struct exchange {
     uint64_t from_ns, to_ns;
 };
 
-/* Among the messages that `exchange` selects, returns the delay that covers most of the period. If
- * no message was delayed, returns a message that was lost in the period, or NULL. */
+/* Among the messages that `exchange` selects, returns the delay that covers most of the period. A
+ * message that arrived counts only if its delay covers at least a fifth of the period. If no delay
+ * counts, returns a message that was lost in the period, or NULL. */
 const struct message_wait *find_delay_in_exchange(const struct waits *waits,
                                                   struct exchange exchange);
 

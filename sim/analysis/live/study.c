@@ -125,7 +125,8 @@ static double share_of_unlogged_stalls(const struct live_study *study)
 }
 
 /* Looks at the failover phases whose real and simulated samples differ, and returns the phase whose
- * means are farthest apart. Returns FIGURES if no phase differs. */
+ * means are farthest apart. If the whole failover's difference is large, only phases with a large
+ * difference count. Returns FIGURES if no phase counts. */
 static size_t most_different_phase(const struct live_study *study, size_t whole)
 {
     size_t culprit = FIGURES;

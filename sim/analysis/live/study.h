@@ -64,7 +64,7 @@ struct live_study {
      * is stored as 0. */
     double unseen_stalls;
     enum agreement agreement;
-    bool slight;    /* with DIFFERS: all differences are small, and there are enough samples */
+    bool slight;    /* with DIFFERS: the culprit differs only slightly, and samples suffice */
     size_t culprit; /* with DIFFERS or NOISY: the metric behind the verdict */
     size_t phase;   /* with DIFFERS: the phase that explains the difference, or FIGURES */
 };

@@ -108,8 +108,8 @@ static bool attached_db_has_column(struct store *store, const char *table, const
 
 /* Copies the partition outages from the attached results file. A file from an older raftsim version
  * is read through partition_episode, which is a view or, in the oldest files, a table. Each of its
- * outages becomes its own block, with convergence_ms and failover_ms computed from the phase
- * times. */
+ * outages becomes its own block, and convergence_ms and failover_ms are computed from the phase
+ * times if the file lacks them. */
 bool copy_partition_blocks(struct store *store, const char *where)
 {
     if (attached_db_has_column(store, "partition_block", "convergence_ms_least"))

@@ -110,8 +110,8 @@ struct suite_case {
     uint32_t failure_count;
     size_t failure_room;
     /* Bit sets of harms: all harms, the unexpected harms, and the harms that are less serious than
-     * long-outage in these runs. A harm is left out if it is only a consequence of a more serious
-     * harm. */
+     * long-outage in these runs. The first two sets leave out a harm if it is only a consequence of
+     * a more serious harm. */
     uint32_t harms, unexpected, outweighed;
     struct suite_harm harm[HARM_COUNT];
     /* The number of the sweep's runs with each harm, even if a more serious harm implies it. */

@@ -52,8 +52,8 @@ struct member_state {
     const struct fact *naming; /* its last line that names its current leader, or NULL */
     struct stalls disk, late;
     const struct fact *last_warning; /* as the leader: its latest stall or unanswered heartbeat */
-    /* True if the member stopped campaigning and kept running. It must then have a leader, although
-     * no line names that leader. */
+    /* True if the member stopped campaigning and kept running. It is then assumed to have a leader,
+     * although no line names that leader. */
     bool has_settled;
 };
 

@@ -268,7 +268,7 @@ static bool has_later_term_campaign(const struct incident *incident,
 }
 
 /* Sets the start of the initial outage to the last time that a member started before the first
- * election. */
+ * campaign, or before the first leader if no campaign is logged. */
 static void find_cold_start(struct incident *incident, struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
@@ -322,8 +322,8 @@ static void detect_restart_at_log_start(struct incident *incident, struct logged
     outage->before = &incident->earlier;
     outage->possible = UINT32_C(1) << LOST_RESTART;
     outage->is_proven = count == incident->voters || count == QUOTED_MAX;
-    /* Not every voter restarted. The leader may have kept running and lost its quorum, or may have
-     * been stopped later. */
+    /* The logs do not show that every voter restarted. The leader may have kept running and lost
+     * its quorum, or may have been stopped later. */
     if (!outage->is_proven)
         outage->possible |= UINT32_C(1) << LOST_QUORUM | UINT32_C(1) << LOST_STOP;
 }
@@ -456,8 +456,8 @@ static void add_outage(struct incident *incident, const struct logged_leadership
 
 /* Narrows the time range of campaign lines whose timestamps have only whole seconds. A member
  * cannot campaign right when the leader is lost: it first waits an election timeout, minus the
- * ticks that it had already counted. So each line's earliest possible time is raised by that
- * wait. */
+ * ticks that it had already counted. So each line's earliest possible time is raised to the end of
+ * that wait, but not past the line's latest possible time. */
 static void narrow_campaign_times(const struct incident *incident, struct logs *logs,
                                   const struct logged_outage *outage)
 {

@@ -164,7 +164,8 @@ static void sort_leaderships(struct incident *incident)
 
 /* Returns the term of the leader that this line reports as lost. The line's own term may be later,
  * because the member may already have campaigned or received a newer term. A step-down line may
- * give no term; the member's next line then supplies it. */
+ * give no term; the member's next follower line supplies it if it comes within a second. Otherwise
+ * the result is 0. */
 static uint64_t term_of_lost_leader(const struct logs *logs, const struct fact *lost)
 {
     const struct search next = {.kinds = KIND(FOLLOWER), .node = lost->node, .to = logs->count};

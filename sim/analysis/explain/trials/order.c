@@ -2,9 +2,9 @@
 #include "sim/analysis/batch/runs.h"
 #include "sim/analysis/explain/trials/trial.h"
 
-/* Returns true if some link can delay a message by a quarter of an election timeout or more, while
- * later messages overtake it. Over TCP, the later messages would be delayed too, which could depose
- * the leader. */
+/* Returns true if some link can delay a message by at least a quarter of an election timeout beyond
+ * its median latency, while later messages overtake it. Over TCP, the later messages would be
+ * delayed too, which could depose the leader. */
 static bool reorders_long_delays(const struct scenario *scenario)
 {
     uint64_t least_ns = shortest_election_ns(scenario);

@@ -91,8 +91,8 @@ static bool began_with_network_split(const struct run *run, const struct episode
 
 /* Counts the leader losses, and clears score->ordinary unless all were normal failovers. Losing a
  * crashed or removed leader is normal, even if a split vote adds a term. Losing an isolated or
- * stalled leader is normal, but only once. Losing the quorum or a healthy leader is never
- * normal. */
+ * stalled leader is normal, but only once. Losing the quorum is not normal, nor is deposing a
+ * healthy leader. A successful transfer is normal. */
 static void count_leader_losses(const struct run *run, const struct goal *goal, struct score *score)
 {
     const uint32_t gone = CAUSE_BIT(CRASH) | CAUSE_BIT(REMOVAL);
