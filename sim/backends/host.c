@@ -40,8 +40,8 @@ struct unstored {
 struct instant {
     uint64_t at_ns;
     uint32_t steps, timeouts, writes, messages;
-    /* The most common kind and sender among the counted messages, found by the Boyer-Moore majority
-     * vote algorithm. `lead` is that algorithm's counter. */
+    /* The kind and sender of the majority of the counted messages, if there is a majority. They are
+     * found by the Boyer-Moore majority vote algorithm. `lead` is that algorithm's counter. */
     uint32_t kind, from, lead;
 };
 

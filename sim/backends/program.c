@@ -20,7 +20,7 @@ struct program {
     char *file;
     struct program_greeting greeting;
     struct program_link
-        shared; /* the process that runs all nodes in all runs, unless each node has its own */
+        shared; /* runs all nodes, one run after another, unless each has its own process */
     struct node_numbers numbers;
     struct text question;
     struct answer_line line;

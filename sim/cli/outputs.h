@@ -1,4 +1,5 @@
-/* Prevents a command from overwriting its own inputs, or any scenario, baseline or results file. */
+/* Prevents a command from overwriting its own inputs, or from overwriting a scenario, baseline or
+ * results file by mistake. */
 #ifndef SIM_CLI_OUTPUTS_H
 #define SIM_CLI_OUTPUTS_H
 

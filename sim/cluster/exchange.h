@@ -6,7 +6,7 @@
 #include "sim/cluster/state.h"
 
 /* Describes a partition change that an elector requested with a stale partition epoch, and that was
- * therefore ignored. Only the first such change in an answer is kept. */
+ * therefore ignored. Only the first such change of a command or answer is kept. */
 struct void_change {
     bool exists;
     uint32_t partition, epoch; /* `epoch` is the partition's actual epoch at that time */
@@ -28,8 +28,8 @@ struct exchange_source {
     size_t answer_size;
     /* If it is not NULL, only this command of the answer is shown. */
     const struct metadata_command *command;
-    /* Only this partition's changes are shown. With ELECTOR_ALL, the answer's first changes are
-     * shown, whatever their partition. */
+    /* Only the first changes that `command` makes to this partition are shown. With ELECTOR_ALL,
+     * the command's first changes are shown, whatever their partition. */
     uint32_t partition;
     struct void_change void_change;
 };

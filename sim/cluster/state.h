@@ -69,8 +69,8 @@ struct node_state {
     struct packet *queued; /* messages that the host is about to send, in order */
     uint64_t busy_since_ns, busy_until_ns; /* a slow node's latest unbroken busy period */
     uint64_t overloaded_until_ns;          /* when its backlog of slow steps clears, or 0 */
-    /* The latest period in which slow steps blocked the node without a break. Such a period counts
-     * as a stall once it outlasts the shortest election timeout. */
+    /* The latest unbroken series of steps that each took longer than the shortest election timeout.
+     * Shorter steps do not count. */
     uint64_t step_from_ns;
     uint64_t step_until_ns; /* end of that period, or 0 if there was none */
     struct clock clock;

@@ -70,7 +70,7 @@ struct subscription_group {
 };
 
 struct stream {
-    /* The run must end: a rule broke, `until` is met, or an action found no node to target. */
+    /* The run must end: a rule broke, `until` is met, or a required target was not found. */
     bool stopped;
     uint64_t deadline_ns; /* observers run again at the first step at or after this time */
     struct trace_hash hash;

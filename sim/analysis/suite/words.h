@@ -17,7 +17,7 @@ const struct scenario *suite_scenario_with_notes(const struct suite_case *one);
 void suite_describe_harms(const struct suite_case *one, struct text *text);
 /* Returns the name of the rule, harm, check, timeline entry or metric that failed, or "". */
 const char *suite_failure_key(const struct suite_case *one);
-/* Adds the full details of a case that failed or has a warning, as lines indented by 4 spaces. */
+/* Adds a case's details, such as its notes, harms and failures, as lines indented by 4 spaces. */
 void suite_detail(const struct suite *suite, const struct suite_case *one, struct text *text);
 /* Adds the command that replays the most serious failure, or else the most serious harm. */
 void suite_add_replay_command(const struct suite *suite, const struct suite_case *one,

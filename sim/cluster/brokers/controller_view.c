@@ -133,8 +133,8 @@ uint16_t view_unfenced_replicas(const struct controller_view *view, uint32_t par
     return set;
 }
 
-/* Returns a mask of the replicas whose brokers are unfenced, and which the elector has no
- * permission to fence. */
+/* Returns a mask of the replicas whose brokers are unfenced, and which the elector has neither a
+ * reason nor a valid permit to fence. */
 uint16_t view_healthy_replicas(const struct controller_view *view, uint32_t partition)
 {
     const struct metadata_layout *layout = view->applied->layout;

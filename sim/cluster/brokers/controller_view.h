@@ -107,7 +107,7 @@ uint64_t view_shortest_silence_ns(const struct controller_view *view, uint32_t b
 bool view_may_fence(const struct controller_view *view, uint32_t broker);
 bool view_may_unfence(const struct controller_view *view, uint32_t broker);
 /* The next two functions return masks of replica positions. A replica is healthy if its broker is
- * unfenced and the elector has no reason to fence that broker. */
+ * unfenced and the elector has neither a reason nor a valid permit to fence that broker. */
 uint16_t view_unfenced_replicas(const struct controller_view *view, uint32_t partition);
 uint16_t view_healthy_replicas(const struct controller_view *view, uint32_t partition);
 

@@ -98,7 +98,7 @@ __attribute__((noinline)) static bool queue_write(struct world *world, struct no
 }
 
 /* Returns true if the record or fetch reply must wait for the disk. The disk then stores the data
- * later. */
+ * later, unless it is full or the broker stops first. */
 bool data_disk_defers_write(struct world *world, struct node *node, uint32_t record,
                             const struct packet *packet)
 {

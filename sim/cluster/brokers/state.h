@@ -169,7 +169,7 @@ struct broker {
     uint32_t silenced;    /* number of active faults that stop the broker's heartbeats */
     bool stops;           /* the broker is shutting down, so its heartbeats ask to be fenced */
     uint64_t leaves_ns;   /* earliest time at which a stopping broker may exit */
-    bool closes;          /* the broker was fenced, so it closes its logs and exits */
+    bool closes;          /* no fencing is left to wait for: it closes its logs and exits */
     bool clean;           /* the broker's previous process shut down cleanly */
     bool role_leads;      /* this field and the next two hold the role last given to the elector */
     uint32_t role_leader;

@@ -24,8 +24,8 @@ struct broker_hooks {
     /* Called when Raft has dropped a proposed command. */
     void (*dropped)(struct world *world, struct node *node, uint64_t command);
     /* Performs a controlled shutdown: the broker asks the controller to move its leaderships.
-     * Returns true if the broker must keep running until they have moved. In that case, call this
-     * hook again later. */
+     * Returns true if the broker must keep running for now. In that case, call this hook again
+     * later. */
     bool (*leaves)(struct world *world, struct node *node);
     /* Cancels a controlled shutdown, because the node is restarted before it has stopped. */
     void (*stays)(struct world *world, struct node *node);

@@ -30,8 +30,8 @@ static bool makes_peer_unreachable(const struct deed *deed, uint32_t peer)
 }
 
 /* Returns the time since which the node has considered the peer connected (etcd's ActiveSince), or
- * NS_MAX if the peer is disconnected. The node notices a process exit at once, but silence only
- * after the read timeout. */
+ * NS_MAX if it considers the peer disconnected. The node notices a process exit at once, but
+ * silence only after the read timeout. */
 static uint64_t active_since_ns(const struct world *world, uint32_t id, uint32_t peer)
 {
     const struct cluster_state *cluster = &world->state;

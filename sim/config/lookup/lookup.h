@@ -17,8 +17,8 @@ struct found_setting {
     const char *value;
     uint32_t line;
     const char *topic; /* the only topic that it applies to, or NULL */
-    /* The name of the program that receives the setting. NULL if that program is named after the
-     * system. */
+    /* The name of the command that receives the setting, if that name is unknown (KIN_NONE).
+     * Otherwise NULL. */
     const char *program;
     bool converted; /* a tool such as kOps reads the value, and passes it on in the system's form */
 };

@@ -161,8 +161,8 @@ static uint64_t stated_server_count(const struct cluster_shape *shape, enum shap
 }
 
 /* Returns true if the setting differs between the two files. A file may repeat a setting once per
- * server. So a change in the number of repeats is no difference if the number of servers changed in
- * proportion. */
+ * server. So the same value repeated more or less often is no difference if the number of servers
+ * changed in proportion. */
 static bool settings_differ(const struct shape_pair *pair, const struct unsimulated_setting *a,
                             const struct unsimulated_setting *b)
 {

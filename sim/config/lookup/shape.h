@@ -73,7 +73,7 @@ void shape_add_unsimulated(struct cluster_shape *shape, const char *key, const c
 
 enum shape_comparison {
     SHAPE_ANY_DIFFERENCE,
-    SHAPE_RISKS_ONLY /* ignores increases in the number of servers or replicas */
+    SHAPE_RISKS_ONLY /* ignores more servers, more replicas and a safely raised min.isr */
 };
 /* Appends the differences between two files that the simulation does not reflect, as in
  * "replica.fetch.wait.max.ms (500 to 900) on line 7". Returns their number. */

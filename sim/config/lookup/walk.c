@@ -352,8 +352,8 @@ struct script {
 };
 
 /* Returns true if the command's words may never reach a program. There are two cases: flags that
- * are cut off by a missing backslash on the previous line, and assignments inside an `if` or
- * `case`. */
+ * are cut off by a missing backslash on the previous line, and commands inside an `if` or `case`
+ * that do not run the program, such as assignments. */
 static bool may_not_reach_program(const struct outline_walk *walk, const struct entry *command,
                                   struct script *script, const struct context *context)
 {

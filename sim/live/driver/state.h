@@ -39,7 +39,7 @@ struct mirror {
     /* The next fields are for built-in nodes, which report their steps. */
     struct raft_entry *log;
     size_t log_room;
-    uint64_t rewritten_from; /* the lowest index overwritten since `view` was updated, or 0 */
+    uint64_t rewritten_from; /* the lowest index whose entry changed since `view`'s update, or 0 */
     uint64_t untouched; /* the node's file must still hold the durable entries up to this index */
     /* The next fields are for external servers. Their log entries are not visible, so the log
      * indexes in `view` are estimated by counting the writes sent to them. */
