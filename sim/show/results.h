@@ -85,8 +85,8 @@ struct results {
      * check. The check ignores a failover if the old leader resumed without an election. */
     uint64_t unchecked_failovers;
     uint64_t resumed; /* outages that ended without an election, and so have no convergence time */
-    struct result_time
-        stuck; /* the longest that a partition's leader was stuck; only for one run */
+    /* The longest time for which a partition's leader was stuck in any run. */
+    struct result_time stuck;
     struct result_count terms, failed_terms;
     /* Both values are known only if no run ended early and the duration is at least a minute. */
     struct value terms_per_minute, leaderless_share;

@@ -164,6 +164,9 @@ void results_begin_run(struct results_tally *tally, const struct tallied_run *ru
     }
     add_time_sample(tally, &tally->waits, run->wait_ms, run->still_waits);
     add_time_sample(tally, &tally->cold_waits, run->cold_wait_ms, false);
+    results->stuck.known |= run->stuck.known;
+    results->stuck.at_least |= run->stuck.at_least;
+    results->stuck.ms = fmax(results->stuck.ms, run->stuck.ms);
     tally->whole_runs &= run->simulated_ns >= tally->scenario->duration_ns;
     if (tally->whole_runs) {
         uint64_t outage_ns = round_to_count(run->outage_total_ms * NS_PER_MS);
@@ -240,6 +243,23 @@ static double metric_value_or_nan(const struct run *run, const struct metric_ref
     return seen ? number_or_nan(measure_value(run->measures, ref, 0)) : (double)NAN;
 }
 
+/* Returns the longest time for which a partition's leader was stuck, which objectives count as a
+ * failover. If the run was extended past its duration, the extended run gives the full length. */
+static struct result_time longest_stuck_leader(const struct run *run)
+{
+    const struct measures *measures = (run->account.ran_on_ns ? run->sequel : run)->measures;
+    struct result_time longest = {0};
+    struct interval *stuck;
+    for (size_t i = 0, count = measures_stuck_leaders(measures, &stuck); i < count; i++) {
+        uint64_t to_ns = min_u64(stuck[i].to_ns, measures_end_ns(measures));
+        double ms = value_ms(to_ns - stuck[i].from_ns).number;
+        if (stuck[i].from_ns < run->simulated_ns && ms > longest.ms)
+            longest = (struct result_time){true, stuck[i].to_ns == NS_MAX, ms};
+    }
+    free(stuck);
+    return longest;
+}
+
 static struct tallied_run read_run_metrics(const struct run *run)
 {
     struct metric_ref wait = resolve_builtin_metric(RESULTS_WAIT),
@@ -253,6 +273,7 @@ static struct tallied_run read_run_metrics(const struct run *run)
                                                       : (double)NAN,
                                   .still_waits = harms_that_lengthen(wait.metric) &
                                                  account_ongoing_conditions(&run->account),
+                                  .stuck = longest_stuck_leader(run),
                                   .of_servers = !cluster_knows(run->cluster, KNOWS_START)};
     for (enum tallied_count i = 0; i < TALLIED_COUNTS; i++)
         metrics.counts[i] = run_metric(run, tallied_metric(i));
@@ -301,23 +322,6 @@ static void set_crash_label(struct leader_results *leaders, struct short_text wo
             leaders->failover[i].words = words;
 }
 
-/* Returns the longest time for which a partition's leader was stuck, which objectives count as a
- * failover. If the run was extended past its duration, the extended run gives the full length. */
-static struct result_time longest_stuck_leader(const struct run *run)
-{
-    const struct measures *measures = (run->account.ran_on_ns ? run->sequel : run)->measures;
-    struct result_time longest = {0};
-    struct interval *stuck;
-    for (size_t i = 0, count = measures_stuck_leaders(measures, &stuck); i < count; i++) {
-        uint64_t to_ns = min_u64(stuck[i].to_ns, measures_end_ns(measures));
-        double ms = value_ms(to_ns - stuck[i].from_ns).number;
-        if (stuck[i].from_ns < run->simulated_ns && ms > longest.ms)
-            longest = (struct result_time){true, stuck[i].to_ns == NS_MAX, ms};
-    }
-    free(stuck);
-    return longest;
-}
-
 struct results results_of_run(const struct run *run)
 {
     struct results_tally *tally = results_tally_new(run->scenario);
@@ -325,7 +329,6 @@ struct results results_of_run(const struct run *run)
     struct results results = results_finish(tally);
     results.rates.given &=
         cluster_knows(run->cluster, KNOWS_EVENTS); /* real runs have no simulated rate */
-    results.stuck = longest_stuck_leader(run);
     set_crash_label(&results.raft, endings_name(leader_endings(run)));
     set_crash_label(&results.partitions, broker_endings_name(run));
     return results;

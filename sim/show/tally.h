@@ -56,6 +56,7 @@ struct tallied_run {
     uint64_t seed, simulated_ns;
     double counts[TALLIED_COUNTS], outage_total_ms, wait_ms, cold_wait_ms;
     bool still_waits;
+    struct result_time stuck; /* the longest time for which a partition's leader was stuck */
     bool of_servers; /* ran on real servers: no timing of the first election or of followers */
 };
 

@@ -20,6 +20,7 @@ tells "  by the time for which the leader was stuck" "missed failover_ms: 25 s"
 tells "  which the results show" "none, but a leader was stuck for 25 s"
 expect "sweep agrees" 1 sweep hung --store hung.db
 tells "  on that time" "missed failover_ms: 25 s"
+tells "  and shows it too" "none, but a leader was stuck for 25 s"
 expect "test agrees" 1 "$program" test hung.json --runs 2
 expect "compare agrees" 1 "$program" compare hung.json --set network.loss=0.001 --runs 2 --strict
 expect "report agrees" 1 "$program" report hung.db --out page
@@ -63,6 +64,7 @@ for fault in crash isolate pause; do
 done
 variant ending '.duration = "18s" | del(.windows) | .timeline = [{"at": "12s", "do": "isolate", "node": "b1"}]'
 expect "a leader that is replaced just after the end was not stuck" 0 sweep ending --objective 'failover_ms<=5s'
+holds "  and is not shown as stuck" test -z "$(sweep ending | grep stuck)"
 
 # ---- results that were stored without the objective ----
 
@@ -75,13 +77,25 @@ stored() # name, exit status
     sweep plain --store "$1-plain.db" >/dev/null 2>&1
     expect "merge of the stored $1 scenario exits $2" "$2" "$program" merge "$1-plain.db" --objective 'failover_ms<=20s'
 }
-for name in hung hung-crash stuck-crash forever; do stored $name 6; done
+for name in hung hung-crash stuck-crash; do stored $name 1; done
+stored forever 6
 for name in healthy brief isolate pause stop; do stored $name 0; done
 variant killed '.timeline[0].do = "crash"'
 stored killed 0
 expect "a limit above the longest outage is met" 0 "$program" merge hung-plain.db --objective 'failover_ms<=5m'
 variant outlasting '.timeline[0].at = "52s" | del(.timeline[0].for)'
 stored outlasting 6
-expect "report is undecided too" 6 "$program" report hung-plain.db --objective 'failover_ms<=20s' --out page
-expect "so is a partition's metric" 6 "$program" merge hung-plain.db --objective 'partition.total_ms<=20s'
+expect "report misses it too" 1 "$program" report hung-plain.db --objective 'failover_ms<=20s' --out page
+expect "so does a partition's metric" 1 "$program" merge hung-plain.db --objective 'partition.total_ms<=20s'
 expect "but not one that ignores stuck leaders" 0 "$program" merge hung-plain.db --objective 'failover.total_ms<=20s'
+expect "a mean is undecided, because only the longest stall is stored" 6 "$program" merge hung-plain.db --objective 'partition.total_ms.mean<=20s'
+expect "but is judged if no leader was stuck" 0 "$program" merge isolate-plain.db --objective 'partition.total_ms.mean<=20s'
+
+# ---- files of older versions, which lack the stuck time ----
+
+for name in hung killed; do
+    python3 -c 'import sqlite3, sys; sqlite3.connect(sys.argv[1]).executescript(sys.argv[2])' "$name-plain.db" \
+        'UPDATE run SET "partition.longest_stuck_ms" = NULL'
+done
+expect "an outage above the limit may have been a stuck leader" 6 "$program" merge hung-plain.db --objective 'failover_ms<=20s'
+expect "outages within the limit meet it" 0 "$program" merge killed-plain.db --objective 'failover_ms<=20s'

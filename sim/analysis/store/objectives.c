@@ -60,7 +60,6 @@ struct sampling {
     uint32_t column;
     bool never_led, any_open; /* the startup election, or any outage, did not end */
     bool partition_open;      /* a partition's failover did not end */
-    double failovers_ms;      /* the sum over all partitions */
 };
 
 static void add_sample(const struct sampling *at, uint32_t kind, double value)
@@ -110,42 +109,32 @@ static double column_value_by_name(const struct column *columns, uint32_t count,
     return (double)NAN;
 }
 
-static void add_failover_to_total(struct sampling *at, const struct episode_result *row)
-{
-    const struct columns *all = at->unpacking.columns;
-    double ms =
-        column_value_by_name(all->partition, all->partition_count, row->values, "failover_ms");
-    if (row->outcome == PARTITION_OPEN) {
-        at->partition_open = true;
-        ms = value_ms(at->run.simulated_ns - row->begin_ns).number;
-    }
-    if (row->cause != PARTITION_LOST_START && !isnan(ms))
-        at->failovers_ms += ms;
-}
-
-/* Returns true if the objective would accept any further sample of up to `ms`. */
-static bool accepts_times_up_to(const struct expectation *objective, double ms)
+/* Returns true if the objective is an upper limit on the longest time. Only the longest sample of a
+ * run matters for such an objective. */
+static bool limits_longest_time(const struct expectation *objective)
 {
     const struct bound *limit = objective->bounds;
     const char *statistic = objective->statistic ? objective->statistic : "max";
     return objective->bound_count == 1 && (limit->op == BOUND_LE || limit->op == BOUND_LT) &&
-           strcmp(statistic, "max") == 0 && ms < limit->number;
+           strcmp(statistic, "max") == 0;
 }
 
-/* Returns true if a partition leader may have been stuck in this run. Results files do not record
- * stuck leaders, so this looks for two clues: a partition is down at the end with no failover under
- * way, or partitions were unavailable for longer than their failovers explain. */
-static bool may_have_stuck_leader(const struct sampling *at, double longest_ms,
-                                  double unavailable_ms)
+/* Adds a stuck partition leader as a failover. A results file holds only the longest stuck time of
+ * each run, measured up to the run's duration. If that is not enough to judge the objective, the
+ * sample is marked SAMPLE_NOT_STORED. Older files lack the stuck time, so `stuck_ms` is NaN; the
+ * longest outage is then its upper bound. */
+static void sample_stuck_leader(const struct sampling *at, double stuck_ms, double outage_ms)
 {
-    const double stall_ms = value_ms(STALL_MAX_NS).number;
-    if (harms_have(at->run.open, HARM_partitions_down) && !at->partition_open)
-        return true;
-    if (!at->run.open && !at->partition_open &&
-        accepts_times_up_to(&at->tally->scenario->objectives.items[at->position], longest_ms))
-        return false; /* a stuck time cannot exceed the longest outage */
-    return longest_ms > stall_ms &&
-           (isnan(unavailable_ms) || unavailable_ms - at->failovers_ms > stall_ms);
+    const struct expectation *objective = &at->tally->scenario->objectives.items[at->position];
+    bool longest_suffices = limits_longest_time(objective) && !at->run.open && !at->partition_open;
+    bool unknown = harms_have(at->run.open, HARM_partitions_down) && !at->partition_open;
+    if (isnan(stuck_ms))
+        unknown |= outage_ms > value_ms(STALL_MAX_NS).number &&
+                   !(longest_suffices && outage_ms < objective->bounds->number);
+    if (unknown || (stuck_ms > 0 && !longest_suffices))
+        add_sample(at, SAMPLE_NOT_STORED, 0);
+    else if (stuck_ms > 0)
+        add_sample(at, SAMPLE_MEASURED, stuck_ms);
 }
 
 static void sample_raft_outages(struct sampling *at)
@@ -168,7 +157,7 @@ static void sample_partition_outages(struct sampling *at)
         struct episode_result row = unpack_partition(&at->unpacking);
         bool open = row.outcome == PARTITION_OPEN;
         at->any_open |= open;
-        add_failover_to_total(at, &row);
+        at->partition_open |= open;
         if (!wanted ||
             !partition_counts(&at->ref, &(struct partition_episode){.cause = (uint8_t)row.cause}))
             continue;
@@ -198,16 +187,15 @@ static void sample_from_columns(struct sampling *at)
     /* Copy the value now, before the run's outages are unpacked. */
     double value = of_run ? at->run.values[at->column] : 0;
     const struct columns *all = at->unpacking.columns;
-    double longest_ms = column_value_by_name(all->run, all->run_count, at->run.values,
-                                             "partition.longest_outage_ms");
-    double unavailable_ms =
-        column_value_by_name(all->run, all->run_count, at->run.values, "partition.unavailable_ms");
+    double outage_ms = column_value_by_name(all->run, all->run_count, at->run.values,
+                                            "partition.longest_outage_ms");
+    double stuck_ms =
+        column_value_by_name(all->run, all->run_count, at->run.values, STUCK_LEADER_METRIC);
     at->cut_off = at->run.broken || at->run.verdict == VERDICT_UNDECIDED;
     sample_raft_outages(at);
     sample_partition_outages(at);
-    if (at->from_column && objective_counts_stuck_leaders(&at->ref) &&
-        may_have_stuck_leader(at, longest_ms, unavailable_ms))
-        add_sample(at, SAMPLE_NOT_STORED, 0);
+    if (at->from_column && objective_counts_stuck_leaders(&at->ref))
+        sample_stuck_leader(at, stuck_ms, outage_ms);
     if (of_run)
         add_run_metric_sample(at, value);
     else if (at->from_column && at->never_led && !at->ref.startup)

@@ -3,6 +3,8 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/observe/measure/stuck_leader.h"
+
 static uint32_t find_column(const struct column *columns, uint32_t count, const char *name)
 {
     uint32_t at = 0;
@@ -22,6 +24,7 @@ void packed_results_open(struct packed_results *results, const struct columns *c
         .at = {.outage_total = find_column(run, columns->run_count, "outage.total_ms"),
                .wait = find_column(run, columns->run_count, RESULTS_WAIT),
                .cold_wait = find_column(run, columns->run_count, RESULTS_COLD_WAIT),
+               .stuck = find_column(run, columns->run_count, STUCK_LEADER_METRIC),
                .outage = find_column(episode, columns->episode_count, "outage_ms"),
                .convergence = find_column(episode, columns->episode_count, "convergence_ms"),
                .first_term = find_column(episode, columns->episode_count, "won_in_first_term"),
@@ -32,6 +35,19 @@ void packed_results_open(struct packed_results *results, const struct columns *c
                    find_column(partition, columns->partition_count, "convergence_ms")}};
     for (enum tallied_count i = 0; i < TALLIED_COUNTS; i++)
         results->at.counts[i] = find_column(run, columns->run_count, tallied_metric(i));
+}
+
+/* Returns the longest time for which a partition's leader was stuck in the run. A stall that was
+ * still going on at the end may be the start of an ordinary failover, so it counts only if the run
+ * has a harm that confirms it. */
+static struct result_time longest_stuck_leader(const struct packed_results *results,
+                                               const struct result *run)
+{
+    double ms =
+        results->at.stuck < results->columns->run_count ? run->values[results->at.stuck] : 0;
+    bool ongoing = harms_have(run->open, HARM_partitions_down);
+    bool confirmed = !ongoing || run->harms & (HARM_BIT(partitions_down) | HARM_BIT(not_survived));
+    return ms > 0 && confirmed ? (struct result_time){true, ongoing, ms} : (struct result_time){0};
 }
 
 /* Begins adding a run to the results, with its per-run metrics. Its outages are added next. */
@@ -47,6 +63,7 @@ void packed_results_add_head(struct packed_results *results, const struct result
         .cold_wait_ms =
             has_wait && !results->of_servers ? run->values[results->at.cold_wait] : (double)NAN,
         .still_waits = has_wait && columns->run[results->at.wait].grows_in & run->open,
+        .stuck = longest_stuck_leader(results, run),
         .of_servers = results->of_servers};
     for (enum tallied_count i = 0; i < TALLIED_COUNTS; i++)
         if (results->at.counts[i] < columns->run_count)

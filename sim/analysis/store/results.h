@@ -10,9 +10,9 @@ struct packed_results {
     const struct columns *columns;
     struct results_tally *tally;
     struct {
-        uint32_t counts[TALLIED_COUNTS], outage_total, wait, cold_wait; /* columns of runs */
-        uint32_t outage, convergence, first_term, announce;             /* columns of outages */
-        uint32_t partition_failover, partition_convergence;             /* columns of partitions */
+        uint32_t counts[TALLIED_COUNTS], outage_total, wait, cold_wait, stuck; /* columns of runs */
+        uint32_t outage, convergence, first_term, announce; /* columns of outages */
+        uint32_t partition_failover, partition_convergence; /* columns of partitions */
     } at; /* the index of each metric's column, or the column count if it is missing */
     /* Set this after opening if the runs are of real servers, whose logs show less. */
     bool of_servers;

@@ -1,4 +1,6 @@
-#include "sim/observe/measure/partition_episode.h"
+#include <stdlib.h>
+
+#include "sim/observe/measure/stuck_leader.h"
 
 enum row {
     DETECT,
@@ -25,6 +27,7 @@ enum row {
     UNDER_REPLICATED,
     UNDER_MIN_ISR,
     OFFLINE,
+    LONGEST_STUCK,
     ROWS
 };
 
@@ -98,6 +101,10 @@ static const struct metric metrics[] = {
     [OFFLINE] = {"partition.offline_ms",
                  "time with no leader in the metadata, summed over partitions", UNIT_MS, METRIC_RUN,
                  WORSE_HIGHER},
+    [LONGEST_STUCK] = {STUCK_LEADER_METRIC,
+                       "longest time that a partition's leader could not acknowledge writes and "
+                       "was not being replaced; 0 if no such stall exceeded 5 s",
+                       UNIT_MS, METRIC_RUN, WORSE_HIGHER},
 };
 
 /* What was decided before the loss was not detected by it. */
@@ -143,6 +150,7 @@ static struct value partition(const struct partition_episode *episode, uint32_t 
     case UNDER_REPLICATED:
     case UNDER_MIN_ISR:
     case OFFLINE:
+    case LONGEST_STUCK:
     case ROWS:
         break;
     }
@@ -208,6 +216,16 @@ static struct value longest_outage(const struct partition_episodes *all,
     return value_ms(longest_ns);
 }
 
+static struct value longest_stuck(const struct measures *measures, const struct period *period)
+{
+    uint64_t longest_ns = 0;
+    struct interval *stuck;
+    for (size_t i = 0, count = measures_stuck_leaders(measures, &stuck); i < count; i++)
+        longest_ns = max_u64(longest_ns, within_ns(stuck[i].from_ns, stuck[i].to_ns, period));
+    free(stuck);
+    return value_ms(longest_ns);
+}
+
 static struct value value(const void *state, const struct measures *measures, uint32_t row,
                           const struct period *period)
 {
@@ -216,6 +234,8 @@ static struct value value(const void *state, const struct measures *measures, ui
         return unavailable(state, period);
     if (row == LONGEST_OUTAGE)
         return longest_outage(state, period);
+    if (row == LONGEST_STUCK)
+        return longest_stuck(measures, period);
     if (row == LEADERLESS)
         return tally_at_end(tally, measures, COUNT_LEADERLESS, period);
     struct value value = tally_value(tally, measures, count_of(row), period);

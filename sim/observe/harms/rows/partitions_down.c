@@ -59,11 +59,12 @@ const struct harm harm_partitions_down = {
     .implies = HARM_BIT(clients_unserved) | HARM_BIT(long_outage) | HARM_BIT(step_unfinished) |
                CLIENT_TROUBLE,
     .counts_in = "partition.unavailable_ms partition.longest_outage_ms partition.offline_ms "
-                 "partition.total_ms partition.acked_ms partition[*",
+                 "partition.longest_stuck_ms partition.total_ms partition.acked_ms partition[*",
     .admitted_by = {.zero = "produce.acked",
                     .null = "partition.* partition[*",
                     .high = "partition.leaderless partition.unavailable_ms "
-                            "partition.longest_outage_ms partition.offline_ms"},
+                            "partition.longest_outage_ms partition.longest_stuck_ms "
+                            "partition.offline_ms"},
     .find = detect_leaderless_partitions,
     .text = describe_leaderless_partitions,
 };
