@@ -237,6 +237,18 @@ static bool is_from_flag(const struct deployment *deployment, const cJSON *value
     return deployment->json->marks[value->valueint].setting != 0;
 }
 
+/* Adds `key` to a comma-separated list, unless the list has it already. */
+static void list_key_once(struct text *list, const char *key)
+{
+    for (const char *at = text_of(list); *at; at += strspn(at, ", ")) {
+        size_t size = strcspn(at, ",");
+        if (size == strlen(key) && memcmp(at, key, size) == 0)
+            return;
+        at += size;
+    }
+    text_add(list, "%s%s", list->count ? ", " : "", key);
+}
+
 /* Sets a scenario key to a value from the settings file. Never replaces a value from --set.
  * Replaces a value written in the scenario only if the file was given with --settings, so that a
  * comparison cannot miss a change to that file. Errors in the new value point to the "settings"
@@ -249,9 +261,7 @@ static void set_key_unless_overridden(struct deployment *deployment, cJSON *obje
     if (own && (size_t)own->valueint < deployment->first_mark &&
         (is_from_flag(deployment, own) || !is_from_flag(deployment, deployment->settings))) {
         shape_add_unsimulated(&deployment->lookup.shape, key, value, 0);
-        if (!strstr(text_of(&deployment->overridden), key))
-            text_add(&deployment->overridden, "%s%s", deployment->overridden.count ? ", " : "",
-                     key);
+        list_key_once(&deployment->overridden, key);
         return;
     }
     struct error ignored;

@@ -128,6 +128,11 @@ compare_contents "a value that Kafka refuses is refused" 2 scenarios/kraft-broke
 plan mine '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5", "settings": "new.yaml", "election_ticks": 10}}}'
 "$program" run "$folder/mine.json" | tr -s '\n ' ' ' >"$folder/out"
 holds "an option that wins over the scenario's own file is named" said 'overridden by the scenario: election_ticks'
+printf 'controller.quorum.fetch.timeout.ms=3000\nbroker.session.timeout.ms=8000\n' >"$folder/timeouts.properties"
+plan both '{"duration": "9s", "topics": [{"name": "orders", "partitions": 1}], "elector": {"rules": "kraft", "timeout": "9s"},
+  "cluster": {"nodes": 3, "raft": {"preset": "kraft-4.3", "settings": "timeouts.properties", "election_timeout": ["2s", "2s"]}}}'
+"$program" run "$folder/both.json" | tr -s '\n ' ' ' >"$folder/out"
+holds "so is one whose name is part of another's" said 'overridden by the scenario: election_timeout, timeout'
 cp scenarios/kraft-broker-crash.json "$folder/kafka.json"
 "$program" baseline save "$folder/kafka.json" --runs 40 >"$folder/out"
 expect "a baseline sees the outages of partitions too" 1 "$program" baseline check "$folder/kafka.json" --set elector.timeout=14s
